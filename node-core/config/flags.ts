@@ -61,7 +61,7 @@ export const flags = {
     kind: 'urls',
     initial: 'http://localhost:2380',
     group: 'Member',
-    help: 'URLs to listen on for peer traffic. They are opened with --experimental-cluster only.',
+    help: 'URLs to listen on for peer traffic. A single member opens them only with --experimental-cluster.',
   },
   'listen-client-urls': {
     kind: 'urls',
@@ -133,13 +133,13 @@ export const flags = {
     kind: 'text',
     initial: '',
     group: 'Clustering',
-    help: 'name=peer-url of each initial member. Several need --experimental-cluster.',
+    help: 'name=peer-url of each initial member.',
   },
   'initial-cluster-state': {
     kind: 'text',
     initial: 'new',
     group: 'Clustering',
-    help: "'new', or 'existing' to join a running cluster (with --experimental-cluster).",
+    help: "'new', or 'existing' to join a running cluster.",
     choices: ['new', 'existing'],
   },
   'initial-cluster-token': {
@@ -201,7 +201,7 @@ export const flags = {
     kind: 'boolean',
     initial: 'false',
     group: 'Peers',
-    help: 'Run with other members. This is new: keep no data there that exists nowhere else.',
+    help: 'Open the peer port although --initial-cluster names no other member, so that others can join.',
   },
   'strict-reconfig-check': {
     kind: 'boolean',

@@ -12,21 +12,13 @@ export type InitialCluster = ReadonlyMap<string, readonly string[]>;
  */
 export function readInitialCluster(config: NodeConfig): InitialCluster {
   const { founding, name, advertisePeerUrls, peers } = config;
-  if (founding.discovery !== undefined && peers === undefined) {
-    throw new ConfigError('--discovery-srv needs --experimental-cluster: without it, this member runs alone');
-  }
   if (founding.state === 'existing' && peers === undefined) {
     throw new ConfigError(
-      'joining an existing cluster needs --experimental-cluster; without it, use --initial-cluster-state new',
+      '--initial-cluster-state existing needs the members of that cluster: use the --initial-cluster that `member add` has printed',
     );
   }
   const text = founding.cluster;
   const cluster = text === '' ? new Map([[name, [...advertisePeerUrls]]]) : parseMembers(text);
-  if (cluster.size > 1 && peers === undefined) {
-    throw new ConfigError(
-      'a cluster of several members needs --experimental-cluster: it is new, so keep no data there that exists nowhere else',
-    );
-  }
   const own = [...(cluster.get(name) ?? [])].sort();
   const advertised = [...advertisePeerUrls].sort();
   if (own.join() !== advertised.join()) {

@@ -12,6 +12,7 @@ import {
   type TlsSettings,
 } from './tls-settings.js';
 import { type ListenUrl, requireAddresses } from './urls.js';
+import { hasPeers } from './has-peers.js';
 import { Values } from './values.js';
 
 /** The checked configuration of a member. */
@@ -58,7 +59,7 @@ export interface NodeConfig {
   readonly log: LogConfig;
 }
 
-/** `--experimental-cluster`, and the flags that only count with it. */
+/** The flags that only count for a member with an open peer port. */
 export interface PeerConfig {
   readonly listenUrls: readonly ListenUrl[];
   readonly tls: TlsSettings | undefined;
@@ -186,7 +187,7 @@ export function buildNodeConfig(settings: Settings): NodeConfig {
     autoCompaction: parseAutoCompaction(values),
     gates,
     tls: parseTlsSettings(values, [...listenClientUrls, ...listenClientHttpUrls, ...listenMetricsUrls]),
-    peers: values.boolean('experimental-cluster') ? peerConfig(values, gates, listenPeerUrls) : undefined,
+    peers: hasPeers(settings.given) ? peerConfig(values, gates, listenPeerUrls) : undefined,
     access: accessConfig(values),
     auth: authConfig(values),
     log: logConfig(values),

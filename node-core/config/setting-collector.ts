@@ -1,12 +1,13 @@
 import { parseBoolean } from './boolean.js';
 import { ConfigError } from './errors.js';
 import { type FlagKind, type FlagName, flags, isFlagName } from './flags.js';
+import { hasPeers } from './has-peers.js';
 import { findInertFlag, type InertFlag } from './inert-flags.js';
 import { findGateOfOldFlag, findPlainName, findRemovalReason } from './old-flags.js';
 import type { Setting, Settings } from './setting.js';
 
 const withoutPeers =
-  'etcdscope node runs a cluster of one member, and opens no peer port, without --experimental-cluster';
+  'a single member opens its peer port only with --experimental-cluster';
 
 /** Returns the type of a flag's value, for present and older names. Undefined if there is no such flag. */
 export function flagKind(name: string): FlagKind | undefined {
@@ -74,8 +75,7 @@ export class SettingCollector {
 
   /** Settings for peers have no effect on a member that runs alone. */
   #notePeerFlags(): void {
-    const cluster = this.#given.get('experimental-cluster');
-    if (cluster !== undefined && parseBoolean(cluster.source, cluster.text)) {
+    if (hasPeers(this.#given)) {
       return;
     }
     for (const [name, { source, text }] of this.#given) {

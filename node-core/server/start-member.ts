@@ -298,7 +298,7 @@ class MemberAssembly {
     }
     if (!this.#isOnlyVoter()) {
       throw new DataDirectoryError(
-        `${this.#options.dataDirectory} belongs to a cluster of several members: start it with --experimental-cluster. ` +
+        `${this.#options.dataDirectory} belongs to a cluster of several members: start it with its --initial-cluster, or with --experimental-cluster. ` +
           'If the others are stopped for good, --force-new-cluster removes them',
       );
     }

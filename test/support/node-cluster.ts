@@ -56,7 +56,7 @@ export interface NodeClusterOptions {
 }
 
 /** The program of `startNodeCluster`, unless it gets another one. */
-export const nodeCoreCommand = [process.execPath, bundle, 'node', '--experimental-cluster'] as const;
+export const nodeCoreCommand = [process.execPath, bundle, 'node'] as const;
 
 /** Starts a new cluster, and waits until every member serves. */
 export async function startNodeCluster(

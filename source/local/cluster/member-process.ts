@@ -59,10 +59,7 @@ export function spawnMember(options: MemberOptions): MemberProcess {
     clientUrl: localUrl(clientPort),
     peerUrl: localUrl(peerPort),
     cluster: all.map((each) => `${each.name}=${localUrl(each.peerPort)}`),
-    more: [
-      ...(peers === undefined ? [] : ['--experimental-cluster']),
-      ...(quotaBytes === undefined ? [] : [`--quota-backend-bytes=${quotaBytes}`]),
-    ],
+    more: quotaBytes === undefined ? [] : [`--quota-backend-bytes=${quotaBytes}`],
   };
   const node = spawnNode(flags, isTemporary ? { ETCDSCOPE_NODE_DATA: 'until-orphaned' } : {});
   const ready = waitUntilReady(node, name);

@@ -195,7 +195,7 @@ test('a member without the data of the restored cluster is refused in a sentence
   await assert.rejects(second.start(), /m2 has run in this cluster before, .*`etcdctl member remove/u);
   await assert.rejects(
     startNodeCore([`--data-dir=${second.dataDirectory}`]),
-    /was restored for a cluster of 3 members: start each with --experimental-cluster/u,
+    /was restored for a cluster of 3 members: start each with the --initial-cluster of the restore/u,
   );
   const alone = await startNodeCore([`--data-dir=${second.dataDirectory}`, '--force-new-cluster']);
   t.after(() => alone.stop());

@@ -96,7 +96,6 @@ test('members found by DNS form a cluster', async (t) => {
   const exits = [0, 1].map((position) => {
     const [clientUrl, peerUrl] = [0, 1].map((port) => `http://127.0.0.1:${ports[2 * position + port]}`);
     const argv = [
-      '--experimental-cluster',
       `--name=m${position + 1}`,
       `--data-dir=${temporaryDirectory(t)}/new`,
       '--discovery-srv=etcd.test',

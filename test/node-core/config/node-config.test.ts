@@ -72,11 +72,6 @@ const refused: readonly [name: string, argv: readonly string[], message: RegExp]
     /^multiple discovery or bootstrap flags are set/,
   ],
   [
-    'members found by DNS, and no way to talk to them',
-    ['--discovery-srv=etcd.test'],
-    /^--discovery-srv needs --experimental-cluster/,
-  ],
-  [
     'comparisons of compactions without a pause',
     ['--experimental-cluster', '--compact-hash-check-time=0s'],
     /^--compact-hash-check-time must be longer than 0s/,
@@ -167,11 +162,6 @@ const refused: readonly [name: string, argv: readonly string[], message: RegExp]
   ],
   ['a log level of nobody', ['--log-level=loud'], /--log-level must be one of debug, info, .* not "loud"/],
   [
-    'more members than one',
-    ['--initial-cluster=default=http://localhost:2380,other=http://localhost:3380'],
-    /needs --experimental-cluster: it is new/,
-  ],
-  [
     'a cluster without this member',
     ['--initial-cluster=other=http://localhost:2380'],
     /does not match --name/,
@@ -186,7 +176,7 @@ const refused: readonly [name: string, argv: readonly string[], message: RegExp]
     ['--initial-cluster=http://localhost:2380'],
     /is not name=peer-url/,
   ],
-  ['joining a cluster', ['--initial-cluster-state=existing'], /needs --experimental-cluster/],
+  ['joining a cluster without its members', ['--initial-cluster-state=existing'], /needs the members of that cluster/],
   [
     'a state that is none',
     ['--initial-cluster-state=old'],
@@ -199,6 +189,15 @@ for (const [name, argv, message] of refused) {
     assert.throws(() => configOf(...argv), { name: 'ConfigError', message });
   });
 }
+
+test('the peer port is opened only for other members, or when asked', () => {
+  const opensPort = (...argv: string[]) => buildNodeConfig(parseSettings(argv, {})).peers !== undefined;
+  assert.ok(opensPort('--initial-cluster=a=http://a:1,b=http://b:1'));
+  assert.ok(opensPort('--discovery-srv=etcd.test'));
+  assert.ok(opensPort('--experimental-cluster'));
+  assert.ok(!opensPort());
+  assert.ok(!opensPort('--initial-cluster=a=http://a:1, a=http://a:2'), 'one member with two URLs');
+});
 
 test('a member that has run before ignores the settings for a new cluster', () => {
   const flags = ['--initial-cluster-state=existing', '--initial-cluster=a=http://a:1,b=http://b:1'];

@@ -84,7 +84,7 @@ test('a flag without effect is reported, unless it has its default', () => {
   const notes = (...argv: string[]) => parseSettings(argv, {}).notes;
   assert.deepEqual(notes('--peer-client-cert-auth=false', '--metrics=basic', '--strict-reconfig-check'), []);
   assert.deepEqual(notes('--peer-cert-file=/p.crt'), [
-    '--peer-cert-file has no effect: etcdscope node runs a cluster of one member, and opens no peer port, without --experimental-cluster',
+    '--peer-cert-file has no effect: a single member opens its peer port only with --experimental-cluster',
   ]);
   const taken = parseSettings(['--unsafe-no-fsync=false'], { ETCD_UNSAFE_NO_FSYNC: 'true' });
   assert.deepEqual(taken.notes, [], 'the flag takes back what the variable asked for');
