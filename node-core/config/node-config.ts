@@ -4,6 +4,7 @@ import { type AutoCompaction, parseAutoCompaction } from './auto-compaction.js';
 import { ConfigError } from './errors.js';
 import { type FeatureGates, parseFeatureGates } from './feature-gates.js';
 import { flags } from './flags.js';
+import { hasPeers } from './has-peers.js';
 import type { Settings } from './setting.js';
 import {
   type CertificateFiles,
@@ -12,7 +13,6 @@ import {
   type TlsSettings,
 } from './tls-settings.js';
 import { type ListenUrl, requireAddresses } from './urls.js';
-import { hasPeers } from './has-peers.js';
 import { Values } from './values.js';
 
 /** The checked configuration of a member. */

@@ -6,8 +6,7 @@ import { findInertFlag, type InertFlag } from './inert-flags.js';
 import { findGateOfOldFlag, findPlainName, findRemovalReason } from './old-flags.js';
 import type { Setting, Settings } from './setting.js';
 
-const withoutPeers =
-  'a single member opens its peer port only with --experimental-cluster';
+const withoutPeers = 'a single member opens its peer port only with --experimental-cluster';
 
 /** Returns the type of a flag's value, for present and older names. Undefined if there is no such flag. */
 export function flagKind(name: string): FlagKind | undefined {

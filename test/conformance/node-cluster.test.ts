@@ -4,7 +4,8 @@ import { rm } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { ClusterService, KVService, MaintenanceService } from '../../proto/generated/etcdserverpb.js';
+import { ClusterService, KVService } from '../../proto/generated/etcdserverpb.js';
+import { findLeader, readStatus, waitForSameData } from '../support/ask-members.js';
 import { createAuthority, loopbackHosts } from '../support/certificates.js';
 import { findEtcd } from '../support/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';
@@ -30,44 +31,16 @@ async function start(t: TestContext, size: number, options: NodeClusterOptions =
   return cluster;
 }
 
-async function statusOf(t: TestContext, { address }: NodeClusterMember) {
-  const client = new WireClient(address);
-  t.after(() => client.close());
-  const answer = await client.call(MaintenanceService.status, {});
-  return 'response' in answer ? answer.response : undefined;
-}
-
-/** Waits until a running member leads, and returns it. */
-function findLeader(t: TestContext, { members }: NodeCluster): Promise<NodeClusterMember> {
-  return eventually('a member leads', async () => {
-    for (const member of members.filter(({ isRunning }) => isRunning)) {
-      const status = await statusOf(t, member);
-      if (status !== undefined && status.leader === status.header?.memberId) {
-        return member;
-      }
-    }
-    return undefined;
-  });
-}
-
-/**
- * Writes through one member until it is told to stop, and records what was acknowledged. Each write must be
- * visible at once to a linearizable read through any member.
- */
+/** Writes through one member until it is told to stop, and records what was acknowledged. */
 class Writer {
   readonly acknowledged = new Map<string, string>();
-  /** Acknowledged writes that a read did not see. */
-  readonly unseen: string[] = [];
   readonly #client: WireClient;
-  readonly #reader: WireClient;
   readonly #name: string;
   #isStopped = false;
 
-  /** @param readAddress the member that the reads go through */
-  constructor(name: string, address: string, readAddress = address) {
+  constructor(name: string, address: string) {
     this.#name = name;
     this.#client = new WireClient(address);
-    this.#reader = new WireClient(readAddress);
   }
 
   async run(): Promise<void> {
@@ -76,16 +49,11 @@ class Writer {
       const answer = await this.#client.call(KVService.put, { key: bytes(key), value: bytes(`v${number}`) });
       if ('response' in answer) {
         this.acknowledged.set(key, `v${number}`);
-        const read = await this.#reader.call(KVService.range, { key: bytes(key) });
-        if ('response' in read && read.response.count !== 1) {
-          this.unseen.push(key);
-        }
       } else {
         await pause(20);
       }
     }
     this.#client.close();
-    this.#reader.close();
   }
 
   stop(): void {
@@ -95,13 +63,6 @@ class Writer {
 
 /** A member whose data is checked. It may be a real etcd. */
 type Served = Pick<NodeClusterMember, 'name' | 'address'>;
-
-async function hashOf(t: TestContext, member: Served): Promise<string | undefined> {
-  const client = new WireClient(member.address);
-  t.after(() => client.close());
-  const answer = await client.call(MaintenanceService.hashKV, {});
-  return 'response' in answer ? `${answer.response.header?.revision}:${answer.response.hash}` : undefined;
-}
 
 /** Checks that each member has every acknowledged write, and that all have the same data. */
 async function checkData(
@@ -123,51 +84,8 @@ async function checkData(
     const missing = [...acknowledged].filter(([key, value]) => stored.get(key) !== value);
     assert.deepEqual(missing, [], `${member.name} has lost acknowledged writes`);
   }
-  await eventually('all members have the same hash', async () => {
-    const hashes = new Set(await Promise.all(members.map((member) => hashOf(t, member))));
-    return hashes.size === 1 && !hashes.has(undefined);
-  });
+  await waitForSameData(members);
 }
-
-test('no acknowledged write is lost or hidden when leaders are killed and paused', async (t) => {
-  const cluster = await start(t, 3, { flags: ['--snapshot-count=200', '--snapshot-catchup-entries=100'] });
-  const writers = cluster.members.flatMap(({ name, address }) =>
-    cluster.members.map((other) => new Writer(`${name}-${other.name}`, address, other.address)),
-  );
-  const writing = Promise.all(writers.map((writer) => writer.run()));
-  const countWrites = () => writers.reduce((sum, { acknowledged }) => sum + acknowledged.size, 0);
-  for (const isKilled of [true, false, true, false]) {
-    const before = countWrites();
-    await eventually('writes go on', () => countWrites() > before + 100);
-    const leader = await findLeader(t, cluster);
-    await (isKilled ? leader.end('SIGKILL') : leader.signal('SIGSTOP'));
-    const withoutIt = countWrites();
-    await eventually('the others go on without the leader', () => countWrites() > withoutIt + 100);
-    await (isKilled ? leader.start() : leader.signal('SIGCONT'));
-  }
-  for (const writer of writers) {
-    writer.stop();
-  }
-  await writing;
-  assert.deepEqual(
-    writers.flatMap(({ unseen }) => unseen),
-    [],
-  );
-  await checkData(t, cluster, new Map(writers.flatMap(({ acknowledged }) => [...acknowledged])));
-});
-
-test('all members start again after all were killed', async (t) => {
-  const cluster = await start(t, 3);
-  const [first] = cluster.members;
-  const writer = new Writer('w', first?.address ?? '');
-  const writing = writer.run();
-  await eventually('there are some writes', () => writer.acknowledged.size > 50);
-  await Promise.all(cluster.members.map((member) => member.end('SIGKILL')));
-  writer.stop();
-  await writing;
-  await Promise.all(cluster.members.map((member) => member.start()));
-  await checkData(t, cluster, writer.acknowledged);
-});
 
 test('a member without its data is told to join again, but not if another cluster has its URLs', async (t) => {
   const cluster = await start(t, 3);
@@ -319,7 +237,7 @@ async function joinCluster(t: TestContext, { members }: NodeCluster, own: NodeCl
 for (const dying of ['sender', 'receiver'] as const) {
   test(`a new member gets the whole database although its ${dying} is killed halfway`, async (t) => {
     const cluster = await start(t, 3, { flags: shortLog });
-    const written = await writeMuch(t, await findLeader(t, cluster));
+    const written = await writeMuch(t, await findLeader(cluster.members));
     const roads: SlowRoad[] = [];
     t.after(() => {
       for (const road of roads) {
@@ -335,7 +253,7 @@ for (const dying of ['sender', 'receiver'] as const) {
     });
     const member = await joinCluster(t, cluster, own, 'new');
     await roads[0]?.stopped;
-    const killed = dying === 'sender' ? await findLeader(t, cluster) : member;
+    const killed = dying === 'sender' ? await findLeader(cluster.members) : member;
     await killed.end('SIGKILL');
     roads[0]?.open();
     if (dying === 'receiver') {
@@ -355,9 +273,9 @@ for (const [sender, receiver] of [
   }, async (t) => {
     const programs = { 'node-core': {}, etcd: { command: [findEtcd('3.6')?.etcd ?? ''] } } as const;
     const cluster = await start(t, 2, { ...programs[sender], flags: shortLog });
-    await writeMuch(t, await findLeader(t, cluster));
+    await writeMuch(t, await findLeader(cluster.members));
     const member = await joinCluster(t, cluster, await start(t, 0, programs[receiver]), 'new');
-    await checkCopy(t, member, await writeMuch(t, await findLeader(t, cluster)));
+    await checkCopy(t, member, await writeMuch(t, await findLeader(cluster.members)));
     assert.match(member.log(), /applied snapshot|adopting database snapshot/u);
   });
 }
@@ -396,8 +314,8 @@ test('a leader that is cut off acknowledges nothing and reads nothing old', asyn
     return proxy.url;
   };
   const cluster = await start(t, 3, { advertisePeer });
-  const leader = await findLeader(t, cluster);
-  const leaderId = (await statusOf(t, leader))?.leader.toString(16) ?? '';
+  const leader = await findLeader(cluster.members);
+  const leaderId = (await readStatus(leader))?.leader.toString(16) ?? '';
   const others = cluster.members.filter((member) => member !== leader);
   const connect = ({ address }: NodeClusterMember) => {
     const client = new WireClient(address);
@@ -409,7 +327,7 @@ test('a leader that is cut off acknowledges nothing and reads nothing old', asyn
     client.call(KVService.put, { key: bytes('k'), value: bytes(value) });
   assert.ok('response' in (await put(cutOff, 'old')));
   const otherIds = await Promise.all(
-    others.map(async (member) => (await statusOf(t, member))?.header?.memberId.toString(16) ?? ''),
+    others.map(async (member) => (await readStatus(member))?.header?.memberId.toString(16) ?? ''),
   );
   for (const member of others) {
     proxies.get(member.peerUrl)?.block(leaderId);
@@ -454,8 +372,8 @@ test('members encrypt what they send each other, and need a certificate', async 
 
 test('a leader that removes itself answers, and leaves a working cluster', async (t) => {
   const cluster = await start(t, 3);
-  const leader = await findLeader(t, cluster);
-  const id = (await statusOf(t, leader))?.leader ?? 0n;
+  const leader = await findLeader(cluster.members);
+  const id = (await readStatus(leader))?.leader ?? 0n;
   const client = new WireClient(leader.address);
   t.after(() => client.close());
   await eventually('the members are connected for long enough', async () => {

@@ -1,5 +1,6 @@
-import { KVService, MaintenanceService, type StatusResponse } from '../../../proto/generated/etcdserverpb.js';
+import { KVService } from '../../../proto/generated/etcdserverpb.js';
 import { WireClient } from '../../conformance/wire-client.js';
+import { readStatus } from '../../support/ask-members.js';
 import { type EtcdVersion, etcdVersions, findEtcd } from '../../support/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
 import {
@@ -86,20 +87,13 @@ export function portOf({ address }: NodeClusterMember): number {
 function findLeader({ members }: NodeCluster): Promise<NodeClusterMember> {
   return eventually('all members follow one leader', async () => {
     const running = members.filter(({ isRunning }) => isRunning);
-    const statuses = await Promise.all(running.map(askStatus));
+    const statuses = await Promise.all(running.map(readStatus));
     const [first] = statuses;
     const agree = first !== undefined && statuses.every((status) => status?.leader === first.leader);
     return agree
       ? running[statuses.findIndex((status) => status?.header?.memberId === first.leader)]
       : undefined;
   });
-}
-
-async function askStatus({ address }: NodeClusterMember): Promise<StatusResponse | undefined> {
-  const client = new WireClient(address);
-  const answer = await client.call(MaintenanceService.status, {});
-  client.close();
-  return 'response' in answer ? answer.response : undefined;
 }
 
 /** Counts the keys in a directory that one member holds by itself. Returns undefined while it does not answer. */

@@ -3,8 +3,9 @@ import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
-import { ClusterService, KVService, MaintenanceService } from '../../../proto/generated/etcdserverpb.js';
+import { ClusterService, KVService } from '../../../proto/generated/etcdserverpb.js';
 import { runProgram } from '../../e2e/run-program.js';
+import { waitForSameData } from '../../support/ask-members.js';
 import { haveEtcd } from '../../support/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
 import { type NodeCluster, type NodeClusterMember, startNodeCluster } from '../../support/node-cluster.js';
@@ -58,19 +59,6 @@ async function restore(
   const { code, stderr } = await runProgram(restored);
   assert.equal(code, 0, stderr);
 }
-
-async function hashOf({ address }: NodeClusterMember): Promise<string | undefined> {
-  return connect(address, async (client) => {
-    const answer = await client.call(MaintenanceService.hashKV, {});
-    return 'response' in answer ? `${answer.response.header?.revision}:${answer.response.hash}` : undefined;
-  });
-}
-
-const haveSameData = (members: readonly NodeClusterMember[]) =>
-  eventually('all members have the same hash', async () => {
-    const hashes = new Set(await Promise.all(members.map(hashOf)));
-    return hashes.size === 1 && !hashes.has(undefined);
-  });
 
 for (const [source, tool, flags] of [
   ['3.4', '3.4', []],
@@ -139,7 +127,7 @@ test('restored members form a cluster that outlives one of them, and takes in ot
     ),
   );
   await third.start();
-  await haveSameData(cluster.members);
+  await waitForSameData(cluster.members);
 
   const prepared = await cluster.prepareMember('m4');
   await eventually('the members are connected for long enough', () =>
@@ -150,11 +138,11 @@ test('restored members form a cluster that outlives one of them, and takes in ot
   );
   const names = cluster.members.map(({ name, peerUrl }) => `${name}=${peerUrl}`);
   const joined = await prepared.join([...names, `m4=${prepared.peerUrl}`].join());
-  await haveSameData([...cluster.members, joined]);
+  await waitForSameData([...cluster.members, joined]);
   await joined.end('SIGTERM');
   await joined.start();
   await put(joined.address, 'at the new one');
-  await haveSameData([...cluster.members, joined]);
+  await waitForSameData([...cluster.members, joined]);
 });
 
 test('a member without the data of the restored cluster is refused in a sentence', async (t) => {
@@ -188,7 +176,7 @@ test('a member without the data of the restored cluster is refused in a sentence
   await put(first.address, 'three');
   await restore(cluster, third, one);
   await third.start();
-  await haveSameData(cluster.members);
+  await waitForSameData(cluster.members);
 
   await second.end('SIGKILL');
   await restore(cluster, second, one);

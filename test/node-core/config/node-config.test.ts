@@ -176,7 +176,11 @@ const refused: readonly [name: string, argv: readonly string[], message: RegExp]
     ['--initial-cluster=http://localhost:2380'],
     /is not name=peer-url/,
   ],
-  ['joining a cluster without its members', ['--initial-cluster-state=existing'], /needs the members of that cluster/],
+  [
+    'joining a cluster without its members',
+    ['--initial-cluster-state=existing'],
+    /needs the members of that cluster/,
+  ],
   [
     'a state that is none',
     ['--initial-cluster-state=old'],
