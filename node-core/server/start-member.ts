@@ -1,13 +1,9 @@
-import type { RunBcrypt } from '../auth/bcrypt-job.js';
 import { Passwords } from '../auth/passwords.js';
 import { createTokenProvider } from '../auth/token-scheme.js';
 import type { TokenProvider } from '../auth/types.js';
 import { usualMaxLearners } from '../membership/cluster.js';
-import { formatId } from '../membership/member-id.js';
 import { defaultMvccOptions } from '../mvcc/store.js';
-import type { Entropy } from '../ports/entropy.js';
 import { errorMessage } from '../ports/error-message.js';
-import { pause } from '../ports/pause.js';
 import { Turns } from '../ports/turns.js';
 import { createRaftNode } from '../raft/node.js';
 import type { RaftNode } from '../raft/types.js';
@@ -17,16 +13,12 @@ import { Quota } from './apply/quota.js';
 import { countSlowApply } from './apply/slow-apply.js';
 import { SpaceGuard } from './apply/space-guard.js';
 import { Cooperation } from './cluster/cooperation.js';
-import type { PeerSettings } from './cluster/peer-network.js';
-import {
-  DataDirectoryError,
-  type MemberFailedError,
-  MemberRemovedError,
-  toMemberFailedError,
-} from './errors.js';
+import { toMemberFailedError } from './errors.js';
+import { FirstSteps } from './first-steps.js';
 import type { Member } from './member.js';
-import { type AuthSettings, MemberAuth } from './member-auth.js';
+import { MemberAuth } from './member-auth.js';
 import { openState } from './open-state.js';
+import { requireOwnData } from './own-data.js';
 import { Leadership } from './proposals/leadership.js';
 import { LogCompaction } from './proposals/log-compaction.js';
 import { Proposals } from './proposals/proposals.js';
@@ -34,52 +26,15 @@ import { RaftDriver } from './proposals/raft-driver.js';
 import { RequestIds } from './proposals/request-ids.js';
 import { RetryingWal } from './proposals/retrying-wal.js';
 import { RunningMember } from './running-member.js';
+import type { MemberFailure, StartOptions } from './start-options.js';
 import type { MemberState } from './state.js';
-import { type MemberStorage, openStorage, type StorageOptions } from './storage.js';
-import { AutoCompaction, type AutoCompactionRule } from './upkeep/auto-compaction.js';
+import { type MemberStorage, openStorage } from './storage.js';
+import { AutoCompaction } from './upkeep/auto-compaction.js';
 import { LeaseCheckpoints, leaseCheckpointEveryMs } from './upkeep/lease-checkpoints.js';
 import { LeaseExpiry } from './upkeep/lease-expiry.js';
 import { OwnProposals } from './upkeep/own-proposals.js';
 import { WatchProgress } from './upkeep/watch-progress.js';
-import { etcdClusterVersion, etcdVersion } from './version.js';
-
-export interface StartOptions extends StorageOptions {
-  readonly clientUrls: readonly string[];
-  /** 0 means etcd's default, and a negative number means no limit. */
-  readonly quotaBytes: number;
-  readonly maxRequestBytes: number;
-  readonly snapshotCount: number;
-  readonly heartbeatMs: number;
-  readonly electionMs: number;
-  readonly watchProgressMs: number;
-  /** Asks for pre-votes before an election. The default is true, as in etcd. */
-  readonly preVote?: boolean;
-  /** Entries that stay in memory behind a snapshot. */
-  readonly catchUpEntries?: number;
-  /** Without a rule, the history grows until a client compacts it. */
-  readonly autoCompaction?: AutoCompactionRule | undefined;
-  /** Writes the remaining time of long leases to the log, so that a restart does not renew them. */
-  readonly leaseCheckpoints?: boolean;
-  /** Minimum of free bytes in the database for a defragmentation before serving; 0 means never. */
-  readonly bootstrapDefragBytes?: number;
-  /** Runs with other members. Without it, the member runs alone and opens no peer port. */
-  readonly peers?: PeerSettings | undefined;
-  readonly auth: AuthSettings;
-  /** Hashes passwords. The default is a separate thread. */
-  readonly runBcrypt?: RunBcrypt;
-  readonly entropy: Entropy;
-  /** Runs an action after the events of this turn of the event loop. */
-  readonly nextTurn: (action: () => void) => void;
-  /** Called when the member has stopped by itself, to protect its data or because the others do without it. */
-  readonly onFailure: (error: MemberFailure) => void;
-  /**
-   * Called when the leader has replaced the data of the running member. It has stopped, and must be started
-   * again.
-   */
-  readonly onReplaced?: () => void;
-}
-
-type MemberFailure = MemberFailedError | MemberRemovedError | DataDirectoryError;
+import { etcdVersion } from './version.js';
 
 export interface StartedMember {
   readonly member: Member;
@@ -101,12 +56,6 @@ const smallBucketsBytes = 8 * 4096;
 const maxInflightMessages = 512;
 /** Bounds the memory for a peer that is slow to answer. */
 const maxInflightBytes = 64 << 20;
-
-/** etcd 3.5 refuses to start on data of a later cluster version. This one stays, so that it can go back there. */
-const keptClusterVersion = '3.5.0';
-
-/** As in etcd, a member answers after this time even if it has found no leader. */
-const longestWaitForLeaderMs = 5_000;
 
 /** Timeout of a request: etcd's 5 s, plus the time for two elections. */
 const requestTimeoutMs = ({ electionMs }: StartOptions) => 5_000 + 2 * electionMs;
@@ -203,7 +152,7 @@ class MemberAssembly {
     });
     this.#ids = new RequestIds(log.identity.memberId, clock);
     this.#quota = new Quota(options.quotaBytes, () => Math.max(0, backend.sizeBytes - smallBucketsBytes));
-    this.#requireMembership();
+    requireOwnData(options, log, this.#state.cluster);
     const node = this.#createNode();
     this.#proposals = this.#createProposals();
     this.#auth = this.#createAuth(tokens);
@@ -247,101 +196,22 @@ class MemberAssembly {
 
   /** @returns undefined when the leader has replaced the member's data */
   async start(): Promise<Member | undefined> {
-    const { logger } = this.#options;
-    const { identity, torn, leaving } = this.#storage.log;
-    logger('info', 'starting etcd server', {
-      'local-member-id': formatId(identity.memberId),
-      'cluster-id': formatId(identity.clusterId),
-      revision: this.#state.store.revision,
-      'applied-index': this.#state.store.applied.index,
+    const steps = new FirstSteps({
+      options: this.#options,
+      storage: this.#storage,
+      state: this.#state,
+      driver: this.#driver,
+      own: this.#own,
+      others: this.#others,
+      elected: this.#elected.promise,
     });
-    if (torn !== undefined) {
-      logger('warn', 'repaired the end of the WAL', { file: torn.file, offset: torn.offset });
-    }
-    if (leaving.length > 0) {
-      logger('warn', 'forcing a new cluster: all other members leave it', {
-        'removed-members': leaving.map(formatId),
-      });
-    }
-    await this.#defragmentFirst();
-    await Promise.race([this.#begin(), this.#failed.promise, this.#replaced.promise]);
+    await steps.prepare();
+    await Promise.race([steps.begin(), this.#failed.promise, this.#replaced.promise]);
     if (this.#isReplaced) {
       return undefined;
     }
     this.#replaced.promise.then(() => this.#options.onReplaced?.());
     return this.#member;
-  }
-
-  /** Defragments before serving, as etcd does, if that is configured and frees enough space. */
-  async #defragmentFirst(): Promise<void> {
-    const { bootstrapDefragBytes = 0, logger } = this.#options;
-    const { backend } = this.#storage;
-    if (bootstrapDefragBytes <= 0) {
-      return;
-    }
-    const freeBytes = backend.sizeBytes - backend.sizeInUseBytes;
-    const fields = { 'free-bytes': freeBytes, 'threshold-bytes': bootstrapDefragBytes };
-    if (freeBytes < bootstrapDefragBytes) {
-      logger('info', 'Skipping defragmentation', fields);
-      return;
-    }
-    logger('info', 'defragmenting before serving', fields);
-    await backend.defragment();
-  }
-
-  async #begin(): Promise<void> {
-    await this.#others?.open();
-    await this.#driver.start();
-    if (this.#others !== undefined && !this.#isOnlyVoter()) {
-      await Promise.race([this.#publish(), pause(this.#options.clock, longestWaitForLeaderMs)]);
-      return;
-    }
-    if (!this.#isOnlyVoter()) {
-      throw new DataDirectoryError(
-        `${this.#options.dataDirectory} belongs to a cluster of several members: start it with its --initial-cluster, or with --experimental-cluster. ` +
-          'If the others are stopped for good, --force-new-cluster removes them',
-      );
-    }
-    this.#driver.runOnNode((node) => node.campaign());
-    await this.#elected.promise;
-    await this.#publish();
-    if (this.#state.cluster.version !== keptClusterVersion) {
-      await this.#insist('failed to update the cluster version', () =>
-        this.#own.setClusterVersion(etcdClusterVersion),
-      );
-    }
-  }
-
-  /** @throws MemberRemovedError if the cluster has removed this member */
-  #requireMembership(): void {
-    const { memberId } = this.#storage.log.identity;
-    if (this.#state.cluster.isRemoved(memberId)) {
-      throw new MemberRemovedError(memberId, this.#options.dataDirectory);
-    }
-  }
-
-  #isOnlyVoter(): boolean {
-    const voters = this.#state.cluster.confState?.voters ?? [];
-    return voters.length === 1 && voters[0] === this.#storage.log.identity.memberId;
-  }
-
-  #publish(): Promise<void> {
-    return this.#insist('failed to publish local member to cluster through raft', () =>
-      this.#own.publishMember(),
-    );
-  }
-
-  /** Proposes until it succeeds, however long that takes without a leader or on a slow disk. */
-  async #insist(complaint: string, propose: () => Promise<void>): Promise<void> {
-    while (!this.#driver.isStopped) {
-      try {
-        await propose();
-        return;
-      } catch (error) {
-        this.#options.logger('warn', complaint, { error: errorMessage(error) });
-        await pause(this.#options.clock, this.#options.electionMs);
-      }
-    }
   }
 
   async stop(): Promise<void> {

@@ -4,11 +4,8 @@ import type { Disk, DiskFile } from '../../../node-core/ports/disk.js';
 import { realClock } from '../../../node-core/ports/real-clock.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
 import { realEntropy } from '../../../node-core/ports/real-entropy.js';
-import {
-  type StartedMember,
-  type StartOptions,
-  startMember,
-} from '../../../node-core/server/start-member.js';
+import { type StartedMember, startMember } from '../../../node-core/server/start-member.js';
+import type { StartOptions } from '../../../node-core/server/start-options.js';
 import { temporaryDirectory } from '../backend/temporary-backend.js';
 
 /** A member in this process with its own directory, but without a port. */
