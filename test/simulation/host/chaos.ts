@@ -13,6 +13,15 @@ export interface Target {
 
 export type Fault<T extends Target> = (target: T) => void;
 
+/** The speed of a clock, and the milliseconds by which its time of day is set wrong. */
+const clockErrors = [
+  [0.5, 3_600_000],
+  [0.9, -5_000],
+  [1, 0],
+  [1.1, 5_000],
+  [2, -3_600_000],
+] as const;
+
 /** Makes hosts and network fail, until it is ended. */
 export class Chaos<T extends Target> {
   readonly #agenda: Agenda;
@@ -44,7 +53,8 @@ export class Chaos<T extends Target> {
       () => this.#partition(),
       () => this.#changeWeather(),
       ({ host }) => {
-        host.clock.rate = this.#random.pick([0.5, 0.9, 1, 1.1, 2]);
+        [host.clock.rate, host.clock.wallOffsetMs] =
+          this.#random.pick<readonly [number, number]>(clockErrors);
       },
       ({ host }) => {
         host.maxSyncMs = this.#random.pick([1, 5, 50, 2_000]);
@@ -96,6 +106,7 @@ export class Chaos<T extends Target> {
     this.#network.faults = calm;
     for (const { host } of this.#targets()) {
       host.clock.rate = 1;
+      host.clock.wallOffsetMs = 0;
       host.maxSyncMs = 5;
     }
   }

@@ -9,6 +9,8 @@ export class HostClock {
   #rate = 1;
   /** The highest rate so far. */
   topRate = 1;
+  /** Error of the time of day. Durations do not depend on it. */
+  wallOffsetMs = 0;
   /** Time on the clock when the present rate began. */
   #shownMs = 0;
   #sinceMs = 0;
@@ -34,7 +36,7 @@ export class HostClock {
   }
 
   get wallMs(): number {
-    return startMs + Math.floor(this.nowMs);
+    return startMs + this.wallOffsetMs + Math.floor(this.nowMs);
   }
 
   /** Runs an action once the clock shows a later time. */
