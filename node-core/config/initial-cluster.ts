@@ -21,6 +21,12 @@ export function readInitialCluster(config: NodeConfig): InitialCluster {
   const cluster = text === '' ? new Map([[name, [...advertisePeerUrls]]]) : parseMembers(text);
   const own = [...(cluster.get(name) ?? [])].sort();
   const advertised = [...advertisePeerUrls].sort();
+  const surplus = own.filter((url) => !advertised.includes(url));
+  if (surplus.length > 0 && surplus.length < own.length) {
+    throw new ConfigError(
+      `--initial-cluster also has the name ${name} for ${surplus.join()}: give each member its own name, or add that URL to --initial-advertise-peer-urls`,
+    );
+  }
   if (own.join() !== advertised.join()) {
     const expected = advertised.map((url) => `${name}=${url}`).join();
     throw new ConfigError(

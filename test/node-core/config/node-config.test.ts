@@ -162,6 +162,11 @@ const refused: readonly [name: string, argv: readonly string[], message: RegExp]
   ],
   ['a log level of nobody', ['--log-level=loud'], /--log-level must be one of debug, info, .* not "loud"/],
   [
+    'two members with one name',
+    ['--initial-cluster=default=http://localhost:2380,default=http://localhost:3380'],
+    /also has the name default for http:\/\/localhost:3380: give each member its own name/,
+  ],
+  [
     'a cluster without this member',
     ['--initial-cluster=other=http://localhost:2380'],
     /does not match --name/,
