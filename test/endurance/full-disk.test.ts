@@ -6,12 +6,15 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
+import { KVService } from '../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../source/client/api.js';
 import { clientOf } from '../client/connect.js';
+import { askMember, findLeader, waitForSameData } from '../support/ask-members.js';
 import { bundle } from '../support/bundle.js';
 import { skip } from '../support/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';
 import { freePorts } from '../support/free-ports.js';
+import { nodeCoreCommand, startNodeCluster } from '../support/node-cluster.js';
 
 const run = promisify(execFile);
 
@@ -78,7 +81,7 @@ async function fill({ kv }: EtcdClient): Promise<number> {
 
 test('a member with a full disk keeps running, continues when there is space, loses nothing, and can be stopped', async (t) => {
   if (!(await canMount())) {
-    skip(t, 'this system lets nobody mount a file system of his own');
+    skip(t, 'this system does not let users mount a file system');
     return;
   }
   const { child, client, ballast } = await startOnSmallDisk(t);
@@ -108,6 +111,32 @@ test('a member with a full disk keeps running, continues when there is space, lo
   child.kill('SIGTERM');
   const [, signal] = await once(child, 'exit');
   assert.equal(signal, null, 'it ends by itself while the disk is full again');
+});
+
+test('the others go on while the disk of the leader is full, and it catches up when there is space', async (t) => {
+  if (!(await canMount())) {
+    skip(t, 'this system does not let users mount a file system');
+    return;
+  }
+  const mountPoint = await mkdtemp(path.join(tmpdir(), 'etcdscope-full-'));
+  const { members, stop } = await startNodeCluster(3, {
+    command: ['unshare', '-rm', 'bash', '-c', onSmallDisk, mountPoint, ...nodeCoreCommand],
+    flags: [`--data-dir=${path.join(mountPoint, 'data')}`],
+  });
+  t.after(() => stop().then(() => rmdir(mountPoint)));
+  const leader = await findLeader(members);
+  const other = members.find((member) => member !== leader);
+  assert.ok(other !== undefined);
+  const put = () => askMember(other, KVService.put, { key: Buffer.from('key'), value });
+  const ballast = path.join(`/proc/${leader.pid}/root`, mountPoint, 'ballast');
+  await takeRest(ballast);
+  await eventually('the leader reports its full disk', async () => {
+    await put();
+    return leader.log().includes('is full: free space on it');
+  });
+  await eventually('the others take a write', put);
+  await rm(ballast);
+  await waitForSameData(members);
 });
 
 function canMount(): Promise<boolean> {
