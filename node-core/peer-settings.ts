@@ -10,6 +10,7 @@ import { openTls } from './config/open-tls.js';
 import { type DataOrigin, foundedOrigin, readOrigin } from './import/data-origin.js';
 import type { RestoredCluster } from './import/import-database.js';
 import { type FoundingCluster, foundingCluster } from './membership/founding-cluster.js';
+import { describeReplacement } from './membership/replacement.js';
 import { type FoundCluster, findCluster, findOwnId, JoinError } from './peers/find-cluster.js';
 import { openPeerListener, type PeerListener } from './peers/listener.js';
 import { createPeerClient, type PeerClient } from './peers/peer-client.js';
@@ -154,9 +155,6 @@ function refuseSecondStart(found: FoundCluster | undefined, founding: FoundingCl
     );
   }
 }
-
-const describeReplacement = (id: bigint): string =>
-  `\`etcdctl member remove ${id.toString(16)}\`, \`etcdctl member add\`, then start with --initial-cluster-state existing`;
 
 /** Options of the connections to peers. Without a CA, self-signed certificates are not checked. */
 function connectionOptions(

@@ -1,5 +1,6 @@
 import { ConfState, type Message, MessageType, type Snapshot } from '../../proto/generated/raftpb.js';
 import { type Configuration, fromConfState, isMember } from './configuration.js';
+import { LostEntriesError } from './invariant.js';
 import { restoreConfiguration } from './membership.js';
 import type { Raft } from './raft.js';
 import { snapshotPoint } from './snapshot-point.js';
@@ -56,6 +57,9 @@ function handleAppend(raft: Raft, { from: to, index, logTerm, entries, commit }:
 }
 
 function handleHeartbeat(raft: Raft, { from: to, commit, context }: Message): void {
+  if (commit > raft.log.lastIndex()) {
+    throw new LostEntriesError(raft.id, raft.log.lastIndex(), commit);
+  }
   raft.log.commitTo(commit);
   raft.send({ to, type: MessageType.MsgHeartbeatResp, context });
 }

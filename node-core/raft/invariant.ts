@@ -3,6 +3,16 @@ export class InvariantError extends Error {
   override readonly name = 'InvariantError';
 }
 
+/** The leader counts on entries that this member has acknowledged, and its log no longer has them. */
+export class LostEntriesError extends InvariantError {
+  readonly memberId: bigint;
+
+  constructor(memberId: bigint, lastIndex: number, acknowledged: number) {
+    super(`its log ends at entry ${lastIndex}, but it has acknowledged entry ${acknowledged} before`);
+    this.memberId = memberId;
+  }
+}
+
 /**
  * Stops the member when a rule is broken, in production too. `rule` says what must hold, `values` what was
  * found.

@@ -1,5 +1,7 @@
 import type { MembershipFailure } from '../membership/cluster.js';
+import { describeReplacement } from '../membership/replacement.js';
 import { errorMessage } from '../ports/error-message.js';
+import { LostEntriesError } from '../raft/invariant.js';
 
 /** Failures of requests, named as in etcd's server. rpc/errors.ts has their texts for clients. */
 export type RequestFailure =
@@ -39,7 +41,10 @@ export class MemberFailedError extends Error {
 }
 
 export function toMemberFailedError(cause: unknown): MemberFailedError {
-  const reason = errorMessage(cause);
+  const reason =
+    cause instanceof LostEntriesError
+      ? `${cause.message}. Its data directory may be an old copy: use the newest one, or replace the member: ${describeReplacement(cause.memberId)}`
+      : errorMessage(cause);
   return new MemberFailedError(`the member stopped to protect its data: ${reason}`, { cause });
 }
 

@@ -3,6 +3,7 @@ import { errorMessage } from '../ports/error-message.js';
 import { pause } from '../ports/pause.js';
 import type { Cooperation } from './cluster/cooperation.js';
 import { DataDirectoryError } from './errors.js';
+import { requireOwnData } from './own-data.js';
 import type { RaftDriver } from './proposals/raft-driver.js';
 import type { StartOptions } from './start-options.js';
 import type { MemberState } from './state.js';
@@ -73,11 +74,13 @@ export class FirstSteps {
     await backend.defragment();
   }
 
-  /** Starts Raft. Resolves when the member can serve. @throws DataDirectoryError */
+  /** Starts Raft. Resolves when the member can serve. @throws DataDirectoryError, MemberRemovedError */
   async begin(): Promise<void> {
-    const { options, state, others, driver, own, elected } = this.#parts;
+    const { options, storage, state, others, driver, own, elected } = this.#parts;
     await others?.open();
     await driver.start();
+    // The members of a restored snapshot are only known once its log is applied.
+    requireOwnData(options, storage.log, state.cluster);
     if (others !== undefined && !this.#isOnlyVoter()) {
       await Promise.race([this.#publish(), pause(options.clock, longestWaitForLeaderMs)]);
       return;

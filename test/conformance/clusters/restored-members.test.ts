@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { rm } from 'node:fs/promises';
+import { cp, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
@@ -160,6 +160,9 @@ test('a member without the data of the restored cluster is refused in a sentence
   const [one = '', two = ''] = snapshots;
   await Promise.all(cluster.members.map((member) => member.end('SIGTERM')));
   await restore(cluster, first, one);
+  await rm(second.dataDirectory, { recursive: true });
+  await cp(first.dataDirectory, second.dataDirectory, { recursive: true });
+  await assert.rejects(second.start(), /has the data of m1 at .*, not of m2/u, 'one restore was copied');
   await restore(cluster, second, one);
   await Promise.all([first.start(), second.start()]);
   const refused = new RegExp(

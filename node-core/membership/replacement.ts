@@ -1,0 +1,3 @@
+/** Returns the steps that replace a member whose data cannot be used, for the end of a message. */
+export const describeReplacement = (id: bigint): string =>
+  `\`etcdctl member remove ${id.toString(16)}\`, \`etcdctl member add\`, then start on an empty directory with --initial-cluster-state existing`;
