@@ -148,7 +148,7 @@ export async function collectMembershipFacts(
   contextName: string,
 ): Promise<MembershipFacts> {
   const [look, log] = await Promise.all([collectPlanEvidence(ports), ports.readAuditLog()]);
-  const evidence = await addContacts(ports, await addHostReport(look, undefined, ports.readHost));
+  const evidence = await addMetrics(ports, await addHostReport(look, undefined, ports.readHost));
   const remembered = findRememberedMembers(log, evidence.clusterId ?? 0n);
   return { evidence, contextName, remembered };
 }
@@ -158,13 +158,16 @@ const heartbeatMs = 1_200;
 
 /**
  * Adds metrics if a voting member is silent. They show whether the others hear from it, and then it is not
- * lost.
+ * lost. Before etcd 3.6, they also have the quota that a new member needs.
  */
-async function addContacts(ports: MembershipPorts, evidence: ClusterEvidence): Promise<ClusterEvidence> {
-  if (findVoters(evidence).every(({ status }) => status.known)) {
-    return evidence;
-  }
+async function addMetrics(ports: MembershipPorts, evidence: ClusterEvidence): Promise<ClusterEvidence> {
   const metrics = new MetricsReader(ports);
+  if (findVoters(evidence).every(({ status }) => status.known)) {
+    const lacksQuota = findAnsweringMembers(evidence).some(
+      ({ status }) => status.quota.kind === 'not-reported',
+    );
+    return lacksQuota ? metrics.addMetrics(evidence) : evidence;
+  }
   const { members } = await metrics.addMetrics(evidence);
   if (!members.some((member) => member.metrics.known)) {
     return evidence;

@@ -13,6 +13,8 @@ export interface MemberAddress {
   readonly peerUrls: readonly string[];
   /** The URLs that the member advertises to clients. */
   readonly clientUrls: readonly string[];
+  /** The quota that running members report, or -1 for none. Undefined for etcd's default, and when it is not known. */
+  readonly quotaBytes?: number | undefined;
 }
 
 /**
@@ -20,7 +22,7 @@ export interface MemberAddress {
  * settings are known. Without one, the paths of certificates are `placeholder`s.
  */
 export function listSettings(
-  { name, peerUrls, clientUrls }: MemberAddress,
+  { name, peerUrls, clientUrls, quotaBytes }: MemberAddress,
   like: HostEtcd | undefined,
 ): readonly Setting[] {
   const known = like?.settings ?? new Map<string, string>();
@@ -39,6 +41,9 @@ export function listSettings(
     ['advertise-client-urls', clientUrls.join()],
     ['listen-client-urls', [...listenOn(clientUrls), ...listLoopbackUrls(clientUrls)].join()],
     ...shared.map(([flag, value]) => [flag, rename(value)] as const),
+    ...(quotaBytes === undefined || known.has('quota-backend-bytes')
+      ? []
+      : [['quota-backend-bytes', String(quotaBytes)] as const]),
     ...listMissingCertificates(peerUrls, 'peer-', known),
     ...listMissingCertificates(clientUrls, '', known),
   ];

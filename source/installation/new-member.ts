@@ -121,6 +121,9 @@ function describeEtcd(like: HostEtcd | undefined, { member, cluster, version }: 
     ...(isIncomplete
       ? [`# Write the paths of its certificates in place of ${placeholder}, as on the other members.`]
       : []),
+    ...(like?.settings === undefined
+      ? ['# Add the other flags of the running members, such as their timeouts.']
+      : []),
     ...(hidden.length === 0 ? [] : [`# Add these flags as on the other members: ${hidden.join(' ')}`]),
     ...formatEtcdCommand(settings),
     '# The same as variables, for the settings file of a service:',

@@ -1,3 +1,4 @@
+import { defaultQuotaBytes } from '../installation/installation.js';
 import { addsMembersItself, describeNewHost } from '../installation/new-member.js';
 import { formatCount, formatNumber } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
@@ -84,7 +85,12 @@ export function describeStart(
   );
   const [running] = findAnsweringMembers({ ...evidence, members: others });
   return describeNewHost(findHostEtcd(evidence), {
-    member: { name: member.name, peerUrls: [member.peerUrl], clientUrls },
+    member: {
+      name: member.name,
+      peerUrls: [member.peerUrl],
+      clientUrls,
+      quotaBytes: findQuotaFlag(evidence),
+    },
     cluster: [
       ...others.flatMap((each) => each.peerUrls.map((url) => `${each.name}=${url}`)),
       `${member.name}=${member.peerUrl}`,
@@ -92,6 +98,19 @@ export function describeStart(
     otherHost: hostOf(running?.member.peerUrls[0] ?? ''),
     version: running?.status.version,
   });
+}
+
+/**
+ * Returns the `--quota-backend-bytes` of a new member: the largest quota that a member reports, unless that is etcd's
+ * default. A member whose quota is smaller than the database raises NOSPACE, which stops the writes of all.
+ */
+export function findQuotaFlag(evidence: ClusterEvidence): number | undefined {
+  const quotas = findAnsweringMembers(evidence).map(({ status }) => status.quota);
+  if (quotas.some(({ kind }) => kind === 'none')) {
+    return -1;
+  }
+  const largest = Math.max(0, ...quotas.map((quota) => (quota.kind === 'reported' ? quota.bytes : 0)));
+  return largest === 0 || largest === defaultQuotaBytes ? undefined : largest;
 }
 
 /** Returns the host of a URL. */

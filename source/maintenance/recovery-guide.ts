@@ -22,7 +22,7 @@ import { commandsOf, findHostEtcd, findMemberOnHost } from '../triage/host.js';
 import { isQuorumLost, measureMargin } from '../triage/rules/quorum.js';
 import { nameSnapshot } from '../triage/rules/repair-commands.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../triage/typed-command.js';
-import { guessClientUrls, hostOf } from './new-member.js';
+import { findQuotaFlag, guessClientUrls, hostOf } from './new-member.js';
 
 /**
  * A guide for a cluster that has lost its quorum for good. It says what is left, and writes out each command.
@@ -304,7 +304,12 @@ function listKnownMembers(evidence: ClusterEvidence): readonly KnownMember[] {
 
 function toAddress(evidence: ClusterEvidence, { name, peerUrls, clientUrls }: MemberEvidence): MemberAddress {
   const [url = ''] = peerUrls;
-  return { name, peerUrls, clientUrls: clientUrls.length > 0 ? clientUrls : guessClientUrls(evidence, url) };
+  return {
+    name,
+    peerUrls,
+    clientUrls: clientUrls.length > 0 ? clientUrls : guessClientUrls(evidence, url),
+    quotaBytes: findQuotaFlag(evidence),
+  };
 }
 
 /** A step and its place in the guide. */

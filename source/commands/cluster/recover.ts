@@ -1,5 +1,6 @@
 import { collectEvidence } from '../../cluster/evidence.js';
 import { addHostReport } from '../../cluster/host-report.js';
+import { MetricsReader } from '../../cluster/metrics-reader.js';
 import { describeRecovery, type RecoveryGuide, recoveryLines } from '../../maintenance/recovery-guide.js';
 import type { Command } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
@@ -25,7 +26,8 @@ export const recoverCommand: Command = {
     withClient(invocation, async (client, { readHost, commandFlags }) => {
       const { io, flags } = invocation;
       const look = await collectEvidence(client, undefined, io.now, io.signal);
-      const evidence = await addHostReport(look, undefined, readHost);
+      const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
+      const evidence = await metrics.addMetrics(await addHostReport(look, undefined, readHost));
       const guide = describeRecovery(evidence, commandFlags);
       const isJson = parseOutputFormat(flags, 'simple') === 'json';
       await write(

@@ -5,6 +5,7 @@ import { runProgram, startProgram } from '../../e2e/run-program.js';
 import { openShell } from '../../e2e/shell.js';
 import { haveEtcd } from '../../support/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
+import { startEtcd } from '../../support/start-etcd.js';
 import { problemsIn, triage, triageOnHost } from '../../triage/run-triage.js';
 
 async function loseHost({ etcd }: MemberHosts, member: number): Promise<void> {
@@ -42,6 +43,28 @@ for (const version of ['3.4', '3.6', '3.7'] as const) {
     });
     assert.equal(again.code, 0, again.stderr);
     assert.equal(JSON.parse(again.stdout).outcome, 'needless');
+  });
+}
+
+for (const version of ['3.4', '3.6'] as const) {
+  test(`etcd ${version}: new members get the quota of the cluster, also where its files are not`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    const quota = '--quota-backend-bytes=8589934592';
+    const etcd = await startEtcd({ version, members: 2, flags: [quota] });
+    t.after(() => etcd.stop());
+    const endpoints = `--endpoints=${etcd.endpoints[0]}`;
+    await eventually('the plan of a new member names the quota', async () => {
+      const add = ['member', 'add', 'm3', 'http://127.0.0.1:2390', '--dry-run', '-w', 'json', endpoints];
+      return (await runProgram(add)).stdout.includes(quota);
+    });
+    await etcd.kill(1);
+    const guide = await eventually('the quorum is lost', async () => {
+      const { stdout } = await runProgram(['recover', endpoints, '--command-timeout=3s']);
+      return stdout.includes(quota) && stdout;
+    });
+    assert.equal(guide.split(quota).length - 1, 3, 'for the member that goes on, and for both restored ones');
   });
 }
 
