@@ -110,7 +110,7 @@ export function describeReset(etcd: HostEtcd | undefined, host: SurvivingHost): 
           ...(directory === undefined ? [['data-dir', unknownDirectory] as const] : []),
           ['force-new-cluster', 'true'],
         ]),
-        '# When this succeeds, stop it, and start it as before, without --force-new-cluster:',
+        '# When this read has no error, stop etcd, and start it as before, without --force-new-cluster:',
         healthCommand,
       ];
   }

@@ -230,7 +230,11 @@ function describeWayAlone(
         })),
       {
         text: `On the host of ${name}: make it a cluster of its own, with all its data`,
-        lines: describeReset(etcd, { member: chosen.address, healthCommand: typed('health') }),
+        // `etcdscope health` would also wait for the end of an alarm, which outlasts the reset.
+        lines: describeReset(etcd, {
+          member: chosen.address,
+          healthCommand: typed('get', 'health', '--keys-only', '--consistency=l'),
+        }),
       },
       ...others.map(({ address }): RecoveryStep => {
         const other = safeText(address.name);

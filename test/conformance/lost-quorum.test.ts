@@ -110,6 +110,23 @@ for (const version of ['3.4', '3.6', '3.7'] as const) {
   });
 }
 
+test('the last member goes on alone although its cluster was out of space', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const hosts = await startMemberHosts(t, '3.6', ['--quota-backend-bytes=1']);
+  const { etcd } = hosts;
+  await assert.rejects(etcd.etcdctl('put', 'k', 'v'), /database space exceeded/u);
+  const [first = ''] = etcd.endpoints;
+  const hasAlarm = async () =>
+    (await runProgram(['health', '--endpoints', first, ...hosts.certificates])).stdout.includes('NOSPACE');
+  await eventually('the first member has the alarm', hasAlarm);
+  await Promise.all([etcd.kill(1), etcd.kill(2)]);
+  const [, reset] = (await recover(hosts)).ways[0]?.steps ?? [];
+  await typeToEnd(hosts, reset?.commands ?? '');
+  await eventually('it answers alone, and still has the alarm', hasAlarm);
+});
+
 test('no member answers, and only the files of one are left', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;

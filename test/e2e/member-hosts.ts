@@ -53,13 +53,17 @@ case "$1" in
 esac
 `;
 
-export async function startMemberHosts(t: TestContext, version: EtcdVersion): Promise<MemberHosts> {
+export async function startMemberHosts(
+  t: TestContext,
+  version: EtcdVersion,
+  flags: readonly string[] = [],
+): Promise<MemberHosts> {
   const authority = await createAuthority();
   t.after(() => authority.remove());
   const server = await authority.issue({ commonName: 'etcd', hosts: loopbackHosts });
   const client = await authority.issue({ commonName: 'etcdscope' });
   const tls = { server, authorityFile: authority.certificateFile, client, requireClient: true };
-  const etcd = await startEtcd({ version, members: 3, tls });
+  const etcd = await startEtcd({ version, members: 3, tls, flags });
   t.after(etcd.stop);
   await skipPorts();
   const host = await createHostTree();
