@@ -80,6 +80,8 @@ async function fillShop({ kubectl, directory }: RunningApiServer): Promise<void>
       () => false,
     ),
   );
+  const phase = ['get', 'pvc', 'data', '-n', 'shop', '-o', 'jsonpath={.status.phase}'];
+  await eventually('the claim has its volume', async () => (await kubectl(phase)) === 'Bound');
   await eventually('the controllers have made their pods', async () => {
     const names = await kubectl(['get', 'pods', '-n', 'shop', '-o', 'name']);
     return ['web-', 'store-0', 'old-', 'report-', 'queue-'].every((name) => names.includes(`pod/${name}`));
