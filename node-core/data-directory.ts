@@ -1,3 +1,5 @@
+/** Decides whether this member may use a data directory, and locks it. */
+
 import { statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { Passwords } from './auth/passwords.js';

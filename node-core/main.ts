@@ -1,3 +1,5 @@
+/** The entry of `etcdscope node`: reads the settings, starts the member, and opens its client ports. */
+
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';

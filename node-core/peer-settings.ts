@@ -1,3 +1,5 @@
+/** Prepares a member for its cluster: the peer ports, and whether it founds the cluster or joins it. */
+
 import { readFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';

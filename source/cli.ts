@@ -1,3 +1,5 @@
+/** Finds the command, runs it, and turns its failure into a message and an exit code. */
+
 import { EtcdError } from './client/errors.js';
 import { inspectFlags } from './commands/inspect-flags.js';
 import { areAllKnown, findCommandName, parseArguments } from './commands/parse.js';

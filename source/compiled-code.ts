@@ -1,3 +1,5 @@
+/** The cache that spares a start the compilation. */
+
 import { createRequire } from 'node:module';
 import type { Script } from 'node:vm';
 import { userHome } from './files/user-home.js';

@@ -1,3 +1,5 @@
+/** Tunes V8's heap for long reads. */
+
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 

@@ -1,3 +1,5 @@
+/** Loads the built program part by part, so that a command only pays for its own code. */
+
 import { createRequire } from 'node:module';
 import { CompiledCode } from './compiled-code.js';
 import { loadNativeModule, readProgramFile } from './program-files.js';

@@ -1,3 +1,5 @@
+/** Finds the program's own files, in `dist/` or inside the single executable. */
+
 import { createRequire } from 'node:module';
 
 /** Set by the build: true in the executable with Node inside. */

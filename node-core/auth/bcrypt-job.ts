@@ -1,3 +1,5 @@
+/** The messages for the thread that hashes and checks passwords, and the work behind them. */
+
 import { compareSync, encodeBase64, hashSync } from 'bcryptjs';
 
 export type BcryptJob =

@@ -1,3 +1,5 @@
+/** Signs and verifies JSON Web Tokens, with each algorithm that `--auth-token` can name. */
+
 import {
   constants,
   createHmac,

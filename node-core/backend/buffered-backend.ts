@@ -1,3 +1,5 @@
+/** The write buffer between the stores and the database. */
+
 import type { Clock, Timer } from '../ports/clock.js';
 import type { BucketName } from '../schema/buckets.js';
 import { fromBytes } from '../schema/byte-string.js';

@@ -1,3 +1,5 @@
+/** Copies an LMDB database without its free space. */
+
 import { bucketNames } from '../schema/buckets.js';
 import { fromBytes } from '../schema/byte-string.js';
 import type { EngineReader } from './engine.js';

@@ -1,3 +1,5 @@
+/** The interface between the write buffer and a database: LMDB, or a simulated one. */
+
 import type { BucketName } from '../schema/buckets.js';
 import type { BackendFile, TakeLent, VisitEntry } from './types.js';
 import type { WriteBuffer } from './write-buffer.js';

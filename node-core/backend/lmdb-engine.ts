@@ -1,3 +1,5 @@
+/** The backend's engine on LMDB. */
+
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { realDisk } from '../ports/real-disk.js';

@@ -1,3 +1,5 @@
+/** Reads and writes one LMDB database. */
+
 import { type Database, open, type RangeOptions, type RootDatabase, type Transaction } from 'lmdb';
 import { type BucketName, bucketNames } from '../schema/buckets.js';
 import type { ByteString } from '../schema/byte-string.js';

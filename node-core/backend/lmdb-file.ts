@@ -1,3 +1,5 @@
+/** An LMDB database as bytes, in which a leader sends it to a member. */
+
 import { realDisk } from '../ports/real-disk.js';
 import { writeChunks } from '../ports/write-chunks.js';
 import type { FileSizes } from './lmdb-environment.js';

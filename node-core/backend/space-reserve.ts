@@ -1,3 +1,5 @@
+/** Notices a full disk before LMDB writes to it. */
+
 import { close, constants, fstat, ftruncate, openSync, writev } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';

@@ -1,3 +1,5 @@
+/** The interface of the backend: buckets of sorted keys, which all stores use. */
+
 import type { Clock } from '../ports/clock.js';
 import type { BucketName } from '../schema/buckets.js';
 

@@ -1,3 +1,5 @@
+/** Changes entries of an existing bbolt file. */
+
 import type { DiskFile } from '../ports/disk.js';
 import type { DatabaseEntry } from './entry.js';
 import { CorruptDatabaseError, DatabaseInputError } from './errors.js';

@@ -1,3 +1,5 @@
+/** Encodes the leaf and branch pages of a bbolt file. */
+
 import {
   bucketElementFlag,
   elementBytes,

@@ -1,3 +1,5 @@
+/** Decodes the elements of a bbolt page. */
+
 import { CorruptDatabaseError } from './errors.js';
 import {
   bucketElementFlag,

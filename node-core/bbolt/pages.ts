@@ -1,3 +1,5 @@
+/** Reads pages from a bbolt file, and checks that they lie inside it. */
+
 import { CorruptDatabaseError } from './errors.js';
 import {
   type Meta,

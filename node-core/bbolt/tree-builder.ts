@@ -1,3 +1,5 @@
+/** Builds the B+tree of a bucket from sorted entries. */
+
 import { pageHeaderBytes } from './format.js';
 import {
   type BranchElement,

@@ -1,3 +1,5 @@
+/** Creates a database file in bbolt's format, which etcd can open. */
+
 import type { DiskFile } from '../ports/disk.js';
 import type { DatabaseEntry } from './entry.js';
 import { DatabaseInputError } from './errors.js';

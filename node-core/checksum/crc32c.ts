@@ -1,3 +1,5 @@
+/** CRC-32C, the checksum of etcd's log and of its hashes. */
+
 /**
  * CRC-32C (Castagnoli), which etcd's log and HashKV use. zlib's `crc32` has another polynomial.
  * It takes eight bytes a step, with one table each ("slicing by 8"): 1.3–1.6 GB/s in V8, three times the

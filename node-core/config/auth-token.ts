@@ -1,3 +1,5 @@
+/** Chooses the kind of login tokens, and loads their keys. */
+
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import {

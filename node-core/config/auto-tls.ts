@@ -1,3 +1,5 @@
+/** Keeps a self-signed certificate in the data directory. */
+
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { errorMessage } from '../ports/error-message.js';

@@ -1,3 +1,5 @@
+/** Translates Go's names of cipher suites to those of OpenSSL. */
+
 import { ConfigError } from './errors.js';
 
 /** OpenSSL's names of the TLS 1.2 cipher suites, by the names that Go and etcd use. */

@@ -1,3 +1,5 @@
+/** Parses the durations in etcd's flags. */
+
 const unitMs: Readonly<Record<string, number>> = {
   ns: 1e-6,
   us: 1e-3,

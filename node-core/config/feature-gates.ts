@@ -1,3 +1,5 @@
+/** etcd's feature gates, with their defaults. */
+
 import { parseBoolean } from './boolean.js';
 import { ConfigError } from './errors.js';
 import type { Settings } from './setting.js';

@@ -1,3 +1,5 @@
+/** Formats the help of `etcdscope node` from its table of flags. */
+
 import { type FlagGroup, flags } from './flags.js';
 
 const groups: readonly FlagGroup[] = [

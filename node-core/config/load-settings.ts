@@ -1,3 +1,5 @@
+/** Chooses the source of the settings: flags and variables, or a configuration file. */
+
 import { readFile } from 'node:fs/promises';
 import { errorMessage } from '../ports/error-message.js';
 import { textOfFile } from '../ports/text-file.js';

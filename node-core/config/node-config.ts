@@ -1,3 +1,5 @@
+/** Turns the text of settings into a checked, typed configuration. */
+
 import { isIP } from 'node:net';
 import { largestBcryptCost, smallestBcryptCost } from '../auth/password-hash.js';
 import { type AutoCompaction, parseAutoCompaction } from './auto-compaction.js';

@@ -1,3 +1,5 @@
+/** Flags of older etcd versions: renamed, replaced by a feature gate, or removed. */
+
 /** Flags that had the prefix `experimental-` before etcd 3.6. Setting both names is refused. */
 const renamedExperiments: ReadonlySet<string> = new Set([
   'compact-hash-check-time',

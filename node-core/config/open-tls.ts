@@ -1,3 +1,5 @@
+/** Provides the certificates of a client port or a peer port. */
+
 import { join } from 'node:path';
 import type { TlsSource } from '../ports/tls-source.js';
 import { provideCertificate } from './auto-tls.js';

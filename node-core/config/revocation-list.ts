@@ -1,3 +1,5 @@
+/** Checks certificates against a revocation list (CRL). */
+
 import type { X509Certificate } from 'node:crypto';
 
 /** Tags of the DER elements in a revocation list (RFC 5280, section 5.1). */

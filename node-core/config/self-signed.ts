@@ -1,3 +1,5 @@
+/** Encodes the certificate of `--auto-tls`. */
+
 import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { isIP, isIPv4 } from 'node:net';
 import {

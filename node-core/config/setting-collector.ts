@@ -1,3 +1,5 @@
+/** Merges settings under their present names, and notes those that are deprecated or have no effect. */
+
 import { parseBoolean } from './boolean.js';
 import { ConfigError } from './errors.js';
 import { type FlagKind, type FlagName, flags, isFlagName } from './flags.js';

@@ -1,3 +1,5 @@
+/** Parses the URLs that a member listens on or advertises. */
+
 import { isIP } from 'node:net';
 import { ConfigError } from './errors.js';
 

@@ -1,3 +1,5 @@
+/** Lets an HTTP request look like a gRPC call to the services. */
+
 import type { HttpRequest } from '../http/request.js';
 import type { Clock } from '../ports/clock.js';
 import type { StreamContext } from '../rpc/transport/call.js';

@@ -1,3 +1,5 @@
+/** Serves the gRPC methods as JSON over HTTP, below `/v3/`. */
+
 import {
   AuthService,
   ClusterService,

@@ -1,3 +1,5 @@
+/** Formats answers and errors as etcd's JSON gateway does. */
+
 import type { HttpReply } from '../http/request.js';
 import { type RpcError, StatusCode } from '../rpc/transport/status.js';
 

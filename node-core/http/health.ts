@@ -1,3 +1,5 @@
+/** The health checks that probes call over HTTP. */
+
 import { AlarmType, RangeRequest } from '../../proto/generated/etcdserverpb.js';
 import { AuthError } from '../auth/errors.js';
 import type { Member } from '../server/member.js';

@@ -1,3 +1,5 @@
+/** Maps HTTP paths to health checks, metrics and the JSON gateway. */
+
 import type { Member } from '../server/member.js';
 import { debugVariables } from './debug-variables.js';
 import { formatMetrics, type Metric } from './exposition.js';

@@ -1,3 +1,5 @@
+/** Turns the frames of HTTP/2 into streams, and streams into frames. */
+
 import { FieldReader } from './field-reader.js';
 import { FrameParser } from './frame-parser.js';
 import { withoutPadding } from './frame-payload.js';

@@ -1,3 +1,5 @@
+/** Checks an HTTP/2 frame against the rules for its type. */
+
 import { ConnectionError, ErrorCode, FrameType } from './protocol.js';
 
 interface FrameRule {

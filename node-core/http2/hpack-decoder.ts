@@ -1,3 +1,5 @@
+/** Decodes the compressed headers of HTTP/2. */
+
 import { DynamicTable } from './dynamic-table.js';
 import { type HeaderField, headerField } from './header-field.js';
 import { decodeHuffman } from './huffman.js';

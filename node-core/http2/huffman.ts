@@ -1,3 +1,5 @@
+/** Decodes the Huffman code of HTTP/2 headers (RFC 7541). */
+
 /**
  * Code lengths of HPACK's Huffman code (RFC 7541, appendix B). Each character is the length in bits, in base
  * 36, for the symbol at that position. The last one is EOS. The codes follow from the lengths, because they

@@ -1,3 +1,5 @@
+/** The HTTP/2 settings that a client announces. */
+
 import {
   ConnectionError,
   defaultMaxFrameBytes,

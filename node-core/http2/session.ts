@@ -1,3 +1,5 @@
+/** Moves bytes between a socket and its HTTP/2 connection. */
+
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from '../ports/clock.js';
 import { Connection } from './connection.js';

@@ -1,3 +1,5 @@
+/** The predefined headers of HTTP/2 (RFC 7541). */
+
 import { type HeaderField, headerField } from './header-field.js';
 
 /** RFC 7541, appendix A. Each line is a name, and after a space its value. */

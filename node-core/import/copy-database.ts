@@ -1,3 +1,5 @@
+/** Converts etcd's bbolt database into this server's backend. */
+
 import type { Engine, OpenEngine } from '../backend/engine.js';
 import { BackendWriteError, KeyTooLongError } from '../backend/errors.js';
 import { openLmdbEngine } from '../backend/lmdb-engine.js';

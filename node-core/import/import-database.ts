@@ -1,3 +1,5 @@
+/** Finds etcd's database in a data directory, and imports that of a restored snapshot. */
+
 import { join } from 'node:path';
 import { Metadata } from '../../proto/generated/etcdserverpb.js';
 import { ConfChange, ConfState, EntryType } from '../../proto/generated/raftpb.js';

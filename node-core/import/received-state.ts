@@ -1,3 +1,5 @@
+/** Replaces the data of a member by the leader's, so that a cut leaves the old state or the new one. */
+
 import { join } from 'node:path';
 import type { SnapshotMetadata } from '../../proto/generated/raftpb.js';
 import type { OpenEngine } from '../backend/engine.js';

@@ -1,3 +1,5 @@
+/** The failures of requests about leases. */
+
 export class LeaseNotFoundError extends Error {
   override readonly name = 'LeaseNotFoundError';
 

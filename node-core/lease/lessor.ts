@@ -1,3 +1,5 @@
+/** Keeps the leases, with their keys and the times at which they end. */
+
 import type { Backend } from '../backend/types.js';
 import { type ByteString, fromBytes, toBytes } from '../schema/byte-string.js';
 import { decodeLease, encodeLease, leaseKey } from '../schema/lease-record.js';

@@ -1,3 +1,5 @@
+/** The members of the cluster and its version, as the backend stores them. */
+
 import { type ConfChange, ConfChangeType, type ConfState } from '../../proto/generated/raftpb.js';
 import type { Backend, BackendReader } from '../backend/types.js';
 import { decodeConfStateJson, encodeConfStateJson } from './conf-state-json.js';

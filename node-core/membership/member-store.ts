@@ -1,3 +1,5 @@
+/** Writes the members in the old format that etcd reads from its `.snap` files. */
+
 import { formatId } from './member-id.js';
 import type { ClusterMember } from './member-json.js';
 

@@ -1,3 +1,5 @@
+/** Collects the stored changes and sorts them by key, so that the index can be built. */
+
 import type { RevisionKey } from '../schema/revision-key.js';
 import { KeyRecord } from './key-record.js';
 import { decodeHead } from './key-value-decoding.js';

@@ -1,3 +1,5 @@
+/** Carries out a compaction of the history. */
+
 import { pause } from '../ports/pause.js';
 import { type ByteString, fromBytes } from '../schema/byte-string.js';
 import { encodeCompactRevision, metaKeys } from '../schema/meta.js';

@@ -1,3 +1,5 @@
+/** The hashes by which members compare their keys. */
+
 import type { BackendEntry, BackendReader } from '../backend/types.js';
 import { crc32c } from '../checksum/crc32c.js';
 import { pause } from '../ports/pause.js';

@@ -1,3 +1,5 @@
+/** Reads past events, for watches that begin at an older revision. */
+
 import { Event_EventType } from '../../proto/generated/mvccpb.js';
 import type { BackendReader } from '../backend/types.js';
 import { fromBytes, toBytes } from '../schema/byte-string.js';

@@ -1,3 +1,5 @@
+/** Collects the key-values of a range as the bytes of its answer. */
+
 import type { Steps } from '../ports/turns.js';
 import { decodeKeyValue, findValue } from './key-value-decoding.js';
 import type { PackedKeyValues, StoredKeyValue } from './types.js';

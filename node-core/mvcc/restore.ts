@@ -1,3 +1,5 @@
+/** Rebuilds the store's memory when a member starts. */
+
 import type { Backend } from '../backend/types.js';
 import { LeaseNotFoundError } from '../lease/errors.js';
 import type { Lessor } from '../lease/types.js';

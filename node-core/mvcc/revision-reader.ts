@@ -1,3 +1,5 @@
+/** Reads keys as they were at a revision. */
+
 import type { Backend } from '../backend/types.js';
 import { runToEnd, type Steps } from '../ports/turns.js';
 import type { ByteString } from '../schema/byte-string.js';

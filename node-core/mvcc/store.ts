@@ -1,3 +1,5 @@
+/** The key-value store with all revisions since the last compaction. */
+
 import type { HashKVResponse } from '../../proto/generated/etcdserverpb.js';
 import type { Backend } from '../backend/types.js';
 import type { Lessor } from '../lease/types.js';

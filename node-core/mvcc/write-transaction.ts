@@ -1,3 +1,5 @@
+/** Puts and deletes keys within one revision. */
+
 import { Event_EventType } from '../../proto/generated/mvccpb.js';
 import type { Backend } from '../backend/types.js';
 import type { Lessor } from '../lease/types.js';

@@ -1,3 +1,5 @@
+/** Reads the write-ahead log in a data directory of etcd, without changing it. */
+
 import { join } from 'node:path';
 import { Metadata } from '../../proto/generated/etcdserverpb.js';
 import { type ConfState, type HardState, Snapshot } from '../../proto/generated/raftpb.js';

@@ -1,3 +1,5 @@
+/** Lets the stores run on a bbolt file. */
+
 import { findNewestWrite, overlayRange } from '../backend/overlay.js';
 import {
   type Backend,

@@ -1,3 +1,5 @@
+/** The member behind `open` and `--file`. */
+
 import { AuthStore } from '../auth/auth-store.js';
 import { noTokens } from '../auth/no-tokens.js';
 import { Passwords } from '../auth/passwords.js';

@@ -1,3 +1,5 @@
+/** Opens the stores on a snapshot, or on the directory of a stopped member. */
+
 import { noTokens } from '../auth/no-tokens.js';
 import type { Backend } from '../backend/types.js';
 import { CorruptDatabaseError } from '../bbolt/errors.js';

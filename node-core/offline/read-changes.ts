@@ -1,3 +1,5 @@
+/** Scans a database file for its index, with a second thread if the file is large. */
+
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';

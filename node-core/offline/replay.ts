@@ -1,3 +1,5 @@
+/** Brings the data of a stopped member up to the end of its log. */
+
 import { dirname } from 'node:path';
 import { InternalRaftRequest, Request } from '../../proto/generated/etcdserverpb.js';
 import { type Entry, EntryType } from '../../proto/generated/raftpb.js';

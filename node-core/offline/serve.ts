@@ -1,3 +1,5 @@
+/** Runs the server behind `open` and `--file`. */
+
 import { dirname } from 'node:path';
 import { replyNotFound } from '../http/routes.js';
 import { realClock } from '../ports/real-clock.js';

@@ -1,3 +1,5 @@
+/** The gRPC methods of a served file. */
+
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   AlarmType,

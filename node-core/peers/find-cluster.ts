@@ -1,3 +1,5 @@
+/** Finds the cluster that already runs at the peer URLs, and this member's id in it. */
+
 import { type ClusterMember, decodeMemberJson } from '../membership/member-json.js';
 import { errorMessage } from '../ports/error-message.js';
 import {

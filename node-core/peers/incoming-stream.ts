@@ -1,3 +1,5 @@
+/** Receives Raft's messages from one peer. */
+
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Message } from '../../proto/generated/raftpb.js';
 import type { Clock, Timer } from '../ports/clock.js';

@@ -1,3 +1,5 @@
+/** Accepts the connections of other members. */
+
 import { createServer, type RequestListener } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { Socket } from 'node:net';

@@ -1,3 +1,5 @@
+/** Sends Raft's messages to one peer. */
+
 import type { ServerResponse } from 'node:http';
 import type { Message } from '../../proto/generated/raftpb.js';
 import { newEncoder, type SentEntries, type StreamKind } from './frames.js';

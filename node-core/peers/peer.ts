@@ -1,3 +1,5 @@
+/** Chooses the way of each message to one peer, and notices when that peer is lost. */
+
 import type { ServerResponse } from 'node:http';
 import { type Message, MessageType } from '../../proto/generated/raftpb.js';
 import type { Clock, Timer } from '../ports/clock.js';

@@ -1,3 +1,5 @@
+/** The second way to a peer: `POST /raft`. */
+
 import type { Message } from '../../proto/generated/raftpb.js';
 import { Message as MessageCodec } from '../../proto/generated/raftpb.js';
 import { exchange, type PeerClient } from './peer-client.js';

@@ -1,3 +1,5 @@
+/** Carries Raft's messages, databases and questions between the members. */
+
 import type { ServerResponse } from 'node:http';
 import type { Message } from '../../proto/generated/raftpb.js';
 import type { Timer } from '../ports/clock.js';

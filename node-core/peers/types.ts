@@ -1,3 +1,5 @@
+/** The interface between a member and its transport, which the simulation also implements. */
+
 import type { Message } from '../../proto/generated/raftpb.js';
 import type { Clock } from '../ports/clock.js';
 import type { PeerIdentity } from './identification.js';

@@ -1,3 +1,5 @@
+/** The clock and the timers of this host. */
+
 import { performance } from 'node:perf_hooks';
 import type { Clock, Timer } from './clock.js';
 

@@ -1,3 +1,5 @@
+/** Founds a Raft group. */
+
 import {
   ConfChange,
   ConfChangeType,

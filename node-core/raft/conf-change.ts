@@ -1,3 +1,5 @@
+/** Encodes changes of the members, and computes the configuration after them. */
+
 import {
   ConfChange,
   type ConfChangeSingle,

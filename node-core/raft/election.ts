@@ -1,3 +1,5 @@
+/** Raft's elections: campaigns, pre-votes and votes. */
+
 import { type Message, MessageType } from '../../proto/generated/raftpb.js';
 import { isConfChangeEntry } from './conf-change.js';
 import { isVoter, voterIds } from './configuration.js';

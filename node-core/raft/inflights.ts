@@ -1,3 +1,5 @@
+/** Flow control: limits what is on its way to one follower. */
+
 import { invariant } from './invariant.js';
 import type { RaftConfig } from './types.js';
 

@@ -1,3 +1,5 @@
+/** The leader's side of Raft: it follows the progress of its peers. */
+
 import type { Message } from '../../proto/generated/raftpb.js';
 import { tryCommit } from './commit.js';
 import type { Leadership } from './leadership.js';

@@ -1,3 +1,5 @@
+/** The storage from which Raft reads its entries. */
+
 import {
   ConfState,
   type Entry,

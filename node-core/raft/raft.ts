@@ -1,3 +1,5 @@
+/** The state that all parts of the Raft protocol share, and its changes of role. */
+
 import { HardState, Message, MessageType } from '../../proto/generated/raftpb.js';
 import { type Configuration, fromConfState } from './configuration.js';
 import { invariant } from './invariant.js';

@@ -1,3 +1,5 @@
+/** Hands out Raft's work: what to write to the disk, and what to send. */
+
 import type { HardState, Message } from '../../proto/generated/raftpb.js';
 import { invariant } from './invariant.js';
 import { acknowledgeOwn } from './leader.js';

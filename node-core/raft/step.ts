@@ -1,3 +1,5 @@
+/** Compares the term of a message with this member's, and passes the message to its handler. */
+
 import { type Message, MessageType } from '../../proto/generated/raftpb.js';
 import { isMember } from './configuration.js';
 import { answerVoteRequest, campaignForTransfer, countVote, isTransfer, responseType } from './election.js';

@@ -1,3 +1,5 @@
+/** Makes sure that a restore overwrites nothing. */
+
 import { mkdtemp, readdir, rm, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { Disk } from '../ports/disk.js';

@@ -1,3 +1,5 @@
+/** The step of a restore that writes the database file. */
+
 import { createHash } from 'node:crypto';
 import type { ReadAt } from '../bbolt/read-at.js';
 import type { DiskFile } from '../ports/disk.js';

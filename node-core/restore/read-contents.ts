@@ -1,3 +1,5 @@
+/** Checks the database of a snapshot for a restore. */
+
 import type { DatabaseEntry } from '../bbolt/entry.js';
 import type { Database } from '../bbolt/reader.js';
 import { decodeHead } from '../mvcc/key-value-decoding.js';

@@ -1,3 +1,5 @@
+/** Translates the server's errors into etcd's gRPC codes and texts. */
+
 import { MalformedMessageError } from '../../proto/wire.js';
 import { AuthError, type AuthFailure } from '../auth/errors.js';
 import { LeaseExistsError, LeaseNotFoundError, LeaseTtlTooLargeError } from '../lease/errors.js';

@@ -1,3 +1,5 @@
+/** Brings a member from its open files to its first answer. */
+
 import { formatId } from '../membership/member-id.js';
 import { errorMessage } from '../ports/error-message.js';
 import { pause } from '../ports/pause.js';

@@ -1,3 +1,5 @@
+/** Logins, users and roles, as the services use them. */
+
 import {
   type AuthenticateRequest,
   AuthUserAddRequest,

@@ -1,3 +1,5 @@
+/** The interface of a member that the gRPC services and the HTTP routes use. */
+
 import type {
   AlarmMember,
   AlarmRequest,

@@ -1,3 +1,5 @@
+/** Builds the state of a member from its backend. */
+
 import { AlarmStore } from '../alarm/alarm-store.js';
 import { AuthStore } from '../auth/auth-store.js';
 import type { TokenProvider } from '../auth/types.js';

@@ -1,3 +1,5 @@
+/** Answers the requests of clients: reads from the state, and writes through the log. */
+
 import {
   type AlarmMember,
   AlarmRequest,

@@ -1,3 +1,5 @@
+/** Assembles a member from its parts. */
+
 import { Passwords } from '../auth/passwords.js';
 import { createTokenProvider } from '../auth/token-scheme.js';
 import type { TokenProvider } from '../auth/types.js';

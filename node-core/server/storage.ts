@@ -1,3 +1,5 @@
+/** Opens the backend and the write-ahead log of a member together. */
+
 import { join } from 'node:path';
 import type { OpenEngine } from '../backend/engine.js';
 import { openBackend } from '../backend/open.js';

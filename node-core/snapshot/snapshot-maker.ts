@@ -1,3 +1,5 @@
+/** Writes the backend as a snapshot in etcd's format. */
+
 import { join } from 'node:path';
 import type { Backend, BackendSnapshot } from '../backend/types.js';
 import type { Disk } from '../ports/disk.js';

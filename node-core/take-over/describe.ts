@@ -1,3 +1,5 @@
+/** Describes the data of a stopped etcd to the operator. */
+
 import type { Database } from '../bbolt/reader.js';
 import { findEtcdDatabase } from '../import/import-database.js';
 import { formatId } from '../membership/member-id.js';

@@ -1,3 +1,5 @@
+/** The step of a takeover that adds the last writes from the log. */
+
 import { AuthUserAddRequest, AuthUserChangePasswordRequest } from '../../proto/generated/etcdserverpb.js';
 import { type Entry, EntryType } from '../../proto/generated/raftpb.js';
 import type { Passwords } from '../auth/passwords.js';

@@ -1,3 +1,5 @@
+/** Carries out `--take-over`. */
+
 import { statfs } from 'node:fs/promises';
 import {
   ConfChange,

@@ -1,3 +1,5 @@
+/** Writes records to the segment files of the write-ahead log. */
+
 import { join } from 'node:path';
 import type * as raftpb from '../../proto/generated/raftpb.js';
 import type * as walpb from '../../proto/generated/walpb.js';

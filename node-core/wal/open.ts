@@ -1,3 +1,5 @@
+/** Creates a write-ahead log, or opens an existing one. */
+
 import { join } from 'node:path';
 import type * as walpb from '../../proto/generated/walpb.js';
 import type { Disk, DiskFile } from '../ports/disk.js';

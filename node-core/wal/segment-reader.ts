@@ -1,3 +1,5 @@
+/** Reads and checks the records in one file of the write-ahead log. */
+
 import * as walpb from '../../proto/generated/walpb.js';
 import { MalformedMessageError } from '../../proto/wire.js';
 import { crc32c } from '../checksum/crc32c.js';

@@ -1,3 +1,5 @@
+/** Groups events into the answers of watches. */
+
 import { sizeOfVarint } from '../mvcc/varint.js';
 import type { Steps } from '../ports/turns.js';
 import type { EventFrame } from './event-frame.js';

@@ -1,3 +1,5 @@
+/** Brings slow watchers, and those with an old start revision, up to the present. */
+
 import type { MvccStore, StoredEvent } from '../mvcc/types.js';
 import type { Clock, Timer } from '../ports/clock.js';
 import { runToEnd } from '../ports/turns.js';

@@ -1,3 +1,5 @@
+/** Encodes a watch event once for all watchers. */
+
 import { Event_EventType } from '../../proto/generated/mvccpb.js';
 import { CompactedError } from '../mvcc/errors.js';
 import type { RangeReader, StoredEvent, StoredKeyValue } from '../mvcc/types.js';

@@ -1,3 +1,5 @@
+/** Keeps all watchers of a member. */
+
 import type { MvccStore, StoredEvent } from '../mvcc/types.js';
 import type { Clock } from '../ports/clock.js';
 import type { Steps } from '../ports/turns.js';

@@ -1,3 +1,5 @@
+/** An index of key ranges, which finds the watchers of a key. */
+
 import type { ByteString } from '../schema/byte-string.js';
 
 /** The keys `[start, end)`; without `end`, up to the last key. */

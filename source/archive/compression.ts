@@ -1,3 +1,5 @@
+/** Recognizes compressed backups by their first bytes. */
+
 import { shellWord } from '../presentation/shell-word.js';
 
 interface Packer {

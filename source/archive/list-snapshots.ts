@@ -1,3 +1,5 @@
+/** Finds the backups in a directory. */
+
 import { type FileHandle, lstat, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { openDatabase } from '../../node-core/bbolt/reader.js';

@@ -1,3 +1,5 @@
+/** Opens a snapshot for reading, and explains why one cannot be opened. */
+
 import { createHash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
 import type { ReadAt } from '../../node-core/bbolt/read-at.js';

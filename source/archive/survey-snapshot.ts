@@ -1,3 +1,5 @@
+/** Checks the contents of a snapshot, and counts them. */
+
 import { CorruptDatabaseError } from '../../node-core/bbolt/errors.js';
 import { pageFlag, readMeta, readPageHeader } from '../../node-core/bbolt/format.js';
 import { type Database, openDatabase } from '../../node-core/bbolt/reader.js';

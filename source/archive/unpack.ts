@@ -1,3 +1,5 @@
+/** Unpacks a compressed backup so that it can be read. */
+
 import { createReadStream, createWriteStream } from 'node:fs';
 import { open, stat, utimes } from 'node:fs/promises';
 import { basename, join } from 'node:path';

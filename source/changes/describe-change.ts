@@ -1,3 +1,5 @@
+/** Describes what a change did to its object: `phase Pending→Running`, by kubelet. */
+
 import { summariseJson, summariseObject } from '../history/summarise-object.js';
 import { describeDiff, diffValues } from '../history/value-diff.js';
 import { describeValue, type KubeValue } from '../kube/describe.js';
@@ -6,8 +8,6 @@ import { isSecretKey } from '../kube/registry-key.js';
 import { textAt } from '../kube/tree.js';
 import { safeText } from '../presentation/safe-text.js';
 import type { ChangeWords, LoggedChange } from './log-entry.js';
-
-/** Describes what a change did to its object: `phase Pending→Running`, by kubelet. */
 
 function toChangeWords(words: readonly string[], writer = ''): ChangeWords | undefined {
   const parts = words.map((word) => safeText(word));

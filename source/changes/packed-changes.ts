@@ -1,3 +1,5 @@
+/** Stores watched changes in memory that is used again. */
+
 import { ByteRing } from '../bytes/byte-ring.js';
 import { fromBytes, toBytes } from '../bytes/byte-string.js';
 import { type ChangeNotes, headBytes, type KeyFacts, type LoggedChange } from './log-entry.js';

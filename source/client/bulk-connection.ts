@@ -1,3 +1,5 @@
+/** A connection for load tests, which writes the frames of its calls without grpc-js. */
+
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { BulkConnection } from './api.js';

@@ -1,3 +1,5 @@
+/** The way of one call to the cluster. */
+
 import { AuthService } from '../../proto/generated/etcdserverpb.js';
 import type { MethodDefinition } from '../../proto/wire.js';
 import type { UserCredentials } from '../connect/options.js';

@@ -1,3 +1,5 @@
+/** Assembles the etcd client from its parts. */
+
 import { setMaxListeners } from 'node:events';
 import { type ChannelOptions, Client as GrpcClient, logVerbosity, setLogVerbosity } from '@grpc/grpc-js';
 import type { ConnectOptions } from '../connect/options.js';

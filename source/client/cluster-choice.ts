@@ -1,3 +1,5 @@
+/** Chooses one cluster where endpoints disagree. */
+
 import { formatEndpointUrl, isLoopbackUrl, parseEndpointUrl } from '../connect/endpoint.js';
 import type { Endpoint } from './api.js';
 import { type AnsweringCluster, electCluster, type ListedMember, listsEndpoint } from './cluster-vote.js';

@@ -1,3 +1,5 @@
+/** Finds out which keys the logged-in user may read and write. */
+
 import { Permission_Type } from '../../proto/generated/authpb.js';
 import { AuthService } from '../../proto/generated/etcdserverpb.js';
 import type { MethodDefinition } from '../../proto/wire.js';

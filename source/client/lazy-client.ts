@@ -1,3 +1,5 @@
+/** Keeps the gRPC code out of the inspector's start. */
+
 import type {
   ConnectionState,
   Endpoint,

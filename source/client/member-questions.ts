@@ -1,3 +1,5 @@
+/** The calls that the client makes for its own decisions. */
+
 import { ClusterService, MaintenanceService } from '../../proto/generated/etcdserverpb.js';
 import { type Attempt, attemptUnaryCall, callMetadata } from './attempt.js';
 import { classifyCallFailure, isServiceError } from './call-failure.js';

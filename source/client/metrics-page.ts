@@ -1,3 +1,5 @@
+/** Fetches the metrics of a member over HTTP. */
+
 import { once } from 'node:events';
 import { type IncomingMessage, request as requestHttp } from 'node:http';
 import { connect as connectTcp, type Socket } from 'node:net';

@@ -1,3 +1,5 @@
+/** Failover between endpoints. */
+
 import type { ConnectionState, Endpoint } from './api.js';
 import { ClusterChoice } from './cluster-choice.js';
 import type { ListedMember } from './cluster-vote.js';

@@ -1,3 +1,5 @@
+/** Explains a failed connection. */
+
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { ConnectFailure } from './connect-failure.js';

@@ -1,3 +1,5 @@
+/** The client's side of the method `RangeStream`. */
+
 import { type Client as GrpcClient, status as grpcStatus } from '@grpc/grpc-js';
 import {
   KVService,

@@ -1,3 +1,5 @@
+/** Finds the certificate authorities of this host. */
+
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import * as tls from 'node:tls';

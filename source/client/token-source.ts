@@ -1,3 +1,5 @@
+/** Logs in, and keeps the token for later calls. */
+
 import type { CallFailure } from './call-failure.js';
 import type { ClientEnvironment } from './environment.js';
 import type { ReadyEndpoint } from './link.js';

@@ -1,3 +1,5 @@
+/** Lets watches outlast a lost connection. */
+
 import { MaintenanceService } from '../../proto/generated/etcdserverpb.js';
 import type { WatchMessage, WatchOptions, WatchSubscription } from './api.js';
 import { classifyCallFailure, classifyRefusal, internalError, isServiceError } from './call-failure.js';

@@ -1,3 +1,5 @@
+/** Speaks the watch protocol with one member. */
+
 import type { ClientDuplexStream } from '@grpc/grpc-js';
 import {
   WatchCreateRequest,

@@ -1,3 +1,5 @@
+/** Collects the evidence for a triage without the inspector. */
+
 import type { EtcdClient } from '../client/api.js';
 import type { ClusterEvidence } from '../triage/evidence.js';
 import { mayDiskBeSlow } from '../triage/rules/disk-speed.js';

@@ -1,3 +1,8 @@
+/**
+ * Finds out whether members hold the same data: in every look from their status, and on request by a hash of
+ * all data.
+ */
+
 import { EtcdError } from '../client/errors.js';
 import { type AnsweringMember, findAnsweringMembers } from '../triage/answering-members.js';
 import type {
@@ -10,11 +15,6 @@ import type {
 } from '../triage/evidence.js';
 import type { Look } from './asked-members.js';
 import { askStatus, captureAnswer } from './status.js';
-
-/**
- * Finds out whether members hold the same data: in every look from their status, and on request by a hash of
- * all data.
- */
 
 /** A member's status, read twice. */
 interface Reading {

@@ -1,3 +1,5 @@
+/** Asks all members for the facts that triage and plans rest on. */
+
 import type * as etcd from '../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../client/api.js';
 import { normalizeUrl } from '../client/cluster-vote.js';

@@ -1,3 +1,5 @@
+/** Finds the revision that was the newest at a past time. etcd stores no times, so it reads other clocks. */
+
 import type { ByteString } from '../bytes/byte-string.js';
 import type { CallOptions, EtcdClient } from '../client/api.js';
 import { EtcdError } from '../client/errors.js';
@@ -21,8 +23,6 @@ import { findRegistry } from '../search/find-registry.js';
 import type { ListingPorts } from '../tree/listing.js';
 import { isCompacted } from '../tree/read-failure.js';
 import { findLeaseClock, readEventSamples, readLeaseTick } from './moment-clocks.js';
-
-/** Finds the revision that was the newest at a past time. etcd stores no times, so it reads other clocks. */
 
 /** The client and the options that a search for a moment needs. */
 export interface MomentPorts {

@@ -1,3 +1,5 @@
+/** Finds out what fills the database. */
+
 import { toBytes } from '../bytes/byte-string.js';
 import { byteSize, formatCount } from '../presentation/quantities.js';
 import { keyText } from '../presentation/safe-text.js';

@@ -1,3 +1,5 @@
+/** Adds etcd's metrics to the evidence. */
+
 import type { EtcdClient } from '../client/api.js';
 import type { MemberMetrics } from '../metrics/member-metrics.js';
 import { type MetricsReading, readMetricsPage } from '../metrics/reading.js';

@@ -1,3 +1,5 @@
+/** Reads the time of revisions from Kubernetes' Leases and Events, because etcd stores no times. */
+
 import type { KeyValue } from '../../proto/generated/mvccpb.js';
 import {
   type ByteString,
@@ -12,8 +14,6 @@ import { EtcdError } from '../client/errors.js';
 import type { RevisionClock, RevisionSample } from '../history/revision-clock.js';
 import { describeValue } from '../kube/describe.js';
 import { textAt } from '../kube/tree.js';
-
-/** Reads the time of revisions from Kubernetes' Leases and Events, because etcd stores no times. */
 
 type Reading = Pick<EtcdClient, 'kv'>;
 

@@ -1,3 +1,5 @@
+// Prepares the plan of an action: it reads the cluster’s state, so that the checks are made on the present.
+
 import type { EtcdClient } from '../client/api.js';
 import type { RevisionClock } from '../history/revision-clock.js';
 import { planCompact } from '../maintenance/compact-plan.js';
@@ -19,8 +21,6 @@ import { addHostReport, type ReadHost } from './host-report.js';
 import { describeLargestKinds } from './largest-kinds.js';
 import { MetricsReader } from './metrics-reader.js';
 import { buildNoAnswer, captureAnswer } from './status.js';
-
-// Prepares the plan of an action: it reads the cluster’s state, so that the checks are made on the present.
 
 /** The I/O that planning needs. */
 export interface PlanningPorts {

@@ -1,3 +1,5 @@
+/** Asks a member for its status, and turns errors into evidence. */
+
 import type * as etcd from '../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../client/api.js';
 import { EtcdError, type EtcdErrorKind } from '../client/errors.js';
@@ -8,8 +10,6 @@ import type {
   QuotaEvidence,
   UnansweredReason,
 } from '../triage/evidence.js';
-
-/** Asks a member for its status, and turns errors into evidence. */
 
 const shortestAnswerMs = 1_500;
 

@@ -1,3 +1,5 @@
+/** The default command, which starts the inspector. */
+
 import type { FileContents } from '../../node-core/offline/file-contents.js';
 import type { EtcdClient } from '../client/api.js';
 import { createLazyClient } from '../client/lazy-client.js';

@@ -1,3 +1,5 @@
+/** Parses the command line. */
+
 import meow, { type AnyFlags } from 'meow';
 import { safeText } from '../presentation/safe-text.js';
 import { type FlagSpec, type FlagValues, UsageError } from './shared/command.js';

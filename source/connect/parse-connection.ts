@@ -1,3 +1,5 @@
+/** Turns flags and `ETCDCTL_*` variables into the settings of a connection. */
+
 import { ConnectionError } from './connection-error.js';
 import { formatEndpointUrl, parseEndpointUrl } from './endpoint.js';
 import {

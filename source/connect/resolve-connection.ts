@@ -1,3 +1,5 @@
+/** Chooses between flags, variables, a saved context and discovery on this host. */
+
 import { etcdCommands, type HostEtcd } from '../installation/installation.js';
 import { shellWord } from '../presentation/shell-word.js';
 import { ConnectionError } from './connection-error.js';

@@ -1,3 +1,5 @@
+/** Reads the endpoints behind webhooks and aggregated APIs. */
+
 import { listAt, textAt, valueAt } from '../kube/tree.js';
 import { KindCatalog } from '../objects/catalog.js';
 import type { BackendEvidence, Reading, ServiceName } from './evidence.js';

@@ -1,3 +1,5 @@
+/** Collects the evidence for the triage of Kubernetes. */
+
 import type { HostFiles } from '../connect/discovery/host-files.js';
 import { openShiftKubernetesRoot } from '../kube/resources.js';
 import { textAt } from '../kube/tree.js';

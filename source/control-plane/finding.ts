@@ -1,3 +1,5 @@
+/** The types and phrases that all rules about Kubernetes share. */
+
 import { formatList } from '../triage/answering-members.js';
 import type { Finding, Verdict } from '../triage/finding.js';
 import type { KubernetesEvidence } from './evidence.js';

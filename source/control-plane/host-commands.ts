@@ -1,3 +1,5 @@
+/** The commands that findings suggest for a master. */
+
 import { safeText } from '../presentation/safe-text.js';
 import { hostCommand, shellCommand, type TypedCommand } from '../triage/typed-command.js';
 import type { HostEvidence } from './evidence.js';

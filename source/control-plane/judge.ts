@@ -1,3 +1,5 @@
+/** Turns the evidence about Kubernetes into findings. */
+
 import type { Severity } from '../triage/finding.js';
 import { severityOrder } from '../triage/judge.js';
 import type { KubernetesEvidence } from './evidence.js';

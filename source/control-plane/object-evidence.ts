@@ -1,3 +1,5 @@
+/** Functions that take from an object what the rules need. Each has the fields that it reads. */
+
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../kube/tree.js';
 import type { StoredObject } from '../objects/object-source.js';
 import { summarizePod } from '../objects/tables/pods.js';
@@ -14,8 +16,6 @@ import type {
   ServiceName,
   WebhookEvidence,
 } from './evidence.js';
-
-/** Functions that take from an object what the rules need. Each has the fields that it reads. */
 
 export const leaseFields = ['metadata.labels', 'spec'];
 

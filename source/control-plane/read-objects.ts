@@ -1,3 +1,5 @@
+/** Reads the objects that the triage of Kubernetes needs. */
+
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ByteString } from '../bytes/byte-string.js';
 import { EtcdError } from '../client/errors.js';

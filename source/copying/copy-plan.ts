@@ -1,3 +1,5 @@
+/** The plan and the checks of `copy`. */
+
 import { type ByteString, toBytes } from '../bytes/byte-string.js';
 import { confirmationFor } from '../maintenance/confirmation.js';
 import { type CopyStep, type PlanCheck, type PlanResult, refusePlan } from '../maintenance/plan.js';

@@ -1,3 +1,5 @@
+/** Runs a confirmed copy between two clusters. */
+
 import { type ByteString, keyAfter, toBytes } from '../bytes/byte-string.js';
 import { EtcdError } from '../client/errors.js';
 import { hasSameValue, type KeyChange, KeysDiff, type KeyVersion } from '../history/keys-diff.js';

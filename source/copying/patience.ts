@@ -1,3 +1,5 @@
+/** Lets a copy outlast an outage of either cluster. */
+
 import { EtcdError, type EtcdErrorKind } from '../client/errors.js';
 import { safeText } from '../presentation/safe-text.js';
 

@@ -1,3 +1,5 @@
+/** Reads the facts that the plan of a copy needs. */
+
 import { type ByteString, toBytes } from '../bytes/byte-string.js';
 import { EtcdError } from '../client/errors.js';
 import { covers } from '../client/grants.js';

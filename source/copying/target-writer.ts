@@ -1,3 +1,5 @@
+/** The side of a copy that writes. */
+
 import { randomUUID } from 'node:crypto';
 import {
   Compare,

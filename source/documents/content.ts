@@ -1,3 +1,5 @@
+/** The content of the Value pane: a value that is being read, decoded or shown, or is missing. */
+
 import type { ByteString } from '../bytes/byte-string.js';
 import {
   buildDocument,
@@ -9,8 +11,6 @@ import {
   type ValueFormat,
   type ValueNature,
 } from './document.js';
-
-/** The content of the Value pane: a value that is being read, decoded or shown, or is missing. */
 
 /** A key's value, and the facts that etcd stores with it. */
 export interface StoredValue {

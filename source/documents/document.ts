@@ -1,3 +1,5 @@
+/** Turns a value into lines of YAML, JSON, text, hex or base64. */
+
 import type { ByteString } from '../bytes/byte-string.js';
 import { isCbor } from '../kube/cbor.js';
 import { describeValue, type KubeObject, type KubeValue } from '../kube/describe.js';
@@ -15,8 +17,6 @@ import { wrap } from '../presentation/cells.js';
 import { plainText } from '../presentation/plain-text.js';
 import { prettyJson } from '../presentation/pretty-json.js';
 import { safeText } from '../presentation/safe-text.js';
-
-/** Turns a value into lines of YAML, JSON, text, hex or base64. */
 
 export type TextFormat = 'yaml' | 'json' | 'text';
 export type ValueFormat = TextFormat | 'hex' | 'base64';

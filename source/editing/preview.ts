@@ -1,3 +1,5 @@
+/** Shows what an edit changes before it is confirmed. */
+
 import { diffLines, diffValues } from '../history/value-diff.js';
 import { byteSize, formatCount } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';

@@ -1,3 +1,5 @@
+/** The plan and the checks for a change of one key. */
+
 import type { KeyValue } from '../../proto/generated/mvccpb.js';
 import { confirmationFor } from '../maintenance/confirmation.js';
 import type { PlanCheck, PlanResult, StoredBefore, WriteStep } from '../maintenance/plan.js';

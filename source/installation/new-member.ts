@@ -1,3 +1,8 @@
+/**
+ * Says what to type on the host of a new member. Every line can be copied as it stands: it is a command, or a
+ * comment that begins with `#`.
+ */
+
 import { safeText } from '../presentation/safe-text.js';
 import { shellWord } from '../presentation/shell-word.js';
 import {
@@ -9,11 +14,6 @@ import {
   placeholder,
 } from './etcd-settings.js';
 import type { HostEtcd, Installation } from './installation.js';
-
-/**
- * Says what to type on the host of a new member. Every line can be copied as it stands: it is a command, or a
- * comment that begins with `#`.
- */
 
 export interface NewHost {
   readonly member: MemberAddress;

@@ -1,3 +1,8 @@
+/**
+ * Says how to bring a cluster back that has lost its quorum, for each kind of installation. Every line can be
+ * copied as it stands: it is a command, or a comment that begins with `#`.
+ */
+
 import { safeText } from '../presentation/safe-text.js';
 import { shellWord } from '../presentation/shell-word.js';
 import {
@@ -8,11 +13,6 @@ import {
   placeholder,
 } from './etcd-settings.js';
 import type { HostEtcd } from './installation.js';
-
-/**
- * Says how to bring a cluster back that has lost its quorum, for each kind of installation. Every line can be
- * copied as it stands: it is a command, or a comment that begins with `#`.
- */
 
 export interface SurvivingHost {
   readonly member: MemberAddress;

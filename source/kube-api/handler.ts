@@ -1,3 +1,5 @@
+/** Routes and answers the requests of `kube serve`. */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { EtcdError } from '../client/errors.js';
 import { selectFields } from '../kube/field-selection.js';

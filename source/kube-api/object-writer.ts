@@ -1,3 +1,5 @@
+/** The two forms in which the API returns a list: objects, or a table. */
+
 import { type FieldSelection, mergeSelections, selectFields } from '../kube/field-selection.js';
 import { removeManagedFields } from '../kube/managed-fields.js';
 import type { KubeMap, KubeTree } from '../kube/tree.js';

@@ -1,3 +1,5 @@
+/** Answers the watch requests of the Kubernetes API. */
+
 import type { KubeMap, KubeTree } from '../kube/tree.js';
 import type { ObjectChange, ObjectRange, ObjectSource, StoredObject } from '../objects/object-source.js';
 import type { ObjectWriter } from './object-writer.js';

@@ -1,3 +1,5 @@
+/** Decodes objects that Kubernetes has stored as CBOR. */
+
 import { type DecodeOptions, decode } from 'cborg';
 import { textOf } from './text.js';
 import type { KubeTree } from './tree.js';

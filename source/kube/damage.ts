@@ -1,3 +1,5 @@
+/** Finds stored values that an API server cannot read. */
+
 import { bufferOf } from '../bytes/buffer-of.js';
 import { plainText } from '../presentation/plain-text.js';
 import { isCbor } from './cbor.js';
@@ -8,8 +10,6 @@ import { findTypeProblem } from './json-types.js';
 import { isObjectPlace, registryKey } from './registry-key.js';
 import { knownRoots } from './resources.js';
 import { kindMessage } from './schema.js';
-
-/** Finds stored values that an API server cannot read. */
 
 /** Replaces each CR LF by the line feed that was written. */
 export function withoutCarriageReturns(bytes: Buffer): Buffer {

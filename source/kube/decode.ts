@@ -1,3 +1,5 @@
+/** Decodes Kubernetes' protobuf into the fields that its JSON has. */
+
 import type { FieldSelection } from './field-selection.js';
 import { type FieldPlan, type MessagePlan, planMessage, wireTypes } from './message-plan.js';
 import { addNumberedFields, unknownFieldName } from './numbered-fields.js';

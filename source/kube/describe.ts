@@ -1,3 +1,5 @@
+/** Recognizes the format of a stored value, and chooses its decoder. */
+
 import { bufferOf } from '../bytes/buffer-of.js';
 import { plainText } from '../presentation/plain-text.js';
 import { isCbor, readCbor } from './cbor.js';

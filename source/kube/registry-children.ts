@@ -1,3 +1,5 @@
+/** The directories that an API server is known to keep in etcd. */
+
 import { usualRoots } from './resources.js';
 
 /**

@@ -1,3 +1,5 @@
+/** Finds out from `managedFields` which program has changed an object. */
+
 import { isMap, type KubeMap, type KubeTree, listAt, textAt } from './tree.js';
 
 /** An entry of an object's managedFields: a program that wrote some of its fields. */

@@ -1,3 +1,5 @@
+/** Remembers clusters from one run to the next, and looks for their backups. */
+
 import { machineHostFiles } from '../connect/discovery/host-files.js';
 import { stateDirectory } from '../files/state-directory.js';
 import { userHome } from '../files/user-home.js';

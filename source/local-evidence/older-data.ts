@@ -1,3 +1,5 @@
+/** Looks for the data that a cluster had before it was set up again. */
+
 import { stat } from 'node:fs/promises';
 import { readSnapshotFacts } from '../archive/list-snapshots.js';
 import { openSnapshotFile } from '../archive/snapshot-file.js';

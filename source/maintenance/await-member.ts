@@ -1,3 +1,5 @@
+/** The step of a plan between adding a learner and promoting it. */
+
 import type { ClusterEvidence } from '../triage/evidence.js';
 import { judgeJoining } from './new-member.js';
 import type { PlanStep } from './plan.js';

@@ -1,3 +1,5 @@
+/** The steps of plans for alarms, the test write, the comparison of data, and members. */
+
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   AlarmType,

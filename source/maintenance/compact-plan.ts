@@ -1,3 +1,5 @@
+/** The plan and the checks of a compaction. */
+
 import { duration, formatCount, formatNumber } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
 import {

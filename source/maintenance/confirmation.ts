@@ -1,3 +1,5 @@
+/** The confirmation of a plan. */
+
 import { hexId } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
 import type { ClusterEvidence } from '../triage/evidence.js';

@@ -1,3 +1,5 @@
+/** The plan and the checks of a defragmentation. */
+
 import type { Limits } from '../client/errors.js';
 import { byteSize, duration, formatCount, hexId } from '../presentation/quantities.js';
 import {

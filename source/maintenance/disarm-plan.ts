@@ -1,3 +1,5 @@
+/** The plan and the checks for ending an alarm. */
+
 import { duration, formatCount, percent } from '../presentation/quantities.js';
 import {
   describeMissingMembers,

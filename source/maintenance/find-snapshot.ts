@@ -1,3 +1,5 @@
+/** Decides whether freeing space needs a new snapshot. */
+
 import { access, constants, stat, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { openDatabase } from '../../node-core/bbolt/reader.js';

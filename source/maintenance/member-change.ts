@@ -1,3 +1,5 @@
+/** Chooses the plan for a requested change of the members. */
+
 import { hexId } from '../presentation/quantities.js';
 import {
   type MembershipFacts,

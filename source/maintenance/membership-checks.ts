@@ -1,3 +1,5 @@
+/** Checks that keep the quorum while members change. They are made before the plan and before each step. */
+
 import { formatNumber } from '../presentation/quantities.js';
 import {
   describeMissingAnswer,
@@ -17,8 +19,6 @@ import { learnerProgress } from '../triage/rules/learner.js';
 import { findNewMember } from './new-member.js';
 import type { NewMember, PlanCheck, PlanMember, PlanStep } from './plan.js';
 import { cautionCheck, checkQuorum, failCheck, passCheck } from './plan-checks.js';
-
-/** Checks that keep the quorum while members change. They are made before the plan and before each step. */
 
 /** A step that changes the member list. */
 export type MembershipStep = Extract<

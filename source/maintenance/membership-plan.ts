@@ -1,3 +1,5 @@
+/** Plans for one change of the members. `replacement-plan.ts` has the one that makes several. */
+
 import { addsMembersItself } from '../installation/new-member.js';
 import { formatCount, hexId } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
@@ -27,8 +29,6 @@ import {
   refusePlan,
 } from './plan.js';
 import { cautionCheck, checkQuorum } from './plan-checks.js';
-
-/** Plans for one change of the members. `replacement-plan.ts` has the one that makes several. */
 
 export interface MembershipFacts {
   readonly evidence: ClusterEvidence;

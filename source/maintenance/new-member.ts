@@ -1,3 +1,5 @@
+/** The way of a new member into the cluster: added, started on its host, caught up, promoted. */
+
 import { defaultQuotaBytes } from '../installation/installation.js';
 import { addsMembersItself, describeNewHost } from '../installation/new-member.js';
 import { formatCount, formatNumber } from '../presentation/quantities.js';
@@ -14,8 +16,6 @@ import type { ClusterEvidence, MemberEvidence } from '../triage/evidence.js';
 import { findHostEtcd } from '../triage/host.js';
 import { learnerProgress } from '../triage/rules/learner.js';
 import type { NewMember, PlanStep } from './plan.js';
-
-/** The way of a new member into the cluster: added, started on its host, caught up, promoted. */
 
 /** Finds the member by its peer URL, because etcd does not know its name before it has started. */
 export function findNewMember(

@@ -1,3 +1,5 @@
+/** Checks that must pass before a plan runs, and again before each of its steps. */
+
 import { byteSize } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
 import {
@@ -17,8 +19,6 @@ import { judgeApplyLag, judgeRaftLag } from '../triage/rules/lag.js';
 import { measureMargin } from '../triage/rules/quorum.js';
 import { reclaimableBytes } from '../triage/rules/storage.js';
 import type { PlanCheck } from './plan.js';
-
-/** Checks that must pass before a plan runs, and again before each of its steps. */
 
 export const passCheck = (text: string): PlanCheck => ({ result: 'passed', text });
 export const cautionCheck = (text: string): PlanCheck => ({ result: 'caution', text });

@@ -1,3 +1,5 @@
+/** Chooses the key for test reads. */
+
 import type { CallOptions, EtcdClient } from '../client/api.js';
 import { EtcdError } from '../client/errors.js';
 

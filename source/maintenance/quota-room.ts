@@ -1,3 +1,5 @@
+/** The check of plans that write much data. */
+
 import { percent } from '../presentation/quantities.js';
 import { type AnsweringMember, memberLabel } from '../triage/answering-members.js';
 import { measureQuotaUse } from '../triage/rules/storage.js';

@@ -1,3 +1,9 @@
+/**
+ * Plans to free space: snapshot, compaction, defragmentation, disarming NOSPACE, a test write. Each step is
+ * planned only if the state of the cluster needs it. So a plan that is made after an interrupted run has the
+ * steps that are left.
+ */
+
 import { byteSize, duration, formatCount, formatNumber, percent } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
 import {
@@ -25,12 +31,6 @@ import {
   refusePlan,
 } from './plan.js';
 import { cautionCheck, checkDefragment, failCheck, passCheck } from './plan-checks.js';
-
-/**
- * Plans to free space: snapshot, compaction, defragmentation, disarming NOSPACE, a test write. Each step is
- * planned only if the state of the cluster needs it. So a plan that is made after an interrupted run has the
- * steps that are left.
- */
 
 /** The snapshot that is saved before anything is dropped. */
 export type SnapshotChoice =

@@ -1,3 +1,8 @@
+/**
+ * A guide for a cluster that has lost its quorum for good. It says what is left, and writes out each command.
+ * It changes nothing.
+ */
+
 import type { MemberAddress } from '../installation/etcd-settings.js';
 import {
   describeRejoin,
@@ -23,11 +28,6 @@ import { isQuorumLost, measureMargin } from '../triage/rules/quorum.js';
 import { nameSnapshot } from '../triage/rules/repair-commands.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../triage/typed-command.js';
 import { findQuotaFlag, guessClientUrls, hostOf } from './new-member.js';
-
-/**
- * A guide for a cluster that has lost its quorum for good. It says what is left, and writes out each command.
- * It changes nothing.
- */
 
 export interface RecoveryGuide {
   /** `unknown` when members answer but do not agree, or when none answers. */

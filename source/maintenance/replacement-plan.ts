@@ -1,3 +1,9 @@
+/**
+ * Plans to replace a lost member: remove it, add the new one as a learner, wait until it has caught up,
+ * promote it. Only the steps that the cluster still needs are planned. So a plan that is made after an
+ * interrupted run has the steps that are left.
+ */
+
 import { hexId } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
 import { describeMissingAnswer, isUnstarted, memberLabel } from '../triage/answering-members.js';
@@ -27,12 +33,6 @@ import {
   refusePlan,
 } from './plan.js';
 import { checkQuorum, failCheck } from './plan-checks.js';
-
-/**
- * Plans to replace a lost member: remove it, add the new one as a learner, wait until it has caught up,
- * promote it. Only the steps that the cluster still needs are planned. So a plan that is made after an
- * interrupted run has the steps that are left.
- */
 
 /**
  * @param lost the member to replace, or its replacement if that is a learner already

@@ -1,3 +1,5 @@
+/** The step of a plan that writes deleted keys back. */
+
 import {
   Compare,
   Compare_CompareResult as CompareResult,

@@ -1,3 +1,7 @@
+/**
+ * Runs a confirmed plan: checks the cluster before each step, performs the step, and writes the audit log.
+ */
+
 import { ArchiveError } from '../archive/errors.js';
 import type { EtcdClient } from '../client/api.js';
 import { EtcdError } from '../client/errors.js';
@@ -22,10 +26,6 @@ import { checkCompact, checkDefragment, checkWrite } from './plan-checks.js';
 import { describeRestoredKeys } from './restore-keys-step.js';
 import { joinSizes, performStep, type SizeChange, type StepOutcome, type StepReport } from './steps.js';
 import { type WriteOutcome, writeAction, writeDetails } from './write-step.js';
-
-/**
- * Runs a confirmed plan: checks the cluster before each step, performs the step, and writes the audit log.
- */
 
 /** The I/O that a run needs. */
 export interface MaintenancePorts {

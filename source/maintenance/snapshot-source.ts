@@ -1,3 +1,5 @@
+/** Decides where a backup comes from. */
+
 import {
   type AnsweringMember,
   describeMissingMembers,

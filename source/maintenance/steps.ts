@@ -1,3 +1,5 @@
+/** Performs the steps of a plan, and measures what they did. */
+
 import type * as etcd from '../../proto/generated/etcdserverpb.js';
 import { saveSnapshot } from '../archive/save-snapshot.js';
 import type { EtcdClient } from '../client/api.js';
@@ -13,8 +15,6 @@ import { testLoad } from './load/test-load.js';
 import type { PlanMember, PlanStep } from './plan.js';
 import { restoreKeys } from './restore-keys-step.js';
 import { performWrite, type WriteOutcome } from './write-step.js';
-
-/** Performs the steps of a plan, and measures what they did. */
 
 /** The sizes of a member's file before and after a step. */
 export interface SizeChange {

@@ -1,3 +1,5 @@
+/** The step of a plan that changes one key. */
+
 import { createHash } from 'node:crypto';
 import {
   Compare,

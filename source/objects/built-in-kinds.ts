@@ -1,3 +1,5 @@
+/** The kinds of Kubernetes itself, with their names and their directories in etcd. */
+
 import { kindDirectory, pluralOf } from '../kube/kind-path.js';
 import type { ObjectKind } from './kind.js';
 

@@ -1,3 +1,5 @@
+/** Reads and watches Kubernetes objects in etcd. */
+
 import type { RangeRequest } from '../../proto/generated/etcdserverpb.js';
 import { Event_EventType, type KeyValue } from '../../proto/generated/mvccpb.js';
 import {

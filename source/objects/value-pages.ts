@@ -1,3 +1,5 @@
+/** Bounds the size of each request for a list of objects. */
+
 import type { KeyValue } from '../../proto/generated/mvccpb.js';
 import {
   type ByteString,

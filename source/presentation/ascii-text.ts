@@ -1,3 +1,5 @@
+/** Replaces symbols and lines for terminals without UTF-8. */
+
 import { cellWidth } from './cells.js';
 import { graphemes } from './graphemes.js';
 

@@ -1,3 +1,5 @@
+/** Names the moment that time travel shows. */
+
 import { calendarDay, clockTime, duration, formatNumber } from './quantities.js';
 
 /**

@@ -1,3 +1,5 @@
+/** Indents JSON text. */
+
 import { stringEnd } from './json-text.js';
 
 /**

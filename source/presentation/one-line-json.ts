@@ -1,3 +1,5 @@
+/** Makes JSON that is stored in one line readable in an editor. */
+
 import { stringEnd } from './json-text.js';
 import { prettyJson } from './pretty-json.js';
 

@@ -1,3 +1,5 @@
+/** The phrases for the sizes that `du` has counted or estimated. */
+
 import { byteSize, duration, formatCount, formatNumber } from '../presentation/quantities.js';
 import { cautiousRates } from '../tree/budget.js';
 import { bytesOfVisit } from './answer-size.js';

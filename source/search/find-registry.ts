@@ -1,3 +1,5 @@
+/** Looks for Kubernetes below any `--etcd-prefix`. */
+
 import { type ByteString, toBytes } from '../bytes/byte-string.js';
 import { registryKey } from '../kube/registry-key.js';
 import { DirectoryListing, type ListingPorts } from '../tree/listing.js';

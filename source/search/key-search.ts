@@ -1,3 +1,5 @@
+/** Runs a search in names or values, and measures its cost before. */
+
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../bytes/byte-string.js';
 import { DamageFinder } from '../kube/damage.js';
 import { formatCount, formatNumber } from '../presentation/quantities.js';

@@ -1,3 +1,5 @@
+/** Estimates bytes for `du`. */
+
 import type { RangeRequest, RangeResponse } from '../../proto/generated/etcdserverpb.js';
 import { type ByteString, fromBytes, keyAfter, rangeEnd, rangeStart } from '../bytes/byte-string.js';
 import type { ListingPorts } from '../tree/listing.js';

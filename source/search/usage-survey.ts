@@ -1,3 +1,5 @@
+/** Counts the keys of each group for `du`. */
+
 import type { RangeResponse } from '../../proto/generated/etcdserverpb.js';
 import { type ByteString, keyAfter, prefixEnd, rangeEnd, rangeStart, toBytes } from '../bytes/byte-string.js';
 import { layoutAt, registrySign } from '../kube/registry-children.js';

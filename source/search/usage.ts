@@ -1,3 +1,5 @@
+/** The steps of `du`: count keys, then sample or read their values. */
+
 import type { ByteString } from '../bytes/byte-string.js';
 import type { ListingPorts } from '../tree/listing.js';
 import { KeyScan } from './key-scan.js';

@@ -1,3 +1,5 @@
+/** Decides which ranges a listing asks for next. */
+
 import { type ByteString, endOfKeys, keyAfter, prefixEnd } from '../bytes/byte-string.js';
 import { Account, type FoundDirectory } from './account.js';
 import { childOf } from './child.js';

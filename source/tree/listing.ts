@@ -1,3 +1,5 @@
+/** Reads a directory of the key tree from the cluster. */
+
 import type { RangeRequest, RangeResponse } from '../../proto/generated/etcdserverpb.js';
 import { type ByteString, rangeEnd, rangeStart } from '../bytes/byte-string.js';
 import type { Budget } from './budget.js';

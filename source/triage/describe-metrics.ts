@@ -1,3 +1,5 @@
+/** Puts the metrics of a member into words. */
+
 import type { EventCount, MemberMetrics, Timing } from '../metrics/member-metrics.js';
 import { byteSize, duration, formatCount, formatNumber, shortDuration } from '../presentation/quantities.js';
 import { memberLabel } from './answering-members.js';

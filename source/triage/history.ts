@@ -1,3 +1,5 @@
+/** Builds the history of a cluster from one look after another, for rules that need more than one. */
+
 import { findLeader, isInconclusive, isUnstarted, memberLabel } from './answering-members.js';
 import type {
   ClusterHistory,
@@ -10,8 +12,6 @@ import type {
   Sample,
   SizeSample,
 } from './evidence.js';
-
-/** Builds the history of a cluster from one look after another, for rules that need more than one. */
 
 /** Ten minutes of samples, at one look every two seconds. */
 const samplesMax = 300;

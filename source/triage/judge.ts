@@ -1,3 +1,5 @@
+/** Turns the evidence about etcd into findings. */
+
 import { findAnsweringMembers } from './answering-members.js';
 import type { ClusterEvidence } from './evidence.js';
 import type { Finding, RuleId, Severity, Verdict } from './finding.js';

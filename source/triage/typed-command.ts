@@ -1,3 +1,5 @@
+/** The commands that findings suggest, before the flags of the connection are added. */
+
 import { safeText } from '../presentation/safe-text.js';
 import { shellWord } from '../presentation/shell-word.js';
 

@@ -1,3 +1,5 @@
+/** Finds deleted keys, with the values that they had. */
+
 import { type ByteString, toBytes } from '../bytes/byte-string.js';
 import type { EtcdClient } from '../client/api.js';
 import { describeEnd } from '../history/describe-end.js';
@@ -11,8 +13,6 @@ import { isCompacted } from '../tree/read-failure.js';
 import { compareMoments, findDeletions, type KeyRanges, surveyHistory } from './deletions.js';
 import { findLastRevisions } from './last-revisions.js';
 import { KeysAtRevision, type PastKeys, readRanges, readStoredKeys, type StoredKey } from './past-keys.js';
-
-/** Finds deleted keys, with the values that they had. */
 
 /** The keys to look for. */
 export type LostScope =

@@ -1,3 +1,5 @@
+/** Finds the keys of a Kubernetes namespace, which are spread over the directories of all kinds. */
+
 import { type ByteString, fromBytes } from '../bytes/byte-string.js';
 import { KeyHistory } from '../history/key-history.js';
 import { describeValue } from '../kube/describe.js';
@@ -6,8 +8,6 @@ import { EtcdObjects, keysOf } from '../objects/etcd-objects.js';
 import { readCatalog } from '../objects/read-catalog.js';
 import type { LostPorts, LostScope } from './find-lost.js';
 import type { PresentPorts } from './present-objects.js';
-
-/** Finds the keys of a Kubernetes namespace, which are spread over the directories of all kinds. */
 
 const namespaceKey = (root: ByteString, namespace: string): ByteString =>
   `${root}namespaces/${fromBytes(Buffer.from(namespace))}`;

@@ -1,3 +1,5 @@
+/** Reads the keys of the past, from which deleted ones are brought back. */
+
 import type { KeyValue } from '../../proto/generated/mvccpb.js';
 import {
   type ByteString,

@@ -1,3 +1,5 @@
+/** Reads the facts that the plan of an undelete needs. */
+
 import { toBytes } from '../bytes/byte-string.js';
 import type { EtcdClient } from '../client/api.js';
 import { covers } from '../client/grants.js';

@@ -1,3 +1,5 @@
+/** Reads what deleted objects refer to, as far as it exists now. */
+
 import type { ByteString } from '../bytes/byte-string.js';
 import { describeValue, type KubeObject } from '../kube/describe.js';
 import { selectFields } from '../kube/field-selection.js';
@@ -9,8 +11,6 @@ import type { KindCatalog } from '../objects/catalog.js';
 import { EtcdObjects, keysOf } from '../objects/etcd-objects.js';
 import type { ListingPorts } from '../tree/listing.js';
 import { readStoredKeys, type StoredKey } from './past-keys.js';
-
-/** Reads what deleted objects refer to, as far as it exists now. */
 
 export interface PresentPorts {
   readonly client: ConstructorParameters<typeof EtcdObjects>[0];

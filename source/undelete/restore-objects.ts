@@ -1,3 +1,5 @@
+/** Turns the deleted keys of an API server into objects for `kubectl apply`. */
+
 import type { ByteString } from '../bytes/byte-string.js';
 import { describeValue, type KubeObject, type KubeValue } from '../kube/describe.js';
 import { groupOf } from '../kube/kind-path.js';
@@ -15,8 +17,6 @@ import { readCatalog } from '../objects/read-catalog.js';
 import type { RecreatedKey } from './find-lost.js';
 import type { StoredKey } from './past-keys.js';
 import { type PresentPorts, readPresentObjects } from './present-objects.js';
-
-/** Turns the deleted keys of an API server into objects for `kubectl apply`. */
 
 export interface RestoredObject {
   readonly key: ByteString;

@@ -1,3 +1,5 @@
+/** Serves the method `Downgrade` of the maintenance service. */
+
 import {
   DowngradeRequest_DowngradeAction as DowngradeAction,
   type DowngradeRequest,

@@ -1,3 +1,8 @@
+/**
+ * Encodes answers of the KV service as protobuf. Stored key-values are copied as bytes; the generated codecs
+ * would have to decode them first. Field numbers are those of proto/rpc.proto.
+ */
+
 import { emptyBytes, newWriter, write64 } from '../../../proto/wire.js';
 import { sizeOfVarint, writeVarint } from '../../mvcc/varint.js';
 import type { Steps } from '../../ports/turns.js';
@@ -10,11 +15,6 @@ import type {
 } from '../../server/apply/answers.js';
 import { type Message, totalLength } from '../transport/message.js';
 import { spliceFields } from './splice-fields.js';
-
-/**
- * Encodes answers of the KV service as protobuf. Stored key-values are copied as bytes; the generated codecs
- * would have to decode them first. Field numbers are those of proto/rpc.proto.
- */
 
 /** Returns the encoded ResponseHeader for a revision. */
 export type HeaderEncoder = (revision: number) => Uint8Array;

@@ -1,3 +1,5 @@
+/** Writes the answers of the watch service as protobuf. */
+
 import { emptyBytes, newWriter, write64 } from '../../../proto/wire.js';
 import { runToEnd, type Steps } from '../../ports/turns.js';
 import type { WatchBatch } from '../../watch/types.js';

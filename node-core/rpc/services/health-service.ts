@@ -1,3 +1,5 @@
+/** Serves the gRPC service `grpc.health.v1.Health`. */
+
 import {
   HealthCheckRequest,
   HealthCheckResponse,

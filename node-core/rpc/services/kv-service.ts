@@ -1,3 +1,5 @@
+/** Serves ranges, puts, deletions, transactions and compactions. */
+
 import {
   CompactionRequest,
   CompactionResponse,

@@ -1,3 +1,5 @@
+/** Limits the methods that a learner serves. */
+
 import { KVService, MaintenanceService, RangeRequest } from '../../../proto/generated/etcdserverpb.js';
 import { HealthService } from '../../../proto/generated/grpc.health.v1.js';
 import type { Member } from '../../server/member.js';

@@ -1,3 +1,5 @@
+/** Serves the gRPC service `etcdserverpb.Lease`. */
+
 import {
   LeaseGrantRequest,
   LeaseKeepAliveRequest,

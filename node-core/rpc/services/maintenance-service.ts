@@ -1,3 +1,5 @@
+/** Serves the gRPC service `etcdserverpb.Maintenance`. */
+
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   type AlarmMember,

@@ -1,3 +1,5 @@
+/** Finds duplicate keys in a transaction. */
+
 import type { RequestOp, TxnRequest } from '../../../proto/generated/etcdserverpb.js';
 import { rpcError } from '../errors.js';
 

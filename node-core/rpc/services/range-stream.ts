@@ -1,3 +1,5 @@
+/** Serves the method `RangeStream` of the KV service. */
+
 import {
   type RangeRequest,
   RangeRequest_SortOrder as SortOrder,

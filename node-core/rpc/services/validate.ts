@@ -1,3 +1,5 @@
+/** The checks that etcd makes on a request before the server sees it. Each throws an RpcError. */
+
 import {
   type DeleteRangeRequest,
   type PutRequest,
@@ -8,8 +10,6 @@ import {
   type TxnRequest,
 } from '../../../proto/generated/etcdserverpb.js';
 import { rpcError } from '../errors.js';
-
-/** The checks that etcd makes on a request before the server sees it. Each throws an RpcError. */
 
 const sortOrders: readonly number[] = Object.values(SortOrder);
 const sortTargets: readonly number[] = Object.values(SortTarget);

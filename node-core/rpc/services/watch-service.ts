@@ -1,3 +1,5 @@
+/** Creates and cancels the watches of a gRPC stream, and sends their events. */
+
 import {
   type WatchCreateRequest,
   WatchRequest,

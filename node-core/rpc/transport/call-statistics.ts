@@ -1,3 +1,5 @@
+/** Counts gRPC calls for `/metrics`. */
+
 import type { Clock } from '../../ports/clock.js';
 import { Histogram, usualBoundsSeconds } from '../../server/metrics/histogram.js';
 import { toStatus } from '../errors.js';

@@ -1,3 +1,5 @@
+/** Writes and reads the prefix that separates gRPC messages. */
+
 import { constants, gunzipSync } from 'node:zlib';
 import { errorMessage } from '../../ports/error-message.js';
 import { type Message, sizeOfMessage, totalLength } from './message.js';

@@ -1,3 +1,5 @@
+/** Turns the bytes of headers into text for error messages. */
+
 const printable = /[\p{L}\p{M}\p{N}\p{P}\p{S}]/u;
 const shortEscapes: Readonly<Record<string, string>> = {
   '\x07': '\\a',

@@ -1,3 +1,5 @@
+/** Speaks gRPC over HTTP/2: headers, messages and the final status. */
+
 import type { Socket } from 'node:net';
 import { encodeFields } from '../../http2/hpack-encoder.js';
 import type { ServerStream, StreamListener } from '../../http2/stream.js';

@@ -1,3 +1,5 @@
+/** Opens a client port, which serves gRPC and plain HTTP. */
+
 import { createServer as createHttpServer } from 'node:http';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, TLSSocket } from 'node:tls';

@@ -1,3 +1,5 @@
+/** Passes HTTP requests of both protocol versions to one handler. */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';

@@ -1,3 +1,5 @@
+/** The state machine: carries out one committed request. */
+
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   AlarmMember,

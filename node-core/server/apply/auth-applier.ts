@@ -1,3 +1,5 @@
+/** Changes users and roles once their requests are committed. */
+
 import {
   AuthRoleAddRequest,
   AuthRoleDeleteRequest,

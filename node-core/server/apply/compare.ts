@@ -1,3 +1,5 @@
+/** Evaluates the conditions of a transaction. */
+
 import {
   type Compare,
   Compare_CompareResult as CompareResult,

@@ -1,3 +1,5 @@
+/** Decodes log entries into requests and changes of the members, and passes them on. */
+
 import { ConfChange, type Entry, EntryType } from '../../../proto/generated/raftpb.js';
 import type { Cluster } from '../../membership/cluster.js';
 import type { AppliedEntry, MvccStore } from '../../mvcc/types.js';

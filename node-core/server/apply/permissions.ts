@@ -1,3 +1,5 @@
+/** Decides whether a user may make a request. */
+
 import type {
   DeleteRangeRequest,
   PutRequest,

@@ -1,3 +1,5 @@
+/** Answers a range request from the store. */
+
 import {
   type RangeRequest,
   RangeRequest_SortOrder as SortOrder,

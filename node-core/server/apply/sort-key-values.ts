@@ -1,3 +1,5 @@
+/** The sort orders of a range request. */
+
 import {
   type RangeRequest,
   RangeRequest_SortOrder as SortOrder,

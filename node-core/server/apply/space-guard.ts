@@ -1,3 +1,5 @@
+/** Acts when the database reaches its quota. */
+
 import { AlarmType } from '../../../proto/generated/etcdserverpb.js';
 import type { AlarmStore } from '../../alarm/alarm-store.js';
 import { RequestError } from '../errors.js';

@@ -1,3 +1,5 @@
+/** Checks and carries out transactions, puts and deletions. */
+
 import type {
   DeleteRangeRequest,
   PutRequest,

@@ -1,3 +1,5 @@
+/** Passes requests from a follower to the leader. */
+
 import {
   LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,

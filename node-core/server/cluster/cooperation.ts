@@ -1,3 +1,5 @@
+/** Joins the parts that only a member with peers has. */
+
 import { type ConfChange, type Message, MessageType } from '../../../proto/generated/raftpb.js';
 import type { OpenEngine } from '../../backend/engine.js';
 import type { Cluster } from '../../membership/cluster.js';

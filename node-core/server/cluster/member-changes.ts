@@ -1,3 +1,5 @@
+/** Adds, promotes and removes members. */
+
 import { ConfChangeType } from '../../../proto/generated/raftpb.js';
 import type { Cluster } from '../../membership/cluster.js';
 import { addedMemberId } from '../../membership/member-id.js';

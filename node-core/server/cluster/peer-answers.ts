@@ -1,3 +1,5 @@
+/** Serves the peer paths for members, versions, leases and hashes. */
+
 import {
   LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,

@@ -1,3 +1,5 @@
+/** Keeps the transport in step with the member list. */
+
 import { type ConfChange, ConfChangeType } from '../../../proto/generated/raftpb.js';
 import type { Cluster } from '../../membership/cluster.js';
 import type { ClusterMember } from '../../membership/member-json.js';

@@ -1,3 +1,5 @@
+/** Carries out Raft's snapshots between members. */
+
 import { join } from 'node:path';
 import {
   type ConfState,

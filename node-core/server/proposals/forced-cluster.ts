@@ -1,3 +1,5 @@
+/** Computes the log entries of `--force-new-cluster`. */
+
 import {
   ConfChange,
   ConfChangeType,

@@ -1,3 +1,5 @@
+/** Starts and ends the timing of leases when this member gains or loses the leadership. */
+
 import type { Lessor } from '../../lease/types.js';
 import type { Clock } from '../../ports/clock.js';
 import { noNode, type SoftState } from '../../raft/types.js';

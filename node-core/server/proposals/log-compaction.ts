@@ -1,3 +1,5 @@
+/** Keeps Raft's log from growing without end. */
+
 import type { ConfState } from '../../../proto/generated/raftpb.js';
 import { emptyBytes } from '../../../proto/wire.js';
 import type { ConsistentPoint } from '../../backend/types.js';

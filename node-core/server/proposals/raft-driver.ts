@@ -1,3 +1,5 @@
+/** The loop that connects the pure Raft protocol with disk, clock, peers and state machine. */
+
 import type { ConfChange, Entry, HardState, Message, Snapshot } from '../../../proto/generated/raftpb.js';
 import type { Clock, Timer } from '../../ports/clock.js';
 import type { MemoryStorage } from '../../raft/memory-storage.js';

@@ -1,3 +1,5 @@
+/** Creates or recovers the log with which a member starts. */
+
 import { Metadata } from '../../../proto/generated/etcdserverpb.js';
 import {
   ConfChange,

@@ -1,3 +1,5 @@
+/** Holds reads back until the leader has confirmed them and this member has caught up. */
+
 import type { Clock } from '../../ports/clock.js';
 import type { RaftNode, ReadState } from '../../raft/types.js';
 import { RequestError, type RequestFailure } from '../errors.js';

@@ -1,3 +1,5 @@
+/** Lets a member outlast a full disk. */
+
 import type { Entry, HardState } from '../../../proto/generated/raftpb.js';
 import type { Snapshot } from '../../../proto/generated/walpb.js';
 import type { Clock } from '../../ports/clock.js';

@@ -1,3 +1,5 @@
+/** The hash of the whole database, for the maintenance service. */
+
 import type { BackendSnapshot } from '../../backend/types.js';
 import { crc32c } from '../../checksum/crc32c.js';
 import type { Steps } from '../../ports/turns.js';

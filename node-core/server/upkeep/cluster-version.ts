@@ -1,3 +1,5 @@
+/** The leader's check of the versions that the members run. */
+
 import type { Cluster } from '../../membership/cluster.js';
 import { compareVersions } from '../../peers/identification.js';
 import { parseMemberVersions } from '../../peers/member-versions.js';

@@ -1,3 +1,5 @@
+/** The leader's timer for the end of leases. */
+
 import { revokesPerSecond } from '../../lease/expiry-spread.js';
 import type { Lessor } from '../../lease/types.js';
 import type { Clock } from '../../ports/clock.js';

@@ -1,3 +1,5 @@
+/** Proposes the member's name, the cluster's version, alarms, and the end of leases. */
+
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   AlarmRequest,

@@ -1,3 +1,5 @@
+/** The steps that `put` and `del` share. */
+
 import type { EtcdClient } from '../../client/api.js';
 import { prepareWrite } from '../../editing/prepare-write.js';
 import type { Wish } from '../../editing/write-plan.js';

@@ -1,3 +1,5 @@
+/** `etcdscope check perf`: a load test. */
+
 import { prepareLoad } from '../../cluster/prepare-load.js';
 import { parseGoDuration } from '../../connect/go-duration.js';
 import { loadNames } from '../../maintenance/load/load-size.js';

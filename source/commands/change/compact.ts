@@ -1,3 +1,5 @@
+/** `etcdscope compact`: drops old history. */
+
 import type { EtcdClient } from '../../client/api.js';
 import { prepareCompact } from '../../cluster/prepare-plan.js';
 import { type CompactTarget, parseCompactTarget } from '../../maintenance/compact-target.js';

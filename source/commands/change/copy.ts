@@ -1,3 +1,5 @@
+/** `etcdscope copy`: moves keys to another cluster. */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import { fromBytes, toBytes } from '../../bytes/byte-string.js';
 import { connectionFlags } from '../../connect/flags.js';

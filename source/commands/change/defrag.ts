@@ -1,3 +1,5 @@
+/** `etcdscope defrag`: gives free space back to the disk. */
+
 import type { EtcdClient } from '../../client/api.js';
 import { collectEvidence } from '../../cluster/evidence.js';
 import { planDefragment } from '../../maintenance/defragment-plan.js';

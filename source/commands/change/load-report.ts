@@ -1,3 +1,5 @@
+/** The output of `check perf`. */
+
 import type { EtcdClient } from '../../client/api.js';
 import { describeVerdict, type JudgedLoad, LoadMeter } from '../../cluster/measure-load.js';
 import { describeSpeed } from '../../maintenance/load/find-limit.js';

@@ -1,3 +1,5 @@
+/** `etcdscope member`: changes the members of the cluster. */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../client/api.js';
 import { collectMembershipFacts } from '../../cluster/prepare-plan.js';

@@ -1,3 +1,5 @@
+/** The steps that all commands share that change a cluster. */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../client/api.js';
 import { collectEvidence } from '../../cluster/evidence.js';

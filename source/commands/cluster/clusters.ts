@@ -1,3 +1,5 @@
+/** Lets the inspector list other clusters and connect to them. */
+
 import { readFile } from 'node:fs/promises';
 import type { EtcdClient } from '../../client/api.js';
 import { EtcdError } from '../../client/errors.js';

@@ -1,3 +1,5 @@
+/** `etcdscope health`: checks each endpoint. */
+
 import { AlarmType } from '../../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../client/api.js';
 import { EtcdError } from '../../client/errors.js';

@@ -1,3 +1,5 @@
+/** `etcdscope members`: prints the member list. */
+
 import type { Member } from '../../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../client/api.js';
 import { hexId } from '../../presentation/quantities.js';

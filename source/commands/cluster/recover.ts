@@ -1,3 +1,5 @@
+/** `etcdscope recover`: prints the guide for a lost quorum. */
+
 import { collectEvidence } from '../../cluster/evidence.js';
 import { addHostReport } from '../../cluster/host-report.js';
 import { MetricsReader } from '../../cluster/metrics-reader.js';

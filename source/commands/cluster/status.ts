@@ -1,3 +1,5 @@
+/** `etcdscope status`: prints the state of each member. */
+
 import type { EtcdClient } from '../../client/api.js';
 import { collectEvidence } from '../../cluster/evidence.js';
 import { addHostReport, type ReadHost } from '../../cluster/host-report.js';

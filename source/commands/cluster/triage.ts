@@ -1,3 +1,5 @@
+/** `etcdscope triage`: prints the findings about the cluster. */
+
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../client/api.js';

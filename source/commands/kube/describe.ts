@@ -1,3 +1,5 @@
+/** Runs `etcdscope kube describe`. */
+
 import { removeManagedFields } from '../../kube/managed-fields.js';
 import { maskSecrets } from '../../kube/mask.js';
 import { type KubeMap, textAt } from '../../kube/tree.js';

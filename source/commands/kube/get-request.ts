@@ -1,3 +1,5 @@
+/** Turns the operands and flags of `kube get` into the kinds and names to read. */
+
 import { type FieldSelection, mergeSelections, selectFields } from '../../kube/field-selection.js';
 import type { JsonPath } from '../../objects/json-path.js';
 import type { ObjectKind } from '../../objects/kind.js';

@@ -1,3 +1,5 @@
+/** Runs `etcdscope kube get`. */
+
 import { isSecretKind } from '../../kube/mask.js';
 import { KindCatalog } from '../../objects/catalog.js';
 import type { ObjectRange, ObjectSource } from '../../objects/object-source.js';

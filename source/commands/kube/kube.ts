@@ -1,3 +1,5 @@
+/** `etcdscope kube`: the flags and subcommands for Kubernetes. */
+
 import { type Command, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { momentFlags } from '../shared/moment-flags.js';

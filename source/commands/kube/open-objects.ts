@@ -1,3 +1,5 @@
+/** Opens the Kubernetes objects of a cluster for the `kube` commands. */
+
 import { type ByteString, fromBytes } from '../../bytes/byte-string.js';
 import type { EtcdClient } from '../../client/api.js';
 import { likelyRoots } from '../../kube/resources.js';

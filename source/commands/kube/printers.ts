@@ -1,3 +1,5 @@
+/** The output formats of `kube get`. */
+
 import type { KubeObject } from '../../kube/describe.js';
 import { type FieldSelection, selectFields } from '../../kube/field-selection.js';
 import { removeManagedFields } from '../../kube/managed-fields.js';

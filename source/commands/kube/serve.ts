@@ -1,3 +1,5 @@
+/** `etcdscope kube serve`: a read-only API for kubectl and k9s. */
+
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

@@ -1,3 +1,5 @@
+/** Carries out `kube get --sort-by`. */
+
 import type { KubeTree } from '../../kube/tree.js';
 import type { JsonPath } from '../../objects/json-path.js';
 import { compareNaturally } from '../../presentation/natural-order.js';

@@ -1,3 +1,5 @@
+/** Runs `etcdscope kube triage`. */
+
 import { readNewestMoment } from '../../cluster/newest-moment.js';
 import { machineHostFiles } from '../../connect/discovery/host-files.js';
 import { collectKubernetesEvidence } from '../../control-plane/collect.js';

@@ -1,3 +1,5 @@
+/** Follows the changes of objects for `kube get`. */
+
 import type {
   ObjectChange,
   ObjectRange,

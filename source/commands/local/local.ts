@@ -1,3 +1,5 @@
+/** `etcdscope local`: a cluster on this host, with the inspector on it. */
+
 import path from 'node:path';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { createEtcdClient } from '../../client/client.js';

@@ -1,3 +1,5 @@
+/** Hands the command line to the bundled server. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { dirname } from 'node:path';

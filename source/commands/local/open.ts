@@ -1,3 +1,5 @@
+/** `etcdscope open`: the inspector on a backup. */
+
 import { dirname } from 'node:path';
 import { damageVariable, type FileServerReport, socketVariable } from '../../local/file-server.js';
 import { removeTemporaryData } from '../../local/temporary-data.js';

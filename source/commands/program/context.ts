@@ -1,3 +1,5 @@
+/** `etcdscope context`: manages saved connections. */
+
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { contextFields } from '../../connect/contexts/context-text.js';

@@ -1,3 +1,5 @@
+/** `etcdscope damaged`: finds stored objects that Kubernetes cannot decode. */
+
 import { fromBytes, toBytes } from '../../bytes/byte-string.js';
 import type { EtcdClient } from '../../client/api.js';
 import { EtcdError } from '../../client/errors.js';

@@ -1,3 +1,5 @@
+/** Reads the input of `decode`. */
+
 import { createReadStream } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { hasByteOrderMark, textOfFile } from '../../../node-core/ports/text-file.js';

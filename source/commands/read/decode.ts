@@ -1,3 +1,5 @@
+/** `etcdscope decode`: prints a stored value from a file or a pipe. */
+
 import { findPacker } from '../../archive/compression.js';
 import { DamageFinder, findDamage, withoutCarriageReturns } from '../../kube/damage.js';
 import { describeValue, type KubeValue } from '../../kube/describe.js';

@@ -1,3 +1,5 @@
+/** Carries out `diff --prefix`. */
+
 import { fromBytes, toBytes } from '../../bytes/byte-string.js';
 import type { EtcdClient } from '../../client/api.js';
 import { detectNature } from '../../documents/document.js';

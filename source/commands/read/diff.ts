@@ -1,3 +1,5 @@
+/** `etcdscope diff`: compares two states of keys. */
+
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../bytes/byte-string.js';
 import type { EtcdClient } from '../../client/api.js';

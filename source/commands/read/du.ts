@@ -1,3 +1,5 @@
+/** `etcdscope du`: shows what uses the space. */
+
 import { type ByteString, fromBytes, toBytes } from '../../bytes/byte-string.js';
 import type { EtcdClient } from '../../client/api.js';
 import { likelyRoots } from '../../kube/resources.js';

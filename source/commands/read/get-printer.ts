@@ -1,3 +1,5 @@
+/** The output formats of `get`. */
+
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../bytes/byte-string.js';

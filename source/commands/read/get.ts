@@ -1,3 +1,5 @@
+/** `etcdscope get`: prints keys and values. */
+
 import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import {
   RangeRequest_SortOrder as SortOrder,

@@ -1,3 +1,5 @@
+/** `etcdscope history`: prints the revisions of a key. */
+
 import { type ByteString, fromBytes, toBytes } from '../../bytes/byte-string.js';
 import type { EtcdClient } from '../../client/api.js';
 import { detectNature } from '../../documents/document.js';

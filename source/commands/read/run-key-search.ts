@@ -1,3 +1,5 @@
+/** The steps that commands share that search all keys of a prefix. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EtcdError } from '../../client/errors.js';
 import { describeReadingCost } from '../../search/describe-usage.js';

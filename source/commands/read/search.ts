@@ -1,3 +1,5 @@
+/** `etcdscope search`: finds keys by name or value. */
+
 import { fromBytes, toBytes } from '../../bytes/byte-string.js';
 import type { EtcdClient } from '../../client/api.js';
 import { EtcdError } from '../../client/errors.js';

@@ -1,3 +1,5 @@
+/** `etcdscope tree`: prints keys as directories. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ByteString, fromBytes, toBytes } from '../../bytes/byte-string.js';
 import type { EtcdClient } from '../../client/api.js';

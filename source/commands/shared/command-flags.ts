@@ -1,3 +1,5 @@
+/** Adds the connection to the commands that findings and plans suggest. */
+
 import {
   type ConnectionDefaults,
   type ConnectionFlagName,

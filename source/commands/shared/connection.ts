@@ -1,3 +1,5 @@
+/** Gives a command its client. */
+
 import { readFile } from 'node:fs/promises';
 import { Writable } from 'node:stream';
 import type { FileContents } from '../../../node-core/offline/file-contents.js';

@@ -1,3 +1,5 @@
+/** The flags `--rev` and `--at`, which name a moment in the past. */
+
 import type { EtcdClient } from '../../client/api.js';
 import { findMoment } from '../../cluster/find-moment.js';
 import { parseMoment, type RequestedMoment } from '../../history/parse-moment.js';

@@ -1,3 +1,5 @@
+/** Quick checks of a port, before a client is created. */
+
 import { connect } from 'node:net';
 import { parseEndpoint } from '../../client/endpoint-address.js';
 import { systemEnvironment } from '../../client/environment.js';

@@ -1,3 +1,5 @@
+/** Opens the file of `--file` as if it were a cluster. */
+
 import { stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { openSnapshotFile } from '../../archive/snapshot-file.js';

@@ -1,3 +1,5 @@
+/** Proves that a backup brings the cluster back. */
+
 import { randomUUID } from 'node:crypto';
 import { access, constants, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

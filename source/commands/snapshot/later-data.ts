@@ -1,3 +1,5 @@
+/** Warns before a restore leaves newer data behind. */
+
 import { readdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { readSnapshotFacts } from '../../archive/list-snapshots.js';

@@ -1,3 +1,5 @@
+/** Runs `etcdscope snapshot list`. */
+
 import { basename, relative } from 'node:path';
 import { type ListedSnapshot, listSnapshots } from '../../archive/list-snapshots.js';
 import { byteSize, duration, formatNumber, hexId, unknownText } from '../../presentation/quantities.js';

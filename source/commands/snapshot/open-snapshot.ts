@@ -1,3 +1,5 @@
+/** Opens the file that a `snapshot` command names. */
+
 import { ArchiveError } from '../../archive/errors.js';
 import { openSnapshotFile, type SnapshotFile } from '../../archive/snapshot-file.js';
 import { safeText } from '../../presentation/safe-text.js';

@@ -1,3 +1,5 @@
+/** Runs `etcdscope snapshot restore`. */
+
 import type { SnapshotFile } from '../../archive/snapshot-file.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';

@@ -1,3 +1,5 @@
+/** Saves a scheduled backup, and removes the old ones. */
+
 import { randomUUID } from 'node:crypto';
 import { access, constants, rm, stat, statfs } from 'node:fs/promises';
 import { join, resolve } from 'node:path';

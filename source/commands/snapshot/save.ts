@@ -1,3 +1,5 @@
+/** Saves one snapshot under the name that the operator gives. */
+
 import { type SnapshotChunk, saveSnapshot } from '../../archive/save-snapshot.js';
 import type { EtcdClient } from '../../client/api.js';
 import { byteSize } from '../../presentation/quantities.js';

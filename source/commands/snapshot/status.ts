@@ -1,3 +1,5 @@
+/** Runs `etcdscope snapshot status`. */
+
 import { type SnapshotSurvey, surveySnapshot } from '../../archive/survey-snapshot.js';
 import { byteSize, formatNumber } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';

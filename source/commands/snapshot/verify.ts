@@ -1,3 +1,5 @@
+/** Runs `etcdscope snapshot verify`. */
+
 import type { SnapshotFile } from '../../archive/snapshot-file.js';
 import { type SnapshotSurvey, surveySnapshot } from '../../archive/survey-snapshot.js';
 import { byteSize, formatCount, formatNumber } from '../../presentation/quantities.js';

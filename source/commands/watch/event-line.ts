@@ -1,3 +1,5 @@
+/** The text output of `watch`. */
+
 import { toBytes } from '../../bytes/byte-string.js';
 import { findIdentifyingValue } from '../../changes/changed-object.js';
 import { describeChange } from '../../changes/describe-change.js';

@@ -1,3 +1,5 @@
+/** `etcdscope top`: shows the rates of changes. */
+
 import { toBytes } from '../../bytes/byte-string.js';
 import { countChange } from '../../changes/count-change.js';
 import { wholeBytesMax } from '../../changes/log-entry.js';

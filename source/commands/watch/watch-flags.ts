@@ -1,3 +1,5 @@
+/** The flags that choose which changes are shown. */
+
 import { fromBytes } from '../../bytes/byte-string.js';
 import { chooseFolds, showAll, type WatchFilter } from '../../changes/filter.js';
 import { parseWords } from '../../changes/filter-terms.js';

@@ -1,3 +1,5 @@
+/** `etcdscope watch`: prints changes as they happen. */
+
 import type { Event } from '../../../proto/generated/mvccpb.js';
 import { judgeEntry, type WatchFilter } from '../../changes/filter.js';
 import type { LoggedChange } from '../../changes/log-entry.js';

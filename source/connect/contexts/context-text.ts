@@ -1,3 +1,5 @@
+/** The format of `contexts.json`. */
+
 import { describeJsonError } from '../../files/json-error.js';
 import { ConnectionError } from '../connection-error.js';
 import { connectionFlags } from '../flags.js';

@@ -1,3 +1,5 @@
+/** Finds, reads and changes the file with saved connections. */
+
 import { open, readFile, realpath, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';

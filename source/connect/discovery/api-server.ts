@@ -1,3 +1,5 @@
+/** Reads from this host's files how Kubernetes uses etcd. */
+
 import { posix } from 'node:path';
 import { ConnectionError } from '../connection-error.js';
 import { splitUrls } from './etcd-server.js';

@@ -1,3 +1,5 @@
+/** Decides which of the host's certificates the client presents. */
+
 import type { X509Certificate } from 'node:crypto';
 import { ConnectionError } from '../connection-error.js';
 import { type NamedFile, parseCertificates, readClientCertificate } from '../pem-files.js';

@@ -1,3 +1,5 @@
+/** Decides how the client reaches and trusts the member on this host. */
+
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { ConnectionError } from '../connection-error.js';

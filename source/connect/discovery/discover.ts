@@ -1,3 +1,5 @@
+/** The entry of discovery: tries each place where etcd may be installed. */
+
 import type { HostEtcd } from '../../installation/installation.js';
 import { ConnectionError } from '../connection-error.js';
 import type { ConnectionFlagName } from '../flags.js';

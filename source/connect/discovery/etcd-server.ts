@@ -1,3 +1,5 @@
+/** Interprets the flags of an etcd that was found on this host. */
+
 import {
   clientRenewal,
   defaultQuotaBytes,

@@ -1,3 +1,5 @@
+/** Removes secrets from etcd's settings before they are shown. */
+
 import { hiddenSetting } from '../../installation/installation.js';
 import { maskUrls } from '../../presentation/mask-secrets.js';
 import type { Settings } from './settings.js';

@@ -1,3 +1,5 @@
+/** Reads the flags and files of a program from the kubelet's manifests. */
+
 import { ConnectionError } from '../connection-error.js';
 import { isImageOf } from './container-run.js';
 import type { HostFiles } from './host-files.js';

@@ -1,3 +1,5 @@
+/** Reads the flags and variables of a program from systemd's units. */
+
 import { readNamedText } from '../pem-files.js';
 import { isContainerRun, parseContainerRun } from './container-run.js';
 import { parseEnvironmentFile } from './environment-file.js';

@@ -1,3 +1,5 @@
+/** The usual places of client certificates. */
+
 import { findApiServer } from './api-server.js';
 import { listPairsNextTo } from './etcd-server.js';
 import type { HostFiles } from './host-files.js';

@@ -1,3 +1,5 @@
+/** Finds the certificates of Kubernetes on this host. */
+
 import type { X509Certificate } from 'node:crypto';
 import { ConnectionError } from '../../connect/connection-error.js';
 import { directoryOf } from '../../connect/discovery/shell-words.js';

@@ -1,3 +1,5 @@
+/** Reads why a part of the control plane has ended. */
+
 import type { HostReader } from './host-reader.js';
 
 const logs = '/var/log/pods';

@@ -1,3 +1,5 @@
+/** Collects the evidence about Kubernetes that is not in etcd. */
+
 import type { HostFiles } from '../../connect/discovery/host-files.js';
 import type { HostEvidence, HostKind } from '../evidence.js';
 import { readHostCertificates } from './certificates.js';

@@ -1,3 +1,5 @@
+/** Reads the static pods of this master. */
+
 import { listNames } from '../../connect/discovery/host-files.js';
 import { manifestDirectory } from '../../connect/discovery/static-pod.js';
 import { findYamlValue, itemsOf, textOf } from '../../connect/discovery/yaml/yaml-value.js';

@@ -1,3 +1,5 @@
+/** Findings about the API server. */
+
 import { clockTime, duration } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../triage/finding.js';

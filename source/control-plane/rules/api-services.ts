@@ -1,3 +1,5 @@
+/** Findings about aggregated APIs. */
+
 import { formatCount } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { reportOk, type Verdict } from '../../triage/finding.js';

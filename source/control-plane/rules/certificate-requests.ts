@@ -1,3 +1,5 @@
+/** Findings about certificate signing requests. */
+
 import { duration, formatCount } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import type { Verdict } from '../../triage/finding.js';

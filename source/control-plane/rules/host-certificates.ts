@@ -1,3 +1,5 @@
+/** Findings about the certificates of Kubernetes. */
+
 import { etcdCommands, type Installation } from '../../installation/installation.js';
 import { calendarDay, duration, formatCount } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';

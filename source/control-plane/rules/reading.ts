@@ -1,3 +1,5 @@
+/** Findings about gaps in the evidence. */
+
 import { formatNumber } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { reportUnknown, type Verdict } from '../../triage/finding.js';

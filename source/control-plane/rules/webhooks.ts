@@ -1,3 +1,5 @@
+/** Findings about admission webhooks. */
+
 import { formatCount } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { reportOk, type Verdict } from '../../triage/finding.js';

@@ -1,3 +1,5 @@
+/** Opens the first dialog of an action, with a suggestion in its text field. */
+
 import { confirmationFor } from '../../maintenance/confirmation.js';
 import type { AlarmKind } from '../../maintenance/disarm-plan.js';
 import { usualWish } from '../../maintenance/load/load-wish.js';
@@ -13,8 +15,6 @@ import { step } from '../state/step.js';
 import type { ActionsDialog } from './dialog.js';
 import { type ActionId, actionItems } from './list.js';
 import type { ActionsEffect, ActionsState, ActionsStep } from './state.js';
-
-/** Opens the first dialog of an action, with a suggestion in its text field. */
 
 const keptByDefault = 10_000;
 

@@ -1,3 +1,5 @@
+/** The reducer of the Actions pane: choose an action, confirm its plan, follow its run. */
+
 import type { JudgedLoad } from '../../cluster/measure-load.js';
 import type { MaintenancePlan, PlanResult } from '../../maintenance/plan.js';
 import { listRecoverySteps } from '../../maintenance/recovery-guide.js';
@@ -11,8 +13,6 @@ import type { ActionsDialog, RunningDialog, StepProgress } from './dialog.js';
 import { type ActionId, actionItems } from './list.js';
 import type { ActionsEffect, ActionsEvent, ActionsState, ActionsStep } from './state.js';
 import { setDialogText, submitText } from './submit.js';
-
-/** The reducer of the Actions pane: choose an action, confirm its plan, follow its run. */
 
 const pastMax = 20;
 

@@ -1,3 +1,5 @@
+/** State of the Actions pane: choose an action, confirm its plan, follow its run. */
+
 import type { JudgedLoad } from '../../cluster/measure-load.js';
 import type { RevisionClock } from '../../history/revision-clock.js';
 import type { CompactTarget } from '../../maintenance/compact-target.js';
@@ -14,8 +16,6 @@ import type { SessionEvent, SessionFacts } from '../state/session.js';
 import type { Step } from '../state/step.js';
 import type { ActionsDialog } from './dialog.js';
 import type { ActionId } from './list.js';
-
-/** State of the Actions pane: choose an action, confirm its plan, follow its run. */
 
 export interface ActionsState {
   /** The name of the cluster, which the operator types to confirm an action. */

@@ -1,3 +1,5 @@
+/** Handles the text fields of dialogs. */
+
 import { parseCompactTarget } from '../../maintenance/compact-target.js';
 import { parseLoadWish } from '../../maintenance/load/load-wish.js';
 import { parseNewMember } from '../../maintenance/member-change.js';
@@ -7,8 +9,6 @@ import { step } from '../state/step.js';
 import { beginPlanning, noSnapshot, planMember } from './choose.js';
 import { type ActionsDialog, createRunningDialog, type MemberDialog } from './dialog.js';
 import type { ActionsState, ActionsStep } from './state.js';
-
-/** Handles the text fields of dialogs. */
 
 export function setDialogText(dialog: ActionsDialog | undefined, text: string): ActionsDialog | undefined {
   switch (dialog?.kind) {

@@ -1,3 +1,5 @@
+/** Connects the terminal with the runtime: Ink's input becomes events, and the state becomes rows. */
+
 import {
   Box,
   type SuspendTerminal,
@@ -17,8 +19,6 @@ import type { Runtime } from './runtime.js';
 import { createScreen } from './screen.js';
 import { spokenLines } from './screen-reader.js';
 import { chooseSkin } from './skins.js';
-
-/** Connects the terminal with the runtime: Ink's input becomes events, and the state becomes rows. */
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

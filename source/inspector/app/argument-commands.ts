@@ -1,3 +1,5 @@
+/** Commands of the palette that take an argument or open a plan, such as `:at 10m` and `:compact`. */
+
 import { offeredSeparators, parseSeparator } from '../../tree/separator.js';
 import { type ActionId, actionItems } from '../actions/list.js';
 import type { Binding } from '../keymap/binding.js';
@@ -13,8 +15,6 @@ import type { ValueState } from '../value/state.js';
 import { globalBindings, numberedBindings } from './bindings.js';
 import type { Command } from './command.js';
 import { panes } from './panes.js';
-
-/** Commands of the palette that take an argument or open a plan, such as `:at 10m` and `:compact`. */
 
 type Bound = Pick<Binding<never, never>, 'action' | 'keys'>;
 

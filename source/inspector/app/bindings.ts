@@ -1,3 +1,5 @@
+/** Key bindings that work in every pane. */
+
 import type { Binding } from '../keymap/binding.js';
 import type { AppEvent, AppState } from '../state/app.js';
 import { type PaneId, paneIds } from '../state/intent.js';
@@ -6,8 +8,6 @@ import { copySelection, explainNothingToCopy } from './copy-selection.js';
 import { explainNoRegistry, requestKinds, showKind } from './kind-commands.js';
 import { arrangementFor } from './layout.js';
 import { quit } from './quit-question.js';
-
-/** Key bindings that work in every pane. */
 
 export type AppBinding = Binding<AppState, AppEvent>;
 

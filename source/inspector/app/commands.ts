@@ -1,3 +1,5 @@
+/** Collects every command of the palette. */
+
 import type { Binding } from '../keymap/binding.js';
 import { keyLabels } from '../keymap/labels.js';
 import {
@@ -14,8 +16,6 @@ import type { Command } from './command.js';
 import { drillCommands } from './drill-commands.js';
 import { kindCommands } from './kind-commands.js';
 import { type PaneOf, panes } from './panes.js';
-
-/** Collects every command of the palette. */
 
 /** `app.quit` becomes `quit`, and `app.show-keys` becomes `keys`. Actions of panes keep their names. */
 const globalName = (action: string): string => action.replace(/^app\.(show-)?/, '');

@@ -1,3 +1,5 @@
+/** Copies what is selected in the focused pane. */
+
 import { toBytes } from '../../bytes/byte-string.js';
 import { byteSize, formatCount } from '../../presentation/quantities.js';
 import { isPlainText, keyText } from '../../presentation/safe-text.js';
@@ -9,8 +11,6 @@ import type { AppEvent, AppState } from '../state/app.js';
 import { findSelected, type TriageState } from '../triage/reduce.js';
 import { clipboardBytesMax, explainCopyLimit } from '../ui/clipboard.js';
 import { isMasked, shownContent, type ValueState } from '../value/state.js';
-
-/** Copies what is selected in the focused pane. */
 
 /** The text to copy and its notice, or the reason why nothing can be copied. */
 type Copyable = { readonly text: string; readonly notice: string } | string;

@@ -1,3 +1,5 @@
+/** Finds the open dialog among all domains, and draws it. */
+
 import type { Row } from '../../presentation/row.js';
 import { rowText } from '../../presentation/rows.js';
 import { dialogRoom, dialogRows, dialogTopMax } from '../components/dialog-box.js';
@@ -6,8 +8,6 @@ import { type Hint, hintsOf, keyLabel } from '../keymap/labels.js';
 import type { AppState } from '../state/app.js';
 import { paneIds } from '../state/intent.js';
 import { type DialogHostId, dialogOf } from './panes.js';
-
-/** Finds the open dialog among all domains, and draws it. */
 
 /** In order of precedence: if several domains have an open dialog, the first one shows it. */
 const hostIds: readonly DialogHostId[] = ['contexts', 'undelete', ...paneIds];

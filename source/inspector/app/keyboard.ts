@@ -1,3 +1,5 @@
+/** Sends each key press to what is in front: a question, a page, the palette, a dialog or a pane. */
+
 import { dialogRoom } from '../components/dialog-box.js';
 import { type Binding, type KeyPress, offeredBindings } from '../keymap/binding.js';
 import { findBinding, pressesOf } from '../keymap/key-press.js';
@@ -17,8 +19,6 @@ import { handlePaletteKey } from './palette.js';
 import { type DialogHostId, dialogOf, findTypingHandler, type PaneOf, panes } from './panes.js';
 import { handleQuestionKey } from './quit-question.js';
 import { handleReaderKey } from './reader.js';
-
-/** Sends each key press to what is in front: a question, a page, the palette, a dialog or a pane. */
 
 /** True while keys type text: a command, a filter, the name of a cluster. */
 export function isTyping(state: AppState): boolean {

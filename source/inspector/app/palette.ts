@@ -1,3 +1,5 @@
+/** The command palette that `:` opens: its keys and its lines. */
+
 import type { Row } from '../../presentation/row.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { paletteRows } from '../components/palette-box.js';
@@ -6,8 +8,6 @@ import type { KeyPress } from '../keymap/binding.js';
 import type { AppEvent, AppState } from '../state/app.js';
 import type { UiEvent } from '../ui/reduce.js';
 import { findCommand, parseLine, type Suggestion, suggestionsFor } from './suggestions.js';
-
-/** The command palette that `:` opens: its keys and its lines. */
 
 const toUi = (event: UiEvent): AppEvent => ({ to: 'ui', event });
 

@@ -1,3 +1,5 @@
+/** The list of all panes, and access to their content and dialogs. */
+
 import { actionsPane } from '../actions/view/pane.js';
 import type { Dialog, Pane, PaneContent, PaneSize, ViewContext } from '../components/pane.js';
 import { contextsDialog, findContextsTypingHandler } from '../contexts/view/dialog.js';
@@ -11,8 +13,6 @@ import { triagePane } from '../triage/view/pane.js';
 import { findUndeleteTypingHandler, undeleteDialog } from '../undelete/view/dialog.js';
 import { valuePane } from '../value/view/pane.js';
 import { watchPane } from '../watch/view/pane.js';
-
-/** The list of all panes, and access to their content and dialogs. */
 
 export type PaneOf<Id extends PaneId> = Pane<DomainStates[Id], DomainEvents[Id]>;
 

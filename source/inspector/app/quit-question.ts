@@ -1,3 +1,5 @@
+/** Asks before quitting while an action runs. */
+
 import type { PlanStep } from '../../maintenance/plan.js';
 import { wrap } from '../../presentation/cells.js';
 import type { Row } from '../../presentation/row.js';
@@ -8,8 +10,6 @@ import type { KeyPress } from '../keymap/binding.js';
 import { keyLabel } from '../keymap/labels.js';
 import type { AppEvent, AppState } from '../state/app.js';
 import type { LeavingEvent } from '../ui/leaving.js';
-
-/** Asks before quitting while an action runs. */
 
 const toUi = (event: LeavingEvent): AppEvent => ({ to: 'ui', event });
 

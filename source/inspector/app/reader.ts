@@ -1,3 +1,5 @@
+/** Pages to read over the screen: the help, and the notices of the session. */
+
 import { clockTime } from '../../presentation/quantities.js';
 import type { Row } from '../../presentation/row.js';
 import { safeText } from '../../presentation/safe-text.js';
@@ -8,8 +10,6 @@ import type { KeyPress } from '../keymap/binding.js';
 import type { AppEvent, AppState } from '../state/app.js';
 import type { ReaderPageId } from '../ui/reduce.js';
 import { keySections } from './help.js';
-
-/** Pages to read over the screen: the help, and the notices of the session. */
 
 /** Returns the help page, or the page of notices with the newest first. */
 export function readerPage(state: AppState, page: ReaderPageId): ReaderPage {

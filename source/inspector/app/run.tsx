@@ -1,3 +1,5 @@
+/** Runs the inspector on a terminal: connects clock, signals, mouse, settings and Ink with the runtime. */
+
 import { type Instance, render } from 'ink';
 import type { ReactNode } from 'react';
 import type { EtcdClient } from '../../client/api.js';
@@ -35,8 +37,6 @@ import { TerminalLender } from './terminal-lender.js';
 import { followTerminalRequests } from './terminal-requests.js';
 import { keepTitleSequence, restoreTitleSequence } from './terminal-sequences.js';
 import { followTitle } from './window-title.js';
-
-/** Runs the inspector on a terminal: connects clock, signals, mouse, settings and Ink with the runtime. */
 
 /** Wall time in milliseconds, and a timer. `after` returns a function that cancels the call. */
 export type Clock = Pick<Services, 'nowMs' | 'after'>;

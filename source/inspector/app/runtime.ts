@@ -1,3 +1,5 @@
+/** The loop of the inspector: events change the state, and effects do the I/O. */
+
 import { actionsSlots, runActionsEffect } from '../actions/effects/run.js';
 import { readerTopMax } from '../components/reader-box.js';
 import { contextsSlots, runContextsEffect } from '../contexts/effects/run.js';
@@ -30,8 +32,6 @@ import { findDialogExtent } from './dialogs.js';
 import { type Placement, paneRoom, placementsFor } from './layout.js';
 import { type PaneOf, panes } from './panes.js';
 import { readerPage } from './reader.js';
-
-/** The loop of the inspector: events change the state, and effects do the I/O. */
 
 /** Functions of their own, so that a domain's code is loaded with its first effect. */
 const runners: { readonly [Id in DomainId]: RunEffect<DomainEffects[Id], DomainEvents[Id], Services> } = {

@@ -1,3 +1,5 @@
+/** Describes the screen in words, for a screen reader. */
+
 import { rowText } from '../../presentation/rows.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { hintsOf } from '../keymap/labels.js';
@@ -10,8 +12,6 @@ import { contentOf, type DialogHostId, dialogOf, panes } from './panes.js';
 import { spokenQuestion } from './quit-question.js';
 import { readerPage } from './reader.js';
 import { describeCluster } from './status-line.js';
-
-/** Describes the screen in words, for a screen reader. */
 
 /**
  * The size of the text for a screen reader, which has no columns: wide enough that nothing important is cut.

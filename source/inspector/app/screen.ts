@@ -1,3 +1,5 @@
+/** Draws the whole screen: status line, panes, footer, and what lies over them. */
+
 import { wrap } from '../../presentation/cells.js';
 import type { Row } from '../../presentation/row.js';
 import { fitRow, rowWidth, span, spreadRow } from '../../presentation/rows.js';
@@ -20,8 +22,6 @@ import { questionBox } from './quit-question.js';
 import { readerBox } from './reader.js';
 import { statusLine } from './status-line.js';
 import { tabsOf } from './tabs.js';
-
-/** Draws the whole screen: status line, panes, footer, and what lies over them. */
 
 type Frames = (state: AppState, placement: Placement) => readonly Row[];
 

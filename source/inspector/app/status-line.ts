@@ -1,3 +1,5 @@
+/** The top line of the screen: the health of the cluster, and its most important facts. */
+
 import { cellWidth, cutMiddle } from '../../presentation/cells.js';
 import { formatPastRevision } from '../../presentation/format-past-revision.js';
 import {
@@ -18,8 +20,6 @@ import type { AppState } from '../state/app.js';
 import type { ShownFile } from '../state/session.js';
 import type { ClusterSummary, Health } from '../state/summary.js';
 import { triageHealth } from '../triage/reduce.js';
-
-/** The top line of the screen: the health of the cluster, and its most important facts. */
 
 const symbols: Readonly<Record<Health, string>> = { ok: '●', warning: '▲', critical: '✖', unknown: '○' };
 const words: Readonly<Record<Health, string>> = {

@@ -1,3 +1,5 @@
+/** Names the cluster in the title of the terminal. */
+
 import type { AppState } from '../state/app.js';
 import type { Runtime } from './runtime.js';
 import type { TerminalOutput } from './terminal.js';

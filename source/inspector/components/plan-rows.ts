@@ -1,3 +1,5 @@
+/** Rows for the dialogs of actions: the plan, its checks, the changes and the result. */
+
 import type { MaintenancePlan, PlanCheck, PlanPreview } from '../../maintenance/plan.js';
 import type { RunResult, StepResult } from '../../maintenance/run.js';
 import type { SizeChange } from '../../maintenance/steps.js';
@@ -8,8 +10,6 @@ import type { Row, Span, Tone } from '../../presentation/row.js';
 import { span } from '../../presentation/rows.js';
 import { wrapCommand } from '../../presentation/wrap-command.js';
 import { type CommandFlags, commandText } from '../../triage/typed-command.js';
-
-/** Rows for the dialogs of actions: the plan, its checks, the changes and the result. */
 
 const labelWidth = 16;
 

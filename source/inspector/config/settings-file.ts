@@ -1,3 +1,5 @@
+/** Finds, reads and writes the file with the operator's settings. */
+
 import { open, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
@@ -6,8 +8,6 @@ import { errorCode } from '../../files/error-code.js';
 import { writeFileAtomically } from '../../files/write-atomically.js';
 import { defaultSettings, type Settings } from '../ui/settings.js';
 import { type LoadedSettings, parseSettings, settingsText } from './settings-text.js';
-
-/** Finds, reads and writes the file with the operator's settings. */
 
 /**
  * Returns `$XDG_CONFIG_HOME/etcdscope/config.json`. A relative XDG_CONFIG_HOME is ignored, as its

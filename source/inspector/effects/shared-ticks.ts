@@ -1,3 +1,5 @@
+/** Lets the inspector's timers share their ticks. */
+
 import { perSession } from './per-session.js';
 import type { Services } from './services.js';
 import { Ticker } from './ticker.js';

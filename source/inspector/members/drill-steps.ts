@@ -1,3 +1,5 @@
+/** The steps of each drill, and the signs to watch for. They are loaded when the first drill begins. */
+
 import type { OwnMember } from '../../local/cluster/own-members.js';
 import {
   findAnsweringLeader,
@@ -11,8 +13,6 @@ import { hasAlarm } from '../../triage/rules/alarms.js';
 import { raftLag } from '../../triage/rules/lag.js';
 import type { DrillId } from './drills.js';
 import type { DrillStep } from './own-cluster.js';
-
-/** The steps of each drill, and the signs to watch for. They are loaded when the first drill begins. */
 
 type PrepareStep = (evidence: ClusterEvidence, members: readonly OwnMember[]) => DrillStep;
 

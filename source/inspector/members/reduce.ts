@@ -1,3 +1,5 @@
+/** State of the Members pane: when to look at the cluster again, and what has changed since. */
+
 import type { MemberChange } from '../../maintenance/member-change.js';
 import { findAnsweringMembers, findLeader, isInconclusive, labelOf } from '../../triage/answering-members.js';
 import type { ClusterEvidence, ClusterHistory, DataCheck, LeaderChange } from '../../triage/evidence.js';
@@ -15,8 +17,6 @@ import {
   reduceOwn,
   watchDrill,
 } from './own-cluster.js';
-
-/** State of the Members pane: when to look at the cluster again, and what has changed since. */
 
 export interface MembersState {
   /** The latest evidence and the one before it, to mark what changed. */

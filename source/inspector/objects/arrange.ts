@@ -1,3 +1,5 @@
+/** Which rows of a table are shown, and in which order. */
+
 import type { ByteString } from '../../bytes/byte-string.js';
 import { textAt } from '../../kube/tree.js';
 import type { ObjectTable } from '../../objects/tables/table.js';
@@ -6,8 +8,6 @@ import type { RowFilter } from './query.js';
 import type { ObjectRow } from './row.js';
 import { createFilter } from './row-filter.js';
 import { mergeSorted } from './rows.js';
-
-/** Which rows of a table are shown, and in which order. */
 
 export interface Arrangement extends RowFilter {
   /** Undefined: by namespace and name, as they are stored. */

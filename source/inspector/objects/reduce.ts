@@ -1,3 +1,5 @@
+/** Reducer of the Objects pane: which table is open, and which of its rows are shown. */
+
 import { type ByteString, fromBytes, toBytes } from '../../bytes/byte-string.js';
 import { tableOf } from '../../objects/tables/table.js';
 import { listWindow } from '../../presentation/list-window.js';
@@ -22,8 +24,6 @@ import {
   selectedRow,
   type Visit,
 } from './state.js';
-
-/** Reducer of the Objects pane: which table is open, and which of its rows are shown. */
 
 type ObjectsStep = Step<ObjectsState, ObjectsEffect>;
 type EventOf<Type extends ObjectsEvent['type']> = Extract<ObjectsEvent, { type: Type }>;

@@ -1,3 +1,5 @@
+/** Matches the rows of a table against the typed filter. */
+
 import type { RowFilter } from './query.js';
 import type { ObjectRow } from './row.js';
 

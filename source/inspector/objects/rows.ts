@@ -1,3 +1,5 @@
+/** The rows of a table: made from stored objects, and changed with them. */
+
 import type { ByteString } from '../../bytes/byte-string.js';
 import { mergeSelections, selectFields } from '../../kube/field-selection.js';
 import type { KubeMap } from '../../kube/tree.js';
@@ -7,8 +9,6 @@ import type { Cell, ObjectTable } from '../../objects/tables/table.js';
 import { belongingFields, createBelongingTest, type ObjectsQuery } from './query.js';
 import type { ObjectRow } from './row.js';
 import { createFilter } from './row-filter.js';
-
-/** The rows of a table: made from stored objects, and changed with them. */
 
 /** The newest version of each object that changed, and the revision at which others were deleted. */
 export interface RowChanges {

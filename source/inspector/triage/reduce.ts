@@ -1,3 +1,5 @@
+/** State of the Triage pane: findings, the selected one, and the comparison of all data. */
+
 import type { KubernetesFinding } from '../../control-plane/finding.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/evidence.js';
 import { type Finding, isRemark, joinUnknown, type Severity } from '../../triage/finding.js';
@@ -7,8 +9,6 @@ import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import type { Health } from '../state/summary.js';
-
-/** State of the Triage pane: findings, the selected one, and the comparison of all data. */
 
 export interface TriageState {
   /** Undefined until the first evidence came. */

@@ -1,3 +1,5 @@
+/** State of the dialog that brings back deleted keys: choose them, look at them, save or write them. */
+
 import type { PlanResult } from '../../maintenance/plan.js';
 import { byteSize } from '../../presentation/quantities.js';
 import type { FoundKeys } from '../../undelete/find-lost.js';
@@ -7,8 +9,6 @@ import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { listChoices, type UndeleteChoice } from './choices.js';
-
-/** State of the dialog that brings back deleted keys: choose them, look at them, save or write them. */
 
 /** The result of a search. `found` has the keys with their values, and `restoration` the objects among them. */
 export interface FoundDeletion {

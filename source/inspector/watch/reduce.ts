@@ -1,3 +1,5 @@
+/** Reducer of the Watch pane: the filter, the pause, and the dialogs. */
+
 import type { ByteString } from '../../bytes/byte-string.js';
 import { fromBytes, toBytes } from '../../bytes/byte-string.js';
 import { chooseFolds, showAll, type WatchFilter } from '../../changes/filter.js';
@@ -30,8 +32,6 @@ import {
   settleSelection,
 } from './selection.js';
 import type { LogBeginning, WatchEffect, WatchEvent, WatchState, WatchStream } from './state.js';
-
-/** Reducer of the Watch pane: the filter, the pause, and the dialogs. */
 
 type WatchStep = Step<WatchState, WatchEffect>;
 

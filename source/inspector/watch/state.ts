@@ -1,3 +1,5 @@
+/** State, events and effects of the Watch pane. */
+
 import type { ByteString } from '../../bytes/byte-string.js';
 import { chooseFolds, isFolding, showAll, type WatchFilter } from '../../changes/filter.js';
 import type { ChangeRates } from '../../changes/rates.js';
@@ -6,8 +8,6 @@ import type { WatchLogView } from '../../changes/watch-log.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
 import type { WatchDialog } from './dialog.js';
-
-/** State, events and effects of the Watch pane. */
 
 /** The state of the stream; `reason` is a sentence. */
 export type WatchStream =

@@ -1,3 +1,5 @@
+/** Starts the members of `etcdscope local`. */
+
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { findFreePorts } from '../free-port.js';

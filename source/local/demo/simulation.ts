@@ -1,3 +1,5 @@
+/** Invents the life of the demo's Kubernetes cluster. */
+
 import {
   type DemoEntry,
   type DemoPod,

@@ -1,3 +1,5 @@
+/** The plan and the checks of a load test. */
+
 import { byteSize, duration, formatCount, formatNumber } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { describeMissingMembers, findAnsweringMembers, findVoters } from '../../triage/answering-members.js';

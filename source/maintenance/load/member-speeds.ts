@@ -1,3 +1,5 @@
+/** Measures disks and network during a load test. */
+
 import { estimateQuantile, type Histogram, subtractHistogram } from '../../metrics/histogram.js';
 import type { MetricsReading } from '../../metrics/reading.js';
 import {

@@ -1,3 +1,5 @@
+/** Makes sure that the keys of a load test go away, however it ends. */
+
 import type { EtcdClient } from '../../client/api.js';
 import { EtcdError } from '../../client/errors.js';
 import type { LoadStep } from '../plan.js';

@@ -1,3 +1,5 @@
+/** Runs a load test. */
+
 import { randomBytes } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { KVService } from '../../../proto/generated/etcdserverpb.js';

@@ -1,3 +1,5 @@
+/** The ages in kubectl's tables. */
+
 import { type KubeMap, textAt } from '../../kube/tree.js';
 
 const minute = 60;

@@ -1,3 +1,5 @@
+/** kubectl's columns for the kinds that hold configuration. */
+
 import { type KubeMap, listAt, textAt, valueAt } from '../../kube/tree.js';
 import { ageOf, formatDuration } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';

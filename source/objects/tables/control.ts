@@ -1,3 +1,5 @@
+/** kubectl's columns for the kinds that control the cluster. */
+
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../kube/tree.js';
 import { ageOf, formatAge } from './age.js';
 import { type Cell, defineTable, nameOf, type ObjectTable } from './object-table.js';

@@ -1,3 +1,5 @@
+/** The columns of custom resources, from `additionalPrinterColumns`. */
+
 import { isList, isMap, type KubeMap, type KubeTree, listAt, textAt } from '../../kube/tree.js';
 import { type JsonPath, JsonPathError, parseJsonPath } from '../json-path.js';
 import type { ObjectKind } from '../kind.js';

@@ -1,3 +1,5 @@
+/** Tables for the trees that Calico, flannel and Cilium keep in etcd. */
+
 import { type KubeMap, type KubeTree, listAt, textAt, valueAt } from '../../kube/tree.js';
 import type { KindCatalog } from '../catalog.js';
 import type { ObjectKind } from '../kind.js';

@@ -1,3 +1,5 @@
+/** kubectl's columns for services and other kinds of networking. */
+
 import { type KubeMap, type KubeTree, listAt, textAt, valueAt } from '../../kube/tree.js';
 import { ageOf } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';

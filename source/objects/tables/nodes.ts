@@ -1,3 +1,5 @@
+/** kubectl's columns for nodes. */
+
 import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../../kube/tree.js';
 import { ageOf } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';

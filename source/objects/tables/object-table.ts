@@ -1,3 +1,5 @@
+/** The form in which each kind defines its table. */
+
 import { type FieldSelection, selectFields } from '../../kube/field-selection.js';
 import { type KubeMap, textAt } from '../../kube/tree.js';
 import { isDeletionLate } from './read-fields.js';

@@ -1,3 +1,5 @@
+/** kubectl's columns for volumes, claims and other kinds of storage. */
+
 import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../../kube/tree.js';
 import { ageOf } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';

@@ -1,3 +1,5 @@
+/** Findings about backups. */
+
 import { duration } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { formatList } from '../answering-members.js';

@@ -1,3 +1,5 @@
+/** Findings about members whose data differs. */
+
 import { byteSize, duration, formatCount, formatNumber, hexId } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import {

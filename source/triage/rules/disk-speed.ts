@@ -1,3 +1,5 @@
+/** Findings about slow disks. */
+
 import type { Timing } from '../../metrics/member-metrics.js';
 import { shortDuration } from '../../presentation/quantities.js';
 import { formatList } from '../answering-members.js';

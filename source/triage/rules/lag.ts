@@ -1,3 +1,5 @@
+/** Findings about members that are behind, in their log or in applying it. */
+
 import { formatCount, formatNumber } from '../../presentation/quantities.js';
 import {
   type AnsweringMember,

@@ -1,3 +1,5 @@
+/** Findings about a missing leader and frequent elections. */
+
 import { duration, formatCount, formatNumber } from '../../presentation/quantities.js';
 import { findAnsweringMembers, findLeader, formatList, labelOf, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../evidence.js';

@@ -1,3 +1,5 @@
+/** Findings about learners that wait for their promotion. */
+
 import { duration, formatCount, formatNumber, hexId, percent } from '../../presentation/quantities.js';
 import {
   type AnsweringMember,

@@ -1,3 +1,5 @@
+/** Findings about the answers and errors of members, and about endpoints. */
+
 import { formatCount, hexId } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { findAnsweringMembers, formatList, isInconclusive, memberLabel } from '../answering-members.js';

@@ -1,3 +1,5 @@
+/** Findings about a slow network between members. */
+
 import { shortDuration } from '../../presentation/quantities.js';
 import { formatList, labelOf } from '../answering-members.js';
 import type { ClusterEvidence } from '../evidence.js';

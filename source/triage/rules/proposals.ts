@@ -1,3 +1,5 @@
+/** Findings about failed proposals. */
+
 import { duration, formatNumber } from '../../presentation/quantities.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, reportOk, type Verdict } from '../finding.js';

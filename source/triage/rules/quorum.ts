@@ -1,3 +1,5 @@
+/** Findings about the quorum and the number of voters. */
+
 import { formatCount } from '../../presentation/quantities.js';
 import {
   describeMissingAnswer,

@@ -1,3 +1,5 @@
+/** Findings about a cluster that was replaced or has lost revisions. */
+
 import { duration, formatNumber, hexId } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { findAnsweringMembers } from '../answering-members.js';

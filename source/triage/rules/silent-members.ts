@@ -1,3 +1,5 @@
+/** Findings about members that do not answer. */
+
 import type { EtcdCommands } from '../../installation/installation.js';
 import { hexId } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';

@@ -1,3 +1,5 @@
+/** Findings about members that answer slowly. */
+
 import { duration, formatCount } from '../../presentation/quantities.js';
 import { findAnsweringLeader, findAnsweringMembers, formatList, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, MemberSample, Sample } from '../evidence.js';

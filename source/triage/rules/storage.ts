@@ -1,3 +1,5 @@
+/** Findings about the quota and the free space in the database. */
+
 import { defaultQuotaBytes, type EtcdCommands } from '../../installation/installation.js';
 import { byteSize, duration, percent } from '../../presentation/quantities.js';
 import { type AnsweringMember, findAnsweringMembers, formatList, memberLabel } from '../answering-members.js';

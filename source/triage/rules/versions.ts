@@ -1,3 +1,5 @@
+/** Findings about the versions of etcd that the members run. */
+
 import { safeText } from '../../presentation/safe-text.js';
 import { type AnsweringMember, findAnsweringMembers, formatList, memberLabel } from '../answering-members.js';
 import { type Defect, findDefects, findFixedVersion } from '../defects.js';

@@ -1,3 +1,5 @@
+/** Serves the gRPC service `v3electionpb.Election`. */
+
 import {
   DeleteRangeRequest,
   KVService,

@@ -1,3 +1,5 @@
+/** The queue of keys on which locks and elections are built. */
+
 import {
   Compare,
   Compare_CompareTarget as CompareTarget,

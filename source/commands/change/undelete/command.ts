@@ -1,3 +1,5 @@
+/** `etcdscope undelete`: brings back deleted keys and objects. */
+
 import { fromBytes } from '../../../bytes/byte-string.js';
 import type { EtcdClient } from '../../../client/api.js';
 import { likelyRoots } from '../../../kube/resources.js';

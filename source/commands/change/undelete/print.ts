@@ -1,3 +1,5 @@
+/** The output of `undelete`. */
+
 import { resolve } from 'node:path';
 import { toBytes } from '../../../bytes/byte-string.js';
 import { errorCode } from '../../../files/error-code.js';

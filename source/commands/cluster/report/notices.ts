@@ -1,3 +1,5 @@
+/** Collects recent events for `triage --report`. */
+
 import { open } from 'node:fs/promises';
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../../bytes/byte-string.js';
 import type { EtcdClient } from '../../../client/api.js';

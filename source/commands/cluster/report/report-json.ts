@@ -1,3 +1,5 @@
+/** Formats the JSON file of `triage --report`. */
+
 import { maskUrls } from '../../../presentation/mask-secrets.js';
 import { hexId } from '../../../presentation/quantities.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence.js';

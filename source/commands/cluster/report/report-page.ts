@@ -1,3 +1,5 @@
+/** Formats the Markdown page of `triage --report`. */
+
 import { markdownBlock, markdownCode, markdownTable, markdownText } from '../../../presentation/markdown.js';
 import { maskUrls } from '../../../presentation/mask-secrets.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../../presentation/quantities.js';

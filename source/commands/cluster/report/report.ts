@@ -1,3 +1,5 @@
+/** The contents of `triage --report`. */
+
 import { arch, cpus, release, totalmem, type } from 'node:os';
 import type { EtcdClient } from '../../../client/api.js';
 import { measureKinds } from '../../../cluster/largest-kinds.js';

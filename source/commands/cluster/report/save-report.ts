@@ -1,3 +1,5 @@
+/** Writes the files of `triage --report`. */
+
 import { access } from 'node:fs/promises';
 import { errorCode } from '../../../files/error-code.js';
 import { writeFileAtomically } from '../../../files/write-atomically.js';

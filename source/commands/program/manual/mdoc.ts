@@ -1,3 +1,5 @@
+/** Writes text in mdoc, the language of manual pages. */
+
 import type { Example, FlagSpec } from '../../shared/command.js';
 import { describeFlag } from '../help.js';
 

@@ -1,3 +1,5 @@
+/** Builds the manual page from the data of the commands. */
+
 import type { Command, FlagSpec } from '../../shared/command.js';
 import {
   commandLine,

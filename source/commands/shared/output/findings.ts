@@ -1,3 +1,5 @@
+/** The findings of `triage` and `kube triage`, in each output format. */
+
 import { duration, formatCount } from '../../../presentation/quantities.js';
 import { severitySign } from '../../../presentation/severity-sign.js';
 import { type Finding, isRemark, joinUnknown, nextText, type Severity } from '../../../triage/finding.js';
@@ -6,8 +8,6 @@ import { type CommandFlags, commandText } from '../../../triage/typed-command.js
 import { indent } from './indent.js';
 import { type Json, jsonText } from './json.js';
 import { tableText } from './table.js';
-
-/** The findings of `triage` and `kube triage`, in each output format. */
 
 export const findingsJson = (
   verdict: Severity,

@@ -1,3 +1,5 @@
+/** Prints a value, and decodes it if it is a Kubernetes object. */
+
 import type { KubeObject, KubeValue } from '../../../kube/describe.js';
 import { explainUnreadable } from '../../../kube/explain-unreadable.js';
 import { removeManagedFields } from '../../../kube/managed-fields.js';

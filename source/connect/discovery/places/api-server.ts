@@ -1,3 +1,5 @@
+/** Finds etcd through the settings of the API server. */
+
 import type { HostEtcd } from '../../../installation/installation.js';
 import { findApiServer } from '../api-server.js';
 import { createRemoteSighting, parseQuota, splitUrls } from '../etcd-server.js';

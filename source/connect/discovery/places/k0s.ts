@@ -1,3 +1,5 @@
+/** Finds the etcd of k0s. */
+
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
 import { createRemoteSighting, createSighting, listPairsNextTo, splitUrls } from '../etcd-server.js';

@@ -1,3 +1,5 @@
+/** Finds the etcd of kubeadm. */
+
 import { clientRenewal, type Installation } from '../../../installation/installation.js';
 import { ConnectionError } from '../../connection-error.js';
 import { createSighting, listPairsNextTo } from '../etcd-server.js';

@@ -1,3 +1,5 @@
+/** Finds the etcd of OpenShift. */
+
 import { createSighting, splitUrls } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';

@@ -1,3 +1,5 @@
+/** Finds the etcd of k3s and RKE2. */
+
 import { ConnectionError } from '../../connection-error.js';
 import { createRemoteSighting, createSighting, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';

@@ -1,3 +1,5 @@
+/** Finds an etcd by its systemd unit or its settings files. */
+
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
 import { parseEnvironmentFile } from '../environment-file.js';

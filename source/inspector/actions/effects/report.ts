@@ -1,3 +1,5 @@
+/** Writes reports. */
+
 import { collectReport } from '../../../commands/cluster/report/report.js';
 import {
   describeReport,
@@ -13,8 +15,6 @@ import { resolveUserPath } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
-
-/** Writes reports. */
 
 /** Stops the report that a session is writing. */
 const stops = new WeakMap<Services, AbortController>();

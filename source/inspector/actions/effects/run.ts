@@ -1,3 +1,5 @@
+/** Plans actions and runs them on the cluster. */
+
 import { resolve } from 'node:path';
 import { LoadMeter } from '../../../cluster/measure-load.js';
 import { prepareLoad } from '../../../cluster/prepare-load.js';
@@ -28,8 +30,6 @@ import { getListingPorts } from '../../keys/effects/run.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { ActionId } from '../list.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
-
-/** Plans actions and runs them on the cluster. */
 
 /** Stops the run of a plan. Each run has an entry while it goes on. */
 const stops = new WeakMap<MaintenancePlan, AbortController>();

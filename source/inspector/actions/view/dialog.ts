@@ -1,3 +1,5 @@
+/** Draws the dialog of an action, from its first question to its result. */
+
 import { canRun, failedChecks, type MaintenancePlan } from '../../../maintenance/plan.js';
 import type { Row } from '../../../presentation/row.js';
 import { span } from '../../../presentation/rows.js';
@@ -13,8 +15,6 @@ import { cancel, close, createEnterBinding } from './bindings.js';
 import { loadView, memberView, reportFileView, snapshotView, targetView } from './fields.js';
 import { recoveryView } from './recovery.js';
 import { endedView, runningView } from './run.js';
-
-/** Draws the dialog of an action, from its first question to its result. */
 
 type ActionsDialogView = Dialog<ActionsState, ActionsEvent>;
 

@@ -1,3 +1,5 @@
+/** Draws the dialogs that ask for a text before there is a plan. */
+
 import { loadNames, loadSizes } from '../../../maintenance/load/load-size.js';
 import { formatNumber } from '../../../presentation/quantities.js';
 import { span } from '../../../presentation/rows.js';
@@ -8,8 +10,6 @@ import { noSnapshot, suggestRevisionsToKeep } from '../choose.js';
 import type { ActionsDialog, MemberDialog } from '../dialog.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { cancel, createEnterBinding } from './bindings.js';
-
-/** Draws the dialogs that ask for a text before there is a plan. */
 
 type FieldView = Dialog<ActionsState, ActionsEvent>;
 

@@ -1,3 +1,5 @@
+/** The Actions pane: its keys, and the list of actions with what they would do now. */
+
 import { confirmationFor } from '../../../maintenance/confirmation.js';
 import { canRun } from '../../../maintenance/plan.js';
 import { graphemes } from '../../../presentation/graphemes.js';
@@ -23,8 +25,6 @@ import type { Binding, KeyPress } from '../../keymap/binding.js';
 import { type ActionId, actionItems } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { dialogView } from './dialog.js';
-
-/** The Actions pane: its keys, and the list of actions with what they would do now. */
 
 const readOnlyReason = 'Read-only: start etcdscope with --write to turn actions on.';
 

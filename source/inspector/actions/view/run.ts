@@ -1,3 +1,5 @@
+/** Draws the progress of a plan, and its result. */
+
 import { nameStep } from '../../../maintenance/name-step.js';
 import type { MaintenancePlan, PlanStep } from '../../../maintenance/plan.js';
 import { canResume, type RunResult, restartAdvice, stopsAtOnce } from '../../../maintenance/run.js';
@@ -16,8 +18,6 @@ import type { ActionsEvent, ActionsState } from '../state.js';
 import { close, copy, createLeaveBinding } from './bindings.js';
 import { commandRows } from './command-rows.js';
 import { loadRows } from './load.js';
-
-/** Draws the progress of a plan, and its result. */
 
 type RunView = Dialog<ActionsState, ActionsEvent>;
 

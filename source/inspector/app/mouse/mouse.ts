@@ -1,3 +1,5 @@
+/** Turns clicks, drags and the wheel into the events of panes. */
+
 import { rowText } from '../../../presentation/rows.js';
 import { safeText } from '../../../presentation/safe-text.js';
 import type { PaneLine } from '../../components/pane.js';
@@ -14,8 +16,6 @@ import type { Runtime } from '../runtime.js';
 import { statusLine } from '../status-line.js';
 import { tabsOf } from '../tabs.js';
 import type { MouseReport } from './reports.js';
-
-/** Turns clicks, drags and the wheel into the events of panes. */
 
 type Target = Pick<Runtime, 'getState' | 'dispatch'>;
 

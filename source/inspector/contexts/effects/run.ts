@@ -1,3 +1,5 @@
+/** Lists the known clusters, and switches to another one. */
+
 import { errorMessage } from '../../../client/error-message.js';
 import type { Services } from '../../effects/services.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';

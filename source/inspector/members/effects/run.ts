@@ -1,3 +1,5 @@
+/** Collects evidence about the cluster, for Members and Triage. */
+
 import { collectEvidence } from '../../../cluster/evidence.js';
 import { addHostReport } from '../../../cluster/host-report.js';
 import { MetricsReader } from '../../../cluster/metrics-reader.js';
@@ -7,8 +9,6 @@ import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import type { RunEffect } from '../../state/step.js';
 import type { MembersEffect, MembersEvent } from '../reduce.js';
-
-/** Collects evidence about the cluster, for Members and Triage. */
 
 export const runMembersEffect: RunEffect<MembersEffect, MembersEvent, Services> = (
   effect,

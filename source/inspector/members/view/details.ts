@@ -1,3 +1,5 @@
+/** Everything known about one member, as labelled lines. */
+
 import { wrap } from '../../../presentation/cells.js';
 import { byteSize, calendarDay, duration, formatNumber, hexId } from '../../../presentation/quantities.js';
 import type { Row } from '../../../presentation/row.js';
@@ -12,8 +14,6 @@ import type {
   QuotaEvidence,
 } from '../../../triage/evidence.js';
 import { isAboutMember } from '../../../triage/rules/alarms.js';
-
-/** Everything known about one member, as labelled lines. */
 
 const labelWidth = 13;
 

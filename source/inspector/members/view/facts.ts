@@ -1,3 +1,5 @@
+/** The rows below the table: growth, findings and changes. */
+
 import type { Histogram } from '../../../metrics/histogram.js';
 import type { MemberMetrics, Timing } from '../../../metrics/member-metrics.js';
 import type { MetricsReading } from '../../../metrics/reading.js';
@@ -20,8 +22,6 @@ import type { ClusterEvidence } from '../../../triage/evidence.js';
 import type { Finding, RuleId } from '../../../triage/finding.js';
 import { chooseFigures, findMeasuredMembers } from '../../../triage/measured-members.js';
 import { changeTexts, type MembersState, revisionRates } from '../reduce.js';
-
-/** The rows below the table: growth, findings and changes. */
 
 const sparklineWidth = 16;
 

@@ -1,3 +1,5 @@
+/** The Members pane: its keys, the table of members, and details or facts below it. */
+
 import { listWindow } from '../../../presentation/list-window.js';
 import { duration, unknownText } from '../../../presentation/quantities.js';
 import type { Row } from '../../../presentation/row.js';
@@ -17,8 +19,6 @@ import { ownDialog } from './own/dialogs.js';
 import { describeDrillKey, drillRows } from './own/drill.js';
 import { cutRows } from './own/processes.js';
 import { memberCells } from './table.js';
-
-/** The Members pane: its keys, the table of members, and details or facts below it. */
 
 const moveCursor = (by: number) => (): readonly MembersEvent[] => [{ type: 'cursor-moved', by }];
 

@@ -1,3 +1,5 @@
+/** The members as a table: what each column shows, and which columns there is room for. */
+
 import type { MemberMetrics, Timing } from '../../../metrics/member-metrics.js';
 import {
   byteSize,
@@ -26,8 +28,6 @@ import { measureQuotaUse } from '../../../triage/rules/storage.js';
 import { type Column, columnWidth } from '../../components/table.js';
 import type { OwnState } from '../own-cluster.js';
 import { describeProcess } from './own/processes.js';
-
-/** The members as a table: what each column shows, and which columns there is room for. */
 
 export interface MemberCells {
   readonly columns: readonly Column[];

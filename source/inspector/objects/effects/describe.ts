@@ -1,3 +1,5 @@
+/** Reads the description that the Objects pane shows. */
+
 import { type ByteString, toBytes } from '../../../bytes/byte-string.js';
 import type { Moment } from '../../../history/moment.js';
 import { describeValue } from '../../../kube/describe.js';

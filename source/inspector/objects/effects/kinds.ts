@@ -1,3 +1,5 @@
+/** Finds the kinds that the Objects pane can show. */
+
 import { type ByteString, fromBytes } from '../../../bytes/byte-string.js';
 import { describeValue } from '../../../kube/describe.js';
 import type { KubeMap } from '../../../kube/tree.js';

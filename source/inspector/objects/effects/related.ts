@@ -1,3 +1,5 @@
+/** Finds the table that shows an object's owner, its pods, or what it owns. */
+
 import { type ByteString, toBytes } from '../../../bytes/byte-string.js';
 import { describeValue } from '../../../kube/describe.js';
 import { selectFields } from '../../../kube/field-selection.js';
@@ -9,8 +11,6 @@ import { EtcdObjects, keysOf, placeOf } from '../../../objects/etcd-objects.js';
 import type { ObjectKind } from '../../../objects/kind.js';
 import type { Services } from '../../effects/services.js';
 import { findPodsTest, type ObjectsQuery, type Relation } from '../query.js';
-
-/** Finds the table that shows an object's owner, its pods, or what it owns. */
 
 export interface FoundTable {
   readonly query: ObjectsQuery;

@@ -1,3 +1,5 @@
+/** Runs the effects of the Objects pane. */
+
 import { type ByteString, fromBytes, toBytes } from '../../../bytes/byte-string.js';
 import { errorMessage } from '../../../client/error-message.js';
 import { definitionsDirectory } from '../../../kube/owners.js';

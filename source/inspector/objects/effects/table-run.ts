@@ -1,3 +1,5 @@
+/** Keeps an open table in step with etcd. */
+
 import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../../bytes/byte-string.js';
 import type { WatchMessage } from '../../../client/api.js';

@@ -1,3 +1,5 @@
+/** The Objects pane: a table as `kubectl get` prints it. */
+
 import { wrap } from '../../../presentation/cells.js';
 import { byteSize, duration, formatCount, formatNumber } from '../../../presentation/quantities.js';
 import type { Row, Span } from '../../../presentation/row.js';
@@ -12,8 +14,6 @@ import { type ObjectsEvent, type ObjectsState, type OpenTable, shownTimeMs } fro
 import { objectsBindings } from './bindings.js';
 import { descriptionDialog } from './description.js';
 import { headingRow, objectRow } from './table.js';
-
-/** The Objects pane: a table as `kubectl get` prints it. */
 
 const separator = span(' ─ ', 'dim');
 

@@ -1,3 +1,5 @@
+/** Draws the rows of a table. */
+
 import {
   cellWidth,
   cutEnd,
@@ -20,8 +22,6 @@ import {
 } from '../columns.js';
 import type { ObjectRow } from '../row.js';
 import type { OpenTable } from '../state.js';
-
-/** Draws the rows of a table. */
 
 const gap = span(' '.repeat(columnGap));
 

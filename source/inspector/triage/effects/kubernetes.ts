@@ -1,3 +1,5 @@
+/** Collects the findings about Kubernetes for the Triage pane. */
+
 import { machineHostFiles } from '../../../connect/discovery/host-files.js';
 import { collectKubernetesEvidence } from '../../../control-plane/collect.js';
 import { judgeKubernetes } from '../../../control-plane/judge.js';

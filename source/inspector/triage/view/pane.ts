@@ -1,3 +1,5 @@
+/** The Triage pane: its keys, and the findings with their next steps. */
+
 import { wrap } from '../../../presentation/cells.js';
 import { wrapParts } from '../../../presentation/flow.js';
 import { byteSize, clockTime, duration, formatCount } from '../../../presentation/quantities.js';
@@ -23,8 +25,6 @@ import {
   type TriageEvent,
   type TriageState,
 } from '../reduce.js';
-
-/** The Triage pane: its keys, and the findings with their next steps. */
 
 const moveCursor = (by: number) => (): readonly TriageEvent[] => [{ type: 'cursor-moved', by }];
 

@@ -1,3 +1,5 @@
+/** Looks for deleted keys, and saves, copies or plans to write them. */
+
 import { errorMessage } from '../../../client/error-message.js';
 import { safeText } from '../../../presentation/safe-text.js';
 import { applyCommand, printObjects } from '../../../undelete/apply-file.js';
@@ -11,8 +13,6 @@ import { getListingPorts } from '../../keys/effects/run.js';
 import type { RunEffect } from '../../state/step.js';
 import { clipboardBytesMax } from '../../ui/clipboard.js';
 import type { FoundDeletion, UndeleteEffect, UndeleteEvent } from '../reduce.js';
-
-/** Looks for deleted keys, and saves, copies or plans to write them. */
 
 type Dispatch = (event: UndeleteEvent) => void;
 

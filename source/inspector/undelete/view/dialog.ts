@@ -1,3 +1,5 @@
+/** Draws the dialog that brings back deleted keys. */
+
 import { toBytes } from '../../../bytes/byte-string.js';
 import { isSecretKind } from '../../../kube/mask.js';
 import { cutEnd, cutMiddle } from '../../../presentation/cells.js';
@@ -19,8 +21,6 @@ import {
   type UndeleteEvent,
   type UndeleteState,
 } from '../reduce.js';
-
-/** Draws the dialog that brings back deleted keys. */
 
 type UndeleteView = Dialog<UndeleteState, UndeleteEvent>;
 type UndeleteBinding = Binding<UndeleteState, UndeleteEvent>;

@@ -1,3 +1,5 @@
+/** Loads earlier revisions for the Value pane. */
+
 import type { ByteString } from '../../../bytes/byte-string.js';
 import { errorMessage } from '../../../client/error-message.js';
 import { KeyHistory } from '../../../history/key-history.js';

@@ -1,3 +1,5 @@
+/** Writes the log to a file as JSON Lines. */
+
 import type { LogEntry } from '../../../changes/log-entry.js';
 import { holdsSecrets } from '../../../changes/secrets.js';
 import { changeJson, markJson } from '../../../commands/shared/output/change-json.js';
@@ -7,8 +9,6 @@ import { safeText } from '../../../presentation/safe-text.js';
 import { resolveUserPath, writePrivateFile } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
 import type { WatchEffect, WatchEvent } from '../state.js';
-
-/** Writes the log to a file as JSON Lines. */
 
 type ExportEffect = Extract<WatchEffect, { type: 'export-log' }>;
 

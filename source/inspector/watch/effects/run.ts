@@ -1,3 +1,5 @@
+/** Runs the watch, and fills its log. */
+
 import type { Event } from '../../../../proto/generated/mvccpb.js';
 import { prefixEnd, rangeEnd, rangeStart } from '../../../bytes/byte-string.js';
 import { countChange } from '../../../changes/count-change.js';
@@ -15,8 +17,6 @@ import { sharedTicks } from '../../effects/shared-ticks.js';
 import type { RunEffect } from '../../state/step.js';
 import type { LogBeginning, WatchEffect, WatchEvent, WatchStream } from '../state.js';
 import { exportLog } from './export-log.js';
-
-/** Runs the watch, and fills its log. */
 
 type Dispatch = (event: WatchEvent) => void;
 

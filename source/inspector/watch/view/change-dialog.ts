@@ -1,3 +1,5 @@
+/** Draws a change in full: who wrote it, when, and what differs. */
+
 import { type ByteString, toBytes } from '../../../bytes/byte-string.js';
 import { findChangedObject, findIdentifyingValue } from '../../../changes/changed-object.js';
 import { type KeyFacts, type LoggedChange, wholeBytesMax } from '../../../changes/log-entry.js';
@@ -19,8 +21,6 @@ import { keyName } from '../../components/key-name.js';
 import type { PaneSize } from '../../components/pane.js';
 import type { ChangeDialog } from '../dialog.js';
 import { differenceRows } from './difference-rows.js';
-
-/** Draws a change in full: who wrote it, when, and what differs. */
 
 const labelWidth = 10;
 /** Only the beginning of a longer key is shown. The Keys pane has all of it. */

@@ -1,3 +1,5 @@
+/** Draws the differences between two values. */
+
 import { hunksOf, linesOf } from '../../../history/hunks.js';
 import { cutToDifference, fitChangedLines } from '../../../history/summarise-text.js';
 import { diffLines, diffValues } from '../../../history/value-diff.js';
@@ -14,8 +16,6 @@ import { formatCount } from '../../../presentation/quantities.js';
 import type { Row, Tone } from '../../../presentation/row.js';
 import { span } from '../../../presentation/rows.js';
 import { safeText } from '../../../presentation/safe-text.js';
-
-/** Draws the differences between two values. */
 
 /** The most lines that are shown of one value, and of all. Nobody reads more. */
 const valueLinesMax = 80;

@@ -1,3 +1,5 @@
+/** Draws an entry of the log: time, key, what changed, and who wrote it. */
+
 import { findIdentifyingValue } from '../../../changes/changed-object.js';
 import type { ChangeWords, LogEntry, LoggedChange, LoggedMark } from '../../../changes/log-entry.js';
 import { previewText } from '../../../changes/preview.js';
@@ -7,8 +9,6 @@ import type { Row, Tone } from '../../../presentation/row.js';
 import { fitRow, rowWidth, span } from '../../../presentation/rows.js';
 import { safeText } from '../../../presentation/safe-text.js';
 import { nameSpans, nameWidth } from './key-name.js';
-
-/** Draws an entry of the log: time, key, what changed, and who wrote it. */
 
 /** Describes what happened to the object of a change; undefined if that is not known. */
 export type WordsOf = (change: LoggedChange) => ChangeWords | undefined;

@@ -1,3 +1,5 @@
+/** Draws the list of rules that fold noise. */
+
 import { noiseRules } from '../../../kube/noise-rules.js';
 import { fit, fitRight, wrap } from '../../../presentation/cells.js';
 import { formatCount, formatNumber } from '../../../presentation/quantities.js';
@@ -6,8 +8,6 @@ import { cutRow, span } from '../../../presentation/rows.js';
 import type { PaneSize } from '../../components/pane.js';
 import type { NoiseDialog } from '../dialog.js';
 import { countFolded, type WatchState } from '../state.js';
-
-/** Draws the list of rules that fold noise. */
 
 const nameWidth = Math.max(...noiseRules.map(({ name }) => name.length)) + 2;
 const countWidth = 12;

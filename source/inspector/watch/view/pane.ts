@@ -1,3 +1,5 @@
+/** The Watch pane: its title, the log, and its notes. */
+
 import { type ByteString, toBytes } from '../../../bytes/byte-string.js';
 import { describeChange } from '../../../changes/describe-change.js';
 import { cellWidth, cutMiddle, wrap } from '../../../presentation/cells.js';
@@ -17,8 +19,6 @@ import { entryRows } from './entry-rows.js';
 import { nameSpans, nameWidth } from './key-name.js';
 import { noiseLines, noiseTitle } from './noise-dialog.js';
 import { topLines, topTitle } from './top-dialog.js';
-
-/** The Watch pane: its title, the log, and its notes. */
 
 const separator = span(' ─ ', 'dim');
 

@@ -1,3 +1,5 @@
+/** Draws the table of what changes most. */
+
 import { toBytes } from '../../../bytes/byte-string.js';
 import { type RateDimension, type RateRow, unnamed } from '../../../changes/rates.js';
 import { cellWidth, fitMiddle, fitRight } from '../../../presentation/cells.js';
@@ -7,8 +9,6 @@ import { cutRow, span } from '../../../presentation/rows.js';
 import { safeText } from '../../../presentation/safe-text.js';
 import type { PaneSize } from '../../components/pane.js';
 import { type TopDialog, topCursor } from '../dialog.js';
-
-/** Draws the table of what changes most. */
 
 const rateWidth = 11;
 const sparkWidth = 20;

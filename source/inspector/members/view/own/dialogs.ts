@@ -1,3 +1,5 @@
+/** Dialogs for a cluster that this program has started: the network of a member, and the drills. */
+
 import type { Row } from '../../../../presentation/row.js';
 import { span } from '../../../../presentation/rows.js';
 import type { Dialog, PaneSize } from '../../../components/pane.js';
@@ -6,8 +8,6 @@ import type { Binding } from '../../../keymap/binding.js';
 import { drills } from '../../drills.js';
 import { explainNoDrill, listOthers, type OwnDialog, type OwnState } from '../../own-cluster.js';
 import type { MembersEvent, MembersState } from '../../reduce.js';
-
-/** Dialogs for a cluster that this program has started: the network of a member, and the drills. */
 
 type MembersDialog = Dialog<MembersState, MembersEvent>;
 type MembersBinding = Binding<MembersState, MembersEvent>;

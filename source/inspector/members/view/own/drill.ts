@@ -1,3 +1,5 @@
+/** Draws the step of a drill, below the members on which it shows. */
+
 import { wrap } from '../../../../presentation/cells.js';
 import type { Row } from '../../../../presentation/row.js';
 import { span } from '../../../../presentation/rows.js';
@@ -6,8 +8,6 @@ import { paragraph } from '../../../components/plan-rows.js';
 import { drills } from '../../drills.js';
 import { isLastStep, type RunningDrill } from '../../own-cluster.js';
 import type { MembersState } from '../../reduce.js';
-
-/** Draws the step of a drill, below the members on which it shows. */
 
 const signWidth = 2;
 
