@@ -1,10 +1,10 @@
 /** A field of a message, as the generated tables have it. */
 export interface JsonField {
   readonly protoName: string;
-  /** In the message's TypeScript. */
+  /** The name of the field in TypeScript. */
   readonly name: string;
   readonly kind: string;
-  /** Of the message or enum. */
+  /** The name of the field's message or enum. */
   readonly type?: string;
   readonly repeated?: true;
   readonly oneof?: string;

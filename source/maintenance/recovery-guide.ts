@@ -118,7 +118,7 @@ function describeFirstSteps(evidence: ClusterEvidence, best: AnsweringMember | u
       ? `${memberLabel(best.member)} still sees a leader. If that stays so for more than a few seconds, the cluster works, and it is this host that is cut off: run etcdscope triage on another one.`
       : `Perhaps it is this host that is cut off. Run etcdscope triage on ${best === undefined ? 'another host of the cluster' : `the host of ${names}`} before you go on.`,
     `If ${silent.length > 1 ? `one of ${names}` : names} can be started again, start it. Nothing is lost then, and nothing below is needed: ${commandsOf(evidence).status}`,
-    'What follows is for members whose hosts or disks are gone for good. Writes of the last moment before the failure may be missing.',
+    'The steps below are for members whose hosts or disks are gone for good. Writes of the last moment before the failure may be missing.',
   ];
 }
 

@@ -33,7 +33,7 @@ export interface Request {
   readonly isSerializable: boolean;
   /** The member answers from its own state, without a log entry. */
   readonly isRead: boolean;
-  /** What the user must be allowed to do. */
+  /** The permissions that the user must have. */
   readonly needs: readonly Need[];
   send(member: Member, credentials: Credentials): Promise<Answer>;
 }
