@@ -2,6 +2,7 @@
 # Runs etcd's own end-to-end tests on node-core: scripts/etcd-suites.sh common|e2e [PATTERN]
 # ETCDSCOPE_REAL=1 runs them on the real etcd, to see which of them pass on this host at all.
 # Of tests/e2e, those fail that open etcd's database file, wait for words of its log, or start another release on its data.
+# Some of them wait for ever, so give a PATTERN. TestInPlaceRecovery fails, too: a new member stops while most of its peers have other data.
 # The servers use fixed ports, so the tests get a network of their own. Needs Go, util-linux, and etcd 3.6 in .cache/.
 set -euo pipefail
 cd "$(dirname "$0")/.."
