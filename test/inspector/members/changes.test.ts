@@ -52,7 +52,7 @@ for (const size of sizes) {
       await screen.press('pagedown', 'pagedown');
       await screen.type('prod-a');
       await screen.press('return');
-      await see('--initial-cluster-state=existing');
+      await see('Waits: m3');
       assertGolden(screen, `members-replace-waiting-${name}`);
       await screen.press('c');
       assert.match(

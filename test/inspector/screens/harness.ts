@@ -65,8 +65,9 @@ function bytesOf(key: string): string {
 /** Turns of the event loop after which everything that answers at once has answered. */
 const settleTurns = 12;
 
-/** True while a file is read or written. On a busy machine this takes any number of turns. */
-const usesFiles = (): boolean => process.getActiveResourcesInfo().some((name) => name.startsWith('FSReq'));
+/** True while a file is read, written or closed. On a busy machine this takes any number of turns. */
+const usesFiles = (): boolean =>
+  process.getActiveResourcesInfo().some((name) => /^FSReq|CloseReq$/u.test(name));
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
