@@ -6,6 +6,7 @@ import type {
   PeerTransportOptions,
 } from '../../../node-core/peers/types.js';
 import { pause } from '../../../node-core/ports/pause.js';
+import { databaseFormatPath } from '../../../node-core/server/cluster/peer-answers.js';
 import type { Message } from '../../../proto/generated/raftpb.js';
 import type { Agenda } from '../host/agenda.js';
 import { Network } from '../host/network.js';
@@ -133,6 +134,10 @@ export class SimulatedTransport implements PeerTransport {
   async ask(id: bigint, path: string, { body, method, url }: AskOptions = {}) {
     if (url === undefined) {
       this.#requirePeer(id);
+    }
+    // Half of the members answer as an etcd does, so that databases travel in both formats.
+    if (path === databaseFormatPath && id % 2n === 0n) {
+      return { status: 404, body: Buffer.alloc(0) };
     }
     const question = {
       path,
