@@ -9,7 +9,7 @@ import {
   MaintenanceService,
 } from '../../proto/generated/etcdserverpb.js';
 import { haveEtcd } from '../support/etcd-binaries.js';
-import { eventually } from '../support/eventually.js';
+import { eventually, eventuallySucceeds } from '../support/eventually.js';
 import { joinEtcd } from '../support/join-etcd.js';
 import { type NodeCluster, startNodeCluster } from '../support/node-cluster.js';
 import { type PeerProxy, startPeerProxy } from '../support/peer-network.js';
@@ -163,16 +163,19 @@ test('the metrics about other members are those of etcd', async (t) => {
   const theirs = describePeerMetrics(await readPage(etcd.endpoints[0] ?? ''));
   assert.ok(theirs.length >= 9, 'real members report what they send, receive and are connected with');
   for (const { address } of cluster.members) {
-    const page = await readPage(`http://${address}`);
-    const ours = describePeerMetrics(page);
-    assert.deepEqual(
-      theirs.filter((line) => !ours.includes(line)),
-      [],
-    );
-    const count = (pattern: RegExp) => page.match(pattern)?.length;
-    assert.equal(count(/^etcd_network_active_peers\{.*\} 1$/gm), 2);
-    assert.equal(count(/^etcd_network_peer_received_bytes_total\{From="\w+"\} [1-9]/gm), 2);
-    assert.equal(count(/^etcd_network_peer_round_trip_time_seconds_count\{To="\w+"\} [1-9]/gm), 2);
+    // Two followers have little to say to each other, so their counters begin late.
+    await eventuallySucceeds('the member reports both peers', async () => {
+      const page = await readPage(`http://${address}`);
+      const ours = describePeerMetrics(page);
+      assert.deepEqual(
+        theirs.filter((line) => !ours.includes(line)),
+        [],
+      );
+      const count = (pattern: RegExp) => page.match(pattern)?.length;
+      assert.equal(count(/^etcd_network_active_peers\{.*\} 1$/gm), 2);
+      assert.equal(count(/^etcd_network_peer_received_bytes_total\{From="\w+"\} [1-9]/gm), 2);
+      assert.equal(count(/^etcd_network_peer_round_trip_time_seconds_count\{To="\w+"\} [1-9]/gm), 2);
+    });
   }
   const [first, second, third] = cluster.members;
   await third?.end('SIGKILL');
