@@ -87,6 +87,30 @@ async function checkData(
   await waitForSameData(members);
 }
 
+test('the others take writes while their leader is killed or paused', async (t) => {
+  const cluster = await start(t, 3);
+  const writers = cluster.members.map(({ name, address }) => new Writer(name, address));
+  const writing = Promise.all(writers.map((writer) => writer.run()));
+  const countWrites = () => writers.reduce((sum, { acknowledged }) => sum + acknowledged.size, 0);
+  try {
+    for (const isKilled of [true, false, true, false]) {
+      const before = countWrites();
+      await eventually('writes go on', () => countWrites() > before + 100);
+      const leader = await findLeader(cluster.members);
+      await (isKilled ? leader.end('SIGKILL') : leader.signal('SIGSTOP'));
+      const withoutIt = countWrites();
+      await eventually('the others go on without the leader', () => countWrites() > withoutIt + 100);
+      await (isKilled ? leader.start() : leader.signal('SIGCONT'));
+    }
+  } finally {
+    for (const writer of writers) {
+      writer.stop();
+    }
+  }
+  await writing;
+  await checkData(t, cluster, new Map(writers.flatMap(({ acknowledged }) => [...acknowledged])));
+});
+
 test('a member without its data is told to join again, but not if another cluster has its URLs', async (t) => {
   const cluster = await start(t, 3);
   const last = cluster.members.at(-1);
