@@ -16,7 +16,7 @@ export interface BrokenRule {
   readonly replacement: string;
   /** The checker that must notice. */
   readonly caughtBy: Rule;
-  /** True if more than a few runs are needed. `npm test` leaves these out. */
+  /** True if more than a few runs are needed. The tests leave these out. */
   readonly isRare?: boolean;
 }
 

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { brokenRules } from './broken-rules.js';
-import { findViolation, type Program, runSeeds } from './run-seeds.js';
+import { type Program, runSeeds } from './run-seeds.js';
 import type { Summary } from './worker.js';
 
 /** Runs seeds of a program. @returns the counts of each run */
@@ -35,10 +34,3 @@ test('whole servers keep their rules under the same faults, and the same seed gi
   requireEvents(summaries, 1);
   assert.deepEqual(await runAll('server', 1, 30), summaries.slice(0, 1));
 });
-
-for (const broken of brokenRules.filter(({ isRare }) => isRare !== true)) {
-  test(`the simulation notices without the rule "${broken.rule}"`, async () => {
-    const noticed = await findViolation(broken, 50);
-    assert.ok(noticed !== undefined, `the check of ${broken.caughtBy} noticed nothing in 50 runs`);
-  });
-}

@@ -143,7 +143,7 @@ describe('editing a value on the screen', () => {
   test('says that nothing was written when the editor fails, is missing or changes nothing', async (t) => {
     const cases = [
       ['exit 3', /ended with exit code 3\. Nothing was written/u],
-      ['exec /nowhere/vi', /Nothing was written/u],
+      ['exec /nowhere/vi 2>/dev/null', /Nothing was written/u],
       ['true', /Nothing was written: the text was not changed/u],
     ] as const;
     for (const [script, said] of cases) {
