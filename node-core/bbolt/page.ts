@@ -158,7 +158,7 @@ export class Page {
 
   /** Returns a page with bytes of its own. */
   copy(): Page {
-    return new Page(Uint8Array.from(this.#bytes), this.#id);
+    return new Page(new Uint8Array(this.#bytes), this.#id);
   }
 
   get #elementsEnd(): number {

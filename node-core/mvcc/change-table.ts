@@ -1,6 +1,7 @@
 /** Collects the stored changes and sorts them by key, so that the index can be built. */
 
 import type { RevisionKey } from '../schema/revision-key.js';
+import { DigitOrder } from './digit-order.js';
 import { KeyRecord } from './key-record.js';
 import { decodeHead } from './key-value-decoding.js';
 
@@ -18,14 +19,15 @@ const blocksMax = 2 ** 32 / blockLength;
 const digitBytes = 3;
 /** A part with so few changes is sorted faster by comparing its keys. */
 const fewChanges = 16;
-/** The order of the two halves of a 64-bit number in this processor's memory. */
-const [lowHalf, highHalf] = new Uint8Array(Uint32Array.of(1).buffer)[0] === 1 ? [0, 1] : [1, 0];
+/** Bytes of two keys that are compared at once. */
+const wordBytes = 4;
 
 /** Memory for changes. */
 interface Block {
   readonly numbers: Float64Array<ArrayBuffer>;
-  /** The same memory. */
+  /** The same memory, as is `view`. */
   readonly bytes: Uint8Array<ArrayBuffer>;
+  readonly view: DataView<ArrayBuffer>;
   /** Count of used numbers. */
   used: number;
 }
@@ -120,37 +122,36 @@ export class ChangeTable {
 
   /** Visits all keys in order. */
   forEachKey(visit: VisitKey): void {
-    const order = new BigUint64Array(this.#length);
-    const halves = new Uint32Array(order.buffer);
-    this.#listPlaces(halves);
-    const parts: Part[] = [{ from: 0, to: order.length, depth: 0 }];
+    const places = this.#listPlaces();
+    const order = new DigitOrder(places);
+    const parts: Part[] = [{ from: 0, to: places.length, depth: 0 }];
     let visited = 0;
     for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
       // The changes before this part are sorted. A visit now finds many of them in the processor's cache.
-      this.#visitKeys(halves, visited, part.from, visit);
+      this.#visitKeys(places, visited, part.from, visit);
       visited = part.from;
       if (part.to - part.from > fewChanges) {
-        this.#sortByDigit(order, halves, part, parts);
+        this.#sortByDigit(order, part, parts);
       } else {
-        this.#sortFew(halves, part);
+        this.#sortFew(places, part);
       }
     }
-    this.#visitKeys(halves, visited, order.length, visit);
+    this.#visitKeys(places, visited, places.length, visit);
   }
 
-  #visitKeys(halves: Uint32Array, from: number, to: number, visit: VisitKey): void {
+  #visitKeys(places: Uint32Array, from: number, to: number, visit: VisitKey): void {
     let next = from;
     while (next < to) {
-      const first = halves[2 * next + lowHalf] ?? 0;
+      const first = places[next] ?? 0;
       let last = first;
       const record = this.#createRecord(first);
-      for (next += 1; next < to && this.#isSameKey(first, halves[2 * next + lowHalf] ?? 0); next += 1) {
-        last = halves[2 * next + lowHalf] ?? 0;
+      for (next += 1; next < to && this.#isSameKey(first, places[next] ?? 0); next += 1) {
+        last = places[next] ?? 0;
         this.#addTo(record, last);
       }
       const start = startOfKey(first & indexMask);
       const end = start + this.#keyBytes(first);
-      visit(this.#bytesOf(first), start, end, record, this.#leases.get(last) ?? 0n);
+      visit(this.#blockOf(first).bytes, start, end, record, this.#leases.get(last) ?? 0n);
     }
   }
 
@@ -160,8 +161,7 @@ export class ChangeTable {
     if (last !== undefined && last.used + length <= last.numbers.length) {
       return last;
     }
-    const numbers = new Float64Array(Math.max(blockLength, length));
-    const block = { numbers, bytes: new Uint8Array(numbers.buffer), used: 0 };
+    const block = createBlock(Math.max(blockLength, length));
     this.#addBlock(block);
     return block;
   }
@@ -193,16 +193,17 @@ export class ChangeTable {
   }
 
   #numberAt(place: number, index: number): number {
-    return this.#blocks[place >>> blockBits]?.numbers[(place & indexMask) + index] ?? 0;
+    return this.#blockOf(place).numbers[(place & indexMask) + index] ?? 0;
   }
 
-  #bytesOf(place: number): Uint8Array {
-    return this.#blocks[place >>> blockBits]?.bytes ?? noBytes;
+  #blockOf(place: number): Block {
+    return this.#blocks[place >>> blockBits] ?? noBlock;
   }
 
   /** Returns the length of a key. */
   #keyBytes(place: number): number {
-    return this.#numberAt(place, 4);
+    // The loops over keys are faster if V8 knows that this is an integer.
+    return this.#numberAt(place, 4) | 0;
   }
 
   #isSameKey(one: number, other: number): boolean {
@@ -210,54 +211,52 @@ export class ChangeTable {
     return this.#keyBytes(other) === length && this.#countShared(one, other, 0) === length;
   }
 
-  #listPlaces(halves: Uint32Array): void {
-    let next = lowHalf;
+  #listPlaces(): Uint32Array {
+    const places = new Uint32Array(this.#length);
+    let next = 0;
     for (const [index, { used }] of this.#blocks.entries()) {
       const start = index * blockLength;
       for (let place = start; place < start + used; place += lengthOfChange(this.#keyBytes(place))) {
-        halves[next] = place;
-        next += 2;
+        places[next] = place;
+        next += 1;
       }
     }
+    return places;
   }
 
   /**
    * Sorts by the next bytes that are not the same in all keys.
    * @param undecided gets the parts that these bytes do not decide
    */
-  #sortByDigit(order: BigUint64Array, halves: Uint32Array, part: Part, undecided: Part[]): void {
-    const depth = this.#countSharedByAll(halves, part);
-    for (let i = part.from; i < part.to; i += 1) {
-      halves[2 * i + highHalf] = this.#digitAt(halves[2 * i + lowHalf] ?? 0, depth);
-    }
-    // Without a function that compares, this takes a tenth of the time.
-    order.subarray(part.from, part.to).sort();
+  #sortByDigit(order: DigitOrder, part: Part, undecided: Part[]): void {
+    const { places, digits } = order;
+    const depth = this.#countSharedByAll(places, part);
+    this.#readDigits(order, { ...part, depth });
+    order.sort(part.from, part.to);
     let from = part.to;
     while (from > part.from) {
       const to = from;
-      const digit = halves[2 * (to - 1) + highHalf] ?? 0;
-      while (from > part.from && halves[2 * (from - 1) + highHalf] === digit) {
+      const digit = digits[to - 1] ?? 0;
+      while (from > part.from && digits[from - 1] === digit) {
         from -= 1;
       }
       if (to - from > 1 && isEnd(digit)) {
-        this.#sortByRevision(halves, from, to);
+        places.subarray(from, to).sort((one, other) => this.#compareRevisions(one, other));
       } else if (to - from > 1) {
         undecided.push({ from, to, depth: depth + digitBytes });
       }
     }
   }
 
-  #sortByRevision(halves: Uint32Array, from: number, to: number): void {
-    const places = Uint32Array.from({ length: to - from }, (_, i) => halves[2 * (from + i) + lowHalf] ?? 0);
-    places.sort((one, other) => this.#compareRevisions(one, other));
-    for (const [i, place] of places.entries()) {
-      halves[2 * (from + i) + lowHalf] = place;
+  #readDigits({ places, digits }: DigitOrder, { from, to, depth }: Part): void {
+    for (let i = from; i < to; i += 1) {
+      digits[i] = this.#digitAt(places[i] ?? 0, depth);
     }
   }
 
   /** Returns the next bytes of a key and their number, so that a key comes before its continuations. */
   #digitAt(place: number, depth: number): number {
-    const bytes = this.#bytesOf(place);
+    const { bytes } = this.#blockOf(place);
     const at = startOfKey(place & indexMask) + depth;
     const count = Math.min(digitBytes, this.#keyBytes(place) - depth);
     let digit = 0;
@@ -267,38 +266,41 @@ export class ChangeTable {
     return ((digit << 8) | count) >>> 0;
   }
 
-  #countSharedByAll(halves: Uint32Array, { from, to, depth }: Part): number {
-    const first = halves[2 * from + lowHalf] ?? 0;
+  #countSharedByAll(places: Uint32Array, { from, to, depth }: Part): number {
+    const first = places[from] ?? 0;
     let shared = this.#keyBytes(first);
     for (let i = from + 1; i < to && shared > depth; i += 1) {
-      shared = Math.min(shared, this.#countShared(first, halves[2 * i + lowHalf] ?? 0, depth));
+      shared = Math.min(shared, this.#countShared(first, places[i] ?? 0, depth));
     }
     return shared;
   }
 
   /** Counts the first bytes that two keys have in common. The first `known` are the same. */
   #countShared(one: number, other: number, known: number): number {
-    const bytes = this.#bytesOf(one);
-    const otherBytes = this.#bytesOf(other);
+    const { view } = this.#blockOf(one);
+    const { view: otherView } = this.#blockOf(other);
     const start = startOfKey(one & indexMask);
     const otherStart = startOfKey(other & indexMask);
     const most = Math.min(this.#keyBytes(one), this.#keyBytes(other));
-    let shared = known;
-    while (shared < most && bytes[start + shared] === otherBytes[otherStart + shared]) {
-      shared += 1;
+    // Each key has room up to the end of its last word.
+    for (let at = known & -wordBytes; at < most; at += wordBytes) {
+      const differingBits = view.getInt32(start + at) ^ otherView.getInt32(otherStart + at);
+      if (differingBits !== 0) {
+        return Math.min(most, at + (Math.clz32(differingBits) >> 3));
+      }
     }
-    return shared;
+    return most;
   }
 
   /** Sorts by insertion. */
-  #sortFew(halves: Uint32Array, { from, to, depth }: Part): void {
+  #sortFew(places: Uint32Array, { from, to, depth }: Part): void {
     for (let i = from + 1; i < to; i += 1) {
-      const place = halves[2 * i + lowHalf] ?? 0;
+      const place = places[i] ?? 0;
       let at = i;
-      for (; at > from && this.#compare(halves[2 * (at - 1) + lowHalf] ?? 0, place, depth) > 0; at -= 1) {
-        halves[2 * at + lowHalf] = halves[2 * (at - 1) + lowHalf] ?? 0;
+      for (; at > from && this.#compare(places[at - 1] ?? 0, place, depth) > 0; at -= 1) {
+        places[at] = places[at - 1] ?? 0;
       }
-      halves[2 * at + lowHalf] = place;
+      places[at] = place;
     }
   }
 
@@ -307,8 +309,8 @@ export class ChangeTable {
     const left = this.#keyBytes(one) - shared;
     const otherLeft = this.#keyBytes(other) - shared;
     return left > 0 && otherLeft > 0
-      ? (this.#bytesOf(one)[startOfKey(one & indexMask) + shared] ?? 0) -
-          (this.#bytesOf(other)[startOfKey(other & indexMask) + shared] ?? 0)
+      ? (this.#blockOf(one).bytes[startOfKey(one & indexMask) + shared] ?? 0) -
+          (this.#blockOf(other).bytes[startOfKey(other & indexMask) + shared] ?? 0)
       : left - otherLeft || this.#compareRevisions(one, other);
   }
 
@@ -319,7 +321,12 @@ export class ChangeTable {
   }
 }
 
-const noBytes = new Uint8Array(0);
+function createBlock(length: number): Block {
+  const numbers = new Float64Array(length);
+  return { numbers, bytes: new Uint8Array(numbers.buffer), view: new DataView(numbers.buffer), used: 0 };
+}
+
+const noBlock = createBlock(0);
 
 /** Returns how many numbers a change with such a key takes. */
 const lengthOfChange = (keyBytes: number): number => headLength + Math.ceil(keyBytes / numberBytes);

@@ -76,9 +76,7 @@ export class PackedKeys {
     const from = this.byteLength;
     const to = from + end - start;
     this.#makeRoom(to);
-    for (let i = start; i < end; i += 1) {
-      this.#bytes[from + i - start] = bytes[i] ?? 0;
-    }
+    this.#bytes.set(bytes.subarray(start, end), from);
     this.#ends[this.#length] = to;
     this.#length += 1;
   }
