@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { socketVariable } from '../../source/local/file-server.js';
+import { openTerminal } from '../e2e/terminal.js';
 import { bundle } from '../support/bundle.js';
 import { findEtcd } from '../support/etcd-binaries.js';
 import type { Bench } from './bench.js';
@@ -27,11 +28,13 @@ export const openLargeFile: Bench = {
       const snapshot = join(directory, 'snapshot.db');
       await writeLargeSnapshot(snapshot);
       const used = { ours: [] as Usage[], peer: [] as Usage[], cat: [] as Usage[] };
+      const firstScreens: number[] = [];
       for (let round = 0; round < rounds; round += 1) {
         used.cat.push(
           await measureRun({ command: 'dd', args: [`if=${snapshot}`, 'of=/dev/null', 'bs=256K'] }),
         );
         used.ours.push(await openSnapshot(snapshot));
+        firstScreens.push(await timeFirstScreen(snapshot));
         used.peer.push(await measureRun({ command: etcdutl, args: ['snapshot', 'status', snapshot] }));
       }
       const row = (what: string, unit: string, value: (usage: Usage) => number, peerName: 'etcdutl' | 'dd') =>
@@ -43,6 +46,14 @@ export const openLargeFile: Bench = {
           unit,
           better: 'less',
         });
+      report({
+        what: 'time until the inspector shows the keys',
+        ours: median(firstScreens),
+        peer: median(used.peer.map(({ seconds }) => seconds)),
+        peerName: 'etcdutl',
+        unit: 's',
+        better: 'less',
+      });
       row('time', 's', (usage) => usage.seconds, 'etcdutl');
       row('time', 's', (usage) => usage.seconds, 'dd');
       row('CPU time', 's', (usage) => usage.cpuSeconds, 'etcdutl');
@@ -52,6 +63,19 @@ export const openLargeFile: Bench = {
     }
   },
 };
+
+/** Returns the seconds from the start of `etcdscope open` until a terminal shows the count of all keys. */
+async function timeFirstScreen(snapshot: string): Promise<number> {
+  const startMs = performance.now();
+  const terminal = openTerminal(['open', snapshot]);
+  try {
+    await terminal.see(new RegExp(`/registry/ +${snapshotKeys.toLocaleString('en')}`, 'u'));
+    return (performance.now() - startMs) / 1_000;
+  } finally {
+    terminal.kill('SIGTERM');
+    await terminal.exited;
+  }
+}
 
 /** Runs the process that `open` and `--file` start, until clients can connect to it. */
 async function openSnapshot(snapshot: string): Promise<Usage> {
