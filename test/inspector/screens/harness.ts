@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../../source/client/api.js';
 import { type OpenInspector, openInspector } from '../../../source/inspector/app/run.js';
 import type { SettingsStore } from '../../../source/inspector/app/settings-store.js';
@@ -64,6 +65,13 @@ function bytesOf(key: string): string {
 
 /** Turns of the event loop after which everything that answers at once has answered. */
 const settleTurns = 12;
+
+/**
+ * An escape that changes nothing is given up after these looks. They are counted and not timed, because the program's own
+ * timers then end earlier on a busy machine, too.
+ */
+const escapeLooksMax = 40;
+const escapeLookMs = 5;
 
 /** True while a file is read, written or closed. On a busy machine this takes any number of turns. */
 const usesFiles = (): boolean =>
@@ -143,9 +151,8 @@ export class Screen {
   async #pressEscape(): Promise<void> {
     const before = this.inspector.runtime.getState();
     this.terminal.stdin.write('\x1b');
-    const deadlineMs = performance.now() + 1_000;
-    while (this.inspector.runtime.getState() === before && performance.now() < deadlineMs) {
-      await turn();
+    for (let looks = 0; this.inspector.runtime.getState() === before && looks < escapeLooksMax; looks += 1) {
+      await pause(escapeLookMs);
     }
     await this.settle();
   }
