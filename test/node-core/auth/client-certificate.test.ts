@@ -29,7 +29,7 @@ async function start(t: TestContext, trustCommonName: boolean): Promise<Setup> {
   await enableAuth(member);
   const authority = await createAuthority();
   t.after(() => authority.remove());
-  const server = await authority.issue({ commonName: 'server', hosts: ['127.0.0.1'] });
+  const server = await authority.issue({ commonName: 'server', hosts: ['127.0.0.1', 'localhost'] });
   const tls = tlsOf({
     certFile: server.certificateFile,
     keyFile: server.keyFile,
@@ -67,6 +67,8 @@ async function readAs(
       Buffer.from(shown.key),
       Buffer.from(shown.certificate),
     ),
+    // Otherwise grpc-js sends the address as the server's name, and Node prints a warning.
+    { 'grpc.ssl_target_name_override': 'localhost' },
   );
   t.after(() => client.close());
   const metadata = new Metadata();
