@@ -52,7 +52,7 @@ export class FieldPlan {
   constructor(facts: FieldFacts, selection: FieldSelection | undefined) {
     const { number, name, shape, scalar, message, isInline, isPointer, omitsEmpty } = facts;
     this.number = number;
-    this.name = name;
+    this.name = intern(name);
     this.shape = shape;
     this.scalar = scalar;
     this.isInline = isInline;
@@ -79,6 +79,12 @@ export class FieldPlan {
     return this.#content;
   }
 }
+
+/**
+ * Returns V8's one copy of a text, which literals are, too. A map then finds a field by the address of its name, and
+ * compares no characters.
+ */
+const intern = (text: string): string => Object.keys({ [text]: true })[0] ?? text;
 
 const toBytes = (text: string): Buffer => Buffer.from(text);
 

@@ -128,20 +128,22 @@ export function messageFacts(name: string): MessageFacts | undefined {
  * such as DeleteOptions, belong to every group. Undefined for kinds of groups that are not Kubernetes' own.
  */
 export function kindMessage(apiVersion: string, kind: string): string | undefined {
-  const name = `${apiVersion}/${kind}`;
-  const known = kindMessages.get(name);
+  const known = kindMessages.get(apiVersion)?.get(kind);
   if (known !== undefined) {
     return known;
   }
   const found = findKindMessage(apiVersion, kind);
   if (found !== undefined) {
-    kindMessages.set(name, found);
+    kindMessages.set(
+      apiVersion,
+      (kindMessages.get(apiVersion) ?? new Map<string, string>()).set(kind, found),
+    );
   }
   return found;
 }
 
-/** Only kinds that exist are kept, so that values cannot fill the memory. */
-const kindMessages = new Map<string, string>();
+/** By version and kind. Only kinds that exist are kept, so that values cannot fill the memory. */
+const kindMessages = new Map<string, Map<string, string>>();
 
 function findKindMessage(apiVersion: string, kind: string): string | undefined {
   const [version = '', group = ''] = apiVersion.split('/').reverse();
