@@ -27,11 +27,40 @@ export function wrapCommand(line: string, width: number): readonly string[] {
       lines.push(last + continued);
       last = indent + word.trimStart();
     }
-    while (cellWidth(last) > room && !/['"]/u.test(last)) {
-      const piece = takeCells(last, width - 1);
-      lines.push(`${piece}\\`);
-      last = last.slice(piece.length);
+    while (cellWidth(last) > room) {
+      const broken = breakWord(last, width);
+      if (broken === undefined) {
+        break;
+      }
+      lines.push(broken.line);
+      last = broken.rest;
     }
   });
   return [...lines, last];
+}
+
+/** Returns the end of a text from the quote or backslash on that it leaves open; empty if there is none. */
+const findOpenEnd = (text: string): string =>
+  text.replace(/^(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^'"\\])*/su, '');
+
+/**
+ * Takes a line from a word that is too long. A backslash joins no lines between single quotes, so those are closed
+ * and opened again. Double quotes stay whole, because they may hold a command.
+ * @returns undefined if the word cannot be broken
+ */
+function breakWord(
+  word: string,
+  width: number,
+): { readonly line: string; readonly rest: string } | undefined {
+  for (let cells = width - 1; cells > indent.length + 1; cells -= 1) {
+    const piece = takeCells(word, cells);
+    const [openEnd, rest] = [findOpenEnd(piece), word.slice(piece.length)];
+    if (openEnd === '') {
+      return { line: `${piece}\\`, rest };
+    }
+    if (openEnd.startsWith("'") && rest.includes("'") && cells < width - 1) {
+      return { line: `${piece}'\\`, rest: `'${rest}` };
+    }
+  }
+  return undefined;
 }

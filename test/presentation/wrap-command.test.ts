@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { wrapCommand } from '../../source/presentation/wrap-command.js';
 
 const separator = '=====';
+const quoted = `kubectl patch '-p=[{"op":"replace","path":"/webhooks/0/failurePolicy","value":"it'\\''s $HOME"}]' guard`;
 
 /** Returns the words that a shell makes of each command. */
 const wordsOf = (commands: readonly string[]) =>
@@ -16,6 +17,8 @@ const wordsOf = (commands: readonly string[]) =>
 
 test('a shell reads a wrapped command as the same words', () => {
   const commands = [
+    quoted,
+    `etcdscope get --context="$(echo 'a context with a long name')"/and/a/long\\ rest/of/the/word`,
     'etcdscope member add m1 http://127.0.0.1:24226 --wait --endpoints=http://127.0.0.1:24227',
     'etcdscope du --endpoints=https://127.0.0.1:24273,https://127.0.0.1:24275 --cacert=/tmp/ca.crt',
     'etcdscope get \'a key  with blanks\' --context "my cluster" --from-key',
@@ -40,4 +43,5 @@ test('each line of a comment stays a comment, and lines fit', () => {
   const command =
     'etcdscope health --endpoints=http://127.0.0.1:24227,http://127.0.0.1:24229 --write-out json';
   assert.ok(wrapCommand(command, 40).every((line) => line.length <= 40));
+  assert.ok(wrapCommand(quoted, 40).every((line) => line.length <= 40));
 });
