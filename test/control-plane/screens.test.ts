@@ -56,6 +56,13 @@ for (const size of [
   });
 }
 
+test('a finding that fits into the pane is shown to the end of its last command', async () => {
+  await withTriage(troubled, { columns: 80, rows: 24 }, async (screen) => {
+    await screen.press('end', 'up', 'up', 'up', 'return');
+    assert.match(screen.frame, /❯✖ webhook .*kubectl patch .*Ignore/su);
+  });
+});
+
 test('faults of Kubernetes do not change the health of etcd at the top', async () => {
   await withTriage(troubled, { columns: 120, rows: 40 }, async (screen) => {
     assert.match(screen.lines[0] ?? '', /healthy/u);

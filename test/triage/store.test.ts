@@ -65,6 +65,22 @@ test('a cursor that was moved stays on its finding when a worse one comes above 
   assert.equal(problemsIn(next.findings)[0]?.rule, 'alarms');
 });
 
+test('findings of one rule about one subject are selected and closed one by one', () => {
+  const [problem] = judgeCluster(degraded);
+  assert.ok(problem);
+  const look = (): TriageEvent => ({
+    type: 'cluster-judged',
+    evidence: degraded,
+    findings: ['a', 'b', 'c'].map((title) => ({ ...problem, title })),
+  });
+  const state = after([look(), { type: 'cursor-moved', by: 1 }, { type: 'finding-toggled' }, look()]);
+  assert.equal(state.cursor, 1);
+  assert.deepEqual(
+    state.findings.map((finding) => isOpen(state, finding)),
+    [true, false, true],
+  );
+});
+
 test('a cursor that was not moved, or went back to the worst finding, stays on the worst', () => {
   const untouched = after([judged(upgrading), judged(worse)]);
   assert.equal(problemsIn(untouched.findings)[untouched.cursor]?.rule, 'alarms');

@@ -238,17 +238,26 @@ function itemsOf(about: TriageItem['about'], findings: readonly AnyFinding[]): r
 export const findSelected = (state: TriageState): AnyFinding | undefined =>
   listItems(state)[state.cursor]?.finding;
 
-/** Identifies a finding from one look to the next, although its figures change. */
-export function findingKey({ rule, subject }: AnyFinding): string {
-  return `${rule} ${subject}`;
+const kubernetesFindings = ({ kubernetes }: TriageState): readonly AnyFinding[] =>
+  kubernetes?.kind === 'judged' ? kubernetes.findings : [];
+
+/**
+ * Identifies a finding from one look to the next, although its figures change. A rule may have several findings about
+ * one subject, so they are numbered.
+ */
+export function findingKey(state: TriageState, finding: AnyFinding): string {
+  const { rule, subject } = finding;
+  const alike = [...state.findings, ...kubernetesFindings(state)].filter(
+    (each) => each.rule === rule && each.subject === subject,
+  );
+  return `${rule} ${subject} ${Math.max(0, alike.indexOf(finding))}`;
 }
 
-export function isOpen({ toggled, kubernetes }: TriageState, finding: AnyFinding): boolean {
+export function isOpen(state: TriageState, finding: AnyFinding): boolean {
   const isProblem = finding.severity === 'critical' || finding.severity === 'warning';
-  const ofKubernetes: readonly AnyFinding[] = kubernetes?.kind === 'judged' ? kubernetes.findings : [];
   // One fault of Kubernetes has many effects: the worst finding is open, and the others are an overview.
-  const atFirst = isProblem && ofKubernetes.indexOf(finding) <= 0;
-  return toggled.has(findingKey(finding)) ? !atFirst : atFirst;
+  const atFirst = isProblem && kubernetesFindings(state).indexOf(finding) <= 0;
+  return state.toggled.has(findingKey(state, finding)) ? !atFirst : atFirst;
 }
 
 /** Moves the cursor. Back on the worst finding, it follows that one again. */
@@ -276,8 +285,7 @@ function updateKubernetes(state: TriageState, kubernetes: KubernetesLook): Triag
   if (kubernetes.kind === 'reading' && state.kubernetes?.kind === 'judged') {
     return state;
   }
-  const known = state.kubernetes?.kind === 'judged' ? state.kubernetes.findings : [];
-  const keys = new Set(known.map(findingKey));
+  const keys = new Set(kubernetesFindings(state).map((finding) => findingKey(state, finding)));
   const toggled = new Set([...state.toggled].filter((key) => !keys.has(key)));
   return keepSelection(state, { ...state, kubernetes, toggled });
 }
@@ -288,24 +296,25 @@ function keepSelection(state: TriageState, next: TriageState): TriageState {
     return { ...next, cursor: 0 };
   }
   const selected = listItems(state)[state.cursor];
-  const found = listItems(next).findIndex((item) => selected !== undefined && isSameItem(item, selected));
+  const key = selected && itemKey(state, selected);
+  const found = listItems(next).findIndex((item) => itemKey(next, item) === key);
   return found === -1
     ? { ...next, cursor: clampCursor(next, state.cursor), scrolled: 0 }
     : { ...next, cursor: found };
 }
 
-const isSameItem = (one: TriageItem, other: TriageItem): boolean =>
-  one.about === other.about &&
-  (one.finding && findingKey(one.finding)) === (other.finding && findingKey(other.finding));
+const itemKey = (state: TriageState, { about, finding }: TriageItem): string =>
+  finding === undefined ? about : `${about} ${findingKey(state, finding)}`;
 
 /** Removes findings that are new or got worse from the toggled ones, so that they are shown open. */
 function dropWorsened(state: TriageState, findings: readonly Finding[]): ReadonlySet<string> {
-  const before = new Map(state.findings.map((finding) => [findingKey(finding), finding.severity]));
+  const keyOfNew = (finding: Finding): string => findingKey({ ...state, findings }, finding);
+  const before = new Map(state.findings.map((finding) => [findingKey(state, finding), finding.severity]));
   const worse = findings.filter((finding) => {
-    const was = before.get(findingKey(finding));
+    const was = before.get(keyOfNew(finding));
     return was === undefined || isWorse(finding.severity, was);
   });
-  const keys = new Set(worse.map(findingKey));
+  const keys = new Set(worse.map(keyOfNew));
   return new Set([...state.toggled].filter((key) => !keys.has(key)));
 }
 
@@ -323,7 +332,7 @@ function toggleSelected(state: TriageState): ReadonlySet<string> {
   if (selected === undefined) {
     return toggled;
   }
-  const key = findingKey(selected);
+  const key = findingKey(state, selected);
   const others = [...toggled].filter((each) => each !== key);
   return new Set(toggled.has(key) ? others : [...others, key]);
 }

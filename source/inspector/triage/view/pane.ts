@@ -242,7 +242,7 @@ function findingLines(
   width: number,
 ): readonly PaneLine[] {
   const open = isOpen(state, finding);
-  const key = findingKey(finding);
+  const key = findingKey(state, finding);
   const { text, tone } = severitySign(finding.severity);
   const rule = [span(finding.rule, 'dim')];
   const titleText =
@@ -321,7 +321,7 @@ interface VisiblePart {
 
 /**
  * Returns the lines around the selected finding. If there are earlier ones, they get the first third of the
- * room.
+ * room, unless the selected one needs it.
  */
 function selectVisiblePart(state: TriageState, { columns, rows }: PaneSize): VisiblePart {
   const above = comparisonLines(state, columns);
@@ -331,7 +331,7 @@ function selectVisiblePart(state: TriageState, { columns, rows }: PaneSize): Vis
   const lines = [...items.flat(), ...(isJudged ? [] : kubernetesHeading(state, columns))];
   const selected = items.slice(0, state.cursor).flat().length;
   const selectedEnd = selected + (items[state.cursor]?.length ?? 0);
-  const atFirst = Math.max(0, selected - Math.floor(room / 3));
+  const atFirst = Math.max(0, selected - Math.floor(room / 3), Math.min(selected, selectedEnd - room));
   const top = Math.min(Math.max(0, lines.length - room), atFirst + state.scrolled);
   return { lines: [...above, ...lines.slice(top, top + room)], isCutOff: selectedEnd > top + room };
 }
