@@ -185,7 +185,7 @@ export class ApiHandler {
       throw notFound('the server could not find the requested resource');
     }
     if (route.subresource === 'log') {
-      sendLogNotice(response, route, this.#options.nowMs());
+      sendLogNotice(response, this.#options.nowMs());
       return;
     }
     if (route.subresource !== '' && route.subresource !== 'status') {
@@ -367,15 +367,11 @@ async function readBody(request: IncomingMessage): Promise<Uint8Array> {
   return Buffer.concat(chunks);
 }
 
-/** kubectl and k9s print it as the log; k9s cuts off the first word, which is a time. */
-function sendLogNotice(
-  response: ServerResponse,
-  { namespace = '', name = '' }: ObjectsRoute,
-  nowMs: number,
-): void {
+/** kubectl and k9s print it as the log. k9s cuts off the first word, which is a time, and wraps no line. */
+function sendLogNotice(response: ServerResponse, nowMs: number): void {
   response.setHeader('Content-Type', 'text/plain');
   const where = 'logs are on the node and not in etcd: run crictl ps and crictl logs there';
-  response.end(`${new Date(nowMs).toISOString()} ${namespace}/${name}: ${where}\n`);
+  response.end(`${new Date(nowMs).toISOString()} ${where}\n`);
 }
 
 function describeVersion(version: string): unknown {
