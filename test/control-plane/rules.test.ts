@@ -81,7 +81,7 @@ test('what had failed before the API server stopped is still said', async () => 
   assert.deepEqual(await titlesOf({ objects }), [
     'no API server has run for 1 h',
     'the scheduler had stopped 10 m before the API server did',
-    'node worker-9 has not reported for 20 m when the API server stopped',
+    'node worker-9 had not reported for 20 m when the API server stopped',
   ]);
 });
 

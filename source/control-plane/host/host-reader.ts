@@ -43,7 +43,7 @@ export class HostReader {
       return { kind: 'yaml', value: parseYaml(file.text) };
     } catch (error) {
       if (error instanceof YamlError) {
-        return { kind: 'unreadable', problem: `it is no YAML, ${error.message}` };
+        return { kind: 'unreadable', problem: `it is not valid YAML, ${error.message}` };
       }
       throw error;
     }

@@ -50,8 +50,8 @@ function report(
       severity: 'warning',
       subject: formatNames(group.map(({ name }) => safeText(name))),
       title: `${formatCount(group.length, 'certificate request')} ${verb} for ${isApproved ? 'the signer' : 'an approval'}`,
-      why: effects[first.signer] ?? 'who asked for the certificate cannot work without it',
-      evidence: `asked by ${formatNames(requesters)} of ${safeText(first.signer)}, up to ${duration(longest)} ago`,
+      why: effects[first.signer] ?? 'the user or program that asked cannot work without the certificate',
+      evidence: `${formatNames(requesters)} asked the signer ${safeText(first.signer)}, up to ${duration(longest)} ago`,
       next: isApproved
         ? isOwnSigner
           ? 'on the master where the controller manager works, see in its log why it signs nothing'

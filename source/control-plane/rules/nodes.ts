@@ -43,7 +43,7 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
   const first = Math.max(...silent.map(({ renewedAtMs }) => judgedAtMs - renewedAtMs));
   const isAll = silent.length === all && all > 1;
   const masters = new Set(evidence.nodes.items.flatMap(({ name, isMaster }) => (isMaster ? [name] : [])));
-  const verb = silent.length === 1 ? 'has' : 'have';
+  const verb = chooseVerb(halt !== undefined, isAll || silent.length === 1);
   const before =
     halt === undefined ? '' : ` when the API server ${halt === 'stopped' ? 'stopped' : 'was cut off'}`;
   return [
@@ -54,7 +54,7 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
           : 'warning',
       subject: formatNames(names),
       title: isAll
-        ? `no node has reported for ${duration(first)}${before}`
+        ? `no node ${verb} reported for ${duration(first)}${before}`
         : `${silent.length === 1 ? `node ${names[0]}` : `${silent.length} of ${all} nodes`} ${verb} not reported for ${duration(first)}${before}`,
       why: isAll
         ? 'Kubernetes does not know which pods run, and moves none'
@@ -123,3 +123,6 @@ function listProblems(node: NodeEvidence, nowMs: number): readonly NodeProblem[]
       : [],
   );
 }
+
+const chooseVerb = (isPast: boolean, isSingular: boolean): string =>
+  isPast ? 'had' : isSingular ? 'has' : 'have';

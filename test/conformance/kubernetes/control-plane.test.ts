@@ -346,7 +346,7 @@ test('each fault of a control plane is found, also when no API server runs any m
       ['controllers', 'critical', /^the scheduler had stopped 2\d m .*before the API server did/u],
       ['webhooks', 'critical', /pods\.guard\.acme\.io cannot be asked/u],
       ['webhooks', 'warning', /^objects of widgets\.acme\.io cannot be converted/u],
-      ['nodes', 'critical', /^node worker-1 has not reported/u],
+      ['nodes', 'critical', /^node worker-1 had not reported/u],
       ['system-pods', 'warning', /coredns.*CrashLoopBackOff/u],
       ['api-services', 'warning', /v1beta1\.metrics\.k8s\.io/u],
       ['namespaces', 'warning', /^namespace old-shop/u],
