@@ -34,6 +34,7 @@ export const lateModules = {
   ],
   /** Needed to read Kubernetes' objects. */
   objects: [
+    'source/inspector/objects/view/cut-names.ts',
     'source/kube/describe.ts',
     'source/kube/facts.ts',
     'source/kube/object-text.ts',

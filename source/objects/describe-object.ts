@@ -104,7 +104,7 @@ function describeContainers(object: KubeMap, nowMs: number): DescribedPart['rows
   );
 }
 
-/** `runs since 9m, ready; restarted 3 times, the last time after exit code 137 (OOMKilled) 5m ago; image …` */
+/** `running for 9m, ready; restarted 3 times, the last time after exit code 137 (OOMKilled), 5m ago; image …` */
 function describeContainer(container: KubeTree, status: KubeTree | undefined, nowMs: number): string {
   const restarts = numberAt(status, 'restartCount');
   const last = valueAt(status, 'lastState', 'terminated');
@@ -122,7 +122,8 @@ function describeState(status: KubeTree | undefined, nowMs: number): string {
   );
   if (isSet(running)) {
     const ready = valueAt(status, 'ready') === true ? 'ready' : 'not ready';
-    return `runs since ${formatAge(textAt(running, 'startedAt'), nowMs)}, ${ready}`;
+    const start = textAt(running, 'startedAt');
+    return start === '' ? `running, ${ready}` : `running for ${formatAge(start, nowMs)}, ${ready}`;
   }
   if (isSet(ended)) {
     return `ended with ${describeEnd(ended, nowMs)}`;
@@ -136,11 +137,8 @@ function describeEnd(ended: KubeTree, nowMs: number): string {
   const reason = textAt(ended, 'reason');
   const signal = numberAt(ended, 'signal');
   const code = signal === 0 ? `exit code ${numberAt(ended, 'exitCode')}` : `signal ${signal}`;
-  return [
-    code,
-    ...(reason === '' ? [] : [`(${reason})`]),
-    ...(finished === '' ? [] : [`${formatAge(finished, nowMs)} ago`]),
-  ].join(' ');
+  const cause = reason === '' ? code : `${code} (${reason})`;
+  return finished === '' ? cause : `${cause}, ${formatAge(finished, nowMs)} ago`;
 }
 
 /** `Ready: no, since 5m: containers with unready status: [b] (ContainersNotReady)` */

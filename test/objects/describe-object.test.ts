@@ -56,7 +56,7 @@ test('a pod that crashes is described in words', () => {
   assert.deepEqual(parts.get('Containers'), [
     [
       'web',
-      'waits: CrashLoopBackOff: back-off 40s; restarted 3 times, the last time after exit code 137 (OOMKilled) 60s ago; image shop/web:1',
+      'waits: CrashLoopBackOff: back-off 40s; restarted 3 times, the last time after exit code 137 (OOMKilled), 60s ago; image shop/web:1',
     ],
   ]);
   assert.deepEqual(parts.get('Conditions'), [

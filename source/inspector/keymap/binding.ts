@@ -20,7 +20,7 @@ export interface Binding<State, Event> {
    * One or two words for the footer that say what the key does now. Left out for keys that need no room
    * there.
    */
-  readonly hint?: string | ((state: State) => string);
+  readonly hint?: string | ((state: State) => string | undefined);
   /**
    * Returns false where the key does not exist, such as one that stops members, on a cluster that is not ours. Such a key
    * is in no footer, help or palette. Left out for keys that always exist.

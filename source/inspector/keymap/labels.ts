@@ -39,9 +39,10 @@ export function hintsOf<State, Event>(
 ): readonly Hint[] {
   return offeredBindings(bindings, state).flatMap(({ keys, hint, disabled }) => {
     const [key] = keys;
-    if (hint === undefined || key === undefined || disabled?.(state) !== undefined) {
+    const text = typeof hint === 'function' ? hint(state) : hint;
+    if (text === undefined || key === undefined || disabled?.(state) !== undefined) {
       return [];
     }
-    return [{ key: keyLabel(key), text: typeof hint === 'string' ? hint : hint(state) }];
+    return [{ key: keyLabel(key), text }];
   });
 }

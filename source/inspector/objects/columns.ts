@@ -33,10 +33,14 @@ export interface TableWidths {
 /** Headings such as `REQUESTEDDURATION`, with short texts below them, may be cut to this width. */
 const headingCutTo = 12;
 
+/** An age grows while its row stays the same, so it has this room from the start. */
+const ageWidth = '9m59s'.length;
+
 export const headingWidths = ({ columns }: ObjectTable): TableWidths => ({
   namespace: cellWidth('NAMESPACE'),
   columns: columns.map((column) => {
-    const width = cellWidth(headingOf(column));
+    const isAge = column.name === 'Age' || column.type === 'date';
+    const width = Math.max(cellWidth(headingOf(column)), isAge ? ageWidth : 0);
     return { full: width, short: Math.min(width, headingCutTo), isBlank: true };
   }),
 });
@@ -80,22 +84,32 @@ interface Candidate {
   readonly full: number;
   /** The width below which the column is of no use. */
   readonly least: number;
+  /** The width that the column gets before any column gets more than this. */
+  readonly good: number;
   readonly isBlank: boolean;
 }
 
 /**
- * Columns with longer texts may be cut to this width, which `CrashLoopBackOff` has. Names may be cut to the other one, and
- * get the room that is left before the columns after them.
+ * Columns with longer texts may be cut to this width, which `CrashLoopBackOff` has. Names may be cut to the other one.
  */
 const cutTo = 16;
 const nameCutTo = 24;
+
+/** Good widths: one very long name must not take the room of `Init:CrashLoopBackOff`, or of the node. */
+const goodNameWidth = 44;
+const goodWidths: ReadonlyMap<string | undefined, number> = new Map([
+  ['Status', 'NotReady,SchedulingDisabled'.length],
+  ['Reason', 'FailedScheduling'.length],
+  ['Object', 28],
+  ['Node', 20],
+]);
 
 /**
  * Events are told by their texts, not by their names. All texts are shown on any terminal, and the last one, the
  * message, gets the room that is left. The namespace is only shown if the message then still has this much more.
  */
 const textCutTo = 13;
-const messageRoom = 40;
+const messageRoom = 32;
 
 /**
  * With less room than this, the message of an event takes that of its type: a warning has a sign before its row.
@@ -104,7 +118,7 @@ const typeRoom = 100;
 
 const isType = ({ columns }: ObjectTable, at: number): boolean => columns[at]?.name === 'Type';
 
-const totalWidth = (columns: readonly Candidate[], width: 'full' | 'least'): number =>
+const totalWidth = (columns: readonly Candidate[], width: 'full' | 'good' | 'least'): number =>
   columns.reduce((sum, column) => sum + column[width] + columnGap, -columnGap);
 
 /** The index of the column that names the object; -1 if it is a wide column, as it is for events. */
@@ -122,14 +136,16 @@ export interface ColumnWish {
 
 /**
  * Chooses the columns that fit. Those of `kubectl get` come first, then the wide ones, as long as no text is
- * cut for them.
+ * cut for them. Only the node of a pod is worth a cut.
  */
 export function chooseColumns({ table, widths, showsNamespace, skipped, room }: ColumnWish): ColumnChoice {
   const nameAt = findNameColumn(table);
   const toCandidate = (at: number): Candidate => {
     const { full, short, isBlank } = widths.columns[at] ?? { full: 0, short: 0, isBlank: true };
     const cut = nameAt < 0 ? textCutTo : at === nameAt ? nameCutTo : cutTo;
-    return { at, full, least: Math.min(short, cut), isBlank };
+    const least = Math.min(short, cut);
+    const good = at === nameAt ? goodNameWidth : (goodWidths.get(table.columns[at]?.name) ?? least);
+    return { at, full, good: Math.min(full, good), least, isBlank };
   };
   const isWide = ({ at = 0 }: Candidate): boolean => (table.columns[at]?.priority ?? 0) > 0;
   const name = nameAt < 0 ? undefined : toCandidate(nameAt);
@@ -138,7 +154,7 @@ export function chooseColumns({ table, widths, showsNamespace, skipped, room }: 
     toCandidate,
   );
   const [usualOthers, wideOthers] = [others.filter((each) => !isWide(each)), others.filter(isWide)];
-  const usualWidth = totalWidth(usualOthers, 'least');
+  const usualWidth = totalWidth(usualOthers, 'good');
   const hasNamespace = showsNamespace && (nameAt >= 0 || usualWidth + widths.namespace + messageRoom <= room);
   const apart = pinColumns(hasNamespace, widths.namespace, name);
   const usual = [...apart, ...usualOthers];
@@ -153,12 +169,26 @@ export function chooseColumns({ table, widths, showsNamespace, skipped, room }: 
     const isExtra = skipped === 0 && isWide(each);
     return totalWidth(chosen, isExtra ? 'full' : 'least') > room && chosen.length > pinned + 1;
   });
-  const columns = fitting < 0 ? chosen : chosen.slice(0, -1);
+  const shown = fitting < 0 ? chosen : chosen.slice(0, -1);
+  const node = wideOthers.find(({ at = 0 }) => table.columns[at]?.name === 'Node');
+  const columns = skipped === 0 && hasRoom ? addNode(shown, node, room) : shown;
   return {
     columns: shareRoom(nameAt < 0 ? widenLast(columns, room) : columns, room),
     isNameJoined,
     nextSkipped: fitting < 0 ? 0 : skipped + fitting,
   };
+}
+
+/** Shows where pods run, if the other columns keep a good width. */
+function addNode(
+  shown: readonly Candidate[],
+  node: Candidate | undefined,
+  room: number,
+): readonly Candidate[] {
+  if (node === undefined || node.isBlank || shown.includes(node)) {
+    return shown;
+  }
+  return totalWidth(shown, 'good') + columnGap + node.least <= room ? [...shown, node] : shown;
 }
 
 /** Columns in which no object has a text are the first to go. */
@@ -181,7 +211,9 @@ export function listByPriority({ columns }: ObjectTable): readonly number[] {
 /** The columns that stay when others are scrolled: the namespace and the name. */
 function pinColumns(showsNamespace: boolean, namespace: number, name: Candidate | undefined): Candidate[] {
   return [
-    ...(showsNamespace ? [{ at: undefined, full: namespace, least: namespace, isBlank: false }] : []),
+    ...(showsNamespace
+      ? [{ at: undefined, full: namespace, good: namespace, least: namespace, isBlank: false }]
+      : []),
     ...(name === undefined ? [] : [name]),
   ];
 }
@@ -189,7 +221,15 @@ function pinColumns(showsNamespace: boolean, namespace: number, name: Candidate 
 /** Puts the namespace before the name, in one column: a short namespace leaves its room to the name. */
 function joinColumns(columns: readonly Candidate[]): Candidate[] {
   const full = columns.reduce((sum, column) => sum + column.full + 1, -1);
-  return [{ at: columns.at(-1)?.at, full, least: Math.min(full, nameCutTo), isBlank: false }];
+  return [
+    {
+      at: columns.at(-1)?.at,
+      full,
+      good: Math.min(full, goodNameWidth),
+      least: Math.min(full, nameCutTo),
+      isBlank: false,
+    },
+  ];
 }
 
 /** Gives the message its room before the other columns get theirs. */
@@ -201,12 +241,16 @@ function widenLast(columns: readonly Candidate[], room: number): readonly Candid
   });
 }
 
-/** Gives each column its least width, and the rest of the room to those that need more, from the left. */
+/** Gives each column its least width, then its good one, then its full one, each time from the left. */
 function shareRoom(columns: readonly Candidate[], room: number): readonly ShownColumn[] {
+  const shown = columns.map((column) => ({ ...column, width: column.least }));
   let left = room - totalWidth(columns, 'least');
-  return columns.map(({ at, full, least }) => {
-    const more = Math.max(0, Math.min(full - least, left));
-    left -= more;
-    return { at, width: least + more };
-  });
+  for (const wanted of ['good', 'full'] as const) {
+    for (const column of shown) {
+      const more = Math.max(0, Math.min(column[wanted] - column.width, left));
+      column.width += more;
+      left -= more;
+    }
+  }
+  return shown;
 }

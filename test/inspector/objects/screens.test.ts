@@ -68,7 +68,7 @@ describe('tables of objects', () => {
       const key = '/registry/pods/shop/web-6d4b75cb6d-8s7mn';
       client.write(key, pod('shop', 'web-6d4b75cb6d-8s7mn'), screen.clock.nowMs());
       await screen.advance(1_000);
-      assert.match(screen.frame, /main +runs since 80m, ready/);
+      assert.match(screen.frame, /main +running for 80m, ready/);
     }));
 
   test('say that they are not live while no member answers', () =>
@@ -100,7 +100,9 @@ describe('tables of objects', () => {
     await onScreen(async (screen) => {
       await run(screen, 'deploy');
       assert.match(selected(screen), /web +1\/2 +2 +1/);
-      await screen.press('right');
+      await screen.press('v');
+      assert.match(screen.frame, /kind: Deployment/);
+      await screen.press('7', 'return');
       assert.match(screen.frame, /Objects ─ pods of deployment web in shop/);
       assert.doesNotMatch(screen.frame, /batch-/);
       await screen.press('o');
@@ -114,6 +116,31 @@ describe('tables of objects', () => {
       assert.match(screen.frame, /Objects ─ replicasets of deployment web/);
       await screen.press('left', 'left', 'left', 'left');
       assert.match(screen.frame, /Objects ─ deployments in all namespaces/);
+    });
+  });
+
+  test('show the whole status and the node of a pod, however long the other names are', async () => {
+    const node = 'gke-production-europe-we-highmem-preemptible-7f3a9c1e-x2k9';
+    const keys = {
+      ...objectsCluster.keys,
+      '/registry/pods/shop/db-0': pod('shop', 'db-0', { waiting: 'CreateContainerError', node }),
+    };
+    await withScreen(
+      { client: new FakeClient({ ...objectsCluster, keys }).up(), columns: 120, rows: 40 },
+      async (screen) => {
+        await run(screen, 'pods');
+        assert.match(screen.frame, /shop\/db-0 +0\/1 +CreateContainerError +0 +90m +gke-\S+-x2k9/);
+        assert.match(screen.frame, /-xk2vp +0\/1 +CrashLoopBackOff .* ip-10-0-131-84/);
+      },
+    );
+  });
+
+  test('show an age whole that has grown since the table was opened', async () => {
+    await onScreen(async (screen) => {
+      await run(screen, 'pods shop');
+      assert.match(screen.frame, /batch-.* 3m /);
+      await screen.advance(12_000);
+      assert.match(screen.frame, /batch-.* 3m1\ds /);
     });
   });
 

@@ -81,9 +81,19 @@ const createMoveBinding = (
 export const objectsBindings: readonly ObjectsBinding[] = [
   {
     keys: ['return'],
+    action: 'objects.open',
+    description: 'show the pods of a workload, service, node, claim or namespace, or else the object as YAML',
+    hint: (state) => (hasListedPods(state) ? 'pods' : 'YAML'),
+    disabled: explainNoObject,
+    run: (state) => [
+      hasListedPods(state) ? { type: 'related-wanted', relation: 'pods' } : { type: 'object-entered' },
+    ],
+  },
+  {
+    keys: ['v'],
     action: 'objects.value',
     description: 'show the object as YAML',
-    hint: 'YAML',
+    hint: (state) => (hasListedPods(state) ? 'YAML' : undefined),
     disabled: explainNoObject,
     run: () => [{ type: 'object-entered' }],
   },
@@ -92,7 +102,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     action: 'objects.pods',
     description:
       'show the pods of a workload, service, node, claim or namespace, or else what the object owns',
-    hint: (state) => (hasListedPods(state) ? 'pods' : 'owned'),
+    hint: (state) => (hasListedPods(state) ? undefined : 'owned'),
     disabled: explainNothingBelow,
     run: (state) => [{ type: 'related-wanted', relation: hasListedPods(state) ? 'pods' : 'owned' }],
   },

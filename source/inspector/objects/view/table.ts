@@ -1,14 +1,6 @@
 /** Draws the rows of a table. */
 
-import {
-  cellWidth,
-  cutEnd,
-  cutMiddle,
-  fit,
-  fitMiddle,
-  fitRight,
-  takeCells,
-} from '../../../presentation/cells.js';
+import { cellWidth, fit, fitMiddle, fitRight, takeCells } from '../../../presentation/cells.js';
 import type { Row, Span, Tone } from '../../../presentation/row.js';
 import { span } from '../../../presentation/rows.js';
 import { safeText } from '../../../presentation/safe-text.js';
@@ -22,6 +14,7 @@ import {
 } from '../columns.js';
 import type { ObjectRow } from '../row.js';
 import type { OpenTable } from '../state.js';
+import { cutName, cutReference, joinName } from './cut-names.js';
 
 const gap = span(' '.repeat(columnGap));
 
@@ -88,28 +81,6 @@ export function objectRow(open: OpenTable, layout: ColumnChoice, row: ObjectRow,
 const nameEnd = ({ columns, isNameJoined }: ColumnChoice): number =>
   isNameJoined || columns[0]?.at !== undefined ? 1 : 2;
 
-/**
- * Names of one workload differ in their ends. Those of machines, such as `ip-10-12-0-7.eu-central-1.compute.internal`,
- * differ before the first dot, so that their domain is cut.
- */
-function cutName(name: string, width: number): string {
-  const [host = ''] = name.split('.', 1);
-  if (host === name || cellWidth(name) <= width) {
-    return cutMiddle(name, width);
-  }
-  return cellWidth(host) < width ? cutEnd(name, width) : `${cutMiddle(host, width - 1)}…`;
-}
-
-/** A namespace is not cut below this width, so that the most usual one can be read. */
-const namespaceWidthMin = 'kube-system'.length;
-
-/** Cuts the namespace first, because the name says more. */
-function joinName(namespace: string, name: string, width: number): string {
-  const room = Math.max(namespaceWidthMin, Math.floor(width / 3), width - 1 - cellWidth(name));
-  const shown = cutMiddle(namespace, room);
-  return `${shown}/${cutName(name, width - 1 - cellWidth(shown))}`;
-}
-
 function drawCell(
   { table }: OpenTable,
   { at, width }: ShownColumn,
@@ -134,8 +105,10 @@ function drawCell(
     return span(fitRight(text, width), tone);
   }
   if (column?.name === 'Object') {
-    // The object of an event: pods of one workload differ in the end of their names.
-    return span(fitMiddle(text, width), tone);
+    return span(fit(cutReference(text, width), width), tone);
+  }
+  if (column?.name === 'Node') {
+    return span(fit(cutName(text, width), width), tone);
   }
   return span(fit(cellWidth(text) > width ? shortText(text) : text, width), tone);
 }
