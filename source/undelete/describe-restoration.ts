@@ -45,10 +45,14 @@ export function describeLeftOut({ needless, again, unreadable }: Restoration): r
 }
 
 /** Returns what somebody should know before the objects are created again, one line each. */
-export function describeRemarks({ objects }: Restoration): readonly string[] {
+export function describeRemarks({ objects, terminating }: Restoration): readonly string[] {
   const defined = new Set(objects.filter(({ kind }) => kind.kind === definitionKind).map(({ name }) => name));
   const isNewKind = objects.some(({ kind }) => defined.has(`${kind.plural}.${kind.group}`));
   return [
+    ...terminating.map(
+      (name) =>
+        `namespace ${safeText(name)} is still being deleted, and kubectl can create nothing in it: apply when it is gone. If it stays, etcdscope kube triage says why`,
+    ),
     ...(isNewKind ? ['a new kind takes a moment: if kubectl does not find it, run the command again'] : []),
     ...objects.flatMap(({ kind, name, remarks }) =>
       remarks.map((remark) => safeText(`${kind.singular} ${name} ${remark}`)),

@@ -12,11 +12,24 @@ import type { ListingPorts } from '../tree/listing.js';
 import { isCompacted } from '../tree/read-failure.js';
 import { compareMoments, findDeletions, type KeyRanges, surveyHistory } from './deletions.js';
 import { findLastRevisions } from './last-revisions.js';
-import { KeysAtRevision, type PastKeys, readRanges, readStoredKeys, type StoredKey } from './past-keys.js';
+import {
+  createEmptyKeys,
+  KeysAtRevision,
+  type PastKeys,
+  readRanges,
+  readStoredKeys,
+  type StoredKey,
+} from './past-keys.js';
+import { findTerminating } from './terminating.js';
 
 /** The keys to look for. */
 export type LostScope =
-  { readonly kind: 'key'; readonly key: ByteString } | ({ readonly kind: 'ranges' } & KeyRanges);
+  | { readonly kind: 'key'; readonly key: ByteString }
+  | ({
+      readonly kind: 'ranges';
+      /** The namespace of Kubernetes whose keys these are. */
+      readonly namespace?: { readonly root: ByteString; readonly name: string };
+    } & KeyRanges);
 
 export interface LostRequest {
   readonly scope: LostScope;
@@ -42,6 +55,8 @@ export type FoundKeys =
   | {
       readonly kind: 'found';
       readonly lost: readonly StoredKey[];
+      /** Keys that still exist, with their past values, but that go with their namespace. */
+      readonly leaving: readonly StoredKey[];
       readonly again: readonly RecreatedKey[];
       /** The revision of all values. Undefined when each is of its own. */
       readonly revision: number | undefined;
@@ -112,17 +127,18 @@ async function findLastLife(key: ByteString, { reads, signal }: LostPorts): Prom
   }
   const { value, lease, createRevision, modRevision } = last.kv;
   const lost = [{ key, value, lease, createRevision, modRevision }];
-  return { kind: 'found', lost, again: [], revision: undefined, since: modRevision };
+  return { kind: 'found', lost, leaving: [], again: [], revision: undefined, since: modRevision };
 }
 
 async function compareRanges(request: LostRequest, ports: LostPorts): Promise<FoundKeys> {
   const { client, reads, signal } = ports;
   const { revision: newest } = await findProbeKey(client, signal);
   const present = new KeysAtRevision(newest, reads);
+  const isLeaving = await isTerminating(request.scope, ports);
   const searched =
     request.past === undefined
       ? await searchHistory(request, newest, ports)
-      : await searchMoment(request, request.past, present, ports);
+      : await searchMoment(request, request.past, isLeaving ? createEmptyKeys(newest) : present, ports);
   if ('names' in searched) {
     return { kind: 'costly', keys: searched.names };
   }
@@ -133,13 +149,14 @@ async function compareRanges(request: LostRequest, ports: LostPorts): Promise<Fo
     return refuse(existed ? `${name} exists` : `${name} did not exist at rev ${formatNumber(since)}`);
   }
   const existing = await findExisting(deleted, newest, ports);
-  const lost = await collectKeys(readPast(deleted.filter((key) => !existing.has(key))));
-  if (lost === undefined) {
+  const stays = (key: ByteString): boolean => !isLeaving && existing.has(key);
+  const wanted = await collectKeys(readPast(deleted.filter((key) => !stays(key))));
+  if (wanted === undefined) {
     return refuse(
       `what was deleted has more than ${byteSize(valuesBytesMax)}: choose a longer prefix, or restore a snapshot`,
     );
   }
-  const recreated = deleted.filter((key) => existing.has(key));
+  const recreated = deleted.filter(stays);
   const compared = recreated.length > comparedAgainMax ? [] : recreated;
   const [before = [], after = []] = await Promise.all([
     collectKeys(readPast(compared)),
@@ -148,7 +165,8 @@ async function compareRanges(request: LostRequest, ports: LostPorts): Promise<Fo
   const [old, now] = [before, after].map((side) => new Map(side.map((stored) => [stored.key, stored])));
   return {
     kind: 'found',
-    lost,
+    lost: wanted.filter(({ key }) => !existing.has(key)),
+    leaving: wanted.filter(({ key }) => existing.has(key)),
     again: recreated.map((key) => {
       const [one, other] = [old?.get(key), now?.get(key)];
       return { key, values: one && other && { past: one, present: other } };
@@ -156,6 +174,13 @@ async function compareRanges(request: LostRequest, ports: LostPorts): Promise<Fo
     revision: request.past?.revision,
     since,
   };
+}
+
+async function isTerminating(scope: LostScope, ports: LostPorts): Promise<boolean> {
+  const namespace = scope.kind === 'ranges' ? scope.namespace : undefined;
+  return (
+    namespace !== undefined && (await findTerminating(namespace.root, [namespace.name], ports)).length > 0
+  );
 }
 
 /** Deleted keys and their values, or how many names have to be listed to find them. */

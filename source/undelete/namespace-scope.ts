@@ -1,16 +1,12 @@
 /** Finds the keys of a Kubernetes namespace, which are spread over the directories of all kinds. */
 
-import { type ByteString, fromBytes } from '../bytes/byte-string.js';
+import type { ByteString } from '../bytes/byte-string.js';
 import { KeyHistory } from '../history/key-history.js';
-import { describeValue } from '../kube/describe.js';
-import { textAt } from '../kube/tree.js';
 import { EtcdObjects, keysOf } from '../objects/etcd-objects.js';
 import { readCatalog } from '../objects/read-catalog.js';
 import type { LostPorts, LostScope } from './find-lost.js';
 import type { PresentPorts } from './present-objects.js';
-
-const namespaceKey = (root: ByteString, namespace: string): ByteString =>
-  `${root}namespaces/${fromBytes(Buffer.from(namespace))}`;
+import { isBeingDeleted, namespaceKey } from './terminating.js';
 
 /** @param revision the kinds are those that the cluster had then; the current ones when undefined */
 export async function findNamespaceScope(
@@ -22,7 +18,12 @@ export async function findNamespaceScope(
   const { kinds } = await readCatalog(new EtcdObjects(client, root, revision), signal);
   const namespaced = kinds.filter(({ isNamespaced }) => isNamespaced);
   const prefixes = new Set(namespaced.map((kind) => keysOf(root, { kind, namespace }).from));
-  return { kind: 'ranges', prefixes: [...prefixes], keys: [namespaceKey(root, namespace)] };
+  return {
+    kind: 'ranges',
+    prefixes: [...prefixes],
+    keys: [namespaceKey(root, namespace)],
+    namespace: { root, name: namespace },
+  };
 }
 
 /** Changes of a Namespace while it is deleted: a few conditions, and the end of its finalizers. */
@@ -57,9 +58,4 @@ export async function findRevisionBeforeDeletion(
     }
   }
   return undefined;
-}
-
-function isBeingDeleted(value: Uint8Array): boolean {
-  const described = describeValue(value);
-  return described.kind === 'object' && textAt(described.tree, 'metadata', 'deletionTimestamp') !== '';
 }

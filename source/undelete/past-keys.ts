@@ -39,6 +39,24 @@ export interface PastKeys {
   readKeys(keys: readonly ByteString[], signal: AbortSignal): AsyncIterable<readonly StoredKey[]>;
 }
 
+/** A state without any key. Compared with it, each key is deleted. */
+export function createEmptyKeys(revision: number): PastKeys {
+  const none: SortedKeys = {
+    requests: 0,
+    keysRead: 0,
+    peek: () => Promise.resolve(undefined),
+    advance: () => undefined,
+  };
+  return {
+    revision,
+    countKeys: () => Promise.resolve(0),
+    openKeys: (prefixes) => Promise.resolve(prefixes.map(() => none)),
+    async *readKeys() {
+      yield [];
+    },
+  };
+}
+
 /** Directories with no more keys are listed together, because a request costs as much as many keys. */
 const listedTogetherMax = 200;
 

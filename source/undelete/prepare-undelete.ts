@@ -4,13 +4,12 @@ import { toBytes } from '../bytes/byte-string.js';
 import type { EtcdClient } from '../client/api.js';
 import { covers } from '../client/grants.js';
 import { collectPlanEvidence, type PlanningPorts } from '../cluster/prepare-plan.js';
-import { describeValue } from '../kube/describe.js';
 import { isRegistryKey } from '../kube/registry-key.js';
-import { textAt } from '../kube/tree.js';
 import { type PlanResult, refusePlan } from '../maintenance/plan.js';
 import { planUndelete } from '../maintenance/undelete-plan.js';
 import { keyText } from '../presentation/safe-text.js';
 import type { StoredKey } from './past-keys.js';
+import { isBeingDeleted } from './terminating.js';
 
 /** More leases are taken for gone, because each costs a request. */
 const leasesMax = 100;
@@ -62,6 +61,5 @@ async function findLivingLeases(
 
 /** An object that was marked for deletion is deleted again as soon as it is back. */
 function isMarked({ key, value }: StoredKey): boolean {
-  const described = isRegistryKey(key, value) ? describeValue(value) : undefined;
-  return described?.kind === 'object' && textAt(described.tree, 'metadata', 'deletionTimestamp') !== '';
+  return isRegistryKey(key, value) && isBeingDeleted(value);
 }

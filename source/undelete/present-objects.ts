@@ -18,10 +18,13 @@ export interface PresentPorts {
   readonly signal: AbortSignal;
 }
 
+/** By key. One that is still there does not count as present, because it goes with its namespace. */
+type DeletedObjects = ReadonlyMap<ByteString, KubeObject>;
+
 export async function readPresentObjects(
   root: ByteString,
   catalog: KindCatalog,
-  objects: readonly KubeObject[],
+  objects: DeletedObjects,
   ports: PresentPorts,
 ): Promise<Omit<PresentObjects, 'returningVolumes'>> {
   const [owners, volumes, services] = await Promise.all([
@@ -51,11 +54,11 @@ async function readNow(
 async function findOwners(
   root: ByteString,
   catalog: KindCatalog,
-  objects: readonly KubeObject[],
+  objects: DeletedObjects,
   ports: PresentPorts,
 ): Promise<ReadonlyMap<string, string>> {
   const wanted = new Map<string, ByteString>();
-  for (const { tree, namespace } of objects) {
+  for (const { tree, namespace } of objects.values()) {
     for (const owner of listAt(tree, 'metadata', 'ownerReferences')) {
       const [group, name] = [groupOf(textAt(owner, 'apiVersion')), textAt(owner, 'name')];
       const kind = catalog.kinds.find((each) => each.group === group && each.kind === textAt(owner, 'kind'));
@@ -64,7 +67,7 @@ async function findOwners(
       }
     }
   }
-  const found = await readNow(new Set(wanted.values()), ports);
+  const found = await readNow(new Set([...wanted.values()].filter((key) => !objects.has(key))), ports);
   const uids = new Map(found.map(({ key, value }) => [key, findStoredUid(value)]));
   return new Map(
     Array.from(wanted, ([old, key]) => [old, uids.get(key)] as const).filter(
@@ -76,14 +79,14 @@ async function findOwners(
 async function findVolumes(
   root: ByteString,
   catalog: KindCatalog,
-  objects: readonly KubeObject[],
+  objects: DeletedObjects,
   ports: PresentPorts,
 ): Promise<ReadonlySet<string>> {
   const kind = catalog.findServed('', 'persistentvolumes');
   if (kind === undefined) {
     return new Set();
   }
-  const claims = objects.filter(({ objectKind }) => objectKind === 'PersistentVolumeClaim');
+  const claims = [...objects.values()].filter(({ objectKind }) => objectKind === 'PersistentVolumeClaim');
   const names = claims.map(({ tree }) => textAt(tree, 'spec', 'volumeName')).filter((name) => name !== '');
   const keys = new Map(names.map((name) => [keysOf(root, { kind, name }).from, name]));
   const found = await readNow(keys.keys(), ports);
@@ -101,13 +104,13 @@ const serviceFields = selectFields([
 async function readServices(
   root: ByteString,
   catalog: KindCatalog,
-  objects: readonly KubeObject[],
+  objects: DeletedObjects,
   { client, signal }: PresentPorts,
 ): Promise<Pick<PresentObjects, 'addresses' | 'nodePorts'>> {
   const addresses = new Set<string>();
   const nodePorts = new Set<number>();
   const kind = catalog.findServed('', 'services');
-  if (kind === undefined || !objects.some(({ objectKind }) => objectKind === 'Service')) {
+  if (kind === undefined || ![...objects.values()].some(({ objectKind }) => objectKind === 'Service')) {
     return { addresses, nodePorts };
   }
   const addPort = (port: KubeTree | undefined): void => {
@@ -116,7 +119,7 @@ async function readServices(
     }
   };
   for await (const page of new EtcdObjects(client, root).readPages({ kind }, { signal })) {
-    for (const { value } of page.objects) {
+    for (const { value } of page.objects.filter(({ key }) => !objects.has(key))) {
       const service = describeValue(value, serviceFields);
       const spec = service.kind === 'object' ? service.tree.get('spec') : undefined;
       for (const address of [valueAt(spec, 'clusterIP'), ...listAt(spec, 'clusterIPs')]) {

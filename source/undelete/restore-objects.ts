@@ -14,9 +14,10 @@ import { EtcdObjects } from '../objects/etcd-objects.js';
 import type { ObjectKind } from '../objects/kind.js';
 import { findNeedlessReason, type NeedlessReason } from '../objects/made-again.js';
 import { readCatalog } from '../objects/read-catalog.js';
-import type { RecreatedKey } from './find-lost.js';
+import type { FoundKeys, RecreatedKey } from './find-lost.js';
 import type { StoredKey } from './past-keys.js';
 import { type PresentPorts, readPresentObjects } from './present-objects.js';
+import { findTerminating } from './terminating.js';
 
 export interface RestoredObject {
   readonly key: ByteString;
@@ -42,6 +43,8 @@ export interface Restoration {
   readonly internal: readonly ByteString[];
   /** Keys that no API server keeps. */
   readonly plain: readonly StoredKey[];
+  /** Namespaces of the objects that are still being deleted. Not safe text. */
+  readonly terminating: readonly string[];
 }
 
 export interface RestoreOptions {
@@ -60,11 +63,11 @@ const decodedAtOnce = 50;
 
 /** Rejects with an EtcdError. */
 export async function restoreObjects(
-  lost: readonly StoredKey[],
-  recreated: readonly RecreatedKey[],
+  { lost: gone, leaving, again: recreated }: Extract<FoundKeys, { kind: 'found' }>,
   ports: PresentPorts,
   { withNeedless }: RestoreOptions,
 ): Promise<Restoration> {
+  const lost = [...gone, ...leaving];
   const keepers = lost.map(findKeeper);
   const [plain = [], kept = [], own = []] = (['nobody', 'object', 'server'] as const).map((keeper) =>
     lost.filter((_, index) => keepers[index] === keeper),
@@ -73,7 +76,7 @@ export async function restoreObjects(
   const root = kept.map(({ key, value }) => registryKey(key, value)?.root).find((each) => each !== undefined);
   if (root === undefined) {
     const again = recreated.map(compareBytes);
-    return { objects: [], needless: [], unreadable: [], again, internal, plain };
+    return { objects: [], needless: [], unreadable: [], again, internal, plain, terminating: [] };
   }
   const described: (readonly [ByteString, KubeValue])[] = [];
   for (const [index, { key, value }] of kept.entries()) {
@@ -89,12 +92,8 @@ export async function restoreObjects(
       : [],
   );
   const unreadable = described.flatMap(([key, value]) => explainUnreadable(key, value));
-  const existing = await readPresentObjects(
-    root,
-    catalog,
-    found.map(({ object }) => object),
-    ports,
-  );
+  const objects = new Map(found.map(({ key, object }) => [key, object]));
+  const existing = await readPresentObjects(root, catalog, objects, ports);
   const returning = new Set(found.map(({ object }) => textAt(object.tree, 'metadata', 'uid')));
   const reasonOf = ({ kind, object }: Omit<FoundObject, 'key'>): NeedlessReason | undefined =>
     findNeedlessReason(kind, object.tree, (uid) => existing.owners.has(uid) || returning.has(uid));
@@ -116,8 +115,13 @@ export async function restoreObjects(
       .flatMap((each) => compareAgain(each, { catalog, root, present, reasonOf })),
     internal,
     plain,
+    terminating: await findTerminating(root, found.flatMap(namespaceOf), ports),
   };
 }
+
+/** A Namespace counts as its own. */
+const namespaceOf = ({ object }: FoundObject): string | readonly never[] =>
+  (object.objectKind === 'Namespace' ? object.name : object.namespace) || [];
 
 /** Says whether a key holds an object of an API server, the server's own data, or neither. */
 function findKeeper({

@@ -181,6 +181,42 @@ for (const version of etcdVersions) {
       assert.deepEqual(Object.keys(await read()), ['/registry/secrets/shop/password']);
     });
 
+    test('saves all of a namespace that is still being deleted, and says to wait for its end', async (t) => {
+      if (!haveEtcd(t, version)) {
+        return;
+      }
+      const { put, del, undelete } = await openStage(t, version);
+      const object = (kind: string, metadata: object, spec?: object) =>
+        JSON.stringify({ apiVersion: 'v1', kind, metadata, spec });
+      const web = { name: 'web', namespace: 'shop', uid: 'uid-of-web' };
+      const ownerReferences = [{ apiVersion: 'v1', kind: 'Service', name: web.name, uid: web.uid }];
+      await put('/registry/namespaces/shop', object('Namespace', { name: 'shop' }));
+      await put('/registry/services/specs/shop/web', object('Service', web, { clusterIP: '10.96.0.7' }));
+      await put(
+        '/registry/configmaps/shop/a',
+        object('ConfigMap', { name: 'a', namespace: 'shop', ownerReferences }),
+      );
+      await put(
+        '/registry/namespaces/shop',
+        object('Namespace', { name: 'shop', deletionTimestamp: '2026-03-01T12:00:00Z' }),
+      );
+      await del('/registry/configmaps/shop/a');
+      const early = await undelete('-n', 'shop', '--all');
+      assert.match(
+        early.stdout,
+        /kind: Namespace.*kind: ConfigMap.*kind: Service.*clusterIP: 10\.96\.0\.7/su,
+      );
+      assert.match(early.stderr, /namespace shop is still being deleted/u);
+      assert.match((await undelete('/registry/configmaps/shop/a', '--all')).stderr, /still being deleted/u);
+      const plan = await undelete('-n', 'shop', '--all', '--keys', '--dry-run');
+      assert.match(plan.stdout, /Restore \/registry\/configmaps\/shop\/a/u);
+      await del('/registry/services/specs/shop/web');
+      await del('/registry/namespaces/shop');
+      const late = await undelete('-n', 'shop', '--all');
+      assert.equal(early.stdout, late.stdout);
+      assert.doesNotMatch(late.stderr, /still being deleted/u);
+    });
+
     test('writes back what has no YAML, such as an encrypted Secret, but only when asked', async (t) => {
       if (!haveEtcd(t, version)) {
         return;

@@ -162,7 +162,7 @@ async function undelete(
   const ports = { client, reads: createPacedReads(client, io), signal: io.signal };
   const found = await findKeys({ target, ports }, invocation);
   const options = { withNeedless: flags.has('all') };
-  const restoration = await restoreObjects(found.lost, found.again, ports, options);
+  const restoration = await restoreObjects(found, ports, options);
   const isDirect = flags.has('keys') || (restoration.objects.length === 0 && restoration.plain.length > 0);
   if (!isDirect) {
     return flags.has('dry-run')

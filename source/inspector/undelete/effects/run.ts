@@ -59,7 +59,7 @@ async function findDeleted(
     const found = await findLostKeys({ ...request, isAgreed }, ports);
     switch (found.kind) {
       case 'found': {
-        const restoration = await restoreObjects(found.lost, found.again, ports, options);
+        const restoration = await restoreObjects(found, ports, options);
         dispatch({ type: 'keys-found', choice, deletion: { found, restoration } });
         return;
       }
