@@ -39,7 +39,8 @@ export function judgeControllers(evidence: KubernetesEvidence): readonly Verdict
   }
   const names = leases.flatMap(({ name }) => controllers[name]?.what ?? []);
   const { halt } = findClusterTime(evidence);
-  return [reportOk(`${formatNames(names)} ${halt === undefined ? 'work' : 'worked until then'}`)];
+  const verb = names.length === 1 ? 'works' : 'work';
+  return [reportOk(`${formatNames(names)} ${halt === undefined ? verb : 'worked until then'}`)];
 }
 
 export const isControllerSilent = (program: string, evidence: KubernetesEvidence): boolean =>
