@@ -30,6 +30,8 @@ test('open shows a snapshot as a file that cannot be changed, and leaves nothing
   await terminal.see('A file is only read, so it has no actions.');
   terminal.type('5');
   await terminal.see('A file has no members to judge.');
+  terminal.type(':pods\r');
+  await terminal.see('Objects ─ pods in all namespaces ─ a file');
   terminal.type('q');
   assert.equal(await terminal.exited, 0);
   assert.deepEqual(await readdir(TMPDIR), []);

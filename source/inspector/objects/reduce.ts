@@ -314,7 +314,7 @@ export const nextColumnsSkipped = ({ columns }: ObjectsState, open: OpenTable): 
 export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = (state, event) => {
   switch (event.type) {
     case 'session-started':
-      return step(state);
+      return step({ ...state, isFile: event.facts.file !== undefined });
     case 'second-passed':
       return step(judgeRows(state, event.nowMs));
     case 'connection-changed':

@@ -93,6 +93,8 @@ export interface ObjectsState {
   readonly run: number;
   /** The kinds of the cluster with its custom ones; undefined until they are needed. */
   readonly catalog: KindCatalog | undefined;
+  /** True if a file is shown, in which nothing changes. */
+  readonly isFile: boolean;
   /** The past that is shown; undefined for the present. */
   readonly moment: Moment | undefined;
   readonly rows: number;
@@ -204,6 +206,7 @@ export const initialObjects: ObjectsState = {
   run: 0,
   catalog: undefined,
   description: undefined,
+  isFile: false,
   moment: undefined,
   rows: 1,
   columns: 80,

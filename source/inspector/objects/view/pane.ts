@@ -33,12 +33,15 @@ function placeText({ query: { namespace, belonging, kind } }: OpenTable): string
 }
 
 /** Says if the rows are current. This part of the title is never cut. */
-function freshnessSpans({ moment }: ObjectsState, { following, reading }: OpenTable): Row {
+function freshnessSpans({ moment, isFile }: ObjectsState, { following, reading }: OpenTable): Row {
   if (moment !== undefined) {
     return [span(`▲ as of rev ${formatNumber(moment.revision)}`, 'warning', true)];
   }
   if (reading.kind === 'reading') {
     return [span('reading', 'dim')];
+  }
+  if (isFile) {
+    return [span('a file', 'dim')];
   }
   switch (following) {
     case 'starting':
