@@ -132,7 +132,7 @@ function explainRefusal({ kind }: MembershipStep, { message }: EtcdError): strin
 async function changeOnce(step: MembershipStep, { cluster }: Pick<EtcdClient, 'cluster'>): Promise<Outcome> {
   switch (step.kind) {
     case 'remove-member':
-      await cluster.memberRemove(step.member.id);
+      await cluster.memberRemove(step.member.id, step.through && { endpoint: step.through.endpoint });
       return { outcome: 'done', message: `${step.member.name} is removed` };
     case 'promote-member':
       return promote(step.member, cluster);

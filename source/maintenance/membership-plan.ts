@@ -40,10 +40,11 @@ export interface MembershipFacts {
 
 export function planRemoval(facts: MembershipFacts, member: MemberEvidence): PlanResult {
   const { evidence } = facts;
-  const step = { kind: 'remove-member', member: toPlanMember(member) } as const;
+  const move = planHandOver(evidence, member);
+  const through = move?.to ?? findOtherLeader(evidence, member);
+  const step = { kind: 'remove-member', member: toPlanMember(member), through } as const;
   const left = findVoters(evidence).filter((each) => each !== member).length;
   const survived = left - quorumSize(left);
-  const move = planHandOver(evidence, member);
   return buildPlan(facts, {
     action: 'remove-member',
     title: `Remove ${memberLabel(member)}`,
@@ -57,6 +58,11 @@ export function planRemoval(facts: MembershipFacts, member: MemberEvidence): Pla
     undo: 'Cannot be undone: the member cannot come back with its old data directory. You can add a new, empty member.',
     steps: move === undefined ? [step] : [move, step],
   });
+}
+
+function findOtherLeader(evidence: ClusterEvidence, member: MemberEvidence): PlanMember | undefined {
+  const leader = findAnsweringLeader(evidence)?.member;
+  return leader === undefined || leader === member ? undefined : toPlanMember(leader);
 }
 
 type LeaderMove = Extract<PlanStep, { readonly kind: 'move-leader' }>;

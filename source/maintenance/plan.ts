@@ -97,7 +97,12 @@ export type PlanStep =
       readonly revision: number;
       readonly members: readonly PlanMember[];
     }
-  | { readonly kind: 'remove-member'; readonly member: PlanMember }
+  | {
+      readonly kind: 'remove-member';
+      readonly member: PlanMember;
+      /** The member to ask. One that removes itself may stop before it answers. */
+      readonly through?: PlanMember | undefined;
+    }
   /** A new member has no id before it is added. Its peer URL stands for it. */
   | { readonly kind: 'promote-member'; readonly member: PlanMember | NewMember }
   /** Changes the URL at which the other members reach this one. */

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { CallOptions } from '../../source/client/api.js';
 import type { Installation } from '../../source/installation/installation.js';
+import { changeMembership } from '../../source/maintenance/cluster-steps.js';
 import { parseNewMember } from '../../source/maintenance/member-change.js';
 import {
   type MembershipFacts,
@@ -13,6 +15,8 @@ import { findRememberedMembers } from '../../source/maintenance/new-member-log.j
 import { canRun, failedChecks, type PlanResult } from '../../source/maintenance/plan.js';
 import { planInterrupted, planReplacement } from '../../source/maintenance/replacement-plan.js';
 import type { MemberEvidence } from '../../source/triage/evidence.js';
+import { demoCluster } from '../inspector/screens/demo-cluster.js';
+import { FakeClient } from '../inspector/screens/fake-client.js';
 import {
   clusterId,
   clusterOf,
@@ -155,6 +159,27 @@ test('the leader hands over before it is removed', () => {
   const lost = silentMember(3);
   const others = [memberOf(1), memberOf(2), lost];
   assert.deepEqual(kindsIn(planRemoval(factsOf(others), lost)), ['remove-member']);
+});
+
+test('a member is not asked to remove itself, because it would stop before it answers', async () => {
+  const members = membersOf(3);
+  for (const member of members) {
+    const planned = planRemoval(factsOf(members), member);
+    const step = planned.kind === 'plan' ? planned.plan.steps.at(-1) : undefined;
+    assert.ok(step?.kind === 'remove-member');
+    let asked: string | undefined;
+    const memberRemove = (_: bigint, options?: CallOptions) => {
+      asked = options?.endpoint;
+      return Promise.resolve({ header: undefined, members: [] });
+    };
+    await changeMembership(step, { cluster: { ...new FakeClient(demoCluster).cluster, memberRemove } }, () =>
+      Promise.resolve(),
+    );
+    assert.ok(
+      members.some((other) => other !== member && other.endpoint === asked),
+      `${asked} was asked`,
+    );
+  }
 });
 
 test('leadership moves only to a voting member that answers and has the whole log', () => {
