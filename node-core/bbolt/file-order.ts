@@ -43,16 +43,23 @@ export function scanInFileOrder(scan: FileOrderScan): void {
 function readLevel(scan: FileOrderScan, level: Level): Level | undefined {
   const branches: Page[] = [];
   let leaves = 0;
-  const order = orderPages(level.ids, isLeaf(scan, level.ids[0] ?? 0) ? scan.half : undefined);
-  readPages(scan, level.ids.length, order, (page, place) => {
-    level.requireOrder(page, place);
-    if (page.isLeaf) {
-      page.visitEntries(scan.visit);
-      leaves += 1;
-    } else {
-      branches[place] = page.copy();
-    }
-  });
+  const hasLeaves = isLeaf(scan, level.ids[0] ?? 0);
+  const order = orderPages(level.ids, hasLeaves ? scan.half : undefined);
+  // Branches are a hundredth of the pages, so they are no part of the progress.
+  readPages(
+    hasLeaves ? scan : { ...scan, onProgress: () => undefined },
+    level.ids.length,
+    order,
+    (page, place) => {
+      level.requireOrder(page, place);
+      if (page.isLeaf) {
+        page.visitEntries(scan.visit);
+        leaves += 1;
+      } else {
+        branches[place] = page.copy();
+      }
+    },
+  );
   if (leaves > 0 && leaves < order.length) {
     throw new CorruptDatabaseError(scan.root, 'the tree below it has leaves on different levels');
   }

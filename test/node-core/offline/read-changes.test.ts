@@ -72,3 +72,10 @@ test('damage is found in the half of either thread', async (t) => {
     );
   }
 });
+
+test('the progress of a scan starts once, although the tree has several levels', async (t) => {
+  const { database } = await openLarge(t, await sampleDatabase());
+  const shares: number[] = [];
+  readChanges(new FileBackend({ database, onProgress: (share) => shares.push(share) }));
+  assert.equal(shares.lastIndexOf(0), 0);
+});
