@@ -19,6 +19,8 @@ const blocksMax = 2 ** 32 / blockLength;
 const digitBytes = 3;
 /** A part with so few changes is sorted faster by comparing its keys. */
 const fewChanges = 16;
+/** So many changes fit into the processor's nearest cache. */
+const batchLength = 128;
 /** Bytes of two keys that are compared at once. */
 const wordBytes = 4;
 
@@ -230,8 +232,7 @@ export class ChangeTable {
    */
   #sortByDigit(order: DigitOrder, part: Part, undecided: Part[]): void {
     const { places, digits } = order;
-    const depth = this.#countSharedByAll(places, part);
-    this.#readDigits(order, { ...part, depth });
+    const depth = this.#readDigits(order, part);
     order.sort(part.from, part.to);
     let from = part.to;
     while (from > part.from) {
@@ -248,7 +249,41 @@ export class ChangeTable {
     }
   }
 
-  #readDigits({ places, digits }: DigitOrder, { from, to, depth }: Part): void {
+  /**
+   * Reads the digits after the bytes that all keys share. It works in batches, so that each key comes from memory once.
+   * @returns the number of these bytes
+   */
+  #readDigits(order: DigitOrder, { from, to, depth }: Part): number {
+    const first = order.places[from] ?? 0;
+    let shared = this.#keyBytes(first);
+    /** Digits before this index were read while more bytes seemed to be shared. */
+    let rightFrom = from;
+    for (let at = from; at < to; at += batchLength) {
+      const batch = { from: at, to: Math.min(to, at + batchLength), depth };
+      this.#preload(order, batch);
+      const sharedHere = this.#countSharedByAll(order.places, batch, first, shared);
+      rightFrom = sharedHere < shared ? at : rightFrom;
+      shared = sharedHere;
+      this.#readDigitsAt(order, at, batch.to, shared);
+    }
+    this.#readDigitsAt(order, from, rightFrom, shared);
+    return shared;
+  }
+
+  /**
+   * Brings changes into the processor's cache. In a loop as short as this one, it waits for many of them at once. The
+   * sums mean nothing, but V8 would drop reads that are not used.
+   */
+  #preload({ places, digits }: DigitOrder, { from, to, depth }: Part): void {
+    for (let i = from; i < to; i += 1) {
+      const place = places[i] ?? 0;
+      const { bytes } = this.#blockOf(place);
+      const start = startOfKey(place & indexMask);
+      digits[i] = (bytes[start - 1] ?? 0) + (bytes[start + depth + numberBytes] ?? 0);
+    }
+  }
+
+  #readDigitsAt({ places, digits }: DigitOrder, from: number, to: number, depth: number): void {
     for (let i = from; i < to; i += 1) {
       digits[i] = this.#digitAt(places[i] ?? 0, depth);
     }
@@ -266,10 +301,10 @@ export class ChangeTable {
     return ((digit << 8) | count) >>> 0;
   }
 
-  #countSharedByAll(places: Uint32Array, { from, to, depth }: Part): number {
-    const first = places[from] ?? 0;
-    let shared = this.#keyBytes(first);
-    for (let i = from + 1; i < to && shared > depth; i += 1) {
+  /** Counts the first bytes that all keys of a part have in common with `first`, up to `most`. */
+  #countSharedByAll(places: Uint32Array, { from, to, depth }: Part, first: number, most: number): number {
+    let shared = most;
+    for (let i = from; i < to && shared > depth; i += 1) {
       shared = Math.min(shared, this.#countShared(first, places[i] ?? 0, depth));
     }
     return shared;

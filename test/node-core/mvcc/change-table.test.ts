@@ -82,6 +82,10 @@ function expectedLines(changes: readonly Change[]): string[] {
 for (const [what, keyOf] of [
   ['keys of any bytes', randomKey],
   ['keys that are long and much alike', (random) => `${'/registry/'.repeat(30)}${random.below(900)}`],
+  [
+    'keys of which a few begin differently',
+    (random) => `${'/registry/'.slice(0, random.below(3_000))}${random.below(900)}`,
+  ],
   ['one key', () => 'the only one'],
   ['keys of half a megabyte', (random) => 'x'.repeat(500_000 + random.below(3))],
   ['keys of two megabytes', (random) => 'x'.repeat(2_000_000 + random.below(3))],
