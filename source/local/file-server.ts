@@ -34,11 +34,17 @@ const stopGraceMs = 3_000;
 /** Longest path of a Unix socket in bytes, on the system that allows least. */
 const socketPathMax = 103;
 
-export interface FileServerOptions {
+/** The ways in which the inspector opens a file differently from commands. */
+export interface FileOpening {
+  /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
+  readonly acceptsDamage?: boolean;
+  /** Called when the server's process has started. Work that begins earlier delays that process. */
+  readonly onStarted?: () => void;
+}
+
+export interface FileServerOptions extends FileOpening {
   readonly path: string;
   readonly signal: AbortSignal;
-  /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
-  readonly acceptsDamage: boolean;
   /** Gets the share of the file that was unpacked or read, from 0 to 1. */
   readonly onProgress: (step: 'unpacking' | 'reading', share: number) => void;
 }
@@ -48,7 +54,7 @@ export interface FileServerOptions {
  * @throws Error with a sentence that says why the file cannot be shown, and the reason of the signal
  */
 export async function startFileServer(options: FileServerOptions): Promise<FileServer> {
-  const { path, signal, acceptsDamage, onProgress } = options;
+  const { path, signal, acceptsDamage, onStarted, onProgress } = options;
   // The directory is private, and so is the socket in it.
   const directory = await makeTemporaryData();
   const socketPath = join(directory, 'etcd.sock');
@@ -75,6 +81,7 @@ export async function startFileServer(options: FileServerOptions): Promise<FileS
   const abandon = () => child.kill('SIGKILL');
   signal.addEventListener('abort', abandon, { once: true });
   try {
+    onStarted?.();
     return { socketPath, contents: await readReports(child, onProgress), stop };
   } catch (error) {
     await stop();

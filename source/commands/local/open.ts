@@ -44,10 +44,17 @@ async function runOpen(invocation: Invocation): Promise<number> {
   if (socket !== undefined) {
     return serveForParent(path, socket, io);
   }
-  // The inspector's code loads while another process reads the file.
-  const [target] = await Promise.all([openFile(path, invocation, true), io.stdout.isTTY && loadInspector()]);
-  return inspectTarget(target, invocation);
+  const onStarted = () => void (io.stdout.isTTY && preloadInspector());
+  return inspectTarget(await openFile(path, invocation, { acceptsDamage: true, onStarted }), invocation);
 }
+
+/** Loads the code of the first screen while another process reads the file. A failure shows when the code is used. */
+const preloadInspector = (): Promise<unknown> =>
+  Promise.allSettled([
+    loadInspector(),
+    import('../../client/client.js'),
+    import('../../cluster/newest-moment.js'),
+  ]);
 
 /** Serves the file to the program that started this one, until that program ends. */
 async function serveForParent(path: string, socket: string, io: CommandIo): Promise<number> {

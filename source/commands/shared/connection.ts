@@ -14,6 +14,7 @@ import { checkConnectionFlags, parseConnection } from '../../connect/parse-conne
 import { type Resolved, resolveConnection } from '../../connect/resolve-connection.js';
 import { userHome } from '../../files/user-home.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
+import type { FileOpening } from '../../local/file-server.js';
 import { formatCount } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import type { CommandFlags } from '../../triage/typed-command.js';
@@ -93,16 +94,15 @@ const fileTimeoutMs = 60_000;
 
 /**
  * Opens a snapshot or a data directory as a cluster that cannot be changed.
- * @param acceptsDamage shows a damaged file as of the last revision before the damage
  * @throws Error with a sentence that says why the file cannot be read
  */
 export async function openFile(
   file: string,
   invocation: Invocation,
-  acceptsDamage = false,
+  opening: FileOpening = {},
 ): Promise<ConnectionTarget> {
   const { serveFile } = await import('./served-file.js');
-  const { path, name, socketPath, contents, stop } = await serveFile(file, invocation.io, acceptsDamage);
+  const { path, name, socketPath, contents, stop } = await serveFile(file, invocation.io, opening);
   const notes = describeContents(contents);
   await printNotes({ notes }, invocation);
   return {

@@ -4,7 +4,7 @@ import { stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { openSnapshotFile } from '../../archive/snapshot-file.js';
 import { canUnpack } from '../../archive/unpack.js';
-import { type FileServer, startFileServer } from '../../local/file-server.js';
+import { type FileOpening, type FileServer, startFileServer } from '../../local/file-server.js';
 import { safeText } from '../../presentation/safe-text.js';
 import type { CommandIo } from './command.js';
 import { ProgressLine } from './progress.js';
@@ -25,10 +25,9 @@ export interface ServedFile extends FileServer {
 
 /**
  * Starts a server on a snapshot or a data directory, and shows how much of the file it has read.
- * @param acceptsDamage shows a damaged file as of the last revision before the damage
  * @throws Error with a sentence that says why the file cannot be read
  */
-export async function serveFile(file: string, io: CommandIo, acceptsDamage: boolean): Promise<ServedFile> {
+export async function serveFile(file: string, io: CommandIo, opening: FileOpening): Promise<ServedFile> {
   const path = resolve(file);
   if (!(await isDirectory(path)) && !(await canUnpack(path))) {
     // Refuses a missing file at once, and one that only another program can unpack.
@@ -41,7 +40,7 @@ export async function serveFile(file: string, io: CommandIo, acceptsDamage: bool
     const server = await startFileServer({
       path,
       signal: io.signal,
-      acceptsDamage,
+      ...opening,
       onProgress: (step, share) => progress.show(`${step} ${name}: ${Math.floor(share * 100)} %`),
     });
     return { ...server, path, name };
