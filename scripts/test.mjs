@@ -8,6 +8,7 @@
  */
 import { spawn } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
+import { getPriority, setPriority } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { TestSummary } from './test-summary.mjs';
@@ -42,7 +43,7 @@ async function runAll(...commands) {
 const hangMs = 600_000;
 
 /** Runs test files in a process of Node's test runner. Returns false if a test failed. */
-function runTests(summary, flags, files) {
+function runTests(summary, { flags, files, niceness = 0 }) {
   const reporting = ['--test-reporter=./scripts/report-tests.mjs', '--test-reporter-destination=stdout'];
   const args = [
     '--import',
@@ -61,6 +62,7 @@ function runTests(summary, flags, files) {
       env: { ...process.env, NODE_ENV: 'production' },
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
+    child.once('spawn', () => setPriority(child.pid, Math.min(19, getPriority() + niceness)));
     child.stdout.setEncoding('utf8').on('data', (text) => summary.print(text));
     child.stderr.setEncoding('utf8').on('data', (text) => summary.print(text));
     child.on('message', (event) => summary.take(event));
@@ -75,7 +77,7 @@ function runTests(summary, flags, files) {
  */
 async function runGroups(...groups) {
   const summary = new TestSummary(root, groups.flatMap(({ files }) => files).length);
-  const outcomes = await Promise.all(groups.map(({ flags, files }) => runTests(summary, flags, files)));
+  const outcomes = await Promise.all(groups.map((group) => runTests(summary, group)));
   summary.end();
   if (outcomes.includes(false)) {
     process.exit(1);
@@ -90,10 +92,11 @@ const inProcessesOfTheirOwn = (files) => ({ flags: ['--test-concurrency=4'], fil
  * the other. Neighbours take about as long, and so they are dealt out in turn. A larger space for new objects saves a
  * tenth of the time.
  */
-const inSharedProcesses = (processes, files) =>
+const inSharedProcesses = (processes, files, niceness) =>
   Array.from({ length: processes }, (_, first) => ({
     flags: ['--max-semi-space-size=64', '--test-isolation=none'],
     files: files.filter((_, index) => index % processes === first),
+    niceness,
   }));
 
 const words = process.argv.slice(2);
@@ -116,14 +119,21 @@ await runAll(
 );
 
 const usual = all.filter((file) => !isConformance(file));
-const waits = (file) =>
-  /^test\/(e2e|simulation|crash)\//u.test(file) ||
-  /start-etcd|subjects\.js|openTerminal|runProgram/u.test(readFileSync(path.join(root, file), 'utf8'));
-// Tests that start servers or terminals spend most of their time waiting, and the others keep a core busy.
+const has = (file, pattern) => pattern.test(readFileSync(path.join(root, file), 'utf8'));
+function classify(file) {
+  if (
+    /^test\/(e2e|simulation|crash)\//u.test(file) ||
+    has(file, /start-etcd|subjects\.js|openTerminal|runProgram/u)
+  ) {
+    return 'waiting';
+  }
+  return file.startsWith('test/inspector/') || has(file, /harness\.js/u) ? 'drawing' : 'others';
+}
+const { waiting, drawing, others } = Object.groupBy(usual, classify);
+// Tests that start servers or terminals spend most of their time waiting, and the others keep a core busy. Those that
+// draw share a process, so that Ink is compiled once. The busy processes go first, or one would run alone at the end.
 await runGroups(
-  ...inSharedProcesses(
-    2,
-    usual.filter((file) => !waits(file)),
-  ),
-  ...inSharedProcesses(4, usual.filter(waits)),
+  ...inSharedProcesses(1, drawing, 0),
+  ...inSharedProcesses(1, others, 0),
+  ...inSharedProcesses(4, waiting, 2),
 );
