@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { describeChange } from '../../../source/changes/describe-change.js';
-import type { LoggedChange } from '../../../source/changes/log-entry.js';
-import { findWriterOfChange } from '../../../source/changes/sieve.js';
-import { changeJson } from '../../../source/commands/shared/output/change-json.js';
-import { jsonText } from '../../../source/commands/shared/output/json.js';
-import { eventLine } from '../../../source/commands/watch/event-line.js';
-import { changeLines, changeTitle } from '../../../source/inspector/watch/view/change-dialog.js';
-import { entryRows } from '../../../source/inspector/watch/view/entry-rows.js';
-import { rowText, rowWidth } from '../../../source/presentation/rows.js';
-import { entry, field, int, stored } from '../../kube/wire-writer.js';
-import { change } from './changes.js';
+import { describeChange } from '../../source/changes/describe-change.js';
+import type { LoggedChange } from '../../source/changes/log-entry.js';
+import { findWriterOfChange } from '../../source/changes/sieve.js';
+import { changeJson } from '../../source/commands/shared/output/change-json.js';
+import { jsonText } from '../../source/commands/shared/output/json.js';
+import { eventLine } from '../../source/commands/watch/event-line.js';
+import { changeLines, changeTitle } from '../../source/inspector/watch/view/change-dialog.js';
+import { entryRows } from '../../source/inspector/watch/view/entry-rows.js';
+import { rowText, rowWidth } from '../../source/presentation/rows.js';
+import { change } from '../inspector/watch/changes.js';
+import { entry, field, int, stored } from '../kube/wire-writer.js';
 
 /** Characters that a terminal would obey or hide, or that would reorder the text next to them. */
 const obeyed = /[\x00-\x1f\x7f-\x9f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/u;
