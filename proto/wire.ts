@@ -69,6 +69,13 @@ export function nestedEnd(reader: Reader, parentEnd: number): number {
   return end;
 }
 
+/** Refuses a nested message whose last field took bytes of the parent, as etcd's decoder does. */
+export function requireEnd(reader: Reader, end: number): void {
+  if (reader.pos > end) {
+    throw new RangeError(`a field runs ${reader.pos - end} bytes past its message`);
+  }
+}
+
 /**
  * Passes over a field that a message does not have.
  * @param known the numbers of those it has
