@@ -35,9 +35,9 @@ export async function readPresentObjects(
   return { owners, volumes, ...services };
 }
 
-async function readNow(
+export async function readNow(
   keys: Iterable<ByteString>,
-  { reads, signal }: PresentPorts,
+  { reads, signal }: Omit<PresentPorts, 'client'>,
 ): Promise<readonly StoredKey[]> {
   const found: StoredKey[] = [];
   for await (const page of readStoredKeys(

@@ -3,8 +3,7 @@
 import { type ByteString, fromBytes } from '../bytes/byte-string.js';
 import { describeValue } from '../kube/describe.js';
 import { textAt } from '../kube/tree.js';
-import type { ListingPorts } from '../tree/listing.js';
-import { readStoredKeys } from './past-keys.js';
+import { type PresentPorts, readNow } from './present-objects.js';
 
 export const namespaceKey = (root: ByteString, namespace: string): ByteString =>
   `${root}namespaces/${fromBytes(Buffer.from(namespace))}`;
@@ -18,15 +17,9 @@ export function isBeingDeleted(value: Uint8Array): boolean {
 export async function findTerminating(
   root: ByteString,
   namespaces: readonly string[],
-  { reads, signal }: { readonly reads: ListingPorts; readonly signal: AbortSignal },
+  ports: Omit<PresentPorts, 'client'>,
 ): Promise<readonly string[]> {
   const names = new Map(namespaces.map((name) => [namespaceKey(root, name), name]));
-  const wanted = Array.from(names.keys(), (key) => ({ key, revision: 0 }));
-  const terminating: string[] = [];
-  for await (const page of readStoredKeys(wanted, reads, signal)) {
-    terminating.push(
-      ...page.flatMap(({ key, value }) => (isBeingDeleted(value) ? (names.get(key) ?? []) : [])),
-    );
-  }
-  return terminating;
+  const found = await readNow(names.keys(), ports);
+  return found.filter(({ value }) => isBeingDeleted(value)).flatMap(({ key }) => names.get(key) ?? []);
 }
