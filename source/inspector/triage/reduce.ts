@@ -221,11 +221,8 @@ export interface TriageItem {
   readonly finding: AnyFinding | undefined;
 }
 
-export function listItems({ findings, kubernetes }: TriageState): readonly TriageItem[] {
-  return [
-    ...itemsOf('etcd', findings),
-    ...(kubernetes?.kind === 'judged' ? itemsOf('kubernetes', kubernetes.findings) : []),
-  ];
+export function listItems(state: TriageState): readonly TriageItem[] {
+  return [...itemsOf('etcd', state.findings), ...itemsOf('kubernetes', kubernetesFindings(state))];
 }
 
 function itemsOf(about: TriageItem['about'], findings: readonly AnyFinding[]): readonly TriageItem[] {
@@ -238,7 +235,7 @@ function itemsOf(about: TriageItem['about'], findings: readonly AnyFinding[]): r
 export const findSelected = (state: TriageState): AnyFinding | undefined =>
   listItems(state)[state.cursor]?.finding;
 
-const kubernetesFindings = ({ kubernetes }: TriageState): readonly AnyFinding[] =>
+export const kubernetesFindings = ({ kubernetes }: TriageState): readonly AnyFinding[] =>
   kubernetes?.kind === 'judged' ? kubernetes.findings : [];
 
 /**

@@ -20,6 +20,7 @@ import {
   findingKey,
   isOpen,
   type KubernetesLook,
+  kubernetesFindings,
   listItems,
   problemsIn,
   type TriageEvent,
@@ -191,11 +192,8 @@ function itemsOf(state: TriageState, width: number): readonly (readonly PaneLine
   });
 }
 
-const findingsOf = (
-  { findings, kubernetes }: TriageState,
-  about: 'etcd' | 'kubernetes',
-): readonly Finding<string>[] =>
-  about === 'etcd' ? findings : kubernetes?.kind === 'judged' ? kubernetes.findings : [];
+const findingsOf = (state: TriageState, about: 'etcd' | 'kubernetes'): readonly Finding<string>[] =>
+  about === 'etcd' ? state.findings : kubernetesFindings(state);
 
 /** Separates what is said about Kubernetes from etcd's health, which the top of the screen shows. */
 function kubernetesHeading({ kubernetes }: TriageState, width: number): readonly PaneLine[] {
