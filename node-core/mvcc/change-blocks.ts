@@ -3,8 +3,11 @@
 import type { Revision } from './key-record.js';
 import type { KeyValueHead } from './key-value-decoding.js';
 
-/** The numbers before the key of a change. */
-export const headIndex = { main: 0, sub: 1, createRevision: 2, version: 3, keyBytes: 4 } as const;
+/**
+ * The numbers before the key of a change. The room of a fifth has two words: the length of the key, and 1 if a lease
+ * follows the key.
+ */
+export const headIndex = { main: 0, sub: 1, createRevision: 2, version: 3 } as const;
 const headLength = 5;
 export const numberBytes = 8;
 
@@ -13,16 +16,17 @@ const blockLength = 2 ** 17;
 const blockBits = Math.log2(blockLength);
 const indexMask = blockLength - 1;
 const blocksMax = 2 ** 32 / blockLength;
+const samplesInBlock = 16;
 
-/** Bytes of two keys that are compared at once. */
-const wordBytes = 4;
+/** Bytes of keys that are compared or copied at once. Each key has room up to the end of its last word. */
+export const wordBytes = 4;
 
 /** Memory for changes. */
 export interface Block {
-  readonly numbers: Float64Array<ArrayBuffer>;
+  readonly numbers: Float64Array;
   /** The same memory, as is `view`. */
-  readonly bytes: Uint8Array<ArrayBuffer>;
-  readonly view: DataView<ArrayBuffer>;
+  readonly bytes: Uint8Array;
+  readonly view: DataView;
   /** Count of used numbers. */
   used: number;
 }
@@ -33,39 +37,48 @@ export interface Block {
  */
 export class ChangeBlocks {
   readonly #blocks: Block[] = [];
+  readonly #isShared: boolean;
+
+  /** @param isShared true for memory that other threads can read */
+  constructor(isShared: boolean) {
+    this.#isShared = isShared;
+  }
 
   get all(): readonly Block[] {
     return this.#blocks;
   }
 
-  /** Adds a change whose key is in the bytes. A deletion has the version 0. @returns its place */
+  /** Adds a change whose key is in the bytes. A deletion has the version 0. */
   add(
     { main, sub }: Revision,
     version: number,
-    { keyStart, keyEnd, createRevision }: KeyValueHead,
+    { keyStart, keyEnd, createRevision, lease }: KeyValueHead,
     bytes: Uint8Array,
-  ): number {
+  ): void {
     const keyBytes = keyEnd - keyStart;
-    const length = lengthOfChange(keyBytes);
+    const leases = lease !== 0n && version > 0 ? 1 : 0;
+    const length = lengthWithKey(keyBytes) + leases;
     const block = this.#findRoom(length);
-    const { numbers, used } = block;
+    const { numbers, view, used } = block;
+    const start = startOfKey(used);
     numbers[used + headIndex.main] = main;
     numbers[used + headIndex.sub] = sub;
     numbers[used + headIndex.createRevision] = createRevision;
     numbers[used + headIndex.version] = version;
-    numbers[used + headIndex.keyBytes] = keyBytes;
-    copyBytes(bytes, keyStart, keyEnd, block.bytes, startOfKey(used));
+    view.setInt32(start - numberBytes, keyBytes, true);
+    view.setInt32(start - wordBytes, leases, true);
+    copyBytes(bytes, keyStart, keyEnd, view, start);
+    if (leases > 0) {
+      view.setBigInt64((used + length - 1) * numberBytes, lease, true);
+    }
     block.used += length;
-    return (this.#blocks.length - 1) * blockLength + used;
   }
 
-  /** Adds the blocks of other changes. @returns the number by which their places grow */
-  absorb(blocks: readonly Block[]): number {
-    const shift = this.#blocks.length * blockLength;
+  /** Adds the blocks of other changes. */
+  absorb(blocks: readonly Block[]): void {
     for (const block of blocks) {
       this.#addBlock(block);
     }
-    return shift;
   }
 
   numberAt(place: number, index: number): number {
@@ -78,8 +91,16 @@ export class ChangeBlocks {
 
   /** Returns the length of a key. */
   keyBytes(place: number): number {
-    // The loops over keys are faster if V8 knows that this is an integer.
-    return this.numberAt(place, headIndex.keyBytes) | 0;
+    return this.blockOf(place).view.getInt32(startOfKey(place) - numberBytes, true);
+  }
+
+  /** Returns 0 for a change without a lease. */
+  leaseAt(place: number): bigint {
+    if (this.#countLeases(place) === 0) {
+      return 0n;
+    }
+    const index = (place & indexMask) + lengthWithKey(this.keyBytes(place));
+    return this.blockOf(place).view.getBigInt64(index * numberBytes, true);
   }
 
   isSameKey(one: number, other: number): boolean {
@@ -87,17 +108,30 @@ export class ChangeBlocks {
     return this.keyBytes(other) === length && this.countShared(one, other, 0) === length;
   }
 
-  listPlaces(count: number): Uint32Array {
+  /** Lists the places of the changes that are wanted. @param count of all changes */
+  listPlaces(count: number, isWanted: (place: number) => boolean): Uint32Array {
     const places = new Uint32Array(count);
     let next = 0;
-    for (const [index, { used }] of this.#blocks.entries()) {
-      const start = index * blockLength;
-      for (let place = start; place < start + used; place += lengthOfChange(this.keyBytes(place))) {
-        places[next] = place;
-        next += 1;
-      }
+    for (const index of this.#blocks.keys()) {
+      next = this.#listBlock(index * blockLength, isWanted, places, next);
     }
-    return places;
+    return places.subarray(0, next);
+  }
+
+  /** Returns the places of the first changes of each block. */
+  samplePlaces(): number[] {
+    return this.#blocks.flatMap(({ used }, index) => {
+      const start = index * blockLength;
+      const places: number[] = [];
+      for (
+        let place = start;
+        place < start + used && places.length < samplesInBlock;
+        place = this.#after(place)
+      ) {
+        places.push(place);
+      }
+      return places;
+    });
   }
 
   /** Counts the first bytes that two keys have in common. The first `known` are the same. */
@@ -107,7 +141,6 @@ export class ChangeBlocks {
     const start = startOfKey(one);
     const otherStart = startOfKey(other);
     const most = Math.min(this.keyBytes(one), this.keyBytes(other));
-    // Each key has room up to the end of its last word.
     for (let at = known & -wordBytes; at < most; at += wordBytes) {
       const differingBits = view.getInt32(start + at) ^ otherView.getInt32(otherStart + at);
       if (differingBits !== 0) {
@@ -117,14 +150,19 @@ export class ChangeBlocks {
     return most;
   }
 
+  /** Compares by key, and then by revision. */
   compare(one: number, other: number, known: number): number {
+    return this.compareKeys(one, other, known) || this.compareRevisions(one, other);
+  }
+
+  compareKeys(one: number, other: number, known: number): number {
     const shared = this.countShared(one, other, known);
     const left = this.keyBytes(one) - shared;
     const otherLeft = this.keyBytes(other) - shared;
     return left > 0 && otherLeft > 0
       ? (this.blockOf(one).bytes[startOfKey(one) + shared] ?? 0) -
           (this.blockOf(other).bytes[startOfKey(other) + shared] ?? 0)
-      : left - otherLeft || this.compareRevisions(one, other);
+      : left - otherLeft;
   }
 
   compareRevisions(one: number, other: number): number {
@@ -134,13 +172,38 @@ export class ChangeBlocks {
     );
   }
 
+  /** Adds the wanted places of the block at `start` to a list of that `length`. @returns its new length */
+  #listBlock(
+    start: number,
+    isWanted: (place: number) => boolean,
+    places: Uint32Array,
+    length: number,
+  ): number {
+    const end = start + this.blockOf(start).used;
+    let next = length;
+    for (let place = start; place < end; place = this.#after(place)) {
+      places[next] = place;
+      next += Number(isWanted(place));
+    }
+    return next;
+  }
+
+  #after(place: number): number {
+    return place + lengthWithKey(this.keyBytes(place)) + this.#countLeases(place);
+  }
+
+  #countLeases(place: number): number {
+    return this.blockOf(place).view.getInt32(startOfKey(place) - wordBytes, true);
+  }
+
   /** Returns a block with room for a change. One that is longer than a block gets a longer block for itself. */
   #findRoom(length: number): Block {
     const last = this.#blocks.at(-1);
     if (last !== undefined && last.used + length <= last.numbers.length) {
       return last;
     }
-    const block = createBlock(Math.max(blockLength, length));
+    const bytes = Math.max(blockLength, length) * numberBytes;
+    const block = createBlock(this.#isShared ? new SharedArrayBuffer(bytes) : new ArrayBuffer(bytes));
     this.#addBlock(block);
     return block;
   }
@@ -153,23 +216,36 @@ export class ChangeBlocks {
   }
 }
 
-function createBlock(length: number): Block {
-  const numbers = new Float64Array(length);
-  return { numbers, bytes: new Uint8Array(numbers.buffer), view: new DataView(numbers.buffer), used: 0 };
+function createBlock(memory: ArrayBufferLike): Block {
+  return {
+    numbers: new Float64Array(memory),
+    bytes: new Uint8Array(memory),
+    view: new DataView(memory),
+    used: 0,
+  };
 }
 
-const noBlock = createBlock(0);
+const noBlock = createBlock(new ArrayBuffer(0));
 
-/** Returns how many numbers a change with such a key takes. */
-const lengthOfChange = (keyBytes: number): number => headLength + Math.ceil(keyBytes / numberBytes);
+/** Returns how many numbers the head of a change and such a key take. */
+const lengthWithKey = (keyBytes: number): number => headLength + ((keyBytes + numberBytes - 1) >>> 3);
 
 /** Returns the index of the first byte of a key in its block. */
 export const startOfKey = (place: number): number => ((place & indexMask) + headLength) * numberBytes;
 
 /** Does the same as `set` with `subarray`, but faster for short keys. */
-function copyBytes(source: Uint8Array, from: number, to: number, target: Uint8Array, at: number): void {
+function copyBytes(source: Uint8Array, from: number, to: number, target: DataView, at: number): void {
   const shift = at - from;
-  for (let i = from; i < to; i += 1) {
-    target[i + shift] = source[i] ?? 0;
+  let i = from;
+  for (; i + wordBytes <= to; i += wordBytes) {
+    const word =
+      (source[i] ?? 0) |
+      ((source[i + 1] ?? 0) << 8) |
+      ((source[i + 2] ?? 0) << 16) |
+      ((source[i + 3] ?? 0) << 24);
+    target.setInt32(i + shift, word, true);
+  }
+  for (; i < to; i += 1) {
+    target.setUint8(i + shift, source[i] ?? 0);
   }
 }

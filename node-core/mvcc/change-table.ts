@@ -3,6 +3,7 @@
 import type { RevisionKey } from '../schema/revision-key.js';
 import { type Block, ChangeBlocks, headIndex, startOfKey } from './change-blocks.js';
 import { ChangeSorter } from './change-sorter.js';
+import { ChunkPacker, type PackedChunk } from './chunk-packer.js';
 import { KeyRecord } from './key-record.js';
 import { decodeHead } from './key-value-decoding.js';
 
@@ -11,28 +12,31 @@ export interface TableContents {
   readonly blocks: readonly Block[];
   readonly length: number;
   readonly newestRevision: number;
-  readonly leases: ReadonlyMap<number, bigint>;
 }
 
-/** Receives a key as `[start, end)` of the bytes, all its changes, and its lease; 0 without one. */
-export type VisitKey = (
-  bytes: Uint8Array,
-  start: number,
-  end: number,
-  record: KeyRecord,
-  lease: bigint,
-) => void;
+/** An index that is ready for a store. */
+export interface PackedIndex {
+  readonly chunks: readonly PackedChunk[];
+  /** Revision of the newest change in the table; 0 without any. */
+  readonly newestRevision: number;
+}
+
+/** About half of the keys. Tables with the same blocks divide their keys at the same one. */
+export type KeyHalf = 'lower' | 'upper';
 
 /**
  * The changes of all keys. They are added in any order and sorted at the end, which takes a fraction of the time that it
  * takes to keep them sorted.
  */
 export class ChangeTable {
-  readonly #changes = new ChangeBlocks();
+  readonly #changes: ChangeBlocks;
   #length = 0;
   #newestRevision = 0;
-  /** By place. Most changes have none. */
-  readonly #leases = new Map<number, bigint>();
+
+  /** @param isShared true if another thread reads the contents */
+  constructor(isShared = false) {
+    this.#changes = new ChangeBlocks(isShared);
+  }
 
   /**
    * Adds a change with the encoded KeyValue `[start, end)` of the bytes.
@@ -41,45 +45,42 @@ export class ChangeTable {
   add(at: RevisionKey, bytes: Uint8Array, start = 0, end = bytes.length): void {
     const head = decodeHead(bytes, start, end);
     // A restore with `--bump-revision` writes an empty change, which has no version but is no deletion.
-    const place = this.#changes.add(at, at.tombstone ? 0 : Math.max(1, head.version), head, bytes);
-    if (head.lease !== 0n && !at.tombstone) {
-      this.#leases.set(place, head.lease);
-    }
+    this.#changes.add(at, at.tombstone ? 0 : Math.max(1, head.version), head, bytes);
     this.#length += 1;
     this.#newestRevision = Math.max(this.#newestRevision, at.main);
   }
 
-  /** Revision of the newest change; 0 without any. */
-  get newestRevision(): number {
-    return this.#newestRevision;
-  }
-
   get contents(): TableContents {
-    return {
-      blocks: this.#changes.all,
-      length: this.#length,
-      newestRevision: this.#newestRevision,
-      leases: this.#leases,
-    };
+    return { blocks: [...this.#changes.all], length: this.#length, newestRevision: this.#newestRevision };
   }
 
-  /** Adds the changes of another table, which must not be used any more. */
-  absorb({ blocks, length, newestRevision, leases }: TableContents): void {
-    const shift = this.#changes.absorb(blocks);
-    for (const [place, lease] of leases) {
-      this.#leases.set(place + shift, lease);
-    }
+  /** Adds the changes of another table. Neither may get more changes afterwards. */
+  absorb({ blocks, length, newestRevision }: TableContents): void {
+    this.#changes.absorb(blocks);
     this.#length += length;
     this.#newestRevision = Math.max(this.#newestRevision, newestRevision);
   }
 
-  /** Visits all keys in order. */
-  forEachKey(visit: VisitKey): void {
-    const places = this.#changes.listPlaces(this.#length);
-    new ChangeSorter(this.#changes).sort(places, (from, to) => this.#visitKeys(places, from, to, visit));
+  /** Returns the index of all keys, or of a half. */
+  pack(half?: KeyHalf): PackedIndex {
+    const places = this.#changes.listPlaces(
+      this.#length,
+      half === undefined ? () => true : this.#selectHalf(half),
+    );
+    const packer = new ChunkPacker();
+    new ChangeSorter(this.#changes).sort(places, (from, to) => this.#packKeys(places, from, to, packer));
+    return { chunks: packer.finish(), newestRevision: this.#newestRevision };
   }
 
-  #visitKeys(places: Uint32Array, from: number, to: number, visit: VisitKey): void {
+  #selectHalf(half: KeyHalf): (place: number) => boolean {
+    const changes = this.#changes;
+    const sample = changes.samplePlaces().sort((one, other) => changes.compareKeys(one, other, 0));
+    const middle = sample[sample.length >>> 1] ?? 0;
+    const isLower = half === 'lower';
+    return (place) => changes.compareKeys(place, middle, 0) < 0 === isLower;
+  }
+
+  #packKeys(places: Uint32Array, from: number, to: number, packer: ChunkPacker): void {
     let next = from;
     while (next < to) {
       const first = places[next] ?? 0;
@@ -89,9 +90,8 @@ export class ChangeTable {
         last = places[next] ?? 0;
         this.#addTo(record, last);
       }
-      const start = startOfKey(first);
-      const end = start + this.#changes.keyBytes(first);
-      visit(this.#changes.blockOf(first).bytes, start, end, record, this.#leases.get(last) ?? 0n);
+      const { view } = this.#changes.blockOf(first);
+      packer.add(view, startOfKey(first), this.#changes.keyBytes(first), record, this.#changes.leaseAt(last));
     }
   }
 

@@ -3,25 +3,47 @@ import { type DropRevision, KeyRecord } from './key-record.js';
 import { PackedKeys } from './packed-keys.js';
 
 /** Numbers per key in a chunk's rows: main, sub, created revision, version. */
-const rowLength = 4;
+export const rowLength = 4;
 const smallestCapacity = 8;
+/** Keys in a full chunk. */
+export const largestChunk = 512;
+
+/** The arrays of a chunk. */
+export interface ChunkContents {
+  /** The bytes of all keys, and the end of each in them. */
+  readonly keys: ArrayBuffer;
+  readonly ends: Uint32Array<ArrayBuffer>;
+  readonly rows: Float64Array<ArrayBuffer>;
+  /** `KeyRecord.older` by place; undefined while no key of the chunk has older changes. */
+  readonly older: (number[] | undefined)[] | undefined;
+}
+
+export function writeRow(rows: Float64Array, place: number, record: KeyRecord): void {
+  const row = place * rowLength;
+  rows[row] = record.main;
+  rows[row + 1] = record.sub;
+  rows[row + 2] = record.createdRevision;
+  rows[row + 3] = record.version;
+}
 
 /**
  * A sorted run of neighbouring keys, packed into a few arrays. An object and a string for each key would take
  * twice the memory, and the garbage collector would visit them all. Records are created on request.
  */
 export class IndexChunk {
-  readonly #capacityMax: number;
-  readonly #keys = new PackedKeys();
-  #rows = new Float64Array(smallestCapacity * rowLength);
-  /** `KeyRecord.older` by place; undefined while no key of the chunk has older changes. */
-  #older: (number[] | undefined)[] | undefined;
+  readonly #keys: PackedKeys;
+  #rows: Float64Array;
+  #older: ChunkContents['older'];
   #firstKey: ByteString | undefined;
   #aliveCount = 0;
   #newestRevision = 0;
 
-  constructor(capacityMax: number) {
-    this.#capacityMax = capacityMax;
+  /** @param contents the chunk keeps and changes these arrays; undefined for an empty one */
+  constructor(contents?: ChunkContents) {
+    this.#keys = new PackedKeys(contents?.keys, contents?.ends);
+    this.#rows = contents?.rows ?? new Float64Array(smallestCapacity * rowLength);
+    this.#older = contents?.older;
+    this.#recount();
   }
 
   get length(): number {
@@ -29,7 +51,7 @@ export class IndexChunk {
   }
 
   get isFull(): boolean {
-    return this.length >= this.#capacityMax;
+    return this.length >= largestChunk;
   }
 
   get firstKey(): ByteString | undefined {
@@ -94,18 +116,6 @@ export class IndexChunk {
     }
   }
 
-  /** Adds the key `[start, end)` of the bytes, which must be greater than all others. The chunk must not be full. */
-  append(bytes: Uint8Array, start: number, end: number, record: KeyRecord): void {
-    const place = this.length;
-    this.#reserve(place + 1);
-    this.#keys.append(bytes, start, end);
-    this.#write(place, record);
-    this.#countChange(record.main, Number(record.alive));
-    if (place === 0) {
-      this.#firstKey = this.keyAt(0);
-    }
-  }
-
   /**
    * Visits the puts that set the values of the keys at `[from, to)` as of `revision`, until `visit` returns
    * false.
@@ -134,7 +144,7 @@ export class IndexChunk {
 
   /** Creates an empty chunk for the keys after this one's, with room for as many keys. */
   successor(): IndexChunk {
-    const next = new IndexChunk(this.#capacityMax);
+    const next = new IndexChunk();
     next.#reserve(this.length);
     next.#keys.reserve(this.length, this.#keys.byteLength);
     return next;
@@ -142,7 +152,7 @@ export class IndexChunk {
 
   /** Moves the keys from a place on into a new chunk. */
   splitOff(from: number): IndexChunk {
-    const upper = new IndexChunk(this.#capacityMax);
+    const upper = new IndexChunk();
     upper.#take(this, from);
     this.#truncate(from);
     return upper;
@@ -206,11 +216,7 @@ export class IndexChunk {
   }
 
   #write(place: number, record: KeyRecord): void {
-    const row = place * rowLength;
-    this.#rows[row] = record.main;
-    this.#rows[row + 1] = record.sub;
-    this.#rows[row + 2] = record.createdRevision;
-    this.#rows[row + 3] = record.version;
+    writeRow(this.#rows, place, record);
     if (record.older !== undefined && this.#older === undefined) {
       this.#older = new Array<undefined>(this.length).fill(undefined);
     }
@@ -267,7 +273,7 @@ export class IndexChunk {
   #reserve(length: number): void {
     const capacity = this.#rows.length / rowLength;
     if (length > capacity) {
-      const rows = new Float64Array(Math.min(this.#capacityMax, Math.max(length, 2 * capacity)) * rowLength);
+      const rows = new Float64Array(Math.min(largestChunk, Math.max(length, 2 * capacity)) * rowLength);
       rows.set(this.#rows);
       this.#rows = rows;
     }

@@ -1,11 +1,9 @@
 import type { Steps } from '../ports/turns.js';
 import type { ByteString } from '../schema/byte-string.js';
-import { IndexChunk } from './index-chunk.js';
+import { type ChunkContents, IndexChunk, largestChunk } from './index-chunk.js';
 import type { KeyRange } from './key-range.js';
 import { type DropRevision, KeyRecord } from './key-record.js';
 import { RunningSums } from './running-sums.js';
-
-const largestChunk = 512;
 
 /**
  * All keys with their retained revisions, in sorted chunks of neighbouring keys. Each chunk counts its living
@@ -13,15 +11,21 @@ const largestChunk = 512;
  * to 3.6 walks over the range.
  */
 export class KeyIndex {
-  readonly #chunks: IndexChunk[] = [];
+  readonly #chunks: IndexChunk[];
   /** Living keys per chunk; undefined when chunks were added or removed since the last count. */
   #aliveSums: RunningSums | undefined;
-  #newestRevision = 0;
+  #newestRevision: number;
   /**
    * Chunk that the last search found. The next search is often for a neighbour, and a put follows a search
    * for the same key.
    */
   #lastChunk = 0;
+
+  /** @param chunks in the order of their keys; none is empty */
+  constructor(chunks: readonly ChunkContents[] = []) {
+    this.#chunks = chunks.map((contents) => new IndexChunk(contents));
+    this.#newestRevision = this.#chunks.reduce((newest, chunk) => Math.max(newest, chunk.newestRevision), 0);
+  }
 
   /** Returns the current record of a key. */
   find(key: ByteString): KeyRecord | undefined {
@@ -48,19 +52,6 @@ export class KeyIndex {
     this.#chunks[at]?.insert(key, record);
     this.#aliveSums?.add(at, Number(record.alive));
     return record;
-  }
-
-  /** Adds the key `[start, end)` of the bytes, which must be greater than all others. */
-  append(bytes: Uint8Array, start: number, end: number, record: KeyRecord): void {
-    let chunk = this.#chunks.at(-1);
-    if (chunk === undefined || chunk.isFull) {
-      chunk = chunk?.successor() ?? new IndexChunk(largestChunk);
-      this.#chunks.push(chunk);
-      this.#aliveSums = undefined;
-    }
-    chunk.append(bytes, start, end, record);
-    this.#newestRevision = Math.max(this.#newestRevision, record.main);
-    this.#aliveSums?.add(this.#chunks.length - 1, Number(record.alive));
   }
 
   /**
@@ -196,7 +187,7 @@ export class KeyIndex {
     const at = this.#chunkOf(key);
     const chunk = this.#chunks[at];
     if (chunk === undefined) {
-      this.#chunks.push(new IndexChunk(largestChunk));
+      this.#chunks.push(new IndexChunk());
       this.#aliveSums = undefined;
       return at;
     }

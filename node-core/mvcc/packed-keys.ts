@@ -5,10 +5,16 @@ const growth = 1.5;
 
 /** Sorted keys, packed into one array of bytes. Places count from 0. */
 export class PackedKeys {
-  #bytes = Buffer.alloc(0);
+  #bytes: Buffer;
   /** End of each key, which is the start of the next one. */
-  #ends = new Uint32Array(0);
-  #length = 0;
+  #ends: Uint32Array;
+  #length: number;
+
+  constructor(bytes = new ArrayBuffer(0), ends = new Uint32Array(0)) {
+    this.#bytes = Buffer.from(bytes);
+    this.#ends = ends;
+    this.#length = ends.length;
+  }
 
   get length(): number {
     return this.#length;
@@ -69,16 +75,6 @@ export class PackedKeys {
       grown.set(this.#ends);
       this.#ends = grown;
     }
-  }
-
-  /** Adds the key `[start, end)` of the bytes, which must be greater than all others. */
-  append(bytes: Uint8Array, start: number, end: number): void {
-    const from = this.byteLength;
-    const to = from + end - start;
-    this.#makeRoom(to);
-    this.#bytes.set(bytes.subarray(start, end), from);
-    this.#ends[this.#length] = to;
-    this.#length += 1;
   }
 
   /** Inserts a key at the place that `lowerBound` returns for it. */

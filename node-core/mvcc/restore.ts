@@ -5,7 +5,8 @@ import { LeaseNotFoundError } from '../lease/errors.js';
 import type { Lessor } from '../lease/types.js';
 import { decodeCompactRevision, metaKeys } from '../schema/meta.js';
 import { decodeRevisionKey } from '../schema/revision-key.js';
-import { ChangeTable } from './change-table.js';
+import { ChangeTable, type PackedIndex } from './change-table.js';
+import type { PackedChunk } from './chunk-packer.js';
 import { KeyIndex } from './key-index.js';
 
 /** Revision of a new store. */
@@ -21,8 +22,8 @@ export interface RestoredStore {
 }
 
 /** Reads all changes that a backend has. @throws DamagedStoreError, MalformedRevisionKeyError */
-export function readChanges(backend: Backend): ChangeTable {
-  const changes = new ChangeTable();
+export function readChanges(backend: Backend, { isShared = false } = {}): ChangeTable {
+  const changes = new ChangeTable(isShared);
   backend.scan('key', (key, value) => {
     const at = decodeRevisionKey(key.bytes, key.start, key.end);
     changes.add(at, value.bytes, value.start, value.end);
@@ -30,25 +31,34 @@ export function readChanges(backend: Backend): ChangeTable {
   return changes;
 }
 
-/** Builds the index from the changes of the backend, and attaches the keys to their leases. */
-export function restoreStore(backend: Backend, lessor: Lessor, changes: ChangeTable): RestoredStore {
-  const index = new KeyIndex();
-  changes.forEachKey((bytes, start, end, record, lease) => {
-    index.append(bytes, start, end, record);
-    if (lease !== 0n) {
-      attachLease(lessor, lease, bytes.slice(start, end));
-    }
-  });
+/** Takes the index of the backend's changes, and attaches the keys to their leases. */
+export function restoreStore(
+  backend: Backend,
+  lessor: Lessor,
+  { chunks, newestRevision }: PackedIndex,
+): RestoredStore {
+  for (const chunk of chunks) {
+    attachLeases(lessor, chunk);
+  }
   const finished = decodeCompactRevision(backend.get('meta', metaKeys.finishedCompaction)) ?? -1;
   const scheduled = decodeCompactRevision(backend.get('meta', metaKeys.scheduledCompaction)) ?? -1;
   return {
-    index,
+    index: new KeyIndex(chunks),
     // The newest revisions may be missing on disk, because a compaction removes deletions before its
     // revision.
-    revision: Math.max(firstRevision, changes.newestRevision, finished, scheduled),
+    revision: Math.max(firstRevision, newestRevision, finished, scheduled),
     compactRevision: Math.max(finished, scheduled),
     unfinishedCompaction: scheduled > finished ? scheduled : undefined,
   };
+}
+
+function attachLeases(lessor: Lessor, { keys, ends, leases }: PackedChunk): void {
+  const bytes = Buffer.from(keys);
+  leases?.forEach((lease, place) => {
+    if (lease !== 0n) {
+      attachLease(lessor, lease, bytes.subarray(ends[place - 1] ?? 0, ends[place]));
+    }
+  });
 }
 
 /**

@@ -7,7 +7,7 @@ import type { Clock } from '../ports/clock.js';
 import type { Steps } from '../ports/turns.js';
 import { encodeCompactRevision, metaKeys } from '../schema/meta.js';
 import type { BackgroundScope } from './background-scope.js';
-import type { ChangeTable } from './change-table.js';
+import type { PackedIndex } from './change-table.js';
 import { type CompactionObserver, type CompactionPace, compactRevisions } from './compaction.js';
 import { type CompactionHash, CompactionHashes } from './compaction-hashes.js';
 import { CompactedError, FutureRevisionError } from './errors.js';
@@ -35,8 +35,8 @@ export interface MvccOptions {
   /** Without it, a compaction only hides old revisions and removes nothing. */
   readonly compaction?: CompactionPace;
   readonly compactionObserver?: CompactionObserver;
-  /** All changes of the backend, if they were read before. */
-  readonly changes?: ChangeTable;
+  /** The index of the backend, if it was made before. */
+  readonly index?: PackedIndex;
 }
 
 /** The same pace as in etcd. */
@@ -84,7 +84,7 @@ class BackendStore implements MvccStore {
     this.#backend = backend;
     this.#pace = options.compaction;
     this.#compactionObserver = options.compactionObserver;
-    const restored = restoreStore(backend, lessor, options.changes ?? readChanges(backend));
+    const restored = restoreStore(backend, lessor, options.index ?? readChanges(backend).pack());
     this.#index = restored.index;
     this.#revision = restored.revision;
     this.#compactRevision = restored.compactRevision;

@@ -3,7 +3,7 @@
 import { noTokens } from '../auth/no-tokens.js';
 import type { Backend } from '../backend/types.js';
 import { CorruptDatabaseError } from '../bbolt/errors.js';
-import type { ChangeTable } from '../mvcc/change-table.js';
+import type { PackedIndex } from '../mvcc/change-table.js';
 import { realClock } from '../ports/real-clock.js';
 import type { Turns } from '../ports/turns.js';
 import { decodeCompactRevision, metaKeys } from '../schema/meta.js';
@@ -15,7 +15,7 @@ import { type DataFiles, findDataFiles, findLastWrite } from './data-files.js';
 import { type DatabaseFile, openDatabaseFile } from './database-file.js';
 import { OfflineError } from './errors.js';
 import { FileBackend } from './file-backend.js';
-import { readAllChanges } from './read-changes.js';
+import { readIndex } from './read-index.js';
 import { type ReplayedLog, replayLog } from './replay.js';
 
 export interface OfflineStateOptions {
@@ -97,8 +97,8 @@ async function openReadable(
     throw new OfflineError(`${path} is a database, but not one of etcd: it has no keys`);
   }
   try {
-    const changes = await readAllChanges(descriptor, database, onProgress);
-    return { state: openStores(new FileBackend({ database }), options, changes), damage: undefined };
+    const index = await readIndex(descriptor, database, onProgress);
+    return { state: openStores(new FileBackend({ database }), options, index), damage: undefined };
   } catch (error) {
     if (!(error instanceof CorruptDatabaseError)) {
       throw error;
@@ -136,17 +136,17 @@ function isWholeBefore(revision: number, backend: FileBackend): boolean {
 
 /**
  * Opens the stores of a member that does not run: nothing expires, and nobody logs in.
- * @param changes all that the backend has, if they were read before
+ * @param index of the backend, if it was made before
  */
 export function openStores(
   backend: Backend,
   { turns, maxFragmentBytes }: Pick<OfflineStateOptions, 'turns' | 'maxFragmentBytes'>,
-  changes?: ChangeTable,
+  index?: PackedIndex,
 ): MemberState {
   return openState(backend, {
     tokens: noTokens,
     leases: {},
-    mvcc: { ...(changes && { changes }) },
+    mvcc: { ...(index && { index }) },
     watching: {
       clock: realClock,
       maxFragmentBytes,

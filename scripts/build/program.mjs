@@ -98,9 +98,9 @@ function compile(text) {
 
 /** Returns the text of each part by its name, and esbuild's metafiles. */
 async function buildParts() {
-  const [bcryptWorker, changesWorker, valueWorker] = await Promise.all([
+  const [bcryptWorker, indexWorker, valueWorker] = await Promise.all([
     buildThread('node-core/auth/bcrypt-worker.ts'),
-    buildThread('node-core/offline/changes-worker.ts'),
+    buildThread('node-core/offline/index-worker.ts'),
     buildThread('source/inspector/value/effects/worker.ts'),
   ]);
   const chunks = await build({
@@ -108,7 +108,7 @@ async function buildParts() {
     define: {
       ...settings.define,
       __ETCDSCOPE_BCRYPT_WORKER__: JSON.stringify(bcryptWorker.outputFiles[0].text),
-      __ETCDSCOPE_CHANGES_WORKER__: JSON.stringify(changesWorker.outputFiles[0].text),
+      __ETCDSCOPE_INDEX_WORKER__: JSON.stringify(indexWorker.outputFiles[0].text),
       __ETCDSCOPE_VALUE_WORKER__: JSON.stringify(valueWorker.outputFiles[0].text),
     },
     entryPoints: { cli: 'source/cli.ts', ...lateEntryPoints },
@@ -121,7 +121,7 @@ async function buildParts() {
   });
   return {
     parts: await makeParts(chunks),
-    metafiles: [bcryptWorker, changesWorker, valueWorker, chunks].map(({ metafile }) => metafile),
+    metafiles: [bcryptWorker, indexWorker, valueWorker, chunks].map(({ metafile }) => metafile),
   };
 }
 

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { ChangeTable } from '../../../node-core/mvcc/change-table.js';
 import { encodeKeyValue, encodeTombstone } from '../../../node-core/mvcc/key-value-encoding.js';
 import type { RevisionKey } from '../../../node-core/schema/revision-key.js';
+import { listPackedKeys } from './packed-lines.js';
 import { type SeededRandom, seededRandom, testSeed } from './seeded-random.js';
 
 interface Change extends RevisionKey {
@@ -43,30 +44,30 @@ function randomChanges(random: SeededRandom, count: number, keyOf: () => string)
     }
     const next = { version: (life?.version ?? 0) + 1, createRevision: life?.createRevision ?? main };
     lives.set(key, next);
-    return { main, sub, key, tombstone: false, lease: random.chance(20) ? 7n : 0n, ...next };
+    return {
+      main,
+      sub,
+      key,
+      tombstone: false,
+      lease: random.chance(20) ? random.pick([7n, -1n, 2n ** 63n - 1n]) : 0n,
+      ...next,
+    };
   });
 }
 
-/** Reads a table that got the second half of the changes from another one. One line for each key. */
-function readTable(changes: readonly Change[]): string[] {
-  const [table, other] = [new ChangeTable(), new ChangeTable()];
+/** Returns two tables that each got half of the changes from the other one, as those of two threads do. */
+function fillTables(changes: readonly Change[]) {
+  const [table, other] = [new ChangeTable(true), new ChangeTable(true)];
   for (const [i, change] of changes.entries()) {
     const key = Buffer.from(change.key, 'latin1');
     const fields = { ...change, key, modRevision: change.main, value: Buffer.from('a value') };
     const target = i < changes.length / 2 ? table : other;
     target.add(change, change.tombstone ? encodeTombstone(key) : encodeKeyValue(fields));
   }
-  table.absorb(other.contents);
-  const lines: string[] = [];
-  table.forEachKey((bytes, start, end, record, lease) => {
-    const history: string[] = [];
-    record.forEachChange(0, Number.POSITIVE_INFINITY, (main, sub, tombstone) => {
-      history.push(`${main}.${sub}${tombstone ? 't' : ''}`);
-    });
-    const key = Buffer.from(bytes.subarray(start, end)).toString('hex');
-    lines.push(`${key} ${history.join(' ')} version ${record.version} lease ${lease}`);
-  });
-  return lines;
+  const firstHalf = structuredClone(table.contents);
+  table.absorb(structuredClone(other.contents));
+  other.absorb(firstHalf);
+  return { table, other };
 }
 
 function expectedLines(changes: readonly Change[]): string[] {
@@ -98,7 +99,10 @@ for (const [what, keyOf] of [
         .map((change) => ({ change, at: random.below(1_000_000) }))
         .sort((one, other) => one.at - other.at)
         .map(({ change }) => change);
-      assert.deepEqual(readTable(shuffled), expectedLines(changes));
+      const { table, other } = fillTables(shuffled);
+      const expected = expectedLines(changes);
+      assert.deepEqual(listPackedKeys(table.pack()), expected);
+      assert.deepEqual([table.pack('lower'), other.pack('upper')].flatMap(listPackedKeys), expected);
     }
   });
 }

@@ -3,12 +3,12 @@ import { open } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { CorruptDatabaseError } from '../../../node-core/bbolt/errors.js';
 import { encodeMetaPage, pageFlag, readMeta, readPageHeader } from '../../../node-core/bbolt/format.js';
-import type { ChangeTable } from '../../../node-core/mvcc/change-table.js';
 import { readChanges } from '../../../node-core/mvcc/restore.js';
 import { openDatabase } from '../../../node-core/offline/database-file.js';
 import { FileBackend } from '../../../node-core/offline/file-backend.js';
-import { readAllChanges } from '../../../node-core/offline/read-changes.js';
+import { readIndex } from '../../../node-core/offline/read-index.js';
 import { fileOf, sampleDatabase } from '../../archive/snapshots.js';
+import { listPackedKeys } from '../mvcc/packed-lines.js';
 
 const pageBytes = 4096;
 const largeBytes = 120e6;
@@ -27,18 +27,9 @@ async function openLarge(t: TestContext, bytes: Buffer) {
   return { descriptor: file.fd, database: openDatabase(file.fd) };
 }
 
-function listKeys(changes: ChangeTable): string[] {
-  const lines: string[] = [];
-  changes.forEachKey((bytes, start, end, { main, version, older }) => {
-    const key = Buffer.from(bytes.subarray(start, end)).toString();
-    lines.push(`${key} ${main} ${version} ${String(older)}`);
-  });
-  return lines;
-}
-
-test('two threads read the changes of a large file that one would read', async (t) => {
+test('two threads make the index of a large file that one would make', async (t) => {
   const { descriptor, database } = await openLarge(t, await sampleDatabase());
-  const expected = listKeys(readChanges(new FileBackend({ database })));
+  const expected = listPackedKeys(readChanges(new FileBackend({ database })).pack());
   assert.equal(expected.length, 500);
   let bytesHere = 0;
   const { read } = database;
@@ -49,9 +40,9 @@ test('two threads read the changes of a large file that one would read', async (
   readChanges(new FileBackend({ database }));
   const bytesAlone = bytesHere;
   bytesHere = 0;
-  const changes = await readAllChanges(descriptor, database, () => undefined);
-  assert.equal(changes.newestRevision, 701);
-  assert.deepEqual(listKeys(changes), expected);
+  const index = await readIndex(descriptor, database, () => undefined);
+  assert.equal(index.newestRevision, 701);
+  assert.deepEqual(listPackedKeys(index), expected);
   assert.ok(bytesHere < 0.8 * bytesAlone, `this thread read ${bytesHere} of ${bytesAlone} bytes`);
 });
 
@@ -67,7 +58,7 @@ test('damage is found in the half of either thread', async (t) => {
     damaged.fill(0xff, leaf * pageBytes, (leaf + 1) * pageBytes);
     const { descriptor, database } = await openLarge(t, damaged);
     await assert.rejects(
-      readAllChanges(descriptor, database, () => undefined),
+      readIndex(descriptor, database, () => undefined),
       CorruptDatabaseError,
     );
   }
