@@ -16,6 +16,8 @@ const blockLength = 2 ** 17;
 const blockBits = Math.log2(blockLength);
 const indexMask = blockLength - 1;
 const blocksMax = 2 ** 32 / blockLength;
+/** Numbers after the last change of a block. The sort reads a few bytes past the end of a key. */
+const spareLength = 2;
 const samplesInBlock = 16;
 
 /** Bytes of keys that are compared or copied at once. Each key has room up to the end of its last word. */
@@ -76,8 +78,9 @@ export class ChangeBlocks {
 
   /** Adds the blocks of other changes. */
   absorb(blocks: readonly Block[]): void {
-    for (const block of blocks) {
-      this.#addBlock(block);
+    for (const { bytes, used } of blocks) {
+      // V8 gives objects from another thread a shape of their own, which slows down each access.
+      this.#addBlock(createBlock(bytes.buffer, used));
     }
   }
 
@@ -91,7 +94,7 @@ export class ChangeBlocks {
 
   /** Returns the length of a key. */
   keyBytes(place: number): number {
-    return this.blockOf(place).view.getInt32(startOfKey(place) - numberBytes, true);
+    return keyBytesAt(this.blockOf(place).view, startOfKey(place));
   }
 
   /** Returns 0 for a change without a lease. */
@@ -105,7 +108,12 @@ export class ChangeBlocks {
 
   isSameKey(one: number, other: number): boolean {
     const length = this.keyBytes(one);
-    return this.keyBytes(other) === length && this.countShared(one, other, 0) === length;
+    // Neighbours begin alike, so their ends are compared first.
+    return (
+      this.keyBytes(other) === length &&
+      this.countShared(one, other, Math.max(0, length - wordBytes)) === length &&
+      this.countShared(one, other, 0) === length
+    );
   }
 
   /** Lists the places of the changes that are wanted. @param count of all changes */
@@ -140,7 +148,7 @@ export class ChangeBlocks {
     const { view: otherView } = this.blockOf(other);
     const start = startOfKey(one);
     const otherStart = startOfKey(other);
-    const most = Math.min(this.keyBytes(one), this.keyBytes(other));
+    const most = Math.min(keyBytesAt(view, start), keyBytesAt(otherView, otherStart));
     for (let at = known & -wordBytes; at < most; at += wordBytes) {
       const differingBits = view.getInt32(start + at) ^ otherView.getInt32(otherStart + at);
       if (differingBits !== 0) {
@@ -150,13 +158,8 @@ export class ChangeBlocks {
     return most;
   }
 
-  /** Compares by key, and then by revision. */
-  compare(one: number, other: number, known: number): number {
-    return this.compareKeys(one, other, known) || this.compareRevisions(one, other);
-  }
-
-  compareKeys(one: number, other: number, known: number): number {
-    const shared = this.countShared(one, other, known);
+  compareKeys(one: number, other: number): number {
+    const shared = this.countShared(one, other, 0);
     const left = this.keyBytes(one) - shared;
     const otherLeft = this.keyBytes(other) - shared;
     return left > 0 && otherLeft > 0
@@ -199,10 +202,10 @@ export class ChangeBlocks {
   /** Returns a block with room for a change. One that is longer than a block gets a longer block for itself. */
   #findRoom(length: number): Block {
     const last = this.#blocks.at(-1);
-    if (last !== undefined && last.used + length <= last.numbers.length) {
+    if (last !== undefined && last.used + length <= blockLength) {
       return last;
     }
-    const bytes = Math.max(blockLength, length) * numberBytes;
+    const bytes = (Math.max(blockLength, length) + spareLength) * numberBytes;
     const block = createBlock(this.#isShared ? new SharedArrayBuffer(bytes) : new ArrayBuffer(bytes));
     this.#addBlock(block);
     return block;
@@ -216,12 +219,12 @@ export class ChangeBlocks {
   }
 }
 
-function createBlock(memory: ArrayBufferLike): Block {
+function createBlock(memory: ArrayBufferLike, used = 0): Block {
   return {
     numbers: new Float64Array(memory),
     bytes: new Uint8Array(memory),
     view: new DataView(memory),
-    used: 0,
+    used,
   };
 }
 
@@ -232,6 +235,9 @@ const lengthWithKey = (keyBytes: number): number => headLength + ((keyBytes + nu
 
 /** Returns the index of the first byte of a key in its block. */
 export const startOfKey = (place: number): number => ((place & indexMask) + headLength) * numberBytes;
+
+/** Returns the length of the key that begins at `start`. */
+export const keyBytesAt = (view: DataView, start: number): number => view.getInt32(start - numberBytes, true);
 
 /** Does the same as `set` with `subarray`, but faster for short keys. */
 function copyBytes(source: Uint8Array, from: number, to: number, target: DataView, at: number): void {

@@ -1,12 +1,10 @@
 /** Sorts changes by key and revision, a few bytes of the keys at a time. */
 
-import { type ChangeBlocks, numberBytes, startOfKey } from './change-blocks.js';
+import { type ChangeBlocks, keyBytesAt, numberBytes, startOfKey } from './change-blocks.js';
 import { DigitOrder } from './digit-order.js';
 
 /** Bytes of a key that are sorted at once. */
 const digitBytes = 3;
-/** A part with so few changes is sorted faster by comparing its keys. */
-const fewChanges = 16;
 /** So many changes fit into the processor's nearest cache. */
 const batchLength = 128;
 
@@ -27,17 +25,13 @@ export class ChangeSorter {
   /** @param onSorted gets the parts of the places in order, each with all changes of its keys */
   sort(places: Uint32Array, onSorted: (from: number, to: number) => void): void {
     const order = new DigitOrder(places);
-    const parts: Part[] = [{ from: 0, to: places.length, depth: 0 }];
+    const parts: Part[] = places.length === 0 ? [] : [{ from: 0, to: places.length, depth: 0 }];
     let visited = 0;
     for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
       // The changes before this part are sorted. A visit now finds many of them in the processor's cache.
       onSorted(visited, part.from);
       visited = part.from;
-      if (part.to - part.from > fewChanges) {
-        this.#sortByDigit(order, part, parts);
-      } else {
-        this.#sortFew(places, part);
-      }
+      this.#sortByDigit(order, part, parts);
     }
     onSorted(visited, places.length);
   }
@@ -81,8 +75,9 @@ export class ChangeSorter {
       rightFrom = sharedHere < shared ? at : rightFrom;
       shared = sharedHere;
       this.#readDigitsAt(order, at, batch.to, shared);
+      // The last batch corrects them. After the loop, this call would make V8 drop the loop's optimized code each time.
+      this.#readDigitsAt(order, from, batch.to === to ? rightFrom : from, shared);
     }
-    this.#readDigitsAt(order, from, rightFrom, shared);
     return shared;
   }
 
@@ -107,14 +102,11 @@ export class ChangeSorter {
 
   /** Returns the next bytes of a key and their number, so that a key comes before its continuations. */
   #digitAt(place: number, depth: number): number {
-    const { bytes } = this.#changes.blockOf(place);
-    const at = startOfKey(place) + depth;
-    const count = Math.min(digitBytes, this.#changes.keyBytes(place) - depth);
-    let digit = 0;
-    for (let i = 0; i < digitBytes; i += 1) {
-      digit = (digit << 8) | (i < count ? (bytes[at + i] ?? 0) : 0);
-    }
-    return ((digit << 8) | count) >>> 0;
+    const { view } = this.#changes.blockOf(place);
+    const start = startOfKey(place);
+    const count = Math.min(digitBytes, keyBytesAt(view, start) - depth);
+    const mask = ~(-1 >>> (8 * count));
+    return (view.getInt32(start + depth) & mask) | count;
   }
 
   /** Counts the first bytes that all keys of a part have in common with `first`, up to `most`. */
@@ -124,18 +116,6 @@ export class ChangeSorter {
       shared = Math.min(shared, this.#changes.countShared(first, places[i] ?? 0, depth));
     }
     return shared;
-  }
-
-  /** Sorts by insertion. */
-  #sortFew(places: Uint32Array, { from, to, depth }: Part): void {
-    for (let i = from + 1; i < to; i += 1) {
-      const place = places[i] ?? 0;
-      let at = i;
-      for (; at > from && this.#changes.compare(places[at - 1] ?? 0, place, depth) > 0; at -= 1) {
-        places[at] = places[at - 1] ?? 0;
-      }
-      places[at] = place;
-    }
   }
 }
 

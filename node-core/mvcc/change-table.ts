@@ -74,10 +74,10 @@ export class ChangeTable {
 
   #selectHalf(half: KeyHalf): (place: number) => boolean {
     const changes = this.#changes;
-    const sample = changes.samplePlaces().sort((one, other) => changes.compareKeys(one, other, 0));
+    const sample = changes.samplePlaces().sort((one, other) => changes.compareKeys(one, other));
     const middle = sample[sample.length >>> 1] ?? 0;
     const isLower = half === 'lower';
-    return (place) => changes.compareKeys(place, middle, 0) < 0 === isLower;
+    return (place) => changes.compareKeys(place, middle) < 0 === isLower;
   }
 
   #packKeys(places: Uint32Array, from: number, to: number, packer: ChunkPacker): void {

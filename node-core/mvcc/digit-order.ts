@@ -1,4 +1,6 @@
 const byteValues = 256;
+/** Fewer places are sorted faster by insertion than by counting. */
+const countedMin = 48;
 
 /**
  * A list of places, each with a 32-bit digit by which a part of the list can be sorted. The sort counts and does not
@@ -21,6 +23,10 @@ export class DigitOrder {
 
   /** Sorts the part `[from, to)` by its digits. */
   sort(from: number, to: number): void {
+    if (to - from < countedMin) {
+      this.#sortByInsertion(from, to);
+      return;
+    }
     const differingBits = this.#findDifferingBits(from, to);
     for (let shift = 0; shift < 32; shift += 8) {
       if (byteOf(differingBits, shift) !== 0) {
@@ -34,6 +40,21 @@ export class DigitOrder {
   }
 
   // Each loop has its own method. V8 compiles a long loop while it runs, and drops that code if more follows the loop.
+
+  #sortByInsertion(from: number, to: number): void {
+    const { places, digits } = this;
+    for (let i = from + 1; i < to; i += 1) {
+      const place = places[i] ?? 0;
+      const digit = digits[i] ?? 0;
+      let at = i;
+      for (; at > from && (digits[at - 1] ?? 0) > digit; at -= 1) {
+        places[at] = places[at - 1] ?? 0;
+        digits[at] = digits[at - 1] ?? 0;
+      }
+      places[at] = place;
+      digits[at] = digit;
+    }
+  }
 
   #findDifferingBits(from: number, to: number): number {
     const first = this.digits[from] ?? 0;

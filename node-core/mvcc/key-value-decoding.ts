@@ -4,6 +4,8 @@ import type { StoredKeyValue } from './types.js';
 
 /** The lowest first byte of a varint that has more than one. */
 const longVarint = 0x80;
+/** The bits of so many bytes fit into a small integer. */
+const shortBytesMax = 4;
 const wireVarint = 0;
 const wireBytes = 2;
 
@@ -65,7 +67,7 @@ class EncodedKeyValue implements StoredKeyValue {
 
 /** Decodes the bytes `[start, end)`. @throws DamagedStoreError when they are not an encoded KeyValue */
 export function decodeHead(bytes: Uint8Array, start = 0, end = bytes.length): KeyValueHead {
-  const reader = new FieldReader(bytes, start, end);
+  reader.begin(bytes, start, end);
   let keyStart = 0;
   let keyEnd = 0;
   let createRevision = 0;
@@ -104,7 +106,7 @@ export function decodeHead(bytes: Uint8Array, start = 0, end = bytes.length): Ke
  * @throws DamagedStoreError when the bytes are not an encoded KeyValue
  */
 export function findValue(bytes: Uint8Array, length: number): readonly [start: number, end: number] {
-  const reader = new FieldReader(bytes, 0, length);
+  reader.begin(bytes, 0, length);
   while (!reader.atEnd) {
     const start = reader.position;
     const tag = reader.number();
@@ -117,15 +119,15 @@ export function findValue(bytes: Uint8Array, length: number): readonly [start: n
 }
 
 class FieldReader {
-  readonly #bytes: Uint8Array;
-  readonly #start: number;
-  readonly #end: number;
-  #position: number;
+  #bytes: Uint8Array = new Uint8Array(0);
+  #start = 0;
+  #end = 0;
+  #position = 0;
   /** The two halves of the last varint. */
   #low = 0;
   #high = 0;
 
-  constructor(bytes: Uint8Array, start: number, end: number) {
+  begin(bytes: Uint8Array, start: number, end: number): void {
     this.#bytes = bytes;
     this.#start = start;
     this.#end = end;
@@ -142,11 +144,17 @@ class FieldReader {
 
   /** Reads a number that is not negative. It is exact up to 2^53. */
   number(): number {
-    // Tags and versions take one byte, and a start reads several of them for each change.
-    const first = this.#bytes[this.#position] ?? longVarint;
-    if (first < longVarint && this.#position < this.#end) {
-      this.#position += 1;
-      return first;
+    // Nearly all numbers have few bytes, and a start reads ten of them for each change.
+    const bytes = this.#bytes;
+    const stop = Math.min(this.#end, this.#position + shortBytesMax);
+    let value = 0;
+    for (let at = this.#position, shift = 0; at < stop; at += 1, shift += 7) {
+      const byte = bytes[at] ?? longVarint;
+      value |= (byte & 0x7f) << shift;
+      if (byte < longVarint) {
+        this.#position = at + 1;
+        return value;
+      }
     }
     this.#readVarint();
     return (this.#high >>> 0) * 4_294_967_296 + (this.#low >>> 0);
@@ -215,3 +223,6 @@ class FieldReader {
     return byte ?? 0;
   }
 }
+
+/** One for all calls. V8 drops the optimized code of a class whenever a collection finds no object of it. */
+const reader = new FieldReader();

@@ -93,7 +93,7 @@ for (const [what, keyOf] of [
 ] as const satisfies readonly (readonly [string, (random: SeededRandom) => string])[]) {
   test(`changes in any order come out by key and revision: ${what} (TEST_SEED=${seed})`, () => {
     const random = seededRandom(seed);
-    for (const count of what.includes('megabyte') ? [20] : [0, 1, 12, 17, 3_000]) {
+    for (const count of what.includes('megabyte') ? [20] : [0, 1, 12, 50, 3_000]) {
       const changes = randomChanges(random, count, () => keyOf(random));
       const shuffled = changes
         .map((change) => ({ change, at: random.below(1_000_000) }))
