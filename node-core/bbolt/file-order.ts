@@ -18,11 +18,22 @@ export interface FileOrderScan {
   readonly visit: VisitEntry;
   /** Gets the share of the pages that was read, from 0 to 1. */
   readonly onProgress: (share: number) => void;
-  /** Visits only the entries in this half of the pages. Another thread reads the other one. */
-  readonly half?: Half | undefined;
+  readonly takeStripe: TakeStripe;
 }
 
-export type Half = 'first' | 'second';
+/**
+ * Returns the number of the next stripe of leaves to read, counted from 0. Scans that share one counter visit each entry
+ * once, and end at about the same time.
+ */
+export type TakeStripe = () => number;
+
+const stripes = 100;
+
+/** Counts the stripes in the first four bytes of the memory, which threads may share. */
+export function countStripes(memory: ArrayBufferLike = new ArrayBuffer(4)): TakeStripe {
+  const counter = new Int32Array(memory);
+  return () => Atomics.add(counter, 0, 1);
+}
 
 /**
  * Visits all entries of a bucket, in the order of their pages in the file. In the file of an etcd that has worked for a
@@ -42,28 +53,31 @@ export function scanInFileOrder(scan: FileOrderScan): void {
 /** Visits the entries of a level of leaves. @returns the next level, if this one has branches */
 function readLevel(scan: FileOrderScan, level: Level): Level | undefined {
   const branches: Page[] = [];
-  let leaves = 0;
   const hasLeaves = isLeaf(scan, level.ids[0] ?? 0);
-  const order = orderPages(level.ids, hasLeaves ? scan.half : undefined);
-  // Branches are a hundredth of the pages, so they are no part of the progress.
-  readPages(
-    hasLeaves ? scan : { ...scan, onProgress: () => undefined },
-    level.ids.length,
-    order,
-    (page, place) => {
-      level.requireOrder(page, place);
-      if (page.isLeaf) {
-        page.visitEntries(scan.visit);
-        leaves += 1;
-      } else {
-        branches[place] = page.copy();
-      }
-    },
-  );
-  if (leaves > 0 && leaves < order.length) {
-    throw new CorruptDatabaseError(scan.root, 'the tree below it has leaves on different levels');
+  const order = orderPages(level.ids, scan.meta);
+  const room = new Uint8Array(runBytesMax);
+  const use = (page: Page, place: number): void => {
+    if (page.isLeaf !== hasLeaves) {
+      throw new CorruptDatabaseError(scan.root, 'the tree below it has leaves on different levels');
+    }
+    level.requireOrder(page, place);
+    if (hasLeaves) {
+      page.visitEntries(scan.visit);
+    } else {
+      branches[place] = page.copy();
+    }
+  };
+  if (!hasLeaves) {
+    // Branches are a hundredth of the pages, so each thread reads them all, and they are no part of the progress.
+    readPages(scan, level.ids, order, room, use);
+    return Level.below(branches, scan.meta);
   }
-  return leaves > 0 || order.length === 0 ? undefined : Level.below(branches, scan.meta);
+  const length = Math.ceil(order.length / stripes);
+  for (let from = scan.takeStripe() * length; from < order.length; from = scan.takeStripe() * length) {
+    scan.onProgress(from / order.length);
+    readPages(scan, level.ids, order.subarray(from, from + length), room, use);
+  }
+  return undefined;
 }
 
 const isLeaf = ({ read, meta }: FileOrderScan, id: number): boolean =>
@@ -109,21 +123,24 @@ class Level {
     return level;
   }
 
-  /** @throws CorruptDatabaseError if the keys of a page are not in order, or belong on other pages */
+  /**
+   * Checks that the keys of a page are between two keys of the level above, which shows that those are in order, too.
+   * @throws CorruptDatabaseError
+   */
   requireOrder(page: Page, place: number): void {
-    if (page.count === 0) {
+    const parent = this.#parents[this.#parentOf[place] ?? 0];
+    const element = this.#elementOf[place] ?? 0;
+    if (parent === undefined) {
       return;
     }
-    const parent = this.#parents[this.#parentOf[place] ?? 0];
-    if (parent !== undefined && parent.compareKey(this.#elementOf[place] ?? 0, page, 0) > 0) {
+    const isEmpty = page.count === 0;
+    if (!isEmpty && parent.compareKey(element, page, 0) > 0) {
       throw new CorruptDatabaseError(page.id, 'its first key belongs on the previous page');
     }
-    // A leaf checks the order of its keys when they are visited.
-    for (let index = 1; !page.isLeaf && index < page.count; index += 1) {
-      page.requireGreater(index);
-    }
     const next = place + 1 < this.ids.length ? this.#parents[this.#parentOf[place + 1] ?? 0] : undefined;
-    if (next !== undefined && page.compareKey(page.count - 1, next, this.#elementOf[place + 1] ?? 0) >= 0) {
+    const last = isEmpty ? parent : page;
+    const lastIndex = isEmpty ? element : page.count - 1;
+    if (next !== undefined && last.compareKey(lastIndex, next, this.#elementOf[place + 1] ?? 0) >= 0) {
       throw new CorruptDatabaseError(page.id, 'its last key belongs on the next page');
     }
   }
@@ -134,37 +151,48 @@ const runBytesMax = 256 << 10;
 /** Reading this many bytes in vain takes less time than another read. */
 const gapBytesMax = 64 << 10;
 
-/**
- * Returns the pages in the order of the file, each as its id times the number of all pages, plus its place. Single
- * numbers sort faster than pairs. They are exact up to 2^26 pages, which are 256 GiB.
- */
-function orderPages(ids: Float64Array, half: Half | undefined): Float64Array {
-  const order = ids.map((id, place) => id * ids.length + place).sort();
-  const middle = order.length >>> 1;
-  return order.subarray(half === 'second' ? middle : 0, half === 'first' ? middle : order.length);
+/** Returns for each page of the file its place in the level plus 1, or 0 if it is not in the level. */
+function placePages(ids: Float64Array, meta: Meta): Int32Array {
+  const places = new Int32Array(meta.highWater);
+  for (let place = 0; place < ids.length; place += 1) {
+    const id = ids[place] ?? 0;
+    requireInFile(meta, id);
+    if (places[id] !== 0) {
+      throw new CorruptDatabaseError(id, 'it is in the tree twice');
+    }
+    places[id] = place + 1;
+  }
+  return places;
 }
 
-/**
- * Reads the pages of a level. A page is valid until `use` returns.
- * @param count of all pages of the level, by which `order` was made
- */
+/** Returns the places of a level's pages in the order of the file. */
+function orderPages(ids: Float64Array, meta: Meta): Int32Array {
+  const places = placePages(ids, meta);
+  const order = new Int32Array(ids.length);
+  for (let id = 0, length = 0; length < order.length; id += 1) {
+    const place = (places[id] ?? 0) - 1;
+    order[length] = place;
+    length += Number(place >= 0);
+  }
+  return order;
+}
+
+/** Reads pages of a level into `room`. A page is valid until `use` returns. */
 function readPages(
-  { read, meta, onProgress }: FileOrderScan,
-  count: number,
-  order: Float64Array,
+  { read, meta }: FileOrderScan,
+  ids: Float64Array,
+  order: Int32Array,
+  room: Uint8Array,
   use: (page: Page, place: number) => void,
 ): void {
   const { pageBytes } = meta;
-  const idAt = (at: number): number => Math.floor((order[at] ?? 0) / count);
-  const room = new Uint8Array(runBytesMax);
+  const idAt = (at: number): number => ids[order[at] ?? 0] ?? 0;
   let run: Uint8Array = room.subarray(0, 0);
   let runStart = 0;
   for (let at = 0; at < order.length; at += 1) {
     const id = idAt(at);
-    requireInFile(meta, id);
     const offset = id * pageBytes;
     if (offset + pageBytes > runStart + run.length) {
-      onProgress(at / order.length);
       runStart = offset;
       run = read(offset, findRunLength(idAt, at, order.length, pageBytes), room);
     }
@@ -174,9 +202,12 @@ function readPages(
     let whole = first;
     if (length > pageBytes) {
       const isInRun = start + length <= run.length;
-      whole = isInRun ? run.subarray(start, start + length) : requireWhole(id, length, read(offset, length));
+      // A Buffer among the plain arrays would slow down the code for all pages.
+      whole = isInRun
+        ? run.subarray(start, start + length)
+        : requireWhole(id, length, read(offset, length, new Uint8Array(length)));
     }
-    use(new Page(whole, id), (order[at] ?? 0) - id * count);
+    use(new Page(whole, id), order[at] ?? 0);
   }
 }
 

@@ -1,6 +1,6 @@
 import { BlockCache, pageWithin } from './block-cache.js';
 import type { DatabaseEntry } from './entry.js';
-import { type Half, type ReadNow, scanInFileOrder } from './file-order.js';
+import { countStripes, type ReadNow, scanInFileOrder } from './file-order.js';
 import type { Meta } from './format.js';
 import type { VisitEntry } from './page.js';
 import { countFreePages, readNewestMeta } from './pages.js';
@@ -64,13 +64,13 @@ export class SyncBucket {
   /**
    * Visits all entries as fast as possible, in no particular order.
    * @param onProgress gets the share of the bucket that was read, from 0 to 1
-   * @param half visits only the entries in this half of the pages
+   * @param takeStripe shared with scans that visit the other entries
    */
-  scan(visit: VisitEntry, onProgress: (share: number) => void, half?: Half): void {
+  scan(visit: VisitEntry, onProgress: (share: number) => void, takeStripe = countStripes()): void {
     const root = this.#root;
     if (typeof root === 'number') {
-      scanInFileOrder({ read: this.#database.read, meta: this.#meta, root, visit, onProgress, half });
-    } else if (half !== 'first') {
+      scanInFileOrder({ read: this.#database.read, meta: this.#meta, root, visit, onProgress, takeStripe });
+    } else if (takeStripe() === 0) {
       root.visitEntries(visit);
     }
   }

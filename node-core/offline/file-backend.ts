@@ -12,7 +12,7 @@ import {
   type VisitEntry,
 } from '../backend/types.js';
 import { type BufferedBucket, type BufferedValue, WriteBuffer } from '../backend/write-buffer.js';
-import type { Half } from '../bbolt/file-order.js';
+import type { TakeStripe } from '../bbolt/file-order.js';
 import type { SyncBucket, SyncDatabase } from '../bbolt/sync-reader.js';
 import type { BucketName } from '../schema/buckets.js';
 import { fromBytes } from '../schema/byte-string.js';
@@ -25,8 +25,8 @@ export interface FileBackendOptions {
   readonly database: SyncDatabase | undefined;
   /** Gets the share of the bucket `key` that a scan has read, from 0 to 1. */
   readonly onProgress?: (share: number) => void;
-  /** Scans only this half of a file. Another thread reads the other one. */
-  readonly half?: Half;
+  /** Divides a scan between threads. */
+  readonly takeStripe?: TakeStripe;
   /** Scans in the order of revisions. That takes longer, and shows where the first damage is. */
   readonly inOrder?: boolean;
   /** Leaves out all changes from this revision on, because the file is damaged there. Needs `inOrder`. */
@@ -180,7 +180,7 @@ export class FileBackend implements Backend {
         visit(key, value);
       },
       onProgress,
-      this.#options.half,
+      this.#options.takeStripe,
     );
   }
 

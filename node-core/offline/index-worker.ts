@@ -1,16 +1,25 @@
-/** The program of the second thread of `readIndex`. It gets the descriptor of the file. */
+/** The program of the second thread of `readIndex`. */
 
 import { parentPort, workerData } from 'node:worker_threads';
+import { countStripes } from '../bbolt/file-order.js';
 import type { TableContents } from '../mvcc/change-table.js';
 import { readChanges } from '../mvcc/restore.js';
 import { openDatabase } from './database-file.js';
 import { FileBackend } from './file-backend.js';
 
-const database = openDatabase(workerData);
-const changes = readChanges(new FileBackend({ database, half: 'second' }), { isShared: true });
+export interface IndexWork {
+  /** Of the open file. */
+  readonly descriptor: number;
+  /** The memory for `countStripes`. */
+  readonly counter: SharedArrayBuffer;
+}
+
+const { descriptor, counter }: IndexWork = workerData;
+const backend = new FileBackend({ database: openDatabase(descriptor), takeStripe: countStripes(counter) });
+const changes = readChanges(backend, { isShared: true });
 parentPort?.postMessage(changes.contents);
-parentPort?.once('message', (firstHalf: TableContents) => {
-  changes.absorb(firstHalf);
+parentPort?.once('message', (others: TableContents) => {
+  changes.absorb(others);
   const upper = changes.pack('upper');
   parentPort?.postMessage(
     upper,

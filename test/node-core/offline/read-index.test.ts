@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { open } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { CorruptDatabaseError } from '../../../node-core/bbolt/errors.js';
+import { countStripes } from '../../../node-core/bbolt/file-order.js';
 import { encodeMetaPage, pageFlag, readMeta, readPageHeader } from '../../../node-core/bbolt/format.js';
+import type { TableContents } from '../../../node-core/mvcc/change-table.js';
 import { readChanges } from '../../../node-core/mvcc/restore.js';
 import { openDatabase } from '../../../node-core/offline/database-file.js';
 import { FileBackend } from '../../../node-core/offline/file-backend.js';
@@ -27,6 +29,12 @@ async function openLarge(t: TestContext, bytes: Buffer) {
   return { descriptor: file.fd, database: openDatabase(file.fd) };
 }
 
+const findPages = (file: Buffer, flags: number) =>
+  Array.from({ length: file.length / pageBytes }, (_, id) => id).filter((id) => {
+    const header = readPageHeader(file.subarray(id * pageBytes));
+    return header.id === id && header.flags === flags && header.count > 10;
+  });
+
 test('two threads make the index of a large file that one would make', async (t) => {
   const { descriptor, database } = await openLarge(t, await sampleDatabase());
   const expected = listPackedKeys(readChanges(new FileBackend({ database })).pack());
@@ -43,15 +51,48 @@ test('two threads make the index of a large file that one would make', async (t)
   const index = await readIndex(descriptor, database, () => undefined);
   assert.equal(index.newestRevision, 701);
   assert.deepEqual(listPackedKeys(index), expected);
-  assert.ok(bytesHere < 0.8 * bytesAlone, `this thread read ${bytesHere} of ${bytesAlone} bytes`);
+  assert.ok(bytesHere <= bytesAlone, 'the second thread failed, and this one read the file again');
 });
 
-test('damage is found in the half of either thread', async (t) => {
+test('scans with one counter read each change once', async (t) => {
+  const { database } = await openLarge(t, await sampleDatabase());
+  const takeStripe = countStripes();
+  let others: TableContents | undefined;
+  const onProgress = (share: number) => {
+    others ??= share > 0.3 ? readChanges(new FileBackend({ database, takeStripe })).contents : undefined;
+  };
+  const changes = readChanges(new FileBackend({ database, takeStripe, onProgress }));
+  assert.ok(others !== undefined && others.length > 0 && changes.contents.length > 0);
+  changes.absorb(others);
+  assert.deepEqual(
+    listPackedKeys(changes.pack()),
+    listPackedKeys(readChanges(new FileBackend({ database })).pack()),
+  );
+});
+
+test('one thread makes the index if the second one fails', async (t) => {
+  const { database } = await openLarge(t, await sampleDatabase());
+  assert.equal(listPackedKeys(await readIndex(-1, database, () => undefined)).length, 500);
+});
+
+test('a branch with a key out of order, or with a child twice, is damage', async (t) => {
   const sound = await sampleDatabase();
-  const leaves = Array.from({ length: sound.length / pageBytes }, (_, id) => id).filter((id) => {
-    const header = readPageHeader(sound.subarray(id * pageBytes));
-    return header.id === id && header.flags === pageFlag.leaf && header.count > 10;
-  });
+  const [branch = 0] = findPages(sound, pageFlag.branch);
+  const elementAt = (index: number) => branch * pageBytes + 16 + 16 * index;
+  const keyAt = (index: number) => elementAt(index) + sound.readUint32LE(elementAt(index));
+  for (const [to, from] of [
+    [keyAt(3), keyAt(5)],
+    [keyAt(3), keyAt(1)],
+    [elementAt(3) + 8, elementAt(4) + 8],
+  ] as const) {
+    const { database } = await openLarge(t, Buffer.from(sound).copyWithin(to, from, from + 8));
+    assert.throws(() => readChanges(new FileBackend({ database })), CorruptDatabaseError);
+  }
+});
+
+test('damage is found at both ends of a large file', async (t) => {
+  const sound = await sampleDatabase();
+  const leaves = findPages(sound, pageFlag.leaf);
   for (const leaf of [leaves[2], leaves.at(-4)]) {
     assert.ok(leaf !== undefined);
     const damaged = Buffer.from(sound);
