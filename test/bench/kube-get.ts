@@ -7,6 +7,7 @@ import { readPages } from '../../source/commands/kube/read-objects.js';
 import { localConnection } from '../../source/commands/shared/connection.js';
 import { KindCatalog } from '../../source/objects/catalog.js';
 import { EtcdObjects } from '../../source/objects/etcd-objects.js';
+import type { ObjectKind } from '../../source/objects/kind.js';
 import { tableOf } from '../../source/objects/tables/table.js';
 import { bundle } from '../support/bundle.js';
 import { findEtcd } from '../support/etcd-binaries.js';
@@ -17,6 +18,8 @@ import { encodeNode, nodeNameOf } from './support/stored-nodes.js';
 import { encodePod, podNameOf, podNamespaceOf } from './support/stored-pods.js';
 
 const rounds = 9;
+/** Both sides take so many turns, each of `rounds` reads. */
+const turns = 3;
 const putsInTxn = 120;
 /** `ETCDSCOPE_BENCH_PODS` sets another size for the memory. */
 const manyPods = Number(process.env['ETCDSCOPE_BENCH_PODS'] ?? '250000');
@@ -90,31 +93,23 @@ async function compareRows(name: string, client: EtcdClient, report: Report): Pr
   if (kind === undefined) {
     throw new Error(`no kind ${name}`);
   }
-  const table = tableOf(kind);
   const source = new EtcdObjects(client, '/registry/');
   const directory = `/registry/${kind.directory}`;
   const plainMs: number[] = [];
   const firstMs: number[] = [];
   const allMs: number[] = [];
-  for (let round = 0; round < rounds; round += 1) {
-    const plainStart = performance.now();
-    const rangeEnd = Buffer.from(directory.replace(/\/$/u, '0'));
-    await client.kv.range({ key: Buffer.from(directory), rangeEnd, serializable: true });
-    plainMs.push(performance.now() - plainStart);
-    const start = performance.now();
-    let rows = 0;
-    const signal = new AbortController().signal;
-    for await (const { objects } of readPages(source, { kind }, table.narrowSelection, [], signal)) {
-      for (const { object } of objects) {
-        rows += object === undefined ? 0 : Math.min(1, table.cells(object.tree, Date.now()).length);
-      }
-      if (firstMs.length === round) {
-        firstMs.push(performance.now() - start);
-      }
+  const rangeEnd = Buffer.from(directory.replace(/\/$/u, '0'));
+  // The garbage of a read is collected during the next one. With single turns, the rows would pay for both sides.
+  for (let turn = 0; turn < turns; turn += 1) {
+    for (let round = 0; round < rounds; round += 1) {
+      const start = performance.now();
+      await client.kv.range({ key: Buffer.from(directory), rangeEnd, serializable: true });
+      plainMs.push(performance.now() - start);
     }
-    allMs.push(performance.now() - start);
-    if (rows < 1_000) {
-      throw new Error(`only ${rows} rows`);
+    for (let round = 0; round < rounds; round += 1) {
+      const { first, all } = await measureRows(source, kind);
+      firstMs.push(first);
+      allMs.push(all);
     }
   }
   const peer = { peer: median(plainMs), peerName: 'one read', unit: 'ms', better: 'less' } as const;
@@ -122,25 +117,46 @@ async function compareRows(name: string, client: EtcdClient, report: Report): Pr
   report({ what: `all rows of ${name}`, ours: median(allMs), ...peer, goal: { must: 2, aim: 1.5 } });
 }
 
-/** The whole commands, from their start to their end. */
+/** Returns the milliseconds until the first rows are made, and until all are. */
+async function measureRows(source: EtcdObjects, kind: ObjectKind) {
+  const table = tableOf(kind);
+  const start = performance.now();
+  const signal = new AbortController().signal;
+  let first: number | undefined;
+  let rows = 0;
+  for await (const { objects } of readPages(source, { kind }, table.narrowSelection, [], signal)) {
+    for (const { object } of objects) {
+      rows += object === undefined ? 0 : Math.min(1, table.cells(object.tree, Date.now()).length);
+    }
+    first ??= performance.now() - start;
+  }
+  if (first === undefined || rows < 1_000) {
+    throw new Error(`only ${rows} rows`);
+  }
+  return { first, all: performance.now() - start };
+}
+
+/** The whole commands, from their start to their end. V8 has optimized nothing when they begin. */
 async function compareCommands(endpoint: string, report: Report): Promise<void> {
   const { etcdctl = '' } = findEtcd('3.6') ?? {};
   const get = [bundle, 'kube', 'get', 'pods', '-A', `--endpoints=${endpoint}`];
   const plain = ['get', '--prefix', '/registry/pods/', `--endpoints=${endpoint}`];
-  const ours: number[] = [];
-  const theirs: number[] = [];
+  const rowsMs: number[] = [];
+  const plainMs: number[] = [];
+  const etcdctlMs: number[] = [];
   for (let round = 0; round < rounds; round += 1) {
-    theirs.push(await measureRun(etcdctl, plain));
-    ours.push(await measureRun(process.execPath, get));
+    etcdctlMs.push(await measureRun(etcdctl, plain));
+    plainMs.push(await measureRun(process.execPath, [bundle, ...plain]));
+    rowsMs.push(await measureRun(process.execPath, get));
   }
-  report({
+  const row = {
     what: 'etcdscope kube get pods -A',
-    ours: median(ours),
-    peer: median(theirs),
-    peerName: 'etcdctl get --prefix',
+    ours: median(rowsMs),
     unit: 'ms',
     better: 'less',
-  });
+  } as const;
+  report({ ...row, peer: median(plainMs), peerName: 'etcdscope get --prefix' });
+  report({ ...row, peer: median(etcdctlMs), peerName: 'etcdctl get --prefix' });
 }
 
 function measureRun(program: string, args: readonly string[]): Promise<number> {
