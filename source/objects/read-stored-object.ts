@@ -1,3 +1,4 @@
+import { preload } from '../bytes/preload.js';
 import { describeValue, type KubeObject, type KubeValue } from '../kube/describe.js';
 import { explainEncryption, explainUnreadable } from '../kube/explain-unreadable.js';
 import type { FieldSelection } from '../kube/field-selection.js';
@@ -26,6 +27,7 @@ export function readStoredObject(
   stored: StoredObject,
   selection?: FieldSelection,
 ): StoredReading {
+  preload(stored.value);
   const value = describeValue(stored.value, selection);
   if (value.kind === 'object') {
     return { object: value };
