@@ -155,10 +155,7 @@ class MessageDecoder implements SpecialContext {
       }
       putNulls(tree, fields, next, position);
       next = position + 1;
-      hasField =
-        field.shape === 'one' && field.scalar !== undefined
-          ? this.#takeScalar(tree, field, field.scalar, cursor, unknown)
-          : this.#takeOther(tree, field, cursor, unknown, outer);
+      hasField = this.#takeField(tree, field, cursor, unknown, outer);
     }
     putNulls(tree, fields, next, fields.length);
   }
@@ -192,10 +189,25 @@ class MessageDecoder implements SpecialContext {
   }
 
   /**
-   * Adds the field at which the cursor stands, and goes on to the next one. All occurrences of a field follow each
-   * other, and the last one counts.
+   * Adds the field at which the cursor stands, and goes on to the next one. All occurrences of a field follow each other.
    * @returns false if there is no next field
    */
+  #takeField(
+    tree: Map<string, KubeTree>,
+    field: FieldPlan,
+    cursor: FieldCursor,
+    unknown: WireField[] | undefined,
+    outer: string,
+  ): boolean {
+    if (field.shape === 'one' && field.scalar !== undefined) {
+      return this.#takeScalar(tree, field, field.scalar, cursor, unknown);
+    }
+    return field.shape === 'list' && field.scalar === undefined
+      ? this.#takeMessages(tree, field, cursor, unknown)
+      : this.#takeOther(tree, field, cursor, unknown, outer);
+  }
+
+  /** The last occurrence of a scalar counts. */
   #takeScalar(
     tree: Map<string, KubeTree>,
     field: FieldPlan,
@@ -218,7 +230,35 @@ class MessageDecoder implements SpecialContext {
     return hasField;
   }
 
-  /** Does the same for messages, lists and maps, whose content may come in several occurrences. */
+  /** Each occurrence is one message of a list. */
+  #takeMessages(
+    tree: Map<string, KubeTree>,
+    field: FieldPlan,
+    cursor: FieldCursor,
+    unknown: WireField[] | undefined,
+  ): boolean {
+    const items = [this.#decodeItem(field, 0, cursor)];
+    let hasField = cursor.next();
+    for (; hasField && cursor.number === field.number; hasField = cursor.next()) {
+      if (this.#fits(field, cursor)) {
+        items.push(this.#decodeItem(field, items.length, cursor));
+      } else {
+        unknown?.push(copyField(cursor));
+      }
+    }
+    tree.set(field.name, items);
+    return hasField;
+  }
+
+  #decodeItem(field: FieldPlan, index: number, { start, end }: Range): KubeTree {
+    this.#path.push(field.name, index);
+    const item = this.#decodePiece(field, start, end);
+    this.#path.pop();
+    this.#path.pop();
+    return item;
+  }
+
+  /** The occurrences of a message, a map or a list of scalars are joined. */
   #takeOther(
     tree: Map<string, KubeTree>,
     field: FieldPlan,
@@ -259,14 +299,10 @@ class MessageDecoder implements SpecialContext {
   }
 
   #value(field: FieldPlan, found: readonly WireField[]): KubeTree {
-    switch (field.shape) {
-      case 'map':
-        return this.#map(field, found);
-      case 'list':
-        return this.#list(field, found);
-      case 'one':
-        return this.#message(field, found);
+    if (field.shape === 'map') {
+      return this.#map(field, found);
     }
+    return field.scalar === undefined ? this.#message(field, found) : this.#scalars(field.scalar, found);
   }
 
   #message(field: FieldPlan, pieces: readonly Range[]): KubeTree {
@@ -275,17 +311,7 @@ class MessageDecoder implements SpecialContext {
       : field.rule(this, pieces);
   }
 
-  #list(field: FieldPlan, found: readonly WireField[]): KubeTree {
-    const { scalar } = field;
-    if (scalar === undefined) {
-      const items: KubeTree[] = [];
-      for (const item of found) {
-        this.#path.push(items.length);
-        items.push(this.#decodePiece(field, item.start, item.end));
-        this.#path.pop();
-      }
-      return items;
-    }
+  #scalars(scalar: ScalarType, found: readonly WireField[]): KubeTree {
     return found.flatMap((item) =>
       item.wireType === wireTypes[scalar] ? [this.#scalar(scalar, item)] : this.#packed(scalar, item),
     );

@@ -50,12 +50,13 @@ function objectOf(
   { tree, problems }: Decoded,
   { storedAs, isKnownKind }: Pick<KubeObject, 'storedAs' | 'isKnownKind'>,
 ): KubeObject {
+  const metadata = tree.get('metadata');
   return {
     kind: 'object',
     apiVersion,
     objectKind: kind,
-    namespace: textAt(tree, 'metadata', 'namespace'),
-    name: textAt(tree, 'metadata', 'name'),
+    namespace: textAt(metadata, 'namespace'),
+    name: textAt(metadata, 'name'),
     tree,
     problems,
     storedAs,

@@ -71,6 +71,9 @@ function isSameText(text: string, bytes: Buffer, start: number, end: number): bo
 
 /** Decodes UTF-8 as Go does for JSON: each byte that belongs to no character becomes one U+FFFD. */
 export function textOf(bytes: Buffer, { start, end }: Range): string {
+  if (start === end) {
+    return '';
+  }
   return end - start <= keptBytesMax ? shortText(bytes, start, end) : longText(bytes, start, end);
 }
 
