@@ -1,8 +1,9 @@
+import { isBeingDeleted } from '../kube/deletion.js';
 import type { KubeObject } from '../kube/describe.js';
 import { type Change, diffObjects, pathText } from '../kube/diff.js';
 import { type Facet, facetsOf } from '../kube/facets.js';
 import { isSecret, isSecretPlace } from '../kube/mask.js';
-import { isList, isMap, type KubeMap, type KubeTree, textAt } from '../kube/tree.js';
+import { isList, isMap, type KubeMap, type KubeTree } from '../kube/tree.js';
 import { findWriter } from '../kube/writer.js';
 import { summariseText } from './summarise-text.js';
 
@@ -129,8 +130,7 @@ function describeOtherChanges(
 }
 
 function describeDeletion(before: KubeMap, after: KubeMap): readonly string[] {
-  const [was, is] = [before, after].map((tree) => textAt(tree, 'metadata', 'deletionTimestamp') !== '');
-  return is === true && was === false ? ['being deleted'] : [];
+  return isBeingDeleted(after) && !isBeingDeleted(before) ? ['being deleted'] : [];
 }
 
 function describeUpdate(before: KubeObject, after: KubeObject): readonly string[] {

@@ -6,7 +6,7 @@ import { EtcdObjects, keysOf } from '../objects/etcd-objects.js';
 import { readCatalog } from '../objects/read-catalog.js';
 import type { LostPorts, LostScope } from './find-lost.js';
 import type { PresentPorts } from './present-objects.js';
-import { isBeingDeleted, namespaceKey } from './terminating.js';
+import { isMarkedForDeletion, namespaceKey } from './terminating.js';
 
 /** @param revision the kinds are those that the cluster had then; the current ones when undefined */
 export async function findNamespaceScope(
@@ -51,7 +51,7 @@ export async function findRevisionBeforeDeletion(
         return undefined;
       }
       deletedFrom = step.revision;
-    } else if (isBeingDeleted(step.kv.value)) {
+    } else if (isMarkedForDeletion(step.kv.value)) {
       deletedFrom = step.kv.modRevision;
     } else {
       return deletedFrom === undefined ? undefined : deletedFrom - 1;

@@ -9,7 +9,7 @@ import { type PlanResult, refusePlan } from '../maintenance/plan.js';
 import { planUndelete } from '../maintenance/undelete-plan.js';
 import { keyText } from '../presentation/safe-text.js';
 import type { StoredKey } from './past-keys.js';
-import { isBeingDeleted } from './terminating.js';
+import { isMarkedForDeletion } from './terminating.js';
 
 /** More leases are taken for gone, because each costs a request. */
 const leasesMax = 100;
@@ -61,5 +61,5 @@ async function findLivingLeases(
 
 /** An object that was marked for deletion is deleted again as soon as it is back. */
 function isMarked({ key, value }: StoredKey): boolean {
-  return isRegistryKey(key, value) && isBeingDeleted(value);
+  return isRegistryKey(key, value) && isMarkedForDeletion(value);
 }

@@ -1,16 +1,16 @@
 /** Finds namespaces that Kubernetes is still deleting. It deletes all that is in them, and creates nothing there. */
 
 import { type ByteString, fromBytes } from '../bytes/byte-string.js';
+import { isBeingDeleted } from '../kube/deletion.js';
 import { describeValue } from '../kube/describe.js';
-import { textAt } from '../kube/tree.js';
 import { type PresentPorts, readNow } from './present-objects.js';
 
 export const namespaceKey = (root: ByteString, namespace: string): ByteString =>
   `${root}namespaces/${fromBytes(Buffer.from(namespace))}`;
 
-export function isBeingDeleted(value: Uint8Array): boolean {
+export function isMarkedForDeletion(value: Uint8Array): boolean {
   const described = describeValue(value);
-  return described.kind === 'object' && textAt(described.tree, 'metadata', 'deletionTimestamp') !== '';
+  return described.kind === 'object' && isBeingDeleted(described.tree);
 }
 
 /** Returns those of the namespaces that are Terminating now. */
@@ -21,5 +21,5 @@ export async function findTerminating(
 ): Promise<readonly string[]> {
   const names = new Map(namespaces.map((name) => [namespaceKey(root, name), name]));
   const found = await readNow(names.keys(), ports);
-  return found.filter(({ value }) => isBeingDeleted(value)).flatMap(({ key }) => names.get(key) ?? []);
+  return found.filter(({ value }) => isMarkedForDeletion(value)).flatMap(({ key }) => names.get(key) ?? []);
 }

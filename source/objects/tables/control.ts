@@ -1,9 +1,10 @@
 /** kubectl's columns for the kinds that control the cluster. */
 
+import { isBeingDeleted } from '../../kube/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../kube/tree.js';
 import { ageOf, formatAge } from './age.js';
 import { type Cell, defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { findCondition, isBeingDeleted, isConditionTrue, isSet, joinSome, numberAt } from './read-fields.js';
+import { findCondition, isConditionTrue, isSet, joinSome, numberAt } from './read-fields.js';
 import { formatSelector } from './selector-text.js';
 
 const namespaces = defineTable({

@@ -1,7 +1,8 @@
+import { isBeingDeleted } from '../../kube/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../kube/tree.js';
 import { ageOf, formatAge } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { ageMsOf, findCondition, isBeingDeleted, isConditionTrue, isSet, numberAt } from './read-fields.js';
+import { ageMsOf, findCondition, isConditionTrue, isSet, numberAt } from './read-fields.js';
 
 /** The state of a pod’s containers as a row shows it. */
 export interface PodSummary {

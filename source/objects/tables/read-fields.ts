@@ -19,9 +19,6 @@ export function isSet(value: KubeTree | undefined): value is KubeTree {
   return value !== undefined && value !== null;
 }
 
-export const isBeingDeleted = (object: KubeMap): boolean =>
-  textAt(object, 'metadata', 'deletionTimestamp') !== '';
-
 /** Something is deleted that should be gone by now. The time of the deletion already includes the grace period. */
 export function isDeletionLate(object: KubeMap, nowMs: number): boolean {
   const deadline = textAt(object, 'metadata', 'deletionTimestamp');

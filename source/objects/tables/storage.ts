@@ -1,9 +1,10 @@
 /** kubectl's columns for volumes, claims and other kinds of storage. */
 
+import { isBeingDeleted } from '../../kube/deletion.js';
 import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../../kube/tree.js';
 import { ageOf } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { isBeingDeleted, isSet } from './read-fields.js';
+import { isSet } from './read-fields.js';
 
 const accessModes: Readonly<Record<string, string>> = {
   ReadWriteOnce: 'RWO',

@@ -1,7 +1,8 @@
+import { isBeingDeleted } from '../../kube/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../kube/tree.js';
 import { ageOf, formatAge, formatDuration } from './age.js';
 import { type Cell, defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { isBeingDeleted, isConditionTrue, isSet, joinSome, numberAt } from './read-fields.js';
+import { isConditionTrue, isSet, joinSome, numberAt } from './read-fields.js';
 import { formatLabels, formatSelector } from './selector-text.js';
 
 /** The tables of everything that runs pods: deployments, jobs and their like. */
