@@ -7,7 +7,7 @@ import type { RegistryKey } from './registry-key.js';
 
 /** Builds kubectl commands for stored objects. */
 
-export type KubectlVerb = 'get' | 'edit' | 'delete';
+export type KubectlVerb = 'get' | 'edit' | 'patch' | 'delete';
 
 /**
  * True for names that no API server accepts. They would be read as a flag, or control the terminal into which

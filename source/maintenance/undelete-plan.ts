@@ -1,5 +1,5 @@
 import { byteSize, formatCount, formatNumber, hexLease } from '../presentation/quantities.js';
-import { keyText } from '../presentation/safe-text.js';
+import { keyText, safeText } from '../presentation/safe-text.js';
 import { describeMissingMembers } from '../triage/answering-members.js';
 import type { ClusterEvidence } from '../triage/evidence.js';
 import { confirmationFor } from './confirmation.js';
@@ -22,6 +22,8 @@ export interface UndeleteFacts {
   readonly objects: number;
   /** Objects that were already marked for deletion, by their keys. Safe text. */
   readonly marked: readonly string[];
+  /** The namespaces of these objects that Kubernetes is still deleting. */
+  readonly terminating: readonly string[];
   /** The number of keys that exist again. They are left as they are. */
   readonly again: number;
 }
@@ -80,7 +82,7 @@ function describeEffects(facts: UndeleteFacts): readonly string[] {
 }
 
 /** Objects come back with their old uid, behind the back of the API server. */
-function checkObjects({ objects, marked }: UndeleteFacts): readonly PlanCheck[] {
+function checkObjects({ objects, marked, terminating }: UndeleteFacts): readonly PlanCheck[] {
   const [first] = marked;
   return [
     ...(objects === 0
@@ -90,6 +92,11 @@ function checkObjects({ objects, marked }: UndeleteFacts): readonly PlanCheck[] 
             `this bypasses the API server for ${formatCount(objects, 'object')}: controllers see them as new, but with the old uid; what belongs to an owner that is gone is deleted again; kubectl apply is the safe way`,
           ),
         ]),
+    ...terminating.map((name) =>
+      cautionCheck(
+        `namespace ${safeText(name)} is still being deleted, so Kubernetes deletes these objects again: wait until it is gone`,
+      ),
+    ),
     ...(first === undefined
       ? []
       : [

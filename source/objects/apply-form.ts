@@ -1,4 +1,5 @@
 import type { KubeObject } from '../kube/describe.js';
+import { kubectlLine } from '../kube/kubectl.js';
 import { isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../kube/tree.js';
 import { apiVersionOf, type ObjectKind } from './kind.js';
 import { toServedObject } from './served-form.js';
@@ -10,8 +11,8 @@ export interface PresentObjects {
    * again has a new one.
    */
   readonly owners: ReadonlyMap<string, string>;
-  /** The names of the PersistentVolumes that exist now. */
-  readonly volumes: ReadonlySet<string>;
+  /** The reclaim policy of each PersistentVolume that exists now, by its name. */
+  readonly volumes: ReadonlyMap<string, string>;
   /** The names of those that are created again together with their claims. */
   readonly returningVolumes: ReadonlySet<string>;
   /** Cluster IPs and node ports that Services have now. */
@@ -202,8 +203,15 @@ function cleanClaim(
     remarks.push(`gets a new, empty volume: PersistentVolume ${volume} is gone`);
     return removeAt(tree, 'spec', 'volumeName');
   }
+  const key = { root: '', resource: 'pv', namespace: undefined, name: volume };
+  const patch = kubectlLine('patch', key, undefined) ?? 'kubectl patch pv NAME';
+  if (volumes.get(volume) === 'Delete') {
+    remarks.push(
+      `loses its data with its volume, unless you run now: ${patch} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
+    );
+  }
   remarks.push(
-    `waits for its volume until you run: kubectl patch pv ${volume} --type=json -p '[{"op":"remove","path":"/spec/claimRef/uid"}]'`,
+    `waits for its volume until you run: ${patch} --type=json -p '[{"op":"remove","path":"/spec/claimRef/uid"}]'`,
   );
   return tree;
 }

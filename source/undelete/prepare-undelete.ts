@@ -6,7 +6,7 @@ import { covers } from '../client/grants.js';
 import { collectPlanEvidence, type PlanningPorts } from '../cluster/prepare-plan.js';
 import { isRegistryKey } from '../kube/registry-key.js';
 import { type PlanResult, refusePlan } from '../maintenance/plan.js';
-import { planUndelete } from '../maintenance/undelete-plan.js';
+import { planUndelete, type UndeleteFacts } from '../maintenance/undelete-plan.js';
 import { keyText } from '../presentation/safe-text.js';
 import type { StoredKey } from './past-keys.js';
 import { isMarkedForDeletion } from './terminating.js';
@@ -18,7 +18,7 @@ const leasesMax = 100;
 export async function prepareUndelete(
   ports: PlanningPorts,
   lost: readonly StoredKey[],
-  { revision, again }: { readonly revision: number | undefined; readonly again: number },
+  found: Pick<UndeleteFacts, 'revision' | 'again' | 'terminating'>,
   contextName: string,
 ): Promise<PlanResult> {
   const { client } = ports;
@@ -39,10 +39,9 @@ export async function prepareUndelete(
     contextName,
     keys,
     livingLeases,
-    revision,
+    ...found,
     objects: lost.filter(({ key, value }) => isRegistryKey(key, value)).length,
     marked: lost.filter(isMarked).map(({ key }) => keyText(toBytes(key))),
-    again,
   });
 }
 

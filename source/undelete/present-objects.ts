@@ -81,16 +81,21 @@ async function findVolumes(
   catalog: KindCatalog,
   objects: DeletedObjects,
   ports: PresentPorts,
-): Promise<ReadonlySet<string>> {
+): Promise<PresentObjects['volumes']> {
   const kind = catalog.findServed('', 'persistentvolumes');
   if (kind === undefined) {
-    return new Set();
+    return new Map();
   }
   const claims = [...objects.values()].filter(({ objectKind }) => objectKind === 'PersistentVolumeClaim');
   const names = claims.map(({ tree }) => textAt(tree, 'spec', 'volumeName')).filter((name) => name !== '');
   const keys = new Map(names.map((name) => [keysOf(root, { kind, name }).from, name]));
   const found = await readNow(keys.keys(), ports);
-  return new Set(found.flatMap(({ key }) => keys.get(key) ?? []));
+  return new Map(found.map(({ key, value }) => [keys.get(key) ?? '', readReclaimPolicy(value)]));
+}
+
+function readReclaimPolicy(value: Uint8Array): string {
+  const volume = describeValue(value);
+  return volume.kind === 'object' ? textAt(volume.tree, 'spec', 'persistentVolumeReclaimPolicy') : '';
 }
 
 const serviceFields = selectFields([

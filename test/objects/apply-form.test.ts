@@ -23,7 +23,7 @@ function objectOf(json: Readonly<Record<string, unknown>>): KubeObject {
 
 const nothing: PresentObjects = {
   owners: new Map(),
-  volumes: new Set(),
+  volumes: new Map(),
   returningVolumes: new Set(),
   addresses: new Set(),
   nodePorts: new Set(),
@@ -133,9 +133,14 @@ describe('a deleted object for kubectl apply', () => {
     assert.deepEqual(lost.tree.spec, { storageClassName: 'slow' });
     assert.equal(lost.tree.metadata.annotations, undefined);
     assert.match(lost.remarks, /empty volume/u);
-    const kept = apply(claim, { volumes: new Set(['disk']) });
+    const kept = apply(claim, { volumes: new Map([['disk', 'Retain']]) });
     assert.equal(kept.tree.spec.volumeName, 'disk');
     assert.match(kept.remarks, /kubectl patch pv disk/u);
+    const hostile = apply(
+      { ...claim, spec: { volumeName: 'a;b' } },
+      { volumes: new Map([['a;b', 'Delete']]) },
+    );
+    assert.match(hostile.remarks, /patch pv 'a;b' -p .*patch pv 'a;b' --type/su);
     const returning = apply(claim, { returningVolumes: new Set(['disk']) });
     assert.deepEqual([returning.tree.spec.volumeName, returning.remarks], ['disk', '']);
   });

@@ -50,6 +50,9 @@ async function openStage(t: TestContext, version: EtcdVersion): Promise<Stage> {
   };
 }
 
+const object = (kind: string, metadata: object, spec?: object) =>
+  JSON.stringify({ apiVersion: 'v1', kind, metadata, spec });
+
 for (const version of etcdVersions) {
   describe(`etcd ${version}: undelete`, () => {
     test('writes one key back byte for byte, without its dead lease, and leaves an audit line', async (t) => {
@@ -186,8 +189,6 @@ for (const version of etcdVersions) {
         return;
       }
       const { put, del, undelete } = await openStage(t, version);
-      const object = (kind: string, metadata: object, spec?: object) =>
-        JSON.stringify({ apiVersion: 'v1', kind, metadata, spec });
       const web = { name: 'web', namespace: 'shop', uid: 'uid-of-web' };
       const ownerReferences = [{ apiVersion: 'v1', kind: 'Service', name: web.name, uid: web.uid }];
       await put('/registry/namespaces/shop', object('Namespace', { name: 'shop' }));
@@ -210,11 +211,38 @@ for (const version of etcdVersions) {
       assert.match((await undelete('/registry/configmaps/shop/a', '--all')).stderr, /still being deleted/u);
       const plan = await undelete('-n', 'shop', '--all', '--keys', '--dry-run');
       assert.match(plan.stdout, /Restore \/registry\/configmaps\/shop\/a/u);
+      assert.match(plan.stdout, /namespace shop is still being deleted/u);
       await del('/registry/services/specs/shop/web');
       await del('/registry/namespaces/shop');
       const late = await undelete('-n', 'shop', '--all');
       assert.equal(early.stdout, late.stdout);
       assert.doesNotMatch(late.stderr, /still being deleted/u);
+    });
+
+    test('says how to keep a volume that would be deleted with its claim', async (t) => {
+      if (!haveEtcd(t, version)) {
+        return;
+      }
+      const { put, undelete } = await openStage(t, version);
+      await put('/registry/namespaces/shop', object('Namespace', { name: 'shop' }));
+      for (const persistentVolumeReclaimPolicy of ['Delete', 'Retain']) {
+        const name = persistentVolumeReclaimPolicy.toLowerCase();
+        await put(
+          `/registry/persistentvolumes/${name}`,
+          object('PersistentVolume', { name }, { persistentVolumeReclaimPolicy }),
+        );
+        await put(
+          `/registry/persistentvolumeclaims/shop/${name}`,
+          object('PersistentVolumeClaim', { name, namespace: 'shop' }, { volumeName: name }),
+        );
+      }
+      await put(
+        '/registry/namespaces/shop',
+        object('Namespace', { name: 'shop', deletionTimestamp: '2026-03-01T12:00:00Z' }),
+      );
+      const { stderr } = await undelete('-n', 'shop');
+      assert.match(stderr, /delete loses its data .*kubectl patch pv delete .*"Retain"/u);
+      assert.doesNotMatch(stderr, /retain loses its data/u);
     });
 
     test('writes back what has no YAML, such as an encrypted Secret, but only when asked', async (t) => {

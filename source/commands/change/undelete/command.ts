@@ -174,7 +174,7 @@ async function undelete(
   const planned = await prepareUndelete(
     { client, signal: io.signal, nowMs: io.now },
     chooseKeys(found.lost, restoration, options),
-    { revision: found.revision, again: found.again.length },
+    { revision: found.revision, again: found.again.length, terminating: restoration.terminating },
     target.contextName,
   );
   return confirmAndRunPlan(client, planned, target, invocation);

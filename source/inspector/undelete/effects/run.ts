@@ -108,7 +108,7 @@ async function planKeys(
 ): Promise<void> {
   const { found, restoration } = deletion;
   const keys = chooseKeys(found.lost, restoration, options);
-  const state = { revision: found.revision, again: found.again.length };
+  const state = { revision: found.revision, again: found.again.length, terminating: restoration.terminating };
   try {
     dispatch({ type: 'planned', planned: await prepareUndelete(services, keys, state, contextName) });
   } catch (error) {
