@@ -43,7 +43,7 @@ async function runAll(...commands) {
 const hangMs = 600_000;
 
 /** Runs test files in a process of Node's test runner. Returns false if a test failed. */
-function runTests(summary, { flags, files, niceness = 0 }) {
+function runTests(summary, { flags, files, niceness = 0, env }) {
   const reporting = ['--test-reporter=./scripts/report-tests.mjs', '--test-reporter-destination=stdout'];
   const args = [
     '--import',
@@ -59,12 +59,13 @@ function runTests(summary, { flags, files, niceness = 0 }) {
     const child = spawn(process.execPath, args, {
       cwd: root,
       // The program has the production build of React, too. The other one takes a fifth more time.
-      env: { ...process.env, NODE_ENV: 'production' },
+      env: { ...process.env, NODE_ENV: 'production', ...env },
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
     child.once('spawn', () => setPriority(child.pid, Math.min(19, getPriority() + niceness)));
     child.stdout.setEncoding('utf8').on('data', (text) => summary.print(text));
-    child.stderr.setEncoding('utf8').on('data', (text) => summary.print(text));
+    // Ink shows the cursor at the end of a process, also after it drew on a terminal of the tests.
+    child.stderr.setEncoding('utf8').on('data', (text) => summary.print(text.replace('\x1b[?25h', '')));
     child.on('message', (event) => summary.take(event));
     child.once('error', reject);
     child.once('close', (status) => resolve(status === 0));
@@ -92,18 +93,24 @@ const inProcessesOfTheirOwn = (files) => ({ flags: ['--test-concurrency=4'], fil
  * the other. Neighbours take about as long, and so they are dealt out in turn. A larger space for new objects saves a
  * tenth of the time.
  */
-const inSharedProcesses = (processes, files, niceness) =>
+const inSharedProcesses = (processes, files, options) =>
   Array.from({ length: processes }, (_, first) => ({
     flags: ['--max-semi-space-size=64', '--test-isolation=none'],
     files: files.filter((_, index) => index % processes === first),
-    niceness,
+    ...options,
   }));
 
 const words = process.argv.slice(2);
 const all = globSync('test/**/*.test.{ts,tsx}', { cwd: root }).sort();
 const isConformance = (file) => /^test\/(conformance|differential|endurance)\//u.test(file);
+const usual = all.filter((file) => !isConformance(file));
+const has = (file, pattern) => pattern.test(readFileSync(path.join(root, file), 'utf8'));
 if (words[0] === '--conformance') {
-  await runGroups(inProcessesOfTheirOwn(all.filter(isConformance)));
+  const withTwoVersions = usual.filter((file) => has(file, /oldestAndNewest/u));
+  await runGroups(
+    inProcessesOfTheirOwn(all.filter(isConformance)),
+    ...inSharedProcesses(1, withTwoVersions, { env: { ETCDSCOPE_TEST_ETCD: '3.7' } }),
+  );
   process.exit(0);
 }
 if (words.length > 0) {
@@ -118,8 +125,6 @@ await runAll(
   ['dead code', tool('knip'), ['--no-progress']],
 );
 
-const usual = all.filter((file) => !isConformance(file));
-const has = (file, pattern) => pattern.test(readFileSync(path.join(root, file), 'utf8'));
 function classify(file) {
   if (
     /^test\/(e2e|simulation|crash)\//u.test(file) ||
@@ -127,13 +132,14 @@ function classify(file) {
   ) {
     return 'waiting';
   }
-  return file.startsWith('test/inspector/') || has(file, /harness\.js/u) ? 'drawing' : 'others';
+  // The tests of the tree go with the others, so that both busy processes take about as long.
+  return /^test\/inspector\/(?!keys)/u.test(file) || has(file, /harness\.js/u) ? 'drawing' : 'others';
 }
 const { waiting, drawing, others } = Object.groupBy(usual, classify);
 // Tests that start servers or terminals spend most of their time waiting, and the others keep a core busy. Those that
 // draw share a process, so that Ink is compiled once. The busy processes go first, or one would run alone at the end.
 await runGroups(
-  ...inSharedProcesses(1, drawing, 0),
-  ...inSharedProcesses(1, others, 0),
-  ...inSharedProcesses(4, waiting, 2),
+  ...inSharedProcesses(1, drawing),
+  ...inSharedProcesses(1, others),
+  ...inSharedProcesses(4, waiting, { niceness: 2, env: { ETCDSCOPE_TEST_ETCD: '3.4' } }),
 );

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clientRoutes } from '../../../node-core/http/routes.js';
-import { realClock } from '../../../node-core/ports/real-clock.js';
-import { toStatus } from '../../../node-core/rpc/errors.js';
-import { clientServices } from '../../../node-core/rpc/services.js';
-import { openListener } from '../../../node-core/rpc/transport/listener.js';
-import { PutRequest, WatchCreateRequest, WatchService } from '../../../proto/generated/etcdserverpb.js';
-import { WireClient } from '../../conformance/wire-client.js';
-import { eventually } from '../../support/eventually.js';
-import { startTestMember } from '../server/test-member.js';
+import { clientRoutes } from '../../node-core/http/routes.js';
+import { realClock } from '../../node-core/ports/real-clock.js';
+import { toStatus } from '../../node-core/rpc/errors.js';
+import { clientServices } from '../../node-core/rpc/services.js';
+import { openListener } from '../../node-core/rpc/transport/listener.js';
+import { PutRequest, WatchCreateRequest, WatchService } from '../../proto/generated/etcdserverpb.js';
+import { WireClient } from '../conformance/wire-client.js';
+import { startTestMember } from '../node-core/server/test-member.js';
+import { eventually } from '../support/eventually.js';
 
 const streams = 10;
 const watchesPerStream = 1_000;

@@ -11,9 +11,11 @@ export const etcdVersions: readonly [EtcdVersion, ...EtcdVersion[], EtcdVersion]
 
 /**
  * Versions for tests of whole programs and their screens. These depend less on the version, so two are
- * enough.
+ * enough. `ETCDSCOPE_TEST_ETCD` chooses one: `npm test` takes the oldest, and leaves the newest to the long tests.
  */
-export const oldestAndNewest: readonly EtcdVersion[] = ['3.4', '3.7'];
+export const oldestAndNewest: readonly EtcdVersion[] = (['3.4', '3.7'] as const).filter(
+  (version) => version === (process.env['ETCDSCOPE_TEST_ETCD'] ?? version),
+);
 
 export interface EtcdBinaries {
   readonly version: EtcdVersion;

@@ -36,12 +36,16 @@ function makeInput(): TerminalInput & PassThrough & { isRaw: boolean } {
   return input;
 }
 
+/** By code point. Each frame has hundreds of the same border signs. */
+const widths = new Map<number, number>();
+
 /** Makes the terminal measure text as the program does: by graphemes, like current terminals. */
 function measureAsProgram(terminal: xterm.Terminal): void {
   terminal.unicode.register({
     version: 'program',
     wcwidth: (codePoint) => {
-      const width = stringWidth(String.fromCodePoint(codePoint));
+      const width = widths.get(codePoint) ?? stringWidth(String.fromCodePoint(codePoint));
+      widths.set(codePoint, width);
       return width === 0 ? 0 : width === 1 ? 1 : 2;
     },
     charProperties(codePoint, preceding) {
