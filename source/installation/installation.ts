@@ -37,14 +37,21 @@ export const hiddenSetting = '(set, but not shown)';
 /** etcd's quota when none is given, in bytes (etcd: DefaultQuotaBytes). */
 export const defaultQuotaBytes = 2 * 1024 ** 3;
 
+/** How to renew certificates and have etcd use them. */
+export interface Renewal {
+  /** Follows "it has expired:". */
+  readonly text: string;
+  /** A line for a shell. Undefined if the installation is not known. */
+  readonly command?: string;
+}
+
 /** The commands that an operator runs as root on the host of a member. */
 export interface EtcdCommands {
   /** Shows whether etcd runs. */
   readonly status: string;
   readonly log: string;
   readonly restart: string;
-  /** Says how to renew certificates and have etcd use them, as it follows "it has expired:". */
-  readonly renewal: string;
+  readonly renewal: Renewal;
   /** The place where `--quota-backend-bytes` is set. */
   readonly quota: string;
 }
@@ -57,7 +64,7 @@ export function etcdCommands(installation: Installation | undefined): EtcdComman
     case 'kubeadm':
       return {
         ...staticPod('kube-system', 'crictl'),
-        renewal: formatRenewal(
+        renewal: renewWith(
           `kubeadm certs renew all && ${restartContainers('crictl', 'etcd|kube-apiserver|kube-controller-manager|kube-scheduler')}`,
         ),
         quota: `--quota-backend-bytes in ${installation.manifest}`,
@@ -65,19 +72,22 @@ export function etcdCommands(installation: Installation | undefined): EtcdComman
     case 'static-pod':
       return {
         ...staticPod('kube-system', 'crictl'),
-        renewal: `renew it with the tool that created it, then restart etcd: ${restartContainers('crictl', 'etcd')}`,
+        renewal: {
+          text: 'renew it with the tool that created it, then restart etcd',
+          command: restartContainers('crictl', 'etcd'),
+        },
         quota: `--quota-backend-bytes in ${installation.manifest}`,
       };
     case 'k3s':
       return {
         ...systemdService('k3s'),
-        renewal: formatRenewal('systemctl stop k3s && k3s certificate rotate && systemctl start k3s'),
+        renewal: renewWith('systemctl stop k3s && k3s certificate rotate && systemctl start k3s'),
         quota: 'etcd-arg: quota-backend-bytes=BYTES in /etc/rancher/k3s/config.yaml',
       };
     case 'rke2':
       return {
         ...staticPod('kube-system', rke2Crictl(installation.dataDirectory)),
-        renewal: formatRenewal(
+        renewal: renewWith(
           'systemctl stop rke2-server && rke2 certificate rotate && systemctl start rke2-server',
         ),
         quota: 'etcd-arg: quota-backend-bytes=BYTES in /etc/rancher/rke2/config.yaml',
@@ -85,13 +95,19 @@ export function etcdCommands(installation: Installation | undefined): EtcdComman
     case 'openshift':
       return {
         ...staticPod('openshift-etcd', 'crictl'),
-        renewal: 'OpenShift renews it by itself; see why it did not: oc get clusteroperator etcd',
+        renewal: {
+          text: 'OpenShift renews it by itself; see why it did not',
+          command: 'oc get clusteroperator etcd',
+        },
         quota: 'backendQuotaGiB: oc edit etcd cluster',
       };
     case 'k0s':
       return {
         ...systemdService('k0scontroller'),
-        renewal: `${formatRenewal('systemctl restart k0scontroller')}, as k0s makes new ones when it starts`,
+        renewal: {
+          text: 'restart k0s, which makes new certificates',
+          command: 'systemctl restart k0scontroller',
+        },
         quota: 'quota-backend-bytes in spec.storage.etcd.extraArgs of /etc/k0s/k0s.yaml',
       };
     case 'rke1':
@@ -99,7 +115,7 @@ export function etcdCommands(installation: Installation | undefined): EtcdComman
         status: "docker ps -a --filter name='^etcd$'",
         log: 'docker logs etcd',
         restart: 'docker restart etcd',
-        renewal: `${formatRenewal('rke cert rotate')} where cluster.yml is`,
+        renewal: { text: 'renew it where cluster.yml is', command: 'rke cert rotate' },
         quota: 'quota-backend-bytes in services.etcd.extra_args of cluster.yml',
       };
     case 'kops':
@@ -107,7 +123,10 @@ export function etcdCommands(installation: Installation | undefined): EtcdComman
         status: 'pgrep -ax etcd',
         log: 'tail -n 100 /var/log/etcd.log',
         restart: 'pkill -x etcd-manager',
-        renewal: `${formatRenewal('pkill -x etcd-manager')}: the kubelet starts it again, and it makes new ones`,
+        renewal: {
+          text: 'end etcd-manager, which makes new certificates when the kubelet starts it again',
+          command: 'pkill -x etcd-manager',
+        },
         quota: 'ETCD_QUOTA_BACKEND_BYTES in spec.etcdClusters[].manager.env: kops edit cluster',
       };
     case 'talos':
@@ -115,14 +134,17 @@ export function etcdCommands(installation: Installation | undefined): EtcdComman
         status: 'talosctl service etcd',
         log: 'talosctl logs etcd',
         restart: 'talosctl reboot',
-        renewal: 'Talos renews it by itself; see why it did not: talosctl logs etcd',
+        renewal: { text: 'Talos renews it by itself; see why it did not', command: 'talosctl logs etcd' },
         quota: 'quota-backend-bytes in cluster.etcd.extraArgs: talosctl edit machineconfig',
       };
     case 'service': {
       const commands = systemdService(installation.unit);
       return {
         ...commands,
-        renewal: `renew it with the tool that created it, then restart etcd: ${commands.restart}`,
+        renewal: {
+          text: 'renew it with the tool that created it, then restart etcd',
+          command: commands.restart,
+        },
         quota: `--quota-backend-bytes of ${installation.unit}.service`,
       };
     }
@@ -133,8 +155,9 @@ const unknownInstallation: EtcdCommands = {
   status: 'systemctl status etcd, or crictl ps -a --name etcd',
   log: 'journalctl -u etcd, or /var/log/pods/*etcd*/etcd/*.log',
   restart: 'systemctl restart etcd, or stop its container: the kubelet starts it again',
-  renewal:
-    'renew it with the tool that created it (kubeadm certs renew all on a kubeadm master), then restart etcd',
+  renewal: {
+    text: 'renew it with the tool that created it (kubeadm certs renew all on a kubeadm master), then restart etcd',
+  },
   quota: '--quota-backend-bytes',
 };
 
@@ -163,7 +186,10 @@ function restartContainers(crictl: string, names: string): string {
   return `${crictl} stop -t 30 $(${crictl} ps -q --name '^(${names})$')`;
 }
 
-const formatRenewal = (command: string): string => `renew it with "${command}"`;
+const renewWith = (command: string): Renewal => ({ text: 'renew it and restart the control plane', command });
+
+const formatRenewal = ({ text, command }: Renewal): string =>
+  command === undefined ? text : `${text}: "${command}"`;
 
 /**
  * Says how to renew a client certificate. `name` is kubeadm's name for it. undefined: the tool that made it
@@ -172,12 +198,12 @@ const formatRenewal = (command: string): string => `renew it with "${command}"`;
 export function clientRenewal(installation: Installation, name?: string): string | undefined {
   switch (installation.kind) {
     case 'kubeadm':
-      return name === undefined ? undefined : formatRenewal(`kubeadm certs renew ${name}`);
+      return name === undefined ? undefined : `renew it with "kubeadm certs renew ${name}"`;
     case 'service':
     case 'static-pod':
       return undefined;
     default:
-      return etcdCommands(installation).renewal;
+      return formatRenewal(etcdCommands(installation).renewal);
   }
 }
 

@@ -45,7 +45,7 @@ export function commandsOf(evidence: ClusterEvidence): EtcdCommands {
     status: safeText(status),
     log: safeText(log),
     restart: safeText(restart),
-    renewal: safeText(renewal),
+    renewal,
     quota: safeText(quota),
   };
 }

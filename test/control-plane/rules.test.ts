@@ -126,6 +126,15 @@ test('controllers of OpenShift renew their leases rarely', async () => {
   assert.deepEqual(await titlesOf(kubernetesWith([{ ...rare, spec }])), []);
 });
 
+test('the command that renews certificates can be copied, and the step says that it restarts', async () => {
+  const [expired] = exampleFaults['host-certificates'];
+  assert.ok(expired !== undefined);
+  const [finding] = await problemsOf(expired);
+  assert.match(finding?.next ?? '', /^one master at a time: renew them and restart/u);
+  const lines = finding?.commands?.map((command) => commandText(command, noCommandFlags));
+  assert.match(String(lines), /^kubeadm certs renew all && crictl stop/u);
+});
+
 const guarded = (more: Parameters<typeof webhook>[2], ready: readonly boolean[] = []) =>
   problemsOf(
     kubernetesWith([

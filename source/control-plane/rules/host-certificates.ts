@@ -1,10 +1,10 @@
 /** Findings about the certificates of Kubernetes. */
 
-import { etcdCommands, type Installation } from '../../installation/installation.js';
+import { etcdCommands, type Installation, type Renewal } from '../../installation/installation.js';
 import { calendarDay, duration, formatCount } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { reportOk, reportUnknown, type Verdict } from '../../triage/finding.js';
-import { judgeValidity } from '../../triage/rules/validity.js';
+import { judgeValidity, suggestRenewal } from '../../triage/rules/validity.js';
 import type { HostCertificate, HostEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames, thisHost } from '../finding.js';
 
@@ -17,7 +17,7 @@ export function judgeHostCertificates({ host, lookedAtMs }: KubernetesEvidence):
     return [];
   }
   const groups = Map.groupBy(host.certificates, (certificate) =>
-    [judge(certificate, lookedAtMs)?.text, findRenewal(certificate)].join(' '),
+    [judge(certificate, lookedAtMs)?.text, findRole(certificate)].join(' '),
   );
   const verdicts = [...groups.values()].flatMap((group) => judgeGroup(group, host, lookedAtMs));
   return [
@@ -33,9 +33,9 @@ function judge(certificate: HostCertificate, nowMs: number): ReturnType<typeof j
   return validFromMs > nowMs || isInLastPart ? judgeValidity(certificate, nowMs) : undefined;
 }
 
-type Renewal = 'authority' | 'kubelet' | 'usual';
+type Role = 'authority' | 'kubelet' | 'usual';
 
-function findRenewal({ isAuthority, path }: HostCertificate): Renewal {
+function findRole({ isAuthority, path }: HostCertificate): Role {
   if (isAuthority) {
     return 'authority';
   }
@@ -54,6 +54,7 @@ function judgeGroup(
   }
   const users = [...new Set(group.map(({ user }) => user))];
   const plural = judged.text.replace(/^expires/u, 'expire').replace(/^is /u, 'are ');
+  const role = findRole(first);
   const isOnlyAdmins = group.every(({ path }) => path.includes('admin'));
   return [
     {
@@ -65,10 +66,11 @@ function judgeGroup(
           : `${group.length} certificates of Kubernetes ${plural}`,
       why: `outside its dates a certificate is refused, and this stops working: ${formatNames(users)}`,
       evidence: `${formatNames(group.map(describe))}; by this machine’s clock`,
-      next:
-        group.length === 1
-          ? describeRenewal(findRenewal(first), host)
-          : describeRenewal(findRenewal(first), host).replace(/^renew it /u, 'renew them '),
+      ...suggestRenewal(
+        findRenewal(role, host),
+        group.length,
+        role === 'usual' ? 'one master at a time: ' : '',
+      ),
     },
   ];
 }
@@ -76,14 +78,22 @@ function judgeGroup(
 const describe = ({ path, validToMs }: HostCertificate): string =>
   `${safeText(path)} until ${calendarDay(validToMs)}`;
 
-function describeRenewal(renewal: Renewal, host: HostEvidence): string {
-  switch (renewal) {
+function findRenewal(role: Role, host: HostEvidence): Renewal {
+  switch (role) {
     case 'authority':
-      return 'an authority is not renewed but replaced, and then everything that it signed: plan it with the documentation of your installation';
+      return {
+        text: 'an authority is not renewed but replaced, and then everything that it signed: plan it with the documentation of your installation',
+      };
     case 'kubelet':
       return host.kind === 'kubeadm'
-        ? 'the kubelet renews it while the API server and the controller manager work. If it is too late: on a master write a new file with "kubeadm kubeconfig user --org system:nodes --client-name system:node:NAME", put it in place of /etc/kubernetes/kubelet.conf here, and restart the kubelet'
-        : 'the kubelet renews it while the API server and the controller manager work: see why it did not in its log: journalctl -u kubelet -n 100';
+        ? {
+            text: 'the kubelet renews it while the API server and the controller manager work. If it is too late: on a master print a new file with the node’s NAME, put it in place of /etc/kubernetes/kubelet.conf here, and restart the kubelet',
+            command: 'kubeadm kubeconfig user --org system:nodes --client-name system:node:NAME',
+          }
+        : {
+            text: 'the kubelet renews it while the API server and the controller manager work: see why it did not in its log',
+            command: 'journalctl -u kubelet -n 100',
+          };
     case 'usual':
       return etcdCommands(installationOf(host)).renewal;
   }

@@ -1,9 +1,10 @@
+import type { Renewal } from '../../installation/installation.js';
 import { calendarDay, duration, formatCount } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import type { CertificateFilesEvidence, ClusterEvidence, DiskCertificateEvidence } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { commandsOf } from '../host.js';
-import { judgeValidity } from './validity.js';
+import { judgeValidity, suggestRenewal } from './validity.js';
 
 const subject = 'this host';
 
@@ -30,7 +31,7 @@ export function judgeCertificateFiles(evidence: ClusterEvidence): readonly Verdi
 function judgeDates(
   { certificates }: CertificateFilesEvidence,
   nowMs: number,
-  usualRenewal: string,
+  usualRenewal: Renewal,
 ): readonly Verdict[] {
   const groups = Map.groupBy(findFirstToExpire(certificates), (each) => judgeValidity(each, nowMs)?.text);
   return [...groups.values()].flatMap((group): readonly Verdict[] => {
@@ -41,7 +42,6 @@ function judgeDates(
     }
     const isOne = group.length === 1;
     const plural = judged.text.replace(/^expires/u, 'expire').replace(/^is /u, 'are ');
-    const together = `one member at a time: ${usualRenewal}`;
     return [
       {
         severity: judged.severity,
@@ -51,7 +51,9 @@ function judgeDates(
           : `${group.length} certificate files ${plural}`,
         why: 'a certificate is refused outside its dates: the API server loses etcd, or the members lose each other',
         evidence: `${group.map(fileText).join('; ')}; by this machine’s clock`,
-        next: isOne ? (first.renewal ?? together) : together,
+        ...(isOne && first.renewal !== undefined
+          ? { next: first.renewal }
+          : suggestRenewal(usualRenewal, group.length, 'one member at a time: ')),
       },
     ];
   });

@@ -3,7 +3,7 @@ import { describeMissingAnswer, formatList, isUnstarted, memberLabel } from '../
 import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { commandsOf } from '../host.js';
-import { judgeValidity } from './validity.js';
+import { judgeValidity, suggestRenewal } from './validity.js';
 
 /** Judges the certificates that members show on their client ports, by this machine's clock. */
 export function judgeCertificates(evidence: ClusterEvidence): readonly Verdict[] {
@@ -57,7 +57,7 @@ function judgeGroup(evidence: ClusterEvidence, group: readonly Served[]): readon
       title: `certificate of ${formatList(names)} ${judged.text}`,
       why: 'clients that check the certificate, such as Kubernetes, cannot connect outside its dates',
       evidence: `the served certificate is valid from ${formatValidity(first.certificate)}, by this machine’s clock`,
-      next: `on its host, one member at a time: ${commandsOf(evidence).renewal}`,
+      ...suggestRenewal(commandsOf(evidence).renewal, 1, 'on its host, one member at a time: '),
     },
   ];
 }

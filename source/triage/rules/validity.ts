@@ -1,5 +1,8 @@
+import type { Renewal } from '../../installation/installation.js';
 import { calendarDay, duration } from '../../presentation/quantities.js';
 import type { CertificateEvidence } from '../evidence.js';
+import type { Verdict } from '../finding.js';
+import { shellCommand } from '../typed-command.js';
 
 const dayMs = 86_400_000;
 const warningMs = 30 * dayMs;
@@ -21,4 +24,19 @@ export function judgeValidity(
     return undefined;
   }
   return { severity: leftMs <= criticalMs ? 'critical' : 'warning', text: `expires in ${duration(leftMs)}` };
+}
+
+/**
+ * Returns the next step for so many certificates, with a command that can be copied.
+ * @param before words that begin the step
+ */
+export function suggestRenewal(
+  { text, command }: Renewal,
+  count: number,
+  before = '',
+): Pick<Verdict, 'next' | 'commands'> {
+  return {
+    next: before + (count === 1 ? text : text.replace(/(renews?|created) it\b/gu, '$1 them')),
+    commands: command === undefined ? [] : [shellCommand(command)],
+  };
 }

@@ -11,6 +11,7 @@ import { collectKubernetesEvidence } from '../../../source/control-plane/collect
 import type { KubernetesFinding, KubernetesRule } from '../../../source/control-plane/finding.js';
 import { judgeKubernetes } from '../../../source/control-plane/judge.js';
 import { EtcdObjects } from '../../../source/objects/etcd-objects.js';
+import { nextText } from '../../../source/triage/finding.js';
 import { commandText, noCommandFlags } from '../../../source/triage/typed-command.js';
 import {
   haveKubernetes,
@@ -412,6 +413,6 @@ test('each fault of a control plane is found, also when no API server runs any m
 
     const nextYear = await look(400 * dayMs);
     const expired = find(nextYear, 'host-certificates', /^\d+ certificates of Kubernetes expired 3\d d ago/u);
-    assert.match(expired.next, /kubeadm certs renew all/u);
+    assert.match(nextText(expired, noCommandFlags), /kubeadm certs renew all/u);
   });
 });
