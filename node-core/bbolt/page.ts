@@ -68,9 +68,6 @@ export class Page {
 
   key(index: number): Uint8Array {
     const { start, end } = this.#locateKey(index);
-    if (start === end) {
-      throw this.#damage(`element ${index} has an empty key`);
-    }
     return this.#bytes.subarray(start, end);
   }
 
@@ -123,7 +120,7 @@ export class Page {
     let high = this.count;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (Buffer.compare(this.key(middle), key) < 0) {
+      if (this.#compareWith(middle, key) < 0) {
         low = middle + 1;
       } else {
         high = middle;
@@ -138,7 +135,7 @@ export class Page {
    */
   childIndexFor(key: Uint8Array): number {
     const index = this.lowerBound(key);
-    const isExact = index < this.count && Buffer.compare(this.key(index), key) === 0;
+    const isExact = index < this.count && this.#compareWith(index, key) === 0;
     return isExact ? index : Math.max(0, index - 1);
   }
 
@@ -178,7 +175,15 @@ export class Page {
     if (start < this.#elementsEnd || end > this.#bytes.length) {
       throw this.#damage(`element ${index} is outside the page`);
     }
+    if (start === end) {
+      throw this.#damage(`element ${index} has an empty key`);
+    }
     return { start, end };
+  }
+
+  #compareWith(index: number, key: Uint8Array): number {
+    const { start, end } = this.#locateKey(index);
+    return compareBytes(this.#bytes, start, end, key, 0, key.length);
   }
 
   #findDamage(index: number): CorruptDatabaseError {

@@ -1,10 +1,11 @@
 import { BlockCache, pageWithin } from './block-cache.js';
+import { BranchCache } from './branch-cache.js';
 import type { DatabaseEntry } from './entry.js';
 import { countStripes, type ReadNow, scanInFileOrder } from './file-order.js';
 import type { Meta } from './format.js';
 import type { VisitEntry } from './page.js';
 import { countFreePages, readNewestMeta } from './pages.js';
-import type { Reading } from './reading.js';
+import type { FilePart, Reading } from './reading.js';
 import { type BucketRoot, findNested, findValue, LeafCursor, type LeafPosition } from './tree.js';
 
 /**
@@ -18,10 +19,12 @@ export class SyncDatabase {
   readonly #meta: Meta;
   readonly read: ReadNow;
   readonly #blocks: BlockCache<Uint8Array>;
+  readonly #branches: BranchCache;
 
   constructor(read: ReadNow, fileBytes: number) {
     this.read = read;
     this.#blocks = new BlockCache((offset, length) => read(offset, length));
+    this.#branches = new BranchCache(read);
     this.#meta = this.run(readNewestMeta(fileBytes));
     const { pageBytes, highWater } = this.#meta;
     this.sizeBytes = highWater * pageBytes;
@@ -33,13 +36,21 @@ export class SyncDatabase {
     return root === undefined ? undefined : new SyncBucket(this, this.#meta, root);
   }
 
+  /** Runs a reading whose pages follow each other. */
   run<T>(reading: Reading<T>): T {
+    return this.#runWith(reading, (part) => pageWithin(this.#blocks.find(part.offset), part));
+  }
+
+  /** Runs a reading of one entry. */
+  lookUp<T>(reading: Reading<T>): T {
+    return this.#runWith(reading, (part) => this.#branches.readPage(part));
+  }
+
+  #runWith<T>(reading: Reading<T>, readPage: (part: FilePart) => Uint8Array): T {
     let step = reading.next();
     while (step.done !== true) {
       const part = step.value;
-      const bytes = part.isPage
-        ? pageWithin(this.#blocks.find(part.offset), part)
-        : this.read(part.offset, part.length);
+      const bytes = part.isPage ? readPage(part) : this.read(part.offset, part.length);
       step = reading.next(bytes);
     }
     return step.value;
@@ -58,7 +69,7 @@ export class SyncBucket {
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    return this.#database.run(findValue(this.#meta, this.#root, key));
+    return this.#database.lookUp(findValue(this.#meta, this.#root, key));
   }
 
   /**
