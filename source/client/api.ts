@@ -184,6 +184,8 @@ export interface BulkConnection {
  */
 export interface EtcdClient {
   readonly endpoints: readonly Endpoint[];
+  /** True for a server that has no other clients, such as that of a file. */
+  readonly isPrivate?: boolean;
   /** The timeout of calls that set none. */
   readonly commandTimeoutMs: number;
   readonly connection: ConnectionState;

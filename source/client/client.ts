@@ -82,6 +82,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
   const watches = new WatchHub({ pool, caller, environment, haveUser: user !== undefined, closed });
   return {
     endpoints,
+    isPrivate: options.socketPath !== undefined,
     commandTimeoutMs,
     get connection() {
       return pool.connection;

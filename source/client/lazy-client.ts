@@ -1,5 +1,6 @@
 /** Keeps the gRPC code out of the inspector's start. */
 
+import type { ConnectOptions } from '../connect/options.js';
 import type {
   ConnectionState,
   Endpoint,
@@ -11,7 +12,7 @@ import type {
 import { EtcdError } from './errors.js';
 
 /** The properties of a client that are known before its code is loaded. */
-type LazyClientOptions = Pick<EtcdClient, 'endpoints' | 'commandTimeoutMs'>;
+type LazyClientOptions = Pick<ConnectOptions, 'endpoints' | 'commandTimeoutMs' | 'socketPath'>;
 
 /** The names of an API's methods that answer with a stream. */
 type StreamNames<Api> = {
@@ -33,6 +34,7 @@ export function createLazyClient(
 
 class LazyClient implements EtcdClient {
   readonly endpoints: readonly Endpoint[];
+  readonly isPrivate: boolean;
   readonly commandTimeoutMs: number;
   readonly kv = createLazyApi<EtcdClient['kv']>(async () => (await this.#ready()).kv, { rangeStream: true });
   readonly lease = createLazyApi<EtcdClient['lease']>(async () => (await this.#ready()).lease, {});
@@ -54,11 +56,12 @@ class LazyClient implements EtcdClient {
   #isClosed = false;
 
   constructor(
-    { endpoints, commandTimeoutMs }: LazyClientOptions,
+    { endpoints, commandTimeoutMs, socketPath }: LazyClientOptions,
     load: () => Promise<EtcdClient>,
     nowMs: () => number,
   ) {
     this.endpoints = endpoints;
+    this.isPrivate = socketPath !== undefined;
     this.commandTimeoutMs = commandTimeoutMs;
     this.#load = load;
     this.#nowMs = nowMs;

@@ -1,7 +1,7 @@
 /** The phrases for the sizes that `du` has counted or estimated. */
 
 import { byteSize, duration, formatCount, formatNumber } from '../presentation/quantities.js';
-import { cautiousRates } from '../tree/budget.js';
+import { type Budget, cautiousRates } from '../tree/budget.js';
 import { bytesOfVisit } from './answer-size.js';
 import type { UsageRow } from './usage.js';
 import type { UsageEstimate } from './usage-estimate.js';
@@ -36,9 +36,13 @@ export const samplingWords =
   '"About" is an estimate from a sample of values, ± two standard errors. It can miss a rare large value.';
 
 /** Describes the cost of reading all values of these keys. */
-export function describeReadingCost(keys: number, bytes: number): string {
+export function describeReadingCost(keys: number, bytes: number, { isPaced }: Budget): string {
+  const size = `${formatCount(keys, 'key')}, about ${byteSize(bytes)}`;
+  if (!isPaced) {
+    return size;
+  }
   const { requests, seconds } = estimateReadingTime(keys, bytes);
-  return `${formatCount(keys, 'key')}, about ${byteSize(bytes)} in ${formatNumber(requests)} requests or more, ${duration(seconds * 1_000)} or more at a pace that does not load the member`;
+  return `${size} in ${formatNumber(requests)} requests or more, ${duration(seconds * 1_000)} or more at a pace that does not load the member`;
 }
 
 /** Keys in an answer without values, approximately. */

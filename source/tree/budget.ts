@@ -14,6 +14,13 @@ export const cautiousRates: BudgetRates = {
   savedSeconds: 20,
 };
 
+/** More than a server can answer. */
+const fullRates: BudgetRates = { requestsPerSecond: 1e9, keysPerSecond: 1e12, savedSeconds: 1 };
+
+/** Reads of a file disturb no other client, so they never wait. */
+export const ratesFor = ({ isPrivate }: { readonly isPrivate?: boolean }): BudgetRates =>
+  isPrivate === true ? fullRates : cautiousRates;
+
 export interface BudgetClock {
   nowMs(): number;
   /** Waits. @throws when the signal is aborted before the end */
@@ -40,6 +47,11 @@ export class Budget {
     this.#requests = rates.requestsPerSecond * rates.savedSeconds;
     this.#keys = rates.keysPerSecond * rates.savedSeconds;
     this.#atMs = clock.nowMs();
+  }
+
+  /** False if no request ever waits. */
+  get isPaced(): boolean {
+    return this.#rates !== fullRates;
   }
 
   /** The used share of the burst, of requests or keys, whichever is greater. At 1, requests have to wait. */

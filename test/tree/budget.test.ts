@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { Budget } from '../../source/tree/budget.js';
+import { createEtcdClient } from '../../source/client/client.js';
+import { systemEnvironment } from '../../source/client/environment.js';
+import { createLazyClient } from '../../source/client/lazy-client.js';
+import { localConnection } from '../../source/commands/shared/connection.js';
+import { Budget, ratesFor } from '../../source/tree/budget.js';
 
 function clockOf() {
   const clock = {
@@ -18,6 +22,22 @@ function clockOf() {
 
 describe('budget', () => {
   const rates = { requestsPerSecond: 10, keysPerSecond: 1_000, savedSeconds: 2 };
+
+  test('paces the reads of a member, but not those of a file', async () => {
+    for (const socketPath of [undefined, '/nonexistent/etcd.sock']) {
+      const options = { ...localConnection('http://etcd.invalid:2379'), socketPath };
+      const client = createEtcdClient(options, systemEnvironment);
+      for (const each of [client, createLazyClient(options, async () => client, Date.now)]) {
+        each.close();
+        const clock = clockOf();
+        const budget = new Budget(ratesFor(each), clock);
+        budget.countKeysVisited(100_000_000);
+        await budget.waitForRequest(undefined);
+        assert.equal(clock.slept > 0, socketPath === undefined);
+        assert.equal(budget.isPaced, socketPath === undefined);
+      }
+    }
+  });
 
   test('allows a burst, then paces requests', async () => {
     const clock = clockOf();

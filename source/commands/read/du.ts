@@ -199,7 +199,11 @@ async function measureUsage(
   }
   line.end();
   const { keys, bytes = 0 } = sumOfRows(sampled);
-  await confirmCost(`Reading every value: ${describeReadingCost(keys, bytes)}.`, flags.has('yes'), io);
+  await confirmCost(
+    `Reading every value: ${describeReadingCost(keys, bytes, ports.budget)}.`,
+    flags.has('yes'),
+    io,
+  );
   return readUsage(survey, isPast, damage === undefined ? ports : { ...ports, look: damage.look });
 }
 

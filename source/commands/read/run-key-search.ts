@@ -28,7 +28,7 @@ export async function confirmExtent(
   { flags, io }: Invocation,
 ): Promise<SearchExtent> {
   const extent = await measureExtent(wish, reads, io.signal);
-  const cost = `Searching ${describeReadingCost(extent.keys, extent.bytes)}.`;
+  const cost = `Searching ${describeReadingCost(extent.keys, extent.bytes, reads.budget)}.`;
   const isLarge = extent.keys > freeKeys || extent.bytes > freeBytes;
   if (isLarge) {
     await confirmCost(cost, flags.has('yes'), io);

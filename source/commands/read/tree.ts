@@ -6,7 +6,7 @@ import type { EtcdClient } from '../../client/api.js';
 import { registryLayout } from '../../kube/registry-children.js';
 import { duration, formatCount, formatNumber } from '../../presentation/quantities.js';
 import { keyText } from '../../presentation/safe-text.js';
-import { Budget, cautiousRates } from '../../tree/budget.js';
+import { Budget, ratesFor } from '../../tree/budget.js';
 import type { Discovery } from '../../tree/discovery.js';
 import { DirectoryListing, type ListingCost, noCost } from '../../tree/listing.js';
 import { RangeBatch } from '../../tree/range-batch.js';
@@ -138,7 +138,7 @@ class TreeReader {
     this.#io = io;
     this.#options = options;
     this.#batch = new RangeBatch(client.kv);
-    this.#budget = new Budget(cautiousRates, {
+    this.#budget = new Budget(ratesFor(client), {
       nowMs: io.now,
       sleep: (delayMs, signal) => sleep(delayMs, undefined, signal === undefined ? {} : { signal }),
     });

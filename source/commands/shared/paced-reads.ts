@@ -1,6 +1,6 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdClient } from '../../client/api.js';
-import { Budget, cautiousRates } from '../../tree/budget.js';
+import { Budget, ratesFor } from '../../tree/budget.js';
 import type { ListingPorts } from '../../tree/listing.js';
 import { RangeBatch } from '../../tree/range-batch.js';
 import type { CommandIo } from './command.js';
@@ -11,7 +11,7 @@ export function createPacedReads(client: EtcdClient, io: CommandIo): ListingPort
     range: (request, options) => client.kv.range(request, options),
     stream: (request, options) => client.kv.rangeStream(request, options),
     batch: new RangeBatch(client.kv),
-    budget: new Budget(cautiousRates, {
+    budget: new Budget(ratesFor(client), {
       nowMs: io.now,
       sleep: (delayMs, signal) => sleep(delayMs, undefined, signal === undefined ? {} : { signal }),
     }),

@@ -3,7 +3,7 @@
 import { type ByteString, toBytes } from '../../../bytes/byte-string.js';
 import { errorMessage } from '../../../client/error-message.js';
 import { likelyRoots } from '../../../kube/resources.js';
-import { Budget, cautiousRates } from '../../../tree/budget.js';
+import { Budget, ratesFor } from '../../../tree/budget.js';
 import { countKeys } from '../../../tree/count.js';
 import { toFoundKey } from '../../../tree/discovery.js';
 import type { ListingPorts } from '../../../tree/listing.js';
@@ -39,7 +39,7 @@ class KeysRuns {
   constructor(services: Services) {
     const nowMs = () => services.nowMs();
     const clock = { nowMs, sleep: createSleep(services) };
-    this.#budget = new Budget(cautiousRates, clock, () => this.#meter?.recordSpending());
+    this.#budget = new Budget(ratesFor(services.client), clock, () => this.#meter?.recordSpending());
     const { kv } = services.client;
     this.#services = services;
     this.#roots = likelyRoots(services.registryRoot);

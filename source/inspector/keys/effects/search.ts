@@ -80,7 +80,7 @@ export class KeysSearchRun {
       if (signal.aborted) {
         return;
       }
-      const cost = describeReadingCost(extent.keys, extent.bytes);
+      const cost = describeReadingCost(extent.keys, extent.bytes, this.#ports.budget);
       dispatch({ type: 'search-planned', extent, cost });
     } catch (error) {
       if (!signal.aborted) {

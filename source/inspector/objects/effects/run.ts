@@ -7,7 +7,7 @@ import type { KindCatalog } from '../../../objects/catalog.js';
 import { EtcdObjects, keysOf } from '../../../objects/etcd-objects.js';
 import type { ObjectKind } from '../../../objects/kind.js';
 import { keyText } from '../../../presentation/safe-text.js';
-import { Budget, cautiousRates } from '../../../tree/budget.js';
+import { Budget, ratesFor } from '../../../tree/budget.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
@@ -34,7 +34,10 @@ class ObjectsRuns {
 
   constructor(services: Services) {
     this.#services = services;
-    this.#budget = new Budget(cautiousRates, { nowMs: () => services.nowMs(), sleep: createSleep(services) });
+    this.#budget = new Budget(ratesFor(services.client), {
+      nowMs: () => services.nowMs(),
+      sleep: createSleep(services),
+    });
   }
 
   run(effect: ObjectsEffect, dispatch: Dispatch): void {
