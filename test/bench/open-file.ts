@@ -28,7 +28,7 @@ export const openLargeFile: Bench = {
       const snapshot = join(directory, 'snapshot.db');
       await writeLargeSnapshot(snapshot);
       const used = { ours: [] as Usage[], peer: [] as Usage[], cat: [] as Usage[] };
-      const firstScreens: number[] = [];
+      const firstScreens: ScreenTimes[] = [];
       for (let round = 0; round < rounds; round += 1) {
         used.cat.push(
           await measureRun({ command: 'dd', args: [`if=${snapshot}`, 'of=/dev/null', 'bs=256K'] }),
@@ -46,14 +46,16 @@ export const openLargeFile: Bench = {
           unit,
           better: 'less',
         });
-      report({
-        what: 'time until the inspector shows the keys',
-        ours: median(firstScreens),
-        peer: median(used.peer.map(({ seconds }) => seconds)),
-        peerName: 'etcdutl',
-        unit: 's',
-        better: 'less',
-      });
+      for (const shown of ['the tree', 'its count'] as const) {
+        report({
+          what: `time until the inspector shows ${shown}`,
+          ours: median(firstScreens.map((times) => times[shown])),
+          peer: median(used.peer.map(({ seconds }) => seconds)),
+          peerName: 'etcdutl',
+          unit: 's',
+          better: 'less',
+        });
+      }
       row('time', 's', (usage) => usage.seconds, 'etcdutl');
       row('time', 's', (usage) => usage.seconds, 'dd');
       row('CPU time', 's', (usage) => usage.cpuSeconds, 'etcdutl');
@@ -64,13 +66,17 @@ export const openLargeFile: Bench = {
   },
 };
 
-/** Returns the seconds from the start of `etcdscope open` until a terminal shows the count of all keys. */
-async function timeFirstScreen(snapshot: string): Promise<number> {
+/** Seconds from the start of `etcdscope open` until a terminal shows the root of the tree, and the count of all keys. */
+type ScreenTimes = Readonly<Record<'the tree' | 'its count', number>>;
+
+async function timeFirstScreen(snapshot: string): Promise<ScreenTimes> {
   const startMs = performance.now();
   const terminal = openTerminal(['open', snapshot]);
   try {
+    await terminal.see('▸ /registry/');
+    const treeMs = performance.now() - startMs;
     await terminal.see(new RegExp(`/registry/ +${snapshotKeys.toLocaleString('en')}`, 'u'));
-    return (performance.now() - startMs) / 1_000;
+    return { 'the tree': treeMs / 1_000, 'its count': (performance.now() - startMs) / 1_000 };
   } finally {
     terminal.kill('SIGTERM');
     await terminal.exited;
