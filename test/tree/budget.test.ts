@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { describe, test } from 'node:test';
 import { createEtcdClient } from '../../source/client/client.js';
 import { systemEnvironment } from '../../source/client/environment.js';
 import { createLazyClient } from '../../source/client/lazy-client.js';
 import { localConnection } from '../../source/commands/shared/connection.js';
 import { Budget, ratesFor } from '../../source/tree/budget.js';
+import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 
 function clockOf() {
   const clock = {
@@ -23,9 +26,13 @@ function clockOf() {
 describe('budget', () => {
   const rates = { requestsPerSecond: 10, keysPerSecond: 1_000, savedSeconds: 2 };
 
-  test('paces the reads of a member, but not those of a file', async () => {
-    for (const socketPath of [undefined, '/nonexistent/etcd.sock']) {
-      const options = { ...localConnection('http://etcd.invalid:2379'), socketPath };
+  test('paces the reads of a member, but not those of a file', async (t) => {
+    const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+    t.after(() => server.close());
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+    for (const socketPath of [undefined, `${temporaryDirectory(t)}/etcd.sock`]) {
+      const options = { ...localConnection(`http://127.0.0.1:${port}`), socketPath };
       const client = createEtcdClient(options, systemEnvironment);
       for (const each of [client, createLazyClient(options, async () => client, Date.now)]) {
         each.close();
