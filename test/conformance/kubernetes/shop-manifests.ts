@@ -218,7 +218,8 @@ spec:
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: data, namespace: shop}
-spec: {accessModes: [ReadWriteOnce], storageClassName: slow, resources: {requests: {storage: 3Gi}}}
+# Its class leaves the choice of a volume to a scheduler, and none runs.
+spec: {volumeName: disk, accessModes: [ReadWriteOnce], storageClassName: slow, resources: {requests: {storage: 3Gi}}}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
