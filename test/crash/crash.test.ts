@@ -1,10 +1,11 @@
 import { test } from 'node:test';
+import { testSeed } from '../node-core/mvcc/seeded-random.js';
 import { runCrashRounds } from './crash-rounds.js';
 
 const rounds = 5;
 
 test('SIGKILL in the middle of writes loses nothing that was acknowledged', async (t) => {
-  const seed = Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000_000);
+  const seed = testSeed();
   t.diagnostic(`TEST_SEED=${seed}`);
   await runCrashRounds({ rounds, seed, onRound: () => undefined });
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startNodeCore, startSubject } from '../conformance/subjects.js';
 import { WireClient } from '../conformance/wire-client.js';
+import { testSeed } from '../node-core/mvcc/seeded-random.js';
 import { findEtcd } from '../support/etcd-binaries.js';
 import { fuzzMessages } from './fuzz-messages.js';
 import { fuzzFrames } from './fuzz-rounds.js';
@@ -9,7 +10,7 @@ import { fuzzFrames } from './fuzz-rounds.js';
 const onRound = () => undefined;
 
 test('hostile frames neither end the server nor keep it from others; wrong messages are refused as by etcd', async (t) => {
-  const seed = Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000_000);
+  const seed = testSeed();
   t.diagnostic(`TEST_SEED=${seed}`);
   const member = await startNodeCore();
   t.after(() => member.stop());

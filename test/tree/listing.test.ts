@@ -5,6 +5,7 @@ import { EtcdError } from '../../source/client/errors.js';
 import { childOf } from '../../source/tree/child.js';
 import type { Discovery } from '../../source/tree/discovery.js';
 import { DirectoryListing, type ListingStart } from '../../source/tree/listing.js';
+import { testSeed } from '../node-core/mvcc/seeded-random.js';
 import { FakeRange, portsOf, randomFrom } from './fake-range.js';
 
 /** The result of a full scan: every child and its number of keys, in key order. */
@@ -89,7 +90,7 @@ function randomKeys(random: () => number): readonly string[] {
 
 describe('listing', () => {
   test('finds what a full scan finds, in key order, with the same counts', async () => {
-    const firstSeed = Math.floor(Math.random() * 2 ** 31);
+    const firstSeed = testSeed();
     for (let seed = firstSeed; seed < firstSeed + 60; seed += 1) {
       const random = randomFrom(seed);
       const keys = randomKeys(random);

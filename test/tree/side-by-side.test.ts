@@ -6,6 +6,7 @@ import { registryLayout } from '../../source/kube/registry-children.js';
 import { childOf } from '../../source/tree/child.js';
 import type { Discovery } from '../../source/tree/discovery.js';
 import { DirectoryListing, type ListingStart, type RangeFunction } from '../../source/tree/listing.js';
+import { testSeed } from '../node-core/mvcc/seeded-random.js';
 import { batchPortsOf, FakeRange, portsOf, randomFrom } from './fake-range.js';
 
 function scanned(keys: readonly string[], prefix: string): ReadonlyMap<string, number> {
@@ -132,7 +133,7 @@ async function listedWhileChanging(fake: FakeRange, random: () => number): Promi
 
 describe('a directory whose parts are asked side by side', () => {
   test('is reported in order with exact counts, whatever the order of the answers', async () => {
-    const firstSeed = Math.floor(Math.random() * 2 ** 31);
+    const firstSeed = testSeed();
     for (let seed = firstSeed; seed < firstSeed + 12; seed += 1) {
       const random = randomFrom(seed);
       const prefix = random() < 0.5 ? '/registry/' : '/any/';
@@ -153,7 +154,7 @@ describe('a directory whose parts are asked side by side', () => {
   });
 
   test('continues at another revision before all answers came, and reports every child that exists throughout', async () => {
-    const firstSeed = Math.floor(Math.random() * 2 ** 31);
+    const firstSeed = testSeed();
     for (let seed = firstSeed; seed < firstSeed + 12; seed += 1) {
       const random = randomFrom(seed);
       const fake = new FakeRange(randomTree(random, '/registry/'));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { sortOrders } from '../../../source/inspector/keys/sort.js';
 import { childOf } from '../../../source/tree/child.js';
+import { testSeed } from '../../node-core/mvcc/seeded-random.js';
 import { randomFrom } from '../../tree/fake-range.js';
 import { KeysSession } from './keys-session.js';
 import { VersionedCluster } from './versioned-cluster.js';
@@ -152,7 +153,7 @@ async function liveThrough(random: () => number): Promise<void> {
 
 describe('a live tree', () => {
   test('shows the keys of the cluster, whatever the order of answers and changes', async () => {
-    const firstSeed = Math.floor(Math.random() * 2 ** 31);
+    const firstSeed = testSeed();
     for (let seed = firstSeed; seed < firstSeed + 25; seed += 1) {
       try {
         await liveThrough(randomFrom(seed));
