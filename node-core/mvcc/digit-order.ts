@@ -3,8 +3,8 @@ const byteValues = 256;
 const countedMin = 48;
 
 /**
- * A list of places, each with a 32-bit digit by which a part of the list can be sorted. The sort counts and does not
- * compare, so it takes the same time for each place, however long the part is.
+ * A list of places, each with a 32-bit digit by which a part of the list can be sorted. Long parts are sorted by
+ * counting, which takes the same time for each place, however long the part is.
  */
 export class DigitOrder {
   readonly places: Uint32Array;
