@@ -20,6 +20,7 @@ import { realClock } from './ports/real-clock.js';
 import { realDisk } from './ports/real-disk.js';
 import { realEntropy } from './ports/real-entropy.js';
 import { lockFileName, realLocker } from './ports/real-lock.js';
+import { shellWord } from './ports/shell-word.js';
 import type { Logger } from './server/logger.js';
 import { requireConsent } from './take-over/consent.js';
 import { formatMinute } from './take-over/describe.js';
@@ -180,7 +181,9 @@ async function requireUsable(
 /** A new cluster must not be set up by a mistake in the path. */
 async function requireNoDataNearby(directory: string, names: readonly string[]): Promise<void> {
   if (basename(directory) === 'member' && names.includes('snap')) {
-    throw new ConfigError(`${directory} is a part of a data directory: use --data-dir ${dirname(directory)}`);
+    throw new ConfigError(
+      `${directory} is a part of a data directory: use --data-dir ${shellWord(dirname(directory))}`,
+    );
   }
   for (const name of names) {
     const inner = join(directory, name);

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import { errorCode } from '../ports/disk-error.js';
 import { findLockHolder } from '../ports/file-lock.js';
 import { realDisk } from '../ports/real-disk.js';
+import { shellWord } from '../ports/shell-word.js';
 import { hasWal } from '../wal/read.js';
 import { OfflineError } from './errors.js';
 
@@ -52,7 +53,7 @@ async function findFiles(path: string): Promise<DataFiles> {
   const log = join(member, 'wal');
   if (!(await hasWal(realDisk, log))) {
     throw new OfflineError(
-      `${path} has no write-ahead log, which may have newer data: copy the directory of etcd's --wal-dir to member/wal, or look into the database alone with etcdscope open ${database}`,
+      `${path} has no write-ahead log, which may have newer data: copy the directory of etcd's --wal-dir to member/wal, or look into the database alone with etcdscope open ${shellWord(database)}`,
     );
   }
   return { database, received: findReceived(join(member, 'snap'), names), log };

@@ -5,6 +5,7 @@ import type { Backend } from '../backend/types.js';
 import { CorruptDatabaseError } from '../bbolt/errors.js';
 import type { PackedIndex } from '../mvcc/change-table.js';
 import { realClock } from '../ports/real-clock.js';
+import { shellWord } from '../ports/shell-word.js';
 import type { Turns } from '../ports/turns.js';
 import { decodeCompactRevision, metaKeys } from '../schema/meta.js';
 import type { MemberIdentity } from '../server/member.js';
@@ -79,7 +80,7 @@ async function replayOrExplain(log: string, database: string, state: MemberState
     );
     if (error instanceof Error && isOfLog) {
       throw new OfflineError(
-        `${error.message}; what the database has without the log is shown by etcdscope open ${database}`,
+        `${error.message}; what the database has without the log is shown by etcdscope open ${shellWord(database)}`,
       );
     }
     throw error;
@@ -117,7 +118,7 @@ async function openReadable(
     }
     if (!acceptsDamage) {
       const before = `what it had at revision ${damagedRevision - 1}`;
-      throw new OfflineError(`${error.message}, or see ${before} with etcdscope open ${path}`);
+      throw new OfflineError(`${error.message}, or see ${before} with etcdscope open ${shellWord(path)}`);
     }
     return {
       state: openStores(new FileBackend({ database, inOrder: true, damagedRevision }), options),

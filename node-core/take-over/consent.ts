@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import type { EtcdPlaces } from '../import/import-database.js';
 import type { EtcdLog } from '../offline/etcd-log.js';
+import { shellWord } from '../ports/shell-word.js';
 import { listOthers } from '../server/proposals/forced-cluster.js';
 import { readClusterVersion } from './cluster-version.js';
 import { describeData } from './describe.js';
@@ -29,12 +30,12 @@ export async function requireConsent(places: EtcdPlaces, consent: Consent): Prom
     }
     const directory = dirname(places.member);
     const isOneWay = /^3\.[0-4]\./u.test(await readClusterVersion(etcd.database, log.entries));
-    const flags = `--data-dir ${directory} --take-over${isShared ? ' --force-new-cluster' : ''}`;
+    const flags = `--data-dir ${shellWord(directory)} --take-over${isShared ? ' --force-new-cluster' : ''}`;
     throw new TakeOverError(
       `${directory} has the data of an etcd that may still be running: ${await describeData({ ...places, ...etcd })}. ` +
         `Once that etcd is stopped for good${isShared ? ', and the other members, too' : ''}, take its data over: ` +
         `etcdscope node ${flags}. ${isOneWay ? 'Copy the directory before, because etcd 3.4 cannot start there afterwards. ' : ''}` +
-        `To only look into it: etcdscope open ${directory}`,
+        `To only look into it: etcdscope open ${shellWord(directory)}`,
     );
   });
 }
@@ -44,7 +45,7 @@ function requireMember({ voters, learners, identity }: EtcdLog, { member }: Etcd
     const directory = dirname(member);
     throw new TakeOverError(
       `the etcd of ${directory} was removed from its cluster, and cannot go on. To bring back what it has: ` +
-        `etcdscope snapshot save rescued.db --file ${directory}, then etcdscope snapshot restore rescued.db`,
+        `etcdscope snapshot save rescued.db --file ${shellWord(directory)}, then etcdscope snapshot restore rescued.db`,
     );
   }
 }

@@ -1,6 +1,6 @@
 /** Recognizes compressed backups by their first bytes. */
 
-import { shellWord } from '../presentation/shell-word.js';
+import { shellWord } from '../../node-core/ports/shell-word.js';
 
 interface Packer {
   readonly name: string;

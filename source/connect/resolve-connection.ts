@@ -1,7 +1,7 @@
 /** Chooses between flags, variables, a saved context and discovery on this host. */
 
+import { shellWord } from '../../node-core/ports/shell-word.js';
 import { etcdCommands, type HostEtcd } from '../installation/installation.js';
-import { shellWord } from '../presentation/shell-word.js';
 import { ConnectionError } from './connection-error.js';
 import { findContext, type SavedContexts, toConnectionDefaults } from './contexts/saved-context.js';
 import { findRegistryPlaces, type RegistryPlaces } from './discovery/api-server.js';

@@ -1,5 +1,5 @@
+import { shellWord } from '../../node-core/ports/shell-word.js';
 import { safeText } from '../presentation/safe-text.js';
-import { shellWord } from '../presentation/shell-word.js';
 import { type HostEtcd, hiddenSetting } from './installation.js';
 
 /** The settings with which a member has to be started, worked out from those of another member. */

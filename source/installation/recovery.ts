@@ -3,8 +3,8 @@
  * copied as it stands: it is a command, or a comment that begins with `#`.
  */
 
+import { shellWord } from '../../node-core/ports/shell-word.js';
 import { safeText } from '../presentation/safe-text.js';
-import { shellWord } from '../presentation/shell-word.js';
 import {
   formatCommand,
   formatEtcdCommand,

@@ -1,4 +1,4 @@
-import { shellWord } from '../presentation/shell-word.js';
+import { shellWord } from '../../node-core/ports/shell-word.js';
 import type { KubeObject } from './describe.js';
 import { kubectlKind } from './kind-path.js';
 import { unseen } from './print-lines.js';

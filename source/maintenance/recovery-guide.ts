@@ -3,6 +3,7 @@
  * It changes nothing.
  */
 
+import { shellWord } from '../../node-core/ports/shell-word.js';
 import type { MemberAddress } from '../installation/etcd-settings.js';
 import {
   describeRejoin,
@@ -14,7 +15,6 @@ import {
 } from '../installation/recovery.js';
 import { formatCount, formatNumber } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
-import { shellWord } from '../presentation/shell-word.js';
 import {
   type AnsweringMember,
   describeMissingAnswer,

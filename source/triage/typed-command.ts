@@ -1,7 +1,7 @@
 /** The commands that findings suggest, before the flags of the connection are added. */
 
+import { shellWord } from '../../node-core/ports/shell-word.js';
 import { safeText } from '../presentation/safe-text.js';
-import { shellWord } from '../presentation/shell-word.js';
 
 export interface EtcdscopeCommand {
   readonly program: 'etcdscope';

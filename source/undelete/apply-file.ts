@@ -1,8 +1,8 @@
+import { shellWord } from '../../node-core/ports/shell-word.js';
 import { maskSecrets } from '../kube/mask.js';
 import { yamlText } from '../kube/print-yaml.js';
 import { formatCount } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
-import { shellWord } from '../presentation/shell-word.js';
 import type { RestoredObject } from './restore-objects.js';
 
 /** Writes restored objects as one YAML file for `kubectl apply`. */

@@ -213,7 +213,7 @@ test('a data directory that is a file, or of etcd, is named', async (t) => {
 
 test('a new cluster is not set up by a mistake in the path, and nothing is written then', async (t) => {
   const directory = temporaryDirectory(t);
-  const inner = join(directory, 'default.etcd');
+  const inner = join(directory, 'old data');
   const first = start(t, [`--data-dir=${inner}`, ...anyPort]);
   await eventually('it serves', () => first.stderr().includes('ready to serve client requests'));
   first.stop();
@@ -225,7 +225,7 @@ test('a new cluster is not set up by a mistake in the path, and nothing is writt
   );
   assert.equal(
     await failed(start(t, [`--data-dir=${join(inner, 'member')}`, ...anyPort])),
-    `${join(inner, 'member')} is a part of a data directory: use --data-dir ${inner}`,
+    `${join(inner, 'member')} is a part of a data directory: use --data-dir '${inner}'`,
   );
   const foreignLog = start(t, [
     `--data-dir=${join(directory, 'new')}`,

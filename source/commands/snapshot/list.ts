@@ -1,10 +1,10 @@
 /** Runs `etcdscope snapshot list`. */
 
 import { basename, relative } from 'node:path';
+import { shellWord } from '../../../node-core/ports/shell-word.js';
 import { type ListedSnapshot, listSnapshots } from '../../archive/list-snapshots.js';
 import { byteSize, duration, formatNumber, hexId, unknownText } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
-import { shellWord } from '../../presentation/shell-word.js';
 import type { Invocation } from '../shared/command.js';
 import { parseOutputFormat } from '../shared/output/format.js';
 import { type Json, jsonText } from '../shared/output/json.js';

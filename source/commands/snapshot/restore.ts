@@ -1,9 +1,9 @@
 /** Runs `etcdscope snapshot restore`. */
 
+import { shellWord } from '../../../node-core/ports/shell-word.js';
 import type { SnapshotFile } from '../../archive/snapshot-file.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
-import { shellWord } from '../../presentation/shell-word.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { parseOutputFormat } from '../shared/output/format.js';

@@ -66,9 +66,10 @@ for (const version of allVersions) {
     await etcd.kill();
     // etcd 3.4 does not know the entries with which later members publish their names.
     const isOneWay = version === '3.4';
-    const copy = join(etcd.directory, 'copy');
+    const copy = join(etcd.directory, 'a $copy');
     await cp(directory, copy, { recursive: true });
     const expected = await readFromEtcd(version, copy);
+    await assert.rejects(readTakenOver(copy), /--data-dir ('[^']+a \$copy') --take-over.* open \1/u);
 
     await assert.rejects(
       readTakenOver(directory),
