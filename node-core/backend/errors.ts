@@ -20,6 +20,17 @@ export class BackendWriteError extends Error {
   }
 }
 
+/** A bucket does not have the number of entries that its root states. */
+export class BackendDamagedError extends Error {
+  override readonly name = 'BackendDamagedError';
+
+  constructor(bucket: BucketName, found: number, stated: number) {
+    super(
+      `the database in member/backend is damaged, because bucket ${bucket} has ${found} entries instead of ${stated}: use another member's data, or a backup`,
+    );
+  }
+}
+
 /** A backend or a snapshot was used after its `close`. */
 export class BackendClosedError extends Error {
   override readonly name = 'BackendClosedError';

@@ -4,6 +4,7 @@ import { type Database, open, type RangeOptions, type RootDatabase, type Transac
 import { type BucketName, bucketNames } from '../schema/buckets.js';
 import type { ByteString } from '../schema/byte-string.js';
 import type { EngineEntry, EngineOptions, EngineReader, EngineView } from './engine.js';
+import { BackendDamagedError } from './errors.js';
 import { type FileStats, readStats } from './lmdb-stats.js';
 import { SpaceReserve } from './space-reserve.js';
 import { lendAll, type TakeLent, type VisitEntry } from './types.js';
@@ -155,6 +156,7 @@ export class LmdbEnvironment implements EngineReader {
     return entriesOf(treeOf(this.#trees, bucket), { start, ...(end !== undefined && { end }) });
   }
 
+  /** @throws BackendDamagedError. LMDB itself may take a damaged page for the end of the bucket. */
   scan(bucket: BucketName, visit: VisitEntry): void {
     const options = {
       encoding: 'binary',
@@ -162,8 +164,14 @@ export class LmdbEnvironment implements EngineReader {
       keyEncoder: lendingKeyEncoder,
     } as const;
     const tree = this.#root.openDB<Uint8Array, Key>(bucket, options);
+    const stated = readStats(tree.getStats()).tree.entries;
+    let found = 0;
     for (const { key, value } of entriesOf(tree, { start: noBytes })) {
       visit(lendAll(key), lendAll(value));
+      found += 1;
+    }
+    if (found !== stated) {
+      throw new BackendDamagedError(bucket, found, stated);
     }
   }
 
