@@ -39,6 +39,7 @@ const serverLayers = {
   ],
   restore: ['server', 'wal', 'bbolt', 'schema', 'membership', 'mvcc', 'checksum', 'ports'],
   offline: [
+    'import',
     'restore',
     'checksum',
     'server',

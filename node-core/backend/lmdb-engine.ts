@@ -16,12 +16,12 @@ import type { WriteBuffer } from './write-buffer.js';
  * real disk, whatever disk the rest of the server uses.
  */
 
-const fileName = 'backend.mdb';
+export const lmdbFileName = 'backend.mdb';
 /**
  * Name of a defragmented copy. Each defragmentation of a run adds its number, such as `.1`, because each copy
  * needs its own lock file.
  */
-const copyPrefix = `${fileName}.defrag`;
+const copyPrefix = `${lmdbFileName}.defrag`;
 
 /** LMDB's limit with 4 KiB pages; bytes. */
 const longestKey = 1978;
@@ -31,7 +31,7 @@ export async function openLmdbEngine(directory: string, options?: EngineOptions)
   await realDisk.makeDirectory(directory);
   await removeLeftovers(directory);
   if (options?.file !== undefined) {
-    await writeLmdbFile(join(directory, fileName), options.file);
+    await writeLmdbFile(join(directory, lmdbFileName), options.file);
   }
   const engine = new LmdbEngine(directory, options);
   await realDisk.syncDirectory(directory);
@@ -48,7 +48,7 @@ class LmdbEngine implements Engine {
 
   constructor(directory: string, options?: EngineOptions) {
     this.#directory = directory;
-    this.path = join(directory, fileName);
+    this.path = join(directory, lmdbFileName);
     this.#environment = new LmdbEnvironment(this.path, options);
   }
 

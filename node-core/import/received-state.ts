@@ -115,9 +115,8 @@ export async function chooseReceived(disk: Disk, member: string, index: number):
 
 /** Replaces the member's state by the one that was chosen, if the log goes on from there. */
 export async function adoptReceived(disk: Disk, member: string, wal: string): Promise<void> {
-  const [name, index] =
-    (await disk.list(member)).map((entry) => chosenPattern.exec(entry)).find(Boolean) ?? [];
-  if (name !== undefined && (await isInLog(disk, wal, Number(index)))) {
+  const name = await findChosen(disk, member, wal);
+  if (name !== undefined) {
     // The log has a gap now, so that no etcd can start on its older database.
     await dropEtcdDatabase(disk, member);
     await disk.removeDirectory(join(member, 'backend'));
@@ -125,6 +124,13 @@ export async function adoptReceived(disk: Disk, member: string, wal: string): Pr
     await disk.syncDirectory(member);
   }
   await removeReceived(disk, member);
+}
+
+/** Returns the name of the directory with the state that was chosen, if the log goes on from there. */
+export async function findChosen(disk: Disk, member: string, wal: string): Promise<string | undefined> {
+  const [name, index] =
+    (await disk.list(member)).map((entry) => chosenPattern.exec(entry)).find(Boolean) ?? [];
+  return name !== undefined && (await isInLog(disk, wal, Number(index))) ? name : undefined;
 }
 
 /** Returns whether the log goes on from this snapshot. */

@@ -8,7 +8,17 @@ import { hasWal } from '../wal/read.js';
 import { OfflineError } from './errors.js';
 
 /** The files that hold the data of a stopped member, or a snapshot alone. */
-export interface DataFiles {
+export type DataFiles = EtcdFiles | OwnFiles;
+
+/** The files of a member that was this server. */
+export interface OwnFiles {
+  readonly format: 'lmdb';
+  readonly database: string;
+  readonly log: string;
+}
+
+export interface EtcdFiles {
+  readonly format: 'bbolt';
   readonly database: string;
   /** A database that the member received from its leader and perhaps did not start to use. */
   readonly received: { readonly path: string; readonly index: number } | undefined;
@@ -36,13 +46,19 @@ export async function findDataFiles(path: string): Promise<DataFiles> {
 async function findFiles(path: string): Promise<DataFiles> {
   if (!statSync(path).isDirectory()) {
     requireNoEtcd(path);
-    return { database: path, received: undefined, log: undefined };
+    return { format: 'bbolt', database: path, received: undefined, log: undefined };
   }
   const member = basename(path) === 'member' ? path : join(path, 'member');
-  const names = await realDisk.list(join(member, 'snap'));
-  if ((await realDisk.list(member)).includes('backend')) {
-    throw new OfflineError(`${path} belongs to etcdscope node: look into it with etcdscope local --data-dir`);
+  const log = join(member, 'wal');
+  if ((await realDisk.list(member)).some((name) => name.startsWith('backend'))) {
+    // This loads LMDB, which etcd's files do not need.
+    const { findOwnDatabase } = await import('./own-database.js');
+    const own = await findOwnDatabase({ disk: realDisk, member, wal: log });
+    if (own !== undefined) {
+      return { format: 'lmdb', database: own, log };
+    }
   }
+  const names = await realDisk.list(join(member, 'snap'));
   if (!names.includes('db')) {
     throw new OfflineError(
       `${path} has no data of etcd: member/snap/db is missing; name the directory of etcd's --data-dir`,
@@ -50,23 +66,22 @@ async function findFiles(path: string): Promise<DataFiles> {
   }
   const database = join(member, 'snap', 'db');
   requireNoEtcd(database);
-  const log = join(member, 'wal');
   if (!(await hasWal(realDisk, log))) {
     throw new OfflineError(
       `${path} has no write-ahead log, which may have newer data: copy the directory of etcd's --wal-dir to member/wal, or look into the database alone with etcdscope open ${shellWord(database)}`,
     );
   }
-  return { database, received: findReceived(join(member, 'snap'), names), log };
+  return { format: 'bbolt', database, received: findReceived(join(member, 'snap'), names), log };
 }
 
 /** Returns when the member last wrote, as wall time in milliseconds. A copy may have the time of the copying. */
-export async function findLastWrite({ database, log }: DataFiles): Promise<number> {
+export async function findLastWrite({ database, log }: Pick<DataFiles, 'database' | 'log'>): Promise<number> {
   const segments = log === undefined ? [] : (await realDisk.list(log)).map((name) => join(log, name));
   return Math.max(...[database, ...segments].map((path) => statSync(path).mtimeMs));
 }
 
 /** The newest `.snap` file names the state from which the member continues. */
-export function findReceived(directory: string, names: readonly string[]): DataFiles['received'] {
+export function findReceived(directory: string, names: readonly string[]): EtcdFiles['received'] {
   const indexes = names.flatMap((name) => /^[0-9a-f]{16}-([0-9a-f]{16})\.snap$/u.exec(name)?.[1] ?? []);
   const newest = indexes.sort().at(-1);
   const name = `${newest}.snap.db`;

@@ -12,7 +12,7 @@ import type { MemberIdentity } from '../server/member.js';
 import { openState } from '../server/open-state.js';
 import type { MemberState } from '../server/state.js';
 import { WalCorruptError, WalSnapshotMissingError } from '../wal/errors.js';
-import { type DataFiles, findDataFiles, findLastWrite } from './data-files.js';
+import { type EtcdFiles, findDataFiles, findLastWrite, type OwnFiles } from './data-files.js';
 import { type DatabaseFile, openDatabaseFile } from './database-file.js';
 import { OfflineError } from './errors.js';
 import { FileBackend } from './file-backend.js';
@@ -22,6 +22,8 @@ import { type ReplayedLog, replayLog } from './replay.js';
 export interface OfflineStateOptions {
   /** A snapshot, a copied database, or the data directory of a stopped member. */
   readonly path: string;
+  /** Only this user may enter it. The caller removes it. */
+  readonly temporaryDirectory: string;
   readonly turns: Turns;
   readonly maxFragmentBytes: number;
   /** Gets the share of the database that was read, from 0 to 1. */
@@ -51,6 +53,46 @@ const unknownIdentity: MemberIdentity = { clusterId: 0n, memberId: 1n };
  */
 export async function openOfflineState(options: OfflineStateOptions): Promise<OfflineState> {
   const files = await findDataFiles(options.path);
+  return files.format === 'lmdb'
+    ? openOwnFiles(files, options).catch(explainLmdbError)
+    : openEtcdFiles(files, options);
+}
+
+async function openOwnFiles(files: OwnFiles, options: OfflineStateOptions): Promise<OfflineState> {
+  const { openCopiedBackend } = await import('./copied-backend.js');
+  const backend = await openCopiedBackend(files.database, options);
+  try {
+    const state = openStores(backend, options);
+    const log = await replayLog(files.log, state);
+    const close = async () => {
+      await closeStores(state);
+      await backend.close();
+    };
+    return {
+      state,
+      identity: log.identity,
+      log,
+      damage: undefined,
+      writtenMs: await findLastWrite(files),
+      close,
+    };
+  } catch (error) {
+    await backend.close();
+    throw error;
+  }
+}
+
+/** Only LMDB's errors have a number as their code. */
+function explainLmdbError(error: unknown): never {
+  if (error instanceof Error && 'code' in error && typeof error.code === 'number') {
+    throw new OfflineError(
+      `the database in member/backend is probably damaged (${error.message}): use another member's data, or a backup`,
+    );
+  }
+  throw error;
+}
+
+async function openEtcdFiles(files: EtcdFiles, options: OfflineStateOptions): Promise<OfflineState> {
   // Without the whole database, the log cannot be replayed.
   const acceptsDamage = options.acceptsDamage && files.log === undefined;
   const file = acceptsDamage ? openDatabaseFile(files.database, true) : openNewest(files);
@@ -59,8 +101,7 @@ export async function openOfflineState(options: OfflineStateOptions): Promise<Of
     const log = files.log === undefined ? undefined : await replayOrExplain(files.log, files.database, state);
     file.requireUnchanged();
     const close = async () => {
-      state.watches.close();
-      await state.store.close();
+      await closeStores(state);
       file.close();
     };
     const writtenMs = await findLastWrite(files);
@@ -158,8 +199,13 @@ export function openStores(
   });
 }
 
+async function closeStores({ watches, store }: MemberState): Promise<void> {
+  watches.close();
+  await store.close();
+}
+
 /** Opens the database, or the one that the member has received if that is newer. etcd does the same at its start. */
-function openNewest({ database, received }: DataFiles): DatabaseFile {
+function openNewest({ database, received }: EtcdFiles): DatabaseFile {
   const file = openDatabaseFile(database);
   if (received === undefined || new FileBackend(file).consistent.index >= received.index) {
     return file;

@@ -42,15 +42,17 @@ export async function serveOffline(
 ): Promise<void> {
   const turns = new Turns(realClock, setImmediate);
   const maxFragmentBytes = maxRequestBytes + messageOverheadBytes;
+  const temporaryDirectory = dirname(socket);
   const { state, identity, log, damage, writtenMs, close } = await openOfflineState({
     path,
+    temporaryDirectory,
     turns,
     maxFragmentBytes,
     onProgress,
     acceptsDamage,
   });
   try {
-    const member = createOfflineMember({ identity, state, turns, temporaryDirectory: dirname(socket) });
+    const member = createOfflineMember({ identity, state, turns, temporaryDirectory });
     const listener = await openListener({
       host: '',
       port: 0,

@@ -12,7 +12,7 @@ export interface DirectorySurvey {
   readonly path: string;
   readonly clusterId: bigint;
   readonly memberId: bigint;
-  /** Empty if the member's database does not have it. */
+  /** Empty if the member's database does not have it, or is LMDB's, which would have to be copied. */
   readonly name: string;
   /** The newest entry of the log. */
   readonly last: { readonly term: number; readonly index: number };
@@ -31,24 +31,34 @@ export async function surveyDirectory(path: string): Promise<DirectorySurvey> {
       `${path} is a file: only data directories have a log that shows which is the newest`,
     );
   }
+  if (files.format === 'lmdb') {
+    return { path, name: '', ...(await surveyLog(files.log, undefined)) };
+  }
   const file = openDatabaseFile(files.database);
   try {
     const backend = new FileBackend(file);
-    const { consistent } = backend;
-    const log = await readWal(realDisk, files.log, { ...consistent, confState: undefined });
-    const { nodeID: memberId, clusterID: clusterId } = Metadata.decode(log.metadata);
-    const { term, index } = log.entries.at(-1) ?? log.start;
-    return {
-      path,
-      clusterId,
-      memberId,
-      name: new Cluster(backend).member(memberId)?.name ?? '',
-      last: { term, index },
-      acceptedIndex: Math.max(log.hardState.commit, consistent.index),
-    };
+    const log = await surveyLog(files.log, backend.consistent.index);
+    return { path, name: new Cluster(backend).member(log.memberId)?.name ?? '', ...log };
   } finally {
     file.close();
   }
+}
+
+/** @param stored index of the last entry that the database has. Without it, the log is read from its last snapshot. */
+async function surveyLog(
+  directory: string,
+  stored: number | undefined,
+): Promise<Omit<DirectorySurvey, 'path' | 'name'>> {
+  const after = { index: stored ?? Number.MAX_SAFE_INTEGER, term: 0, confState: undefined };
+  const log = await readWal(realDisk, directory, after);
+  const { nodeID: memberId, clusterID: clusterId } = Metadata.decode(log.metadata);
+  const { term, index } = log.entries.at(-1) ?? log.start;
+  return {
+    clusterId,
+    memberId,
+    last: { term, index },
+    acceptedIndex: Math.max(log.hardState.commit, stored ?? 0),
+  };
 }
 
 /**

@@ -33,6 +33,19 @@ export const realLocker: DirectoryLocker = {
 /** The file that shows a lock to other containers. */
 export const lockFileName = 'etcdscope.lock';
 
+/** Looks for a process that has locked a directory, without locking it. Only Linux shows one. */
+export async function isDirectoryLocked(path: string): Promise<boolean> {
+  if (process.platform !== 'linux') {
+    return false;
+  }
+  const directory = await open(path, constants.O_RDONLY | constants.O_DIRECTORY);
+  try {
+    return (await findSocketHolder(addressIn(directory))) !== undefined;
+  } finally {
+    await directory.close();
+  }
+}
+
 async function lockOnLinux(path: string): Promise<DirectoryLock> {
   const directory = await open(path, constants.O_RDONLY | constants.O_DIRECTORY);
   let inNamespace: SocketClaim | undefined;
@@ -49,8 +62,10 @@ async function lockOnLinux(path: string): Promise<DirectoryLock> {
 }
 
 /** The address uses the open directory's descriptor, because a socket address has at most 107 bytes. */
+const addressIn = (directory: FileHandle): string => `/proc/self/fd/${directory.fd}/${lockFileName}`;
+
 async function claimInDirectory(path: string, directory: FileHandle): Promise<SocketClaim | undefined> {
-  const address = `/proc/self/fd/${directory.fd}/${lockFileName}`;
+  const address = addressIn(directory);
   const holder = await findSocketHolder(address);
   if (holder !== undefined) {
     throw new DirectoryLockedError(path, holder.pid);

@@ -14,6 +14,16 @@ const fileName = 'format';
  * @throws DataDirectoryError for a later format
  */
 export async function checkDataFormat(disk: Disk, directory: string): Promise<void> {
+  if ((await readDataFormat(disk, directory)) === undefined) {
+    await writeFormat(disk, directory);
+  }
+}
+
+/**
+ * @returns undefined for a directory without a format
+ * @throws DataDirectoryError for a later format
+ */
+export async function readDataFormat(disk: Disk, directory: string): Promise<number | undefined> {
   const names = await disk.list(directory);
   const text = names.includes(fileName)
     ? Buffer.from(await disk.readAll(join(directory, fileName)))
@@ -22,14 +32,14 @@ export async function checkDataFormat(disk: Disk, directory: string): Promise<vo
     : '';
   // The file is empty if an earlier start was interrupted between creating and writing it.
   if (text === '') {
-    await writeFormat(disk, directory);
-    return;
+    return undefined;
   }
   if (!/^\d+$/.test(text) || Number(text) > knownFormat) {
     throw new DataDirectoryError(
       `data directory ${directory} has format ${JSON.stringify(text.slice(0, 20))}, and this etcdscope knows up to ${knownFormat}: start it with the version that wrote it, or restore a snapshot`,
     );
   }
+  return Number(text);
 }
 
 async function writeFormat(disk: Disk, directory: string): Promise<void> {

@@ -27,11 +27,7 @@ export async function describeData(data: DescribedData): Promise<string> {
   const [minor] = /^\d+\.\d+/u.exec(await readClusterVersion(database, log.entries)) ?? [];
   const others = log.voters.size + log.learners.size - 1;
   const cluster = others > 0 ? `of a cluster of ${others + 1}` : 'the only one of its cluster';
-  const writtenMs = await findLastWrite({
-    database: findEtcdDatabase(member),
-    received: undefined,
-    log: wal,
-  });
+  const writtenMs = await findLastWrite({ database: findEtcdDatabase(member), log: wal });
   return [
     `etcd${minor === undefined ? '' : ` ${minor}`}`,
     `member ${await readName(database, log.identity.memberId)}, ${cluster}`,

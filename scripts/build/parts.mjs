@@ -39,6 +39,8 @@ const beginnings = {
     'source/commands/local/node.ts',
     'node-core/main.ts',
     'node-core/offline/serve.ts',
+    'node-core/offline/own-database.ts',
+    'node-core/offline/copied-backend.ts',
     'node-core/restore/restore.ts',
     'node-core/ports/real-clock.ts',
     'node-core/ports/real-disk.ts',

@@ -30,6 +30,8 @@ export interface FileServer {
   stop(): Promise<void>;
 }
 
+/** LMDB does not check its pages, and crashes on damaged ones. */
+const crashSignals: ReadonlySet<NodeJS.Signals | null> = new Set(['SIGSEGV', 'SIGBUS', 'SIGABRT', 'SIGFPE']);
 const stopGraceMs = 3_000;
 /** Longest path of a Unix socket in bytes, on the system that allows least. */
 const socketPathMax = 103;
@@ -54,7 +56,7 @@ export interface FileServerOptions extends FileOpening {
  * @throws Error with a sentence that says why the file cannot be shown, and the reason of the signal
  */
 export async function startFileServer(options: FileServerOptions): Promise<FileServer> {
-  const { path, signal, acceptsDamage, onStarted, onProgress } = options;
+  const { path, signal, acceptsDamage, onStarted } = options;
   // The directory is private, and so is the socket in it.
   const directory = await makeTemporaryData();
   const socketPath = join(directory, 'etcd.sock');
@@ -82,7 +84,7 @@ export async function startFileServer(options: FileServerOptions): Promise<FileS
   signal.addEventListener('abort', abandon, { once: true });
   try {
     onStarted?.();
-    return { socketPath, contents: await readReports(child, onProgress), stop };
+    return { socketPath, contents: await readReports(child, options), stop };
   } catch (error) {
     await stop();
     signal.throwIfAborted();
@@ -92,10 +94,7 @@ export async function startFileServer(options: FileServerOptions): Promise<FileS
   }
 }
 
-function readReports(
-  child: ChildProcess,
-  onProgress: FileServerOptions['onProgress'],
-): Promise<FileContents> {
+function readReports(child: ChildProcess, { path, onProgress }: FileServerOptions): Promise<FileContents> {
   return new Promise((resolve, reject) => {
     let lastWords = '';
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
@@ -105,7 +104,13 @@ function readReports(
       reject(new Error(`the file's server could not be started: ${error.message}`)),
     );
     child.once('close', (code, killed) =>
-      reject(new Error(`the file's server ended early (${killed ?? code}): ${lastWords.trim()}`)),
+      reject(
+        new Error(
+          crashSignals.has(killed)
+            ? `reading ${path} crashed with ${killed}, so its database is probably damaged: use another copy, or a backup`
+            : `the file's server ended early (${killed ?? code}): ${lastWords.trim()}`,
+        ),
+      ),
     );
     if (child.stdout !== null) {
       createInterface({ input: child.stdout }).on('line', (line) => {

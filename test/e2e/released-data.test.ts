@@ -10,6 +10,7 @@ import { AuthService, KVService, MaintenanceService } from '../../proto/generate
 import { startNodeCore } from '../conformance/subjects.js';
 import { WireClient } from '../conformance/wire-client.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
+import { openServed } from '../node-core/offline/served-file.js';
 
 const run = promisify(execFile);
 /** Data that released versions have stored. It is not part of the repository. */
@@ -26,6 +27,9 @@ test('data directories of released versions open whole', async (t) => {
   for (const { name } of versions) {
     const directory = temporaryDirectory(t);
     await run('tar', ['-xzf', join(released, name, 'data.tar.gz'), '-C', directory]);
+    const expectedHash = Number(await readFile(join(released, name, 'hashkv'), 'utf8'));
+    const opened = await openServed(t, join(directory, 'data'));
+    assert.equal((await opened.client.maintenance.hashKv(0)).hash, expectedHash);
     const member = await startNodeCore([`--data-dir=${join(directory, 'data')}`]);
     const client = new WireClient(member.address);
     try {
@@ -34,7 +38,7 @@ test('data directories of released versions open whole', async (t) => {
       const metadata = { token: login.response.token };
       const hash = await client.call(MaintenanceService.hashKV, {}, metadata);
       assert.ok('response' in hash);
-      assert.equal(hash.response.hash, Number(await readFile(join(released, name, 'hashkv'), 'utf8')));
+      assert.equal(hash.response.hash, expectedHash);
       const all = await client.call(
         KVService.range,
         { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) },

@@ -1,56 +1,16 @@
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
-import { cp, readdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
+import { cp, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { saveSnapshot } from '../../../source/archive/save-snapshot.js';
-import type { EtcdClient } from '../../../source/client/api.js';
-import { createEtcdClient } from '../../../source/client/client.js';
-import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/commands/shared/connection.js';
 import { temporaryDirectory } from '../../node-core/backend/temporary-backend.js';
-import { putOperation, writeHistory } from '../../node-core/offline/history.js';
+import { writeHistory } from '../../node-core/offline/history.js';
 import { openServed, readAll } from '../../node-core/offline/served-file.js';
 import { type EtcdVersion, haveEtcd } from '../../support/etcd-binaries.js';
 import { startEtcd } from '../../support/start-etcd.js';
+import { connect, fingerprint, writeLate } from './stopped-member.js';
 
 const versions: readonly EtcdVersion[] = ['3.4', '3.6', '3.7'];
-
-function connect(t: TestContext, endpoint = ''): EtcdClient {
-  const client = createEtcdClient(localConnection(endpoint), systemEnvironment);
-  t.after(() => client.close());
-  return client;
-}
-
-/** Makes each kind of change that a log can hold, a few times. */
-async function writeLate(client: EtcdClient): Promise<void> {
-  const { id: revoked } = await client.lease.grant({ ttl: 600 });
-  await client.kv.put({ key: Buffer.from('late/revoked'), value: Buffer.from('x'), lease: revoked });
-  // etcd 3.6 writes its database when a lease ends, so the rest comes after that.
-  await client.lease.revoke(revoked);
-  const { id: lease } = await client.lease.grant({ ttl: 600 });
-  for (let round = 0; round < 5; round += 1) {
-    await client.kv.put({ key: Buffer.from('late/often'), value: Buffer.from(`${round}`), lease });
-    await client.kv.txn({
-      success: [putOperation('late/both', `${round}`), putOperation(`late/${round}`, 'x')],
-    });
-    await client.kv.deleteRange({ key: Buffer.from(`late/${round - 2}`) });
-  }
-}
-
-/** Every file below a directory with its hash and times. */
-async function fingerprint(directory: string): Promise<readonly unknown[]> {
-  const names = (await readdir(directory, { recursive: true })).sort();
-  return Promise.all(
-    names.map(async (name) => {
-      const path = join(directory, name);
-      const stats = await stat(path);
-      const content = stats.isFile() ? await readFile(path) : '';
-      const hash = createHash('sha256').update(content).digest('hex');
-      return { name, mtimeMs: stats.mtimeMs, ctimeMs: stats.ctimeMs, hash };
-    }),
-  );
-}
 
 for (const version of versions) {
   test(`the directory of a killed etcd ${version} has what that member has after its next start`, async (t) => {
