@@ -11,6 +11,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { sourceFlags } from '../test/support/source-flags.ts';
 import { TestSummary } from './test-summary.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -45,16 +46,7 @@ const hangMs = 600_000;
 /** Runs test files in a process of Node's test runner. Returns false if a test failed. */
 function runTests(summary, { flags, files, niceness = 0, env }) {
   const reporting = ['--test-reporter=./scripts/report-tests.mjs', '--test-reporter-destination=stdout'];
-  const args = [
-    '--import',
-    'tsx/esm',
-    '--enable-source-maps',
-    '--test',
-    `--test-timeout=${hangMs}`,
-    ...reporting,
-    ...flags,
-    ...files,
-  ];
+  const args = [...sourceFlags, '--test', `--test-timeout=${hangMs}`, ...reporting, ...flags, ...files];
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, args, {
       cwd: root,
@@ -114,7 +106,7 @@ if (words[0] === '--conformance') {
   process.exit(0);
 }
 if (words.length > 0) {
-  await runAll(['tests', process.execPath, ['--import', 'tsx/esm', '--test', ...words]]);
+  await runAll(['tests', process.execPath, [...sourceFlags, '--test', ...words]]);
   process.exit(0);
 }
 

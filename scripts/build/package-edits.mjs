@@ -1,30 +1,21 @@
-/** Changes to packages in the bundle, as plugins of esbuild. */
+/** Changes to the text of packages. The build applies them, and so does the loader of tests and benchmarks. */
 
-import { readFileSync } from 'node:fs';
+/** @param replacements pairs of a pattern and its replacement, for the files that match `filter` */
+const edit = (name, filter, ...replacements) => ({ name, filter, replacements });
 
 /**
- * Replaces text in files that match `filter`. The build fails if a new version of the package no longer has
- * that text.
+ * Returns the changed text of a file.
+ * @throws Error if a new version of the package no longer has the text that is replaced
  */
-const edit = (name, filter, ...replacements) => ({
-  name,
-  setup(build) {
-    build.onLoad({ filter }, ({ path: file }) => {
-      const contents = replacements.reduce(
-        (source, [from, to]) => {
-          if (!from.test(source)) {
-            throw new Error(
-              `${file} is not the version that scripts/build/package-edits.mjs knows: look at ${name} again`,
-            );
-          }
-          return source.replace(from, to);
-        },
-        readFileSync(file, 'utf8'),
+export const applyEdit = ({ name, replacements }, file, text) =>
+  replacements.reduce((source, [from, to]) => {
+    if (source.search(from) < 0) {
+      throw new Error(
+        `${file} is not the version that scripts/build/package-edits.mjs knows: look at ${name} again`,
       );
-      return { contents, loader: 'js' };
-    });
-  },
-});
+    }
+    return source.replace(from, to);
+  }, text);
 
 /** Removes Ink's development code, which has top-level awaits and loads devtools. */
 const stripInkDevelopment = edit('strip-ink-development', /[\\/]ink[\\/]build[\\/]reconciler\.js$/, [
@@ -139,24 +130,6 @@ const dropPackageNormalizer = edit(
 );
 
 /**
- * Removes parts of grpc-js that are not used here: its server, ways to balance load that only a service configuration
- * can choose, and the loader of .proto files, which only channelz and ORCA need.
- */
-const dropUnusedGrpc = {
-  name: 'drop-unused-grpc',
-  setup(build) {
-    const unused =
-      /^(@grpc\/proto-loader|\.\/(server(-credentials|-interceptors)?|orca|load-balancer-(outlier-detection|weighted-round-robin)))$/;
-    build.onResolve({ filter: unused }, ({ path, importer }) =>
-      /[\\/]grpc-js[\\/]build[\\/]src[\\/]/.test(importer) ? { path, namespace: 'unused' } : undefined,
-    );
-    build.onLoad({ filter: /.*/, namespace: 'unused' }, () => ({
-      contents: 'module.exports = { setup() {} };',
-    }));
-  },
-};
-
-/**
  * Tells IPv6 addresses from IPv4 by their colon. Node compiles a large regular expression for it, which takes longer than
  * opening the connection. grpc-js has checked the addresses before.
  */
@@ -191,26 +164,6 @@ const copyPiecesAtOnce = edit(
 );
 
 /**
- * Makes lmdb load the native module that `source/parts.ts` selects, instead of searching `node_modules`. Also
- * leaves out msgpackr's native module, which only speeds up values stored as msgpack. There are none here.
- */
-const loadNativeModuleFromProgram = {
-  name: 'load-native-module-from-program',
-  setup(build) {
-    build.onResolve({ filter: /^node-gyp-build-optional-packages$/ }, () => ({
-      path: 'load-lmdb',
-      namespace: 'native',
-    }));
-    build.onLoad({ filter: /.*/, namespace: 'native' }, () => ({
-      contents: "export default () => require('native:lmdb');",
-    }));
-    build.onLoad({ filter: /[\\/]msgpackr[\\/]node-index\.js$/ }, () => ({
-      contents: "export * from './index.js';",
-    }));
-  },
-};
-
-/**
  * Stops lmdb from calling V8 directly on Node 22. Only a module that was compiled for that version of Node
  * could do this.
  */
@@ -238,10 +191,8 @@ export const packageEdits = [
   passPlainTexts,
   makeSegmentersWhenUsed,
   dropPackageNormalizer,
-  dropUnusedGrpc,
   tellAddressesApart,
   copyPiecesAtOnce,
-  loadNativeModuleFromProgram,
   useNodeApiAlone,
   dropKeysOfText,
 ];

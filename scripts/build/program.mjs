@@ -14,7 +14,7 @@ import { build } from 'esbuild';
 import { lateEntryPoints, separateLateModules } from './late-modules.mjs';
 import { nativeModules } from './native-modules.mjs';
 import { thirdPartyNotices } from './notices.mjs';
-import { packageEdits } from './package-edits.mjs';
+import { packagePlugins } from './package-plugins.mjs';
 import { makeParts } from './parts.mjs';
 import { writeShellFiles } from './shell-files.mjs';
 
@@ -47,7 +47,7 @@ const settings = {
     'process.env.DEV': '"false"',
     __ETCDSCOPE_VERSION__: JSON.stringify(version),
   },
-  plugins: packageEdits,
+  plugins: packagePlugins,
   logLevel: 'warning',
 };
 
@@ -112,7 +112,7 @@ async function buildParts() {
       __ETCDSCOPE_VALUE_WORKER__: JSON.stringify(valueWorker.outputFiles[0].text),
     },
     entryPoints: { cli: 'source/cli.ts', ...lateEntryPoints },
-    plugins: [separateLateModules(root), ...packageEdits],
+    plugins: [separateLateModules(root), ...packagePlugins],
     outdir: root,
     outExtension: { '.js': '.mjs' },
     splitting: true,

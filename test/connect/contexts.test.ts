@@ -17,6 +17,7 @@ import {
   withContext,
   withoutContext,
 } from '../../source/connect/contexts/saved-context.js';
+import { sourceFlags } from '../support/source-flags.js';
 
 async function configHome(t: TestContext): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdscope-config-'));
@@ -212,16 +213,7 @@ test('writers at the same time, in this process and in others, lose nothing', as
       await updateContexts(path, (saved) => withContext(saved, who + index, context));
     }`;
   const others = ['x', 'y'].map((who) =>
-    run(process.execPath, [
-      '--import',
-      'tsx/esm',
-      '--input-type=module',
-      '-e',
-      script,
-      path,
-      who,
-      String(each),
-    ]),
+    run(process.execPath, [...sourceFlags, '--input-type=module', '-e', script, path, who, String(each)]),
   );
   const own = Array.from({ length: each }, (_, index) =>
     updateContexts(path, (saved) => withContext(saved, `own${index}`, context('https://a'))),

@@ -109,7 +109,7 @@ class ResultQueue {
   }
 }
 
-/** Compiles the simulation into one script, which runs twice as fast as its modules do under tsx. */
+/** Compiles the simulation into one script for the threads, with one rule broken if that is asked for. */
 async function bundleWorker(program: Program, broken: BrokenRule | undefined): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [path.join(root, 'test/simulation', program, 'worker.ts')],

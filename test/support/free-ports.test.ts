@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { type TestContext, test } from 'node:test';
 import { freePorts } from './free-ports.js';
+import { sourceFlags } from './source-flags.js';
 
 test('no port is given twice, in one process or in several that run at once', async (t) => {
   const given = await Promise.all([
@@ -19,7 +20,7 @@ async function portsOfAnother(t: TestContext): Promise<readonly number[]> {
     console.log(JSON.stringify(await freePorts(40)));
     process.stdin.resume();
   `;
-  const args = ['--import', 'tsx/esm', '--input-type=module', '--eval', script];
+  const args = [...sourceFlags, '--input-type=module', '--eval', script];
   const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   t.after(() => child.kill('SIGKILL'));
   for await (const line of createInterface(child.stdout)) {

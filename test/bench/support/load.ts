@@ -1,5 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { sourceFlags } from '../../support/source-flags.js';
 import type { Job, JobNotice, LoadJob, LoadResult, WatchJob, WatchResult } from './load-job.js';
 
 /** A load generator in a separate process. It is warm after its first job. */
@@ -9,7 +10,7 @@ export class LoadGenerator {
 
   constructor() {
     const script = fileURLToPath(new URL('load-process.ts', import.meta.url));
-    this.#child = fork(script, { execArgv: ['--import', 'tsx'] });
+    this.#child = fork(script, { execArgv: [...sourceFlags] });
     this.#child.on('message', (notice: JobNotice) => this.#onNotice(notice));
     this.#child.on('exit', (code) => this.#onNotice({ kind: 'failed', reason: `it ended with ${code}` }));
   }

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { sourceFlags } from '../../support/source-flags.js';
 
 const run = promisify(execFile);
 const program = fileURLToPath(new URL('../../support/heap-flood.ts', import.meta.url));
@@ -13,7 +14,7 @@ interface Largest {
 }
 
 async function flood(mode: 'bounded' | 'free'): Promise<Largest> {
-  const { stdout } = await run(process.execPath, ['--import', 'tsx/esm', program, mode]);
+  const { stdout } = await run(process.execPath, [...sourceFlags, program, mode]);
   return JSON.parse(stdout) as Largest;
 }
 

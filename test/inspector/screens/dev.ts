@@ -1,6 +1,7 @@
 /**
- * Runs the inspector on the simulated cluster in your terminal, to try it out: `node --import tsx
- * test/inspector/screens/dev.ts [--write] [--down]`.
+ * Runs the inspector on the simulated cluster in your terminal, to try it out:
+ *
+ *   node --import ./scripts/load-source.mjs test/inspector/screens/dev.ts [--write] [--down]
  */
 import { runInspector } from '../../../source/inspector/app/run.js';
 import { demoCluster } from './demo-cluster.js';

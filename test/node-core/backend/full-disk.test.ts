@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { sourceFlags } from '../../support/source-flags.js';
 import { actualKeys, expectedKeys } from './numbered-entries.js';
 import { openIn, temporaryDirectory } from './temporary-backend.js';
 
@@ -17,7 +18,7 @@ const limited = `trap '' XFSZ; ulimit -f 800; exec "$@"`;
 
 test('a full disk: callers get the error, no partial batch is written, and the process lives', async (t) => {
   const directory = temporaryDirectory(t);
-  const args = ['-c', limited, 'bash', process.execPath, '--import', 'tsx/esm', childProgram, directory];
+  const args = ['-c', limited, 'bash', process.execPath, ...sourceFlags, childProgram, directory];
   const { stdout } = await run('bash', args, { timeout: longestRunMs });
   const report = JSON.parse(stdout);
   assert.deepEqual(report.names, ['BackendWriteError', 'BackendWriteError', 'BackendWriteError']);

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../support/eventually.js';
+import { sourceFlags } from '../../support/source-flags.js';
 
 /**
  * Runs a program that prints the number of each entry on disk, one a line. Kills it some time after the first
@@ -13,7 +14,7 @@ export async function runUntilKilled(
   args: readonly string[],
   longestRunMs: number,
 ): Promise<number> {
-  const child = spawn(process.execPath, ['--import', 'tsx/esm', program, ...args], {
+  const child = spawn(process.execPath, [...sourceFlags, program, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const closed = once(child, 'close');

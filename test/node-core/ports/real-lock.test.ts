@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { DirectoryLockedError } from '../../../node-core/ports/lock.js';
 import { realLocker } from '../../../node-core/ports/real-lock.js';
 import { skip } from '../../support/etcd-binaries.js';
+import { sourceFlags } from '../../support/source-flags.js';
 
 const holderScript = fileURLToPath(new URL('./hold-lock.ts', import.meta.url));
 
@@ -37,8 +38,7 @@ async function startHolder(path: string, wrapper: readonly string[] = []): Promi
   const [command = process.execPath, ...args] = [
     ...wrapper,
     process.execPath,
-    '--import',
-    'tsx/esm',
+    ...sourceFlags,
     holderScript,
     path,
   ];

@@ -1,0 +1,54 @@
+/** The plugins of esbuild that change packages in the bundle, or leave out parts of them. */
+
+import { readFileSync } from 'node:fs';
+import { applyEdit, packageEdits } from './package-edits.mjs';
+
+const editPlugin = (edit) => ({
+  name: edit.name,
+  setup(build) {
+    build.onLoad({ filter: edit.filter }, ({ path: file }) => ({
+      contents: applyEdit(edit, file, readFileSync(file, 'utf8')),
+      loader: 'js',
+    }));
+  },
+});
+
+/**
+ * Removes parts of grpc-js that are not used here: its server, ways to balance load that only a service configuration
+ * can choose, and the loader of .proto files, which only channelz and ORCA need.
+ */
+const dropUnusedGrpc = {
+  name: 'drop-unused-grpc',
+  setup(build) {
+    const unused =
+      /^(@grpc\/proto-loader|\.\/(server(-credentials|-interceptors)?|orca|load-balancer-(outlier-detection|weighted-round-robin)))$/;
+    build.onResolve({ filter: unused }, ({ path, importer }) =>
+      /[\\/]grpc-js[\\/]build[\\/]src[\\/]/.test(importer) ? { path, namespace: 'unused' } : undefined,
+    );
+    build.onLoad({ filter: /.*/, namespace: 'unused' }, () => ({
+      contents: 'module.exports = { setup() {} };',
+    }));
+  },
+};
+
+/**
+ * Makes lmdb load the native module that `source/parts.ts` selects, instead of searching `node_modules`. Also
+ * leaves out msgpackr's native module, which only speeds up values stored as msgpack. There are none here.
+ */
+const loadNativeModuleFromProgram = {
+  name: 'load-native-module-from-program',
+  setup(build) {
+    build.onResolve({ filter: /^node-gyp-build-optional-packages$/ }, () => ({
+      path: 'load-lmdb',
+      namespace: 'native',
+    }));
+    build.onLoad({ filter: /.*/, namespace: 'native' }, () => ({
+      contents: "export default () => require('native:lmdb');",
+    }));
+    build.onLoad({ filter: /[\\/]msgpackr[\\/]node-index\.js$/ }, () => ({
+      contents: "export * from './index.js';",
+    }));
+  },
+};
+
+export const packagePlugins = [...packageEdits.map(editPlugin), dropUnusedGrpc, loadNativeModuleFromProgram];
