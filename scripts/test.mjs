@@ -8,7 +8,6 @@
  */
 import { spawn } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
-import { getPriority, setPriority } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { sourceFlags } from '../test/support/source-flags.ts';
@@ -44,7 +43,7 @@ async function runAll(...commands) {
 const hangMs = 600_000;
 
 /** Runs test files in a process of Node's test runner. Returns false if a test failed. */
-function runTests(summary, { flags, files, niceness = 0, env }) {
+function runTests(summary, { flags, files, env }) {
   const reporting = ['--test-reporter=./scripts/report-tests.mjs', '--test-reporter-destination=stdout'];
   const args = [...sourceFlags, '--test', `--test-timeout=${hangMs}`, ...reporting, ...flags, ...files];
   return new Promise((resolve, reject) => {
@@ -54,7 +53,6 @@ function runTests(summary, { flags, files, niceness = 0, env }) {
       env: { ...process.env, NODE_ENV: 'production', ...env },
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
-    child.once('spawn', () => setPriority(child.pid, Math.min(19, getPriority() + niceness)));
     child.stdout.setEncoding('utf8').on('data', (text) => summary.print(text));
     // Ink shows the cursor at the end of a process, also after it drew on a terminal of the tests.
     child.stderr.setEncoding('utf8').on('data', (text) => summary.print(text.replace('\x1b[?25h', '')));
@@ -83,11 +81,11 @@ const inProcessesOfTheirOwn = (files) => ({ flags: ['--test-concurrency=4'], fil
 /**
  * Starting a process and loading the program takes longer than most tests. So each process runs many files, one after
  * the other. Neighbours take about as long, and so they are dealt out in turn. A larger space for new objects saves a
- * tenth of the time.
+ * tenth of the time. All cores are busy, so more threads for the garbage would only wait for each other.
  */
 const inSharedProcesses = (processes, files, options) =>
   Array.from({ length: processes }, (_, first) => ({
-    flags: ['--max-semi-space-size=64', '--test-isolation=none'],
+    flags: ['--max-semi-space-size=64', '--single-threaded-gc', '--test-isolation=none'],
     files: files.filter((_, index) => index % processes === first),
     ...options,
   }));
@@ -124,14 +122,13 @@ function classify(file) {
   ) {
     return 'waiting';
   }
-  // The tests of the tree go with the others, so that both busy processes take about as long.
-  return /^test\/inspector\/(?!keys)/u.test(file) || has(file, /harness\.js/u) ? 'drawing' : 'others';
+  return file.startsWith('test/inspector/') || has(file, /harness\.js/u) ? 'drawing' : 'others';
 }
 const { waiting, drawing, others } = Object.groupBy(usual, classify);
 // Tests that start servers or terminals spend most of their time waiting, and the others keep a core busy. Those that
-// draw share a process, so that Ink is compiled once. The busy processes go first, or one would run alone at the end.
+// draw share a process, so that Ink is compiled once. The three busy processes have about the same work.
 await runGroups(
   ...inSharedProcesses(1, drawing),
-  ...inSharedProcesses(1, others),
-  ...inSharedProcesses(4, waiting, { niceness: 2, env: { ETCDSCOPE_TEST_ETCD: '3.4' } }),
+  ...inSharedProcesses(2, others),
+  ...inSharedProcesses(5, waiting, { env: { ETCDSCOPE_TEST_ETCD: '3.4' } }),
 );
