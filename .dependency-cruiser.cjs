@@ -169,7 +169,8 @@ const inspectorRules = [
     severity: 'error',
     from: {
       path: '^source/commands/',
-      pathNot: '^source/commands/(inspect|cluster/clusters|program/manual/command)\\.ts$',
+      pathNot:
+        '^source/commands/(run-on-terminal|cluster/clusters|local/file-reading|program/manual/command)\\.ts$',
     },
     to: { path: '^source/inspector/' },
   },

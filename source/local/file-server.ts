@@ -25,7 +25,11 @@ export type FileServerReport =
 /** A server of this program that shows a file. It runs as a child, because reading a large file takes a while. */
 export interface FileServer {
   readonly socketPath: string;
-  readonly contents: FileContents;
+  /**
+   * Resolves when the file is read, and clients can connect. Rejects with a sentence that says why the file cannot be
+   * shown, or with the reason of the signal. The server has ended then.
+   */
+  readonly contents: Promise<FileContents>;
   /** Ends the server. It also ends with this process. */
   stop(): Promise<void>;
 }
@@ -36,27 +40,21 @@ const stopGraceMs = 3_000;
 /** Longest path of a Unix socket in bytes, on the system that allows least. */
 const socketPathMax = 103;
 
-/** The ways in which the inspector opens a file differently from commands. */
-export interface FileOpening {
-  /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
-  readonly acceptsDamage?: boolean;
-  /** Called when the server's process has started. Work that begins earlier delays that process. */
-  readonly onStarted?: () => void;
-}
-
-export interface FileServerOptions extends FileOpening {
+export interface FileServerOptions {
   readonly path: string;
   readonly signal: AbortSignal;
+  /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
+  readonly acceptsDamage: boolean;
   /** Gets the share of the file that was unpacked or read, from 0 to 1. */
   readonly onProgress: (step: 'unpacking' | 'reading', share: number) => void;
 }
 
 /**
- * Starts a server on a file, and waits until it has read the file. Only this user can connect to it.
- * @throws Error with a sentence that says why the file cannot be shown, and the reason of the signal
+ * Starts a server on a file. Only this user can connect to it.
+ * @throws Error with a sentence
  */
 export async function startFileServer(options: FileServerOptions): Promise<FileServer> {
-  const { path, signal, acceptsDamage, onStarted } = options;
+  const { path, signal, acceptsDamage } = options;
   // The directory is private, and so is the socket in it.
   const directory = await makeTemporaryData();
   const socketPath = join(directory, 'etcd.sock');
@@ -76,22 +74,26 @@ export async function startFileServer(options: FileServerOptions): Promise<FileS
     },
     detached: true,
   });
+  let isReading = true;
+  // A server that reads does not notice that its pipe closes.
+  const abandon = () => isReading && child.kill('SIGKILL');
   const stop = async () => {
+    abandon();
     await end(child);
     await removeTemporaryData(directory);
   };
-  const abandon = () => child.kill('SIGKILL');
   signal.addEventListener('abort', abandon, { once: true });
-  try {
-    onStarted?.();
-    return { socketPath, contents: await readReports(child, options), stop };
-  } catch (error) {
-    await stop();
-    signal.throwIfAborted();
-    throw error;
-  } finally {
-    signal.removeEventListener('abort', abandon);
-  }
+  const contents = readReports(child, options)
+    .finally(() => {
+      isReading = false;
+      signal.removeEventListener('abort', abandon);
+    })
+    .catch(async (error: unknown) => {
+      await stop();
+      signal.throwIfAborted();
+      throw error;
+    });
+  return { socketPath, contents, stop };
 }
 
 function readReports(child: ChildProcess, { path, onProgress }: FileServerOptions): Promise<FileContents> {

@@ -12,7 +12,7 @@ import { snapshotKeys, snapshotValueBytes, writeLargeSnapshot } from './support/
 import { measureRun, type Usage } from './support/measure-run.js';
 import { median } from './support/statistics.js';
 
-const rounds = 3;
+const rounds = 5;
 
 /** The time until a backup can be asked for any key. Both programs read all of it. */
 export const openLargeFile: Bench = {
@@ -46,7 +46,7 @@ export const openLargeFile: Bench = {
           unit,
           better: 'less',
         });
-      for (const shown of ['the tree', 'its count'] as const) {
+      for (const shown of ['the file', 'the tree', 'its count'] as const) {
         report({
           what: `time until the inspector shows ${shown}`,
           ours: median(firstScreens.map((times) => times[shown])),
@@ -66,17 +66,26 @@ export const openLargeFile: Bench = {
   },
 };
 
-/** Seconds from the start of `etcdscope open` until a terminal shows the root of the tree, and the count of all keys. */
-type ScreenTimes = Readonly<Record<'the tree' | 'its count', number>>;
+/**
+ * Seconds from the start of `etcdscope open` until a terminal shows the first screen with the file's revision, the root
+ * of the tree, and the count of all keys.
+ */
+type ScreenTimes = Readonly<Record<'the file' | 'the tree' | 'its count', number>>;
 
 async function timeFirstScreen(snapshot: string): Promise<ScreenTimes> {
   const startMs = performance.now();
   const terminal = openTerminal(['open', snapshot]);
   try {
+    await terminal.see('■ FILE: rev');
+    const fileMs = performance.now() - startMs;
     await terminal.see('▸ /registry/');
     const treeMs = performance.now() - startMs;
     await terminal.see(new RegExp(`/registry/ +${snapshotKeys.toLocaleString('en')}`, 'u'));
-    return { 'the tree': treeMs / 1_000, 'its count': (performance.now() - startMs) / 1_000 };
+    return {
+      'the file': fileMs / 1_000,
+      'the tree': treeMs / 1_000,
+      'its count': (performance.now() - startMs) / 1_000,
+    };
   } finally {
     terminal.kill('SIGTERM');
     await terminal.exited;

@@ -37,10 +37,43 @@ test('open shows a snapshot as a file that cannot be changed, and leaves nothing
   assert.deepEqual(await readdir(TMPDIR), []);
 });
 
+test('a failure after the screen has opened gives the terminal back, and is one sentence', async (t) => {
+  const TMPDIR = temporaryDirectory(t);
+  const cut = join(temporaryDirectory(t), 'cut.db.gz');
+  // The end is missing, which shows only when all that is there was unpacked.
+  await writeFile(cut, gzipSync(Buffer.alloc(50e6)).subarray(0, -100));
+  const terminal = openTerminal(['open', cut], { columns: 300, env: { TMPDIR } });
+  t.after(() => terminal.kill('SIGKILL'));
+  assert.equal(await terminal.exited, 1);
+  await terminal.see(/^etcdscope: .*cut\.db\.gz is damaged and cannot be unpacked/mu);
+  assert.equal(terminal.emulator.buffer.active.type, 'normal');
+  assert.deepEqual(await readdir(TMPDIR), []);
+});
+
+test('a file is still a file after a visit to a cluster', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(() => etcd.stop());
+  const env = { XDG_CONFIG_HOME: temporaryDirectory(t), ETCDSCOPE_ROOT: temporaryDirectory(t) };
+  await runProgram(['context', 'save', 'now', '--endpoints', etcd.endpoints[0] ?? ''], { env });
+  const terminal = openTerminal(['--file', await snapshotOf(t), '--write'], { env });
+  t.after(() => terminal.kill('SIGKILL'));
+  await terminal.see('▸ /registry/');
+  terminal.type(':ctx now\r');
+  await terminal.see(/now +● healthy.* RW/u);
+  terminal.type(':ctx snapshot.db\r');
+  await terminal.see(/snapshot\.db +■ FILE: rev 701.* RO/u);
+  await terminal.see('▸ /registry/');
+  terminal.type('q');
+  assert.equal(await terminal.exited, 0);
+});
+
 test('the server of a file ends with the program, however that ends', async (t) => {
   const TMPDIR = temporaryDirectory(t);
   const terminal = await openSnapshot(t, TMPDIR);
-  await terminal.see('■ FILE');
+  await terminal.see('▸ /registry/');
   assert.equal((await readdir(TMPDIR)).length, 1);
   terminal.kill('SIGKILL');
   await terminal.exited;

@@ -35,6 +35,7 @@ export interface StartedCluster {
   readonly readHost?: Resolved['readHost'];
   readonly registryRoot?: Resolved['registryRoot'];
   readonly ownMembers?: OwnMembers;
+  readonly file?: OpenedCluster['file'];
 }
 
 /** The flags that also apply to other clusters. All others belong to the cluster that they were given for. */

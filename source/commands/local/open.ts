@@ -4,7 +4,8 @@ import { dirname } from 'node:path';
 import { damageVariable, type FileServerReport, socketVariable } from '../../local/file-server.js';
 import { removeTemporaryData } from '../../local/temporary-data.js';
 import { safeText } from '../../presentation/safe-text.js';
-import { inspectTarget, loadInspector } from '../inspect.js';
+import { inspectTarget } from '../inspect.js';
+import { canDraw } from '../run-on-terminal.js';
 import type { Command, CommandIo, Invocation } from '../shared/command.js';
 import { openFile } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
@@ -44,17 +45,12 @@ async function runOpen(invocation: Invocation): Promise<number> {
   if (socket !== undefined) {
     return serveForParent(path, socket, io);
   }
-  const onStarted = () => void (io.stdout.isTTY && preloadInspector());
-  return inspectTarget(await openFile(path, invocation, { acceptsDamage: true, onStarted }), invocation);
+  if (canDraw(io)) {
+    const { inspectFile } = await import('./inspect-file.js');
+    return inspectFile(path, invocation, { acceptsDamage: true });
+  }
+  return inspectTarget(await openFile(path, invocation, { acceptsDamage: true }), invocation);
 }
-
-/** Loads the code of the first screen while another process reads the file. A failure shows when the code is used. */
-const preloadInspector = (): Promise<unknown> =>
-  Promise.allSettled([
-    loadInspector(),
-    import('../../client/client.js'),
-    import('../../cluster/newest-moment.js'),
-  ]);
 
 /** Serves the file to the program that started this one, until that program ends. */
 async function serveForParent(path: string, socket: string, io: CommandIo): Promise<number> {

@@ -14,8 +14,6 @@ import { checkConnectionFlags, parseConnection } from '../../connect/parse-conne
 import { type Resolved, resolveConnection } from '../../connect/resolve-connection.js';
 import { userHome } from '../../files/user-home.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
-import type { FileOpening } from '../../local/file-server.js';
-import { formatCount } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import type { CommandFlags } from '../../triage/typed-command.js';
 import { clusterName } from './cluster-name.js';
@@ -25,6 +23,7 @@ import { fileFlag } from './file-flag.js';
 import { parseOutputFormat } from './output/format.js';
 import { write } from './output/write.js';
 import { acceptsConnections, askLoopback } from './reachability.js';
+import type { ServedFile } from './served-file.js';
 
 /** The cluster that a command connects to, and how it was found. */
 export interface ConnectionTarget {
@@ -72,21 +71,26 @@ export async function withClient<T>(
  * @throws ConnectionError or EtcdError with a sentence that says why no connection is possible
  */
 export async function findCluster(invocation: Invocation): Promise<ConnectionTarget> {
-  const file = invocation.flags.get(fileFlag.name);
-  if (typeof file === 'string') {
-    return openGivenFile(file, invocation);
+  const file = findGivenFile(invocation);
+  if (file !== undefined) {
+    return openFile(file, invocation);
   }
   const target = await resolveTarget(invocation).catch(rethrowSafely);
   checkOptions(target.options);
   return target;
 }
 
-function openGivenFile(file: string, invocation: Invocation): Promise<ConnectionTarget> {
-  const other = ['endpoints', 'context'].find((name) => invocation.flags.has(name));
+/** Returns the file of `--file`. @throws UsageError if a cluster is named, too */
+export function findGivenFile({ flags }: Invocation): string | undefined {
+  const file = flags.get(fileFlag.name);
+  if (typeof file !== 'string') {
+    return undefined;
+  }
+  const other = ['endpoints', 'context'].find((name) => flags.has(name));
   if (other !== undefined) {
     throw new UsageError(`use only one of --file and --${other}`);
   }
-  return openFile(file, invocation);
+  return file;
 }
 
 /** Reading much of a file from a slow disk takes a while. */
@@ -99,33 +103,23 @@ const fileTimeoutMs = 60_000;
 export async function openFile(
   file: string,
   invocation: Invocation,
-  opening: FileOpening = {},
+  { acceptsDamage = false } = {},
 ): Promise<ConnectionTarget> {
-  const { serveFile } = await import('./served-file.js');
-  const { path, name, socketPath, contents, stop } = await serveFile(file, invocation.io, opening);
+  const { describeContents, serveWholeFile } = await import('./served-file.js');
+  const served = await serveWholeFile(file, invocation.io, acceptsDamage);
+  const contents = await served.contents;
   const notes = describeContents(contents);
   await printNotes({ notes }, invocation);
-  return {
-    contextName: name,
-    source: 'file',
-    options: { ...localConnection(path), commandTimeoutMs: fileTimeoutMs, socketPath },
-    commandFlags: { etcdscope: [`--file=${path}`], withoutEndpoints: [], etcdctl: {}, exported: {} },
-    notes,
-    file: contents,
-    close: stop,
-  };
+  return { ...fileTarget(served), notes, file: contents, close: served.stop };
 }
 
-function describeContents({ revision, replayed, uncertain, damage }: FileContents): readonly string[] {
-  const entries = (count: number): string => formatCount(count, 'entry', 'entries');
-  return [
-    ...(damage === undefined ? [] : [`shown as of revision ${revision}, because ${damage}`]),
-    ...(uncertain === 0
-      ? []
-      : [`left out: ${entries(uncertain)} at the end of the log, which the cluster may not have accepted`]),
-    ...(replayed === 0 ? [] : [`included: ${entries(replayed)} of the log that the database lacked`]),
-  ];
-}
+export const fileTarget = ({ path, name, socketPath }: ServedFile): ConnectionTarget => ({
+  contextName: name,
+  source: 'file',
+  options: { ...localConnection(path), commandTimeoutMs: fileTimeoutMs, socketPath },
+  commandFlags: { etcdscope: [`--file=${path}`], withoutEndpoints: [], etcdctl: {}, exported: {} },
+  notes: [],
+});
 
 /** Opens a client. Its code is loaded only here, because loading takes a good part of the start. */
 export async function openClient(options: ConnectOptions): Promise<EtcdClient> {

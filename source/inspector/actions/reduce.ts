@@ -64,6 +64,7 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
     case 'dialog-left':
       return leaveDialog(state);
     case 'connection-changed':
+    case 'file-changed':
     case 'second-passed':
       return step(state);
   }

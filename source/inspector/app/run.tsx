@@ -9,8 +9,9 @@ import { safeText } from '../../presentation/safe-text.js';
 import type { CommandFlags } from '../../triage/typed-command.js';
 import type { Clusters, OpenedCluster, Switching } from '../contexts/effects/clusters.js';
 import { switchedNotice } from '../contexts/reduce.js';
+import type { FollowedFile } from '../effects/followed-file.js';
 import type { Services } from '../effects/services.js';
-import type { SessionFacts, ShownFile } from '../state/session.js';
+import type { SessionFacts } from '../state/session.js';
 import { defaultSettings } from '../ui/settings.js';
 import { App } from './app.js';
 import { copyToClipboard } from './clipboard.js';
@@ -62,7 +63,7 @@ export interface InspectorOptions {
   /** Control over the members, if this program has started them. */
   readonly ownMembers?: OwnMembers | undefined;
   /** Set if this is a file, and no running cluster. */
-  readonly file?: ShownFile | undefined;
+  readonly file?: FollowedFile | undefined;
   /** Other clusters that the operator can switch to. */
   readonly clusters?: Clusters;
   /** If false, the operator cannot start anything that changes the cluster. */
@@ -95,8 +96,7 @@ const machineClock: Clock = {
   },
 };
 
-type OpenedParts = Pick<OpenedCluster, 'client' | 'readHost' | 'registryRoot' | 'ownMembers'> &
-  Pick<InspectorOptions, 'file'>;
+type OpenedParts = Pick<OpenedCluster, 'client' | 'readHost' | 'registryRoot' | 'ownMembers' | 'file'>;
 
 /** Creates the services of one session. Its timers end when `signal` aborts. */
 function makeServices(
@@ -112,7 +112,7 @@ function makeServices(
     registryRoot,
     ownMembers,
     isFile: file !== undefined,
-    dataTimeMs: file?.newest.time?.atMs,
+    dataTimeMs: () => (file?.current.kind === 'read' ? file.current.newest.time?.atMs : undefined),
     switching,
     environment,
     signal,
@@ -138,10 +138,16 @@ class Sessions {
   #cluster: OpenedParts;
   #ending = new AbortController();
   readonly #lending: TerminalLender;
+  readonly #interrupt: (interruption: Interruption) => void;
   #runtime: Runtime | undefined;
 
-  constructor(options: InspectorOptions, lender: TerminalLender) {
+  constructor(
+    options: InspectorOptions,
+    lender: TerminalLender,
+    interrupt: (interruption: Interruption) => void,
+  ) {
     this.#options = options;
+    this.#interrupt = interrupt;
     this.#lending = lender;
     this.#cluster = options;
   }
@@ -157,13 +163,27 @@ class Sessions {
     const { contextName, source, commandFlags, notes = [] } = this.#options;
     runtime.start(this.#factsOf({ contextName, source, commandFlags }));
     reportNotes(runtime, notes);
+    this.#followFile(runtime);
+  }
+
+  #followFile(runtime: Runtime): void {
+    const { file } = this.#cluster;
+    const unfollow = file?.follow((news) => {
+      if (news.kind === 'failed') {
+        this.#interrupt({ kind: 'file-unreadable', reason: news.reason });
+        return;
+      }
+      runtime.dispatch({ to: 'all', event: { type: 'file-changed', file: file.current } });
+      reportNotes(runtime, news.notes);
+    });
+    this.#ending.signal.addEventListener('abort', () => unfollow?.(), { once: true });
   }
 
   #factsOf(target: Pick<SessionFacts, 'contextName' | 'source' | 'commandFlags'>): SessionFacts {
     const { client, ownMembers, file } = this.#cluster;
     const writable = this.#options.writable && file === undefined;
     const ownCluster = ownMembers && { members: ownMembers.list(), isTemporary: ownMembers.isTemporary };
-    return { ...target, writable, endpoints: client.endpoints, ownCluster, file };
+    return { ...target, writable, endpoints: client.endpoints, ownCluster, file: file?.current };
   }
 
   #switchTo(opened: OpenedCluster): void {
@@ -179,6 +199,7 @@ class Sessions {
     }
     reportNotes(runtime, notes);
     runtime.dispatch({ to: 'ui', event: switchedNotice(contextName, this.#options.writable) });
+    this.#followFile(runtime);
   }
 
   end(): void {
@@ -309,7 +330,7 @@ export function openInspector(
 ): OpenInspector {
   const { stdin, stdout } = options;
   const lender = new TerminalLender();
-  const sessions = new Sessions(options, lender);
+  const sessions = new Sessions(options, lender, end);
   const runtime = new Runtime(sessions.createServices());
   const settings = options.settingsStore?.settings ?? defaultSettings;
   runtime.dispatch({ to: 'ui', event: { type: 'settings-changed', settings } });

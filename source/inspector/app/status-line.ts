@@ -106,7 +106,12 @@ function pastRow({ ui: { moment, nowMs }, time: { search } }: AppState, isRoomy:
 }
 
 /** Says that this is a file, and how old its data is, because nothing else tells it from a live cluster. */
-function fileRow({ newest, writtenMs, isDamaged }: ShownFile, nowMs: number, isRoomy: boolean): Row {
+function fileRow(file: ShownFile, nowMs: number, isRoomy: boolean): Row {
+  if (file.kind === 'unread') {
+    const revision = file.revision === undefined ? '' : `rev ${formatNumber(file.revision)}, `;
+    return [span(`■ FILE: ${revision}${file.step} ${Math.floor(file.share * 100)} %`, 'accent', true)];
+  }
+  const { newest, writtenMs, isDamaged } = file;
   const written =
     newest.time === undefined ? `, written ${calendarDay(writtenMs)} ${clockTime(writtenMs)}` : '';
   const data = formatPastRevision(newest, nowMs, isRoomy) + written;

@@ -71,6 +71,7 @@ export function restoreTerminal(stdin: TerminalInput, stdout: TerminalOutput): v
 export type Interruption =
   | { readonly kind: 'signal'; readonly signal: NodeJS.Signals }
   | { readonly kind: 'terminal-gone' }
+  | { readonly kind: 'file-unreadable'; readonly reason: string }
   | { readonly kind: 'fault'; readonly error: unknown };
 
 /** In POSIX a process that a signal ended has the exit code 128 plus the signal's number. */
@@ -82,6 +83,8 @@ export function exitCodeOf(interruption: Interruption): number {
   switch (interruption.kind) {
     case 'fault':
       return 70;
+    case 'file-unreadable':
+      return 1;
     case 'terminal-gone':
       return 128 + signalNumbers.SIGHUP;
     case 'signal': {
@@ -98,6 +101,8 @@ export function describeInterruption(interruption: Interruption): string {
       return `etcdscope ended because of ${interruption.signal}.`;
     case 'terminal-gone':
       return 'etcdscope ended because its terminal was closed.';
+    case 'file-unreadable':
+      return `etcdscope: ${interruption.reason}`;
     case 'fault':
       return `etcdscope stopped because of a bug: ${describeFault(interruption.error)}. Please report it.`;
   }

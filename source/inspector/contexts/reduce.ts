@@ -161,6 +161,7 @@ export const reduceContexts: Reduce<ContextsState, ContextsEvent, ContextsEffect
     case 'session-started':
       return step({ ...state, currentName: event.facts.contextName });
     case 'connection-changed':
+    case 'file-changed':
     case 'second-passed':
     case 'moment-chosen':
       return step(state);

@@ -18,8 +18,8 @@ export interface Services {
   readonly ownMembers?: OwnMembers | undefined;
   /** True if a file is shown, and no running cluster. */
   readonly isFile?: boolean;
-  /** The time of the newest data, if a file is shown and the time is known. */
-  readonly dataTimeMs?: number | undefined;
+  /** Returns the time of the newest data, if a file is shown and the time is known. It is, once a call was answered. */
+  dataTimeMs?(): number | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /**
    * Gives the terminal to another program while `use` runs. Rejects if the terminal is not available.

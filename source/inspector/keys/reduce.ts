@@ -421,9 +421,13 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
   }
   switch (event.type) {
     case 'session-started':
-      return step(state, [{ type: 'follow-changes' }]);
+      return step({ ...state, isFileUnread: event.facts.file?.kind === 'unread' }, [
+        { type: 'follow-changes' },
+      ]);
     case 'connection-changed':
       return resumeReads(state, event);
+    case 'file-changed':
+      return step({ ...state, isFileUnread: event.file.kind === 'unread' });
     case 'second-passed':
       return step(state);
     case 'reveal-key':

@@ -40,6 +40,8 @@ export interface KeysState {
   readonly feed: Feed;
   /** Used part of the budget for reading keys, in percent. At 100 %, requests wait, to spare the member. */
   readonly budgetPercent: number;
+  /** True while the file that is shown is still being read. No key is known before that ends. */
+  readonly isFileUnread: boolean;
   /** The directory that is being read to its end because the cursor is to go there. */
   readonly toEnd: ByteString | undefined;
   /**
@@ -231,6 +233,7 @@ export const initialKeys: KeysState = {
   sought: undefined,
   top: 0,
   rows: 1,
+  isFileUnread: false,
   toEnd: undefined,
   feed: { kind: 'starting' },
   budgetPercent: 0,

@@ -114,6 +114,8 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
         : step(state);
     case 'second-passed':
       return event.nowMs >= state.nextLookMs ? lookNow(state) : step(state);
+    case 'file-changed':
+      return step({ ...state, file: event.file });
     case 'moment-chosen':
       return step({ ...state, isPast: event.moment !== undefined });
     case 'looked':

@@ -315,6 +315,8 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
   switch (event.type) {
     case 'session-started':
       return step({ ...state, isFile: event.facts.file !== undefined });
+    case 'file-changed':
+      return step(state);
     case 'second-passed':
       return step(judgeRows(state, event.nowMs));
     case 'connection-changed':
@@ -365,6 +367,7 @@ type OpenEvent = Exclude<
   ObjectsEvent,
   EventOf<
     | 'session-started'
+    | 'file-changed'
     | 'second-passed'
     | 'connection-changed'
     | 'moment-chosen'

@@ -4,15 +4,34 @@ import type { OwnMember } from '../../local/cluster/own-members.js';
 import type { CommandFlags } from '../../triage/typed-command.js';
 
 /** A file that is shown in place of a running cluster. */
-export interface ShownFile {
+export type ShownFile = UnreadFile | ReadFile;
+
+/** A member of the cluster that the data of a file is of. It is not asked. */
+interface FileMember {
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+}
+
+/** A file whose keys are still being read. */
+export interface UnreadFile {
+  readonly kind: 'unread';
+  readonly step: 'unpacking' | 'reading';
+  /** The finished part of the step, from 0 to 1. */
+  readonly share: number;
+  /** Undefined if a few pages do not show the newest revision. There are no members then, either. */
+  readonly revision: number | undefined;
+  readonly members: readonly FileMember[];
+}
+
+export interface ReadFile {
+  readonly kind: 'read';
   /** Its newest revision, and the time of that if it is known. */
   readonly newest: Moment;
   /** The first revision whose changes are all there. */
   readonly firstRevision: number;
   /** When the file was last written. It is shown if the time of the data is not known. */
   readonly writtenMs: number;
-  /** The members of the cluster that the data is of. They are not asked. */
-  readonly members: readonly { readonly name: string; readonly peerUrls: readonly string[] }[];
+  readonly members: readonly FileMember[];
   /** True if the file may have had later changes, which cannot be read. */
   readonly isDamaged: boolean;
 }
@@ -37,7 +56,7 @@ export interface SessionFacts {
   readonly endpoints: readonly string[];
   /** The members, if this program has started them. Only then can it stop them, and offer drills. */
   readonly ownCluster?: OwnCluster | undefined;
-  /** Undefined for a running cluster. */
+  /** Undefined for a running cluster. `file-changed` replaces it. */
   readonly file?: ShownFile | undefined;
 }
 
@@ -49,6 +68,8 @@ export type SessionEvent =
   /** The first event: domains start their first reads. */
   | { readonly type: 'session-started'; readonly facts: SessionFacts; readonly nowMs: number }
   | { readonly type: 'connection-changed'; readonly state: ConnectionState; readonly nowMs: number }
+  /** More of the session's file was read. */
+  | { readonly type: 'file-changed'; readonly file: ShownFile }
   /** Keys and values are shown at this moment; undefined for the present. */
   | { readonly type: 'moment-chosen'; readonly moment: Moment | undefined }
   /** Sent about once a second. */

@@ -153,6 +153,8 @@ export const reduceTime: Reduce<TimeState, TimeEvent, TimeEffect> = (state, even
       const next = { ...state, isConnected, nowMs: event.nowMs };
       return isConnected && !state.isConnected ? askOldest(next) : step(next);
     }
+    case 'file-changed':
+      return step(state);
     case 'second-passed':
       return refreshOldest(state, event.nowMs);
     case 'moment-chosen':

@@ -140,6 +140,7 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
         isFile: event.facts.file !== undefined,
       });
     case 'connection-changed':
+    case 'file-changed':
     case 'moment-chosen':
     case 'second-passed':
       return step(state);

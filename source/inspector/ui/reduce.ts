@@ -201,6 +201,8 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
       return { ...state, facts: event.facts, nowMs: event.nowMs };
     case 'connection-changed':
       return withConnection(state, event.state, event.nowMs);
+    case 'file-changed':
+      return { ...state, facts: state.facts && { ...state.facts, file: event.file } };
     case 'moment-chosen':
       return { ...state, moment: event.moment };
     case 'second-passed':

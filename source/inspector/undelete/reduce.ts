@@ -102,6 +102,7 @@ export const reduceUndelete: Reduce<UndeleteState, UndeleteEvent, UndeleteEffect
     case 'session-started':
       return step({ ...state, contextName: event.facts.contextName, isWritable: event.facts.writable });
     case 'connection-changed':
+    case 'file-changed':
     case 'second-passed':
       return step(state);
     case 'moment-chosen':

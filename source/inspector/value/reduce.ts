@@ -131,6 +131,8 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
       return showMoment(state, event.moment?.revision);
     case 'connection-changed':
       return event.state.kind === 'ready' ? retryFailedRead(state) : step(state);
+    case 'file-changed':
+      return step(state);
     case 'access-regained':
       return retryFailedRead(state);
     case 'second-passed':

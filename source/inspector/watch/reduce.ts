@@ -43,7 +43,7 @@ const fileRevisions = 1_000;
 
 /** Returns where the log of a file begins. Undefined for a live cluster, whose log shows new changes. */
 function findLastChanges({ file }: WatchState): LogBeginning | undefined {
-  if (file === undefined || file.firstRevision > file.newest.revision) {
+  if (file?.kind !== 'read' || file.firstRevision > file.newest.revision) {
     return undefined;
   }
   const newest = file.newest.revision;
@@ -248,6 +248,10 @@ export const reduceWatch: Reduce<WatchState, WatchEvent, WatchEffect> = (state, 
   switch (event.type) {
     case 'session-started':
       return openWatch({ ...state, file: event.facts.file }, state.prefix);
+    case 'file-changed':
+      return state.file?.kind === 'unread' && event.file.kind === 'read'
+        ? openWatch({ ...state, file: event.file }, state.prefix)
+        : step(state);
     case 'connection-changed':
     case 'moment-chosen':
       return step(state);

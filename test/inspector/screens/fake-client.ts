@@ -26,7 +26,9 @@ function refuse(name: string): Promise<never> {
 /** Refuses every call that has no scripted answer. */
 function refusing<Api extends object>(area: string, answers: Partial<Api>): Api {
   return new Proxy(answers as Api, {
-    get: (target, name) => Reflect.get(target, name) ?? (() => refuse(`${area}.${String(name)}`)),
+    // With a `then`, it would be taken for a promise.
+    get: (target, name) =>
+      name === 'then' ? undefined : (Reflect.get(target, name) ?? (() => refuse(`${area}.${String(name)}`))),
   });
 }
 

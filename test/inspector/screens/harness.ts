@@ -8,6 +8,7 @@ import { type OpenInspector, openInspector } from '../../../source/inspector/app
 import type { SettingsStore } from '../../../source/inspector/app/settings-store.js';
 import type { Host, Interruption } from '../../../source/inspector/app/terminal.js';
 import type { Clusters } from '../../../source/inspector/contexts/effects/clusters.js';
+import type { FollowedFile } from '../../../source/inspector/effects/followed-file.js';
 import type { OwnMembers } from '../../../source/local/cluster/own-members.js';
 // Actions load this when they first need it. Loaded here, it is there at once, as `settle` expects.
 import '../../../source/maintenance/find-snapshot.js';
@@ -29,6 +30,7 @@ export interface ScreenOptions {
   readonly keeping?: SettingsStore;
   readonly clusters?: Clusters;
   readonly ownMembers?: OwnMembers;
+  readonly file?: FollowedFile;
   readonly notes?: readonly string[];
   /** Called in place of the signal that stops the process. */
   readonly stop?: () => void;
@@ -107,6 +109,7 @@ export class Screen {
         ...(options.host === undefined ? {} : { host: options.host }),
         ...(options.clusters === undefined ? {} : { clusters: options.clusters }),
         ...(options.ownMembers === undefined ? {} : { ownMembers: options.ownMembers }),
+        file: options.file,
         ...(options.notes === undefined ? {} : { notes: options.notes }),
         ...(options.keeping === undefined ? {} : { settingsStore: options.keeping }),
         ...(options.stop === undefined ? {} : { stop: options.stop }),

@@ -4,6 +4,7 @@ import type { EtcdClient } from '../../../client/api.js';
 import type { ReadHost } from '../../../cluster/host-report.js';
 import type { OwnMembers } from '../../../local/cluster/own-members.js';
 import type { CommandFlags } from '../../../triage/typed-command.js';
+import type { FollowedFile } from '../../effects/followed-file.js';
 import type { ClusterChoices } from '../reduce.js';
 
 /** A connection to a cluster that has answered. */
@@ -21,6 +22,8 @@ export interface OpenedCluster {
   readonly registryRoot?: string | undefined;
   /** Set if this program has started the members. */
   readonly ownMembers?: OwnMembers | undefined;
+  /** Set if this is a file, and no running cluster. */
+  readonly file?: FollowedFile | undefined;
 }
 
 export interface Clusters {

@@ -97,13 +97,19 @@ function failureLines({ tree }: KeysState, columns: number): readonly PaneLine[]
   ];
 }
 
+const unreadLines: readonly PaneLine[] = [
+  { key: 'unread', row: [span('  Keys are shown once the file is read.', 'dim')] },
+];
+
 function view(state: KeysState, size: PaneSize, context: ViewContext): PaneContent {
   const { search } = state;
   if (search === undefined) {
     return {
       title: keysTitle(state, size.columns),
       note: noteRow(state, size.columns),
-      lines: failureLines(state, size.columns) ?? treeLines(state, size, context),
+      lines: state.isFileUnread
+        ? unreadLines
+        : (failureLines(state, size.columns) ?? treeLines(state, size, context)),
     };
   }
   return {

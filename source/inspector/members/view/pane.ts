@@ -54,11 +54,11 @@ export const membersPane: Pane<MembersState, MembersEvent> = {
 
 function view(state: MembersState, size: PaneSize, context: ViewContext): PaneContent {
   const { evidence, file } = state;
-  if (evidence === undefined) {
-    return { title: [span('asking', 'dim')], lines: [] };
-  }
   if (file !== undefined) {
     return { title: [span('a file', 'dim')], lines: fileLines(file) };
+  }
+  if (evidence === undefined) {
+    return { title: [span('asking', 'dim')], lines: [] };
   }
   return {
     title: [span(answeringText(evidence), 'dim')],

@@ -18,7 +18,7 @@ const podsMax = 1_000;
  * them.
  */
 export async function lookAtKubernetes(services: Services, reportFound: () => void): Promise<KubernetesLook> {
-  const { client, signal, environment, readHost, registryRoot, isFile, dataTimeMs } = services;
+  const { client, signal, environment, readHost, registryRoot, isFile } = services;
   try {
     const root = await findObjectsRoot(client, likelyRoots(registryRoot), signal);
     if (root === undefined) {
@@ -30,7 +30,7 @@ export async function lookAtKubernetes(services: Services, reportFound: () => vo
       host: isFile ? undefined : machineHostFiles(environment['ETCDSCOPE_ROOT'] || '/'),
       podsMax,
       isHostOfCluster: (await readHost?.())?.certificateFiles !== undefined,
-      nowMs: () => dataTimeMs ?? services.nowMs(),
+      nowMs: () => services.dataTimeMs?.() ?? services.nowMs(),
       signal,
     });
     const { lookedAtMs, objectsRead, bytesRead } = evidence;

@@ -1,0 +1,71 @@
+import type { FileContents } from '../../../node-core/offline/file-contents.js';
+import type { Moment } from '../../history/moment.js';
+import type { FileNews, FollowedFile } from '../../inspector/effects/followed-file.js';
+import type { ShownFile, UnreadFile } from '../../inspector/state/session.js';
+import { describeContents } from '../shared/served-file.js';
+
+/** Each report of progress costs a frame, which takes the processor from the reading. */
+const progressEveryMs = 200;
+
+/** Collects what becomes known about a file while it is read, and reports it to the inspector. */
+export class FileReading implements FollowedFile {
+  readonly #nowMs: () => number;
+  readonly #listeners = new Set<(news: FileNews) => void>();
+  #current: ShownFile = { kind: 'unread', step: 'reading', share: 0, revision: undefined, members: [] };
+  #outcome: FileNews | undefined;
+  #progressMs = Number.NEGATIVE_INFINITY;
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs;
+  }
+
+  get current(): ShownFile {
+    return this.#current;
+  }
+
+  follow(listener: (news: FileNews) => void): () => void {
+    this.#listeners.add(listener);
+    if (this.#outcome !== undefined) {
+      listener(this.#outcome);
+    }
+    return () => this.#listeners.delete(listener);
+  }
+
+  setProgress(step: UnreadFile['step'], share: number): void {
+    const nowMs = this.#nowMs();
+    if (nowMs - this.#progressMs >= progressEveryMs) {
+      this.#progressMs = nowMs;
+      this.setFacts({ step, share });
+    }
+  }
+
+  /** Does nothing once the file is read. */
+  setFacts(facts: Partial<UnreadFile>): void {
+    if (this.#current.kind === 'unread') {
+      this.#current = { ...this.#current, ...facts };
+      this.#report({ kind: 'changed', notes: [] });
+    }
+  }
+
+  finish(contents: FileContents, newest: Moment): void {
+    const { firstRevision, writtenMs, members, damage } = contents;
+    const isDamaged = damage !== undefined;
+    this.#current = { kind: 'read', newest, firstRevision, writtenMs, members, isDamaged };
+    this.#end({ kind: 'changed', notes: describeContents(contents) });
+  }
+
+  fail(error: unknown): void {
+    this.#end({ kind: 'failed', reason: error instanceof Error ? error.message : String(error) });
+  }
+
+  #end(outcome: FileNews): void {
+    this.#outcome = outcome;
+    this.#report(outcome);
+  }
+
+  #report(news: FileNews): void {
+    for (const listener of this.#listeners) {
+      listener(news);
+    }
+  }
+}

@@ -1,0 +1,81 @@
+/** Opens the inspector on a file. The screen does not wait until all of the file is read. */
+
+import type { EtcdClient } from '../../client/api.js';
+import { createLazyClient } from '../../client/lazy-client.js';
+import type { FileServerOptions } from '../../local/file-server.js';
+import { loadInspector, runOnTerminal } from '../run-on-terminal.js';
+import type { CommandIo, Invocation } from '../shared/command.js';
+import { fileTarget, openClient } from '../shared/connection.js';
+import { ProgressLine } from '../shared/progress.js';
+import { type ServedFile, serveFile } from '../shared/served-file.js';
+import { FileReading } from './file-reading.js';
+
+/**
+ * Needs a terminal that can draw.
+ * @returns the exit code
+ * @throws Error with a sentence that says why the file cannot be read
+ */
+export async function inspectFile(
+  path: string,
+  invocation: Invocation,
+  { acceptsDamage }: Pick<FileServerOptions, 'acceptsDamage'>,
+): Promise<number> {
+  const { io } = invocation;
+  const file = new FileReading(io.now);
+  const begun = Promise.withResolvers<void>();
+  const served = await serveFile(path, {
+    signal: io.signal,
+    acceptsDamage,
+    onProgress: (step, share) => {
+      file.setProgress(step, share);
+      begun.resolve();
+    },
+  });
+  const target = fileTarget(served);
+  const opened = connectWhenRead(served, file, io);
+  opened.catch((error: unknown) => file.fail(error));
+  const client = createLazyClient(target.options, () => opened, io.now);
+  const line = new ProgressLine(io);
+  try {
+    line.show(`reading ${served.name}`);
+    // A file that is refused at once leaves the screen as it is.
+    const isAccepted = Promise.race([begun.promise, opened]);
+    await Promise.all([isAccepted, loadInspector(), readOutline(served.path, file)]).finally(() =>
+      line.end(),
+    );
+    io.signal.throwIfAborted();
+    return await runOnTerminal(client, invocation, { ...target, file });
+  } finally {
+    client.close();
+    await served.stop();
+  }
+}
+
+async function connectWhenRead(served: ServedFile, file: FileReading, io: CommandIo): Promise<EtcdClient> {
+  const [contents, { readNewestMoment }] = await Promise.all([
+    served.contents,
+    import('../../cluster/newest-moment.js'),
+    import('../../client/client.js'),
+  ]);
+  const client = await openClient(fileTarget(served).options);
+  try {
+    file.finish(contents, await readNewestMoment(client, io.now()));
+    return client;
+  } catch (error) {
+    client.close();
+    throw error;
+  }
+}
+
+/** Reads the few pages that show whether this is the right backup. */
+async function readOutline(path: string, file: FileReading): Promise<void> {
+  const { openSnapshotFile } = await import('../../archive/snapshot-file.js');
+  const { readSnapshotFacts } = await import('../../archive/list-snapshots.js');
+  try {
+    const snapshot = await openSnapshotFile(path);
+    const { revision, members } = await readSnapshotFacts(snapshot).finally(() => snapshot.close());
+    file.setFacts({ revision, members: members.map((name) => ({ name, peerUrls: [] })) });
+  } catch {
+    // A directory and a compressed file have no such pages. The file's server reports damage.
+  }
+}

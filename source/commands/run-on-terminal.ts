@@ -1,0 +1,62 @@
+/** Starts the inspector on this process's terminal. */
+
+import type { EtcdClient } from '../client/api.js';
+import { userHome } from '../files/user-home.js';
+import { loadSettings, saveSettings, settingsPath } from '../inspector/config/settings-file.js';
+import { createClusters, type StartedCluster } from './cluster/clusters.js';
+import type { CommandIo, Invocation } from './shared/command.js';
+
+/** Delay of work that the first frame does not need. */
+const deferredWorkMs = 1_000;
+
+/** Ink is loaded only when the inspector runs. */
+export const loadInspector = () => import('../inspector/app/run.js');
+
+export const isTerminal = (): boolean => process.stdin.isTTY && process.stdout.isTTY;
+
+export const canDraw = ({ env }: CommandIo): boolean => isTerminal() && env['TERM'] !== 'dumb';
+
+/** Runs the inspector until it ends. Needs a terminal that can draw. @returns the exit code */
+export async function runOnTerminal(
+  client: EtcdClient,
+  { flags, io }: Invocation,
+  target: StartedCluster & { readonly notes: readonly string[] },
+): Promise<number> {
+  setTimeout(() => void finishStart(), deferredWorkMs).unref();
+  const { runInspector } = await loadInspector();
+  const file = settingsPath(io.env, userHome());
+  const kept = await loadSettings(file);
+  return runInspector({
+    client,
+    contextName: target.contextName,
+    source: target.source,
+    commandFlags: target.commandFlags,
+    notes: target.notes,
+    readHost: target.readHost,
+    registryRoot: target.registryRoot,
+    ownMembers: target.ownMembers,
+    file: target.file,
+    clusters: createClusters(target, flags, io),
+    writable: flags.has('write'),
+    stdin: process.stdin,
+    stdout: process.stdout,
+    stderr: process.stderr,
+    environment: io.env,
+    settingsStore: { file, ...kept, save: (settings) => saveSettings(file, settings) },
+  });
+}
+
+/**
+ * Bounds the heap. Then it loads the parts of the program that show values and run tasks, so that no key press
+ * waits for them, and the inspector works on when an upgrade replaces its files.
+ */
+async function finishStart(): Promise<void> {
+  try {
+    const { boundHeap } = await import('../heap-bounds.js');
+    boundHeap();
+    await import('../documents/document.js');
+    await import('../inspector/actions/effects/run.js');
+  } catch {
+    // The program's files were replaced while it runs: it works on, but uses more memory.
+  }
+}
