@@ -1,17 +1,18 @@
+/** A ring begins with this much memory. Most never need all of theirs, and taking it makes V8 collect its whole heap. */
+const firstBytes = 1 << 20;
+
 /**
  * Keeps the newest bytes in one piece of memory, and overwrites the oldest. Objects of their own for the bytes
  * of a flood would cost the garbage collector more than everything else.
  */
 export class ByteRing {
-  readonly #bytes: Uint8Array;
+  readonly capacity: number;
+  #bytes: Uint8Array;
   #next = 0;
 
   constructor(capacity: number) {
-    this.#bytes = new Uint8Array(capacity);
-  }
-
-  get capacity(): number {
-    return this.#bytes.length;
+    this.capacity = capacity;
+    this.#bytes = new Uint8Array(Math.min(capacity, firstBytes));
   }
 
   /** Returns where the next bytes will begin. */
@@ -21,6 +22,11 @@ export class ByteRing {
 
   /** Adds at most `capacity` bytes. */
   add(bytes: Uint8Array): void {
+    if (this.#bytes.length < Math.min(this.capacity, this.#next + bytes.length)) {
+      const first = this.#bytes;
+      this.#bytes = new Uint8Array(this.capacity);
+      this.#bytes.set(first);
+    }
     const room = this.capacity - this.#next;
     if (bytes.length < room) {
       this.#bytes.set(bytes, this.#next);

@@ -23,3 +23,16 @@ test('a ring takes as many bytes as it has room for', () => {
   ring.add(Uint8Array.of(1, 2, 3, 4));
   assert.deepEqual([...ring.read(next, 4)], [1, 2, 3, 4]);
 });
+
+test('a ring of several megabytes keeps its newest bytes from its start on, and round after round', () => {
+  const ring = new ByteRing(3_000_000);
+  const added: { start: number; bytes: Uint8Array }[] = [];
+  for (let count = 1; count <= 20; count += 1) {
+    const bytes = new Uint8Array(400_001).fill(count);
+    added.push({ start: ring.next, bytes });
+    ring.add(bytes);
+    for (const kept of added.slice(-7)) {
+      assert.equal(Buffer.compare(ring.read(kept.start, kept.bytes.length), kept.bytes), 0);
+    }
+  }
+});
