@@ -112,7 +112,7 @@ await runAll(
   ['types', process.execPath, ['node_modules/typescript-native/bin/tsc', '-p', '.']],
   ['lint', tool('biome'), ['check', '--error-on-warnings', '.']],
   ['imports', tool('depcruise'), ['--config', '.dependency-cruiser.cjs', 'source', 'node-core', 'proto']],
-  ['dead code', tool('knip'), ['--no-progress']],
+  ['dead code', tool('knip'), ['--no-progress', '--cache']],
 );
 
 function classify(file) {

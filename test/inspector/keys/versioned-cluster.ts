@@ -68,27 +68,33 @@ export class VersionedCluster extends FakeClient {
     return this.#untold.length;
   }
 
-  /** Writes a key without watch messages. For use before a watch begins. */
+  /** Writes keys without watch messages. For use before a watch begins. All of their revisions show all of them. */
   load(keys: Iterable<string>): void {
+    const loaded = new Map(this.keys);
     for (const key of keys) {
-      this.put(key);
+      loaded.set(key, this.#nextVersion(key));
+      this.#snapshots.push(loaded);
     }
     this.#untold.length = 0;
     this.store.revision = this.revision;
   }
 
-  put(key: string): void {
+  #nextVersion(key: string): Version {
     const before = this.keys.get(key);
     const revision = this.revision + 1;
-    const version: Version = {
+    return {
       modRevision: revision,
       createRevision: before?.createRevision ?? revision,
       version: (before?.version ?? 0) + 1,
     };
+  }
+
+  put(key: string): void {
+    const version = this.#nextVersion(key);
     this.#snapshots.push(new Map(this.keys).set(key, version));
     const kv = KeyValue.create({ key: toBytes(key), ...version });
     this.#untold.push(Event.create({ type: Event_EventType.PUT, kv }));
-    this.store.revision = revision;
+    this.store.revision = this.revision;
   }
 
   delete(key: string): void {
