@@ -37,6 +37,14 @@ test('open shows a snapshot as a file that cannot be changed, and leaves nothing
   assert.deepEqual(await readdir(TMPDIR), []);
 });
 
+test('a file that is no database is refused before the screen opens', async (t) => {
+  const terminal = openTerminal(['open', await fileOf(t, Buffer.from('notes'))], { columns: 300 });
+  t.after(() => terminal.kill('SIGKILL'));
+  assert.equal(await terminal.exited, 1);
+  await terminal.see('this is not an etcd database');
+  assert.doesNotMatch(terminal.written(), /FILE/u);
+});
+
 test('a failure after the screen has opened gives the terminal back, and is one sentence', async (t) => {
   const TMPDIR = temporaryDirectory(t);
   const cut = join(temporaryDirectory(t), 'cut.db.gz');

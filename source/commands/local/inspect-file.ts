@@ -38,11 +38,9 @@ export async function inspectFile(
   const line = new ProgressLine(io);
   try {
     line.show(`reading ${served.name}`);
-    // A file that is refused at once leaves the screen as it is.
-    const isAccepted = Promise.race([begun.promise, opened]);
-    await Promise.all([isAccepted, loadInspector(), readOutline(served.path, file)]).finally(() =>
-      line.end(),
-    );
+    // The screen opens at the first sign that this is etcd's data. Other files are refused without it.
+    const isData = readOutline(served.path, file).catch(() => Promise.race([begun.promise, opened]));
+    await Promise.all([isData, loadInspector()]).finally(() => line.end());
     io.signal.throwIfAborted();
     return await runOnTerminal(client, invocation, { ...target, file });
   } finally {
@@ -67,15 +65,14 @@ async function connectWhenRead(served: ServedFile, file: FileReading, io: Comman
   }
 }
 
-/** Reads the few pages that show whether this is the right backup. */
+/**
+ * Reads the few pages that show whether this is the right backup. Rejects for a directory, and for a file that is
+ * compressed or damaged there: the file's server finds out more.
+ */
 async function readOutline(path: string, file: FileReading): Promise<void> {
   const { openSnapshotFile } = await import('../../archive/snapshot-file.js');
   const { readSnapshotFacts } = await import('../../archive/list-snapshots.js');
-  try {
-    const snapshot = await openSnapshotFile(path);
-    const { revision, members } = await readSnapshotFacts(snapshot).finally(() => snapshot.close());
-    file.setFacts({ revision, members: members.map((name) => ({ name, peerUrls: [] })) });
-  } catch {
-    // A directory and a compressed file have no such pages. The file's server reports damage.
-  }
+  const snapshot = await openSnapshotFile(path);
+  const { revision, members } = await readSnapshotFacts(snapshot).finally(() => snapshot.close());
+  file.setFacts({ revision, members: members.map((name) => ({ name, peerUrls: [] })) });
 }
