@@ -18,8 +18,11 @@ import { nodeCoreCommand, startNodeCluster } from '../support/node-cluster.js';
 
 const run = promisify(execFile);
 
-/** Mounts a small file system, with room for three segments of the log. */
-const onSmallDisk = 'mount -t tmpfs -o size=200m small "$0" && exec "$@"';
+/**
+ * Mounts a small file system. It has room for three segments of the log, and for twice the changes of one segment, which
+ * the database reserves before it catches up.
+ */
+const onSmallDisk = 'mount -t tmpfs -o size=350m small "$0" && exec "$@"';
 
 const value = Buffer.alloc(1_000_000, 'x');
 const putsMax = 200;
