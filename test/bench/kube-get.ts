@@ -19,7 +19,7 @@ import { encodePod, podNameOf, podNamespaceOf } from './support/stored-pods.js';
 
 const rounds = 9;
 /** Both sides take so many turns, each of `rounds` reads. */
-const turns = 3;
+const turns = 9;
 const putsInTxn = 120;
 /** `ETCDSCOPE_BENCH_PODS` sets another size for the memory. */
 const manyPods = Number(process.env['ETCDSCOPE_BENCH_PODS'] ?? '250000');
