@@ -243,7 +243,9 @@ describe('tables of objects', () => {
       await screen.press('M');
       await see(/❯ +shop +web-05150/);
       await see(/5,200 searched/);
-      await screen.press('escape', 'escape', 'm');
+      await screen.press('escape', 'escape');
+      await see(/5,000 · ▲ 200 not read: m reads/);
+      await screen.press('m');
       await see(/ 5,200 · /);
       await screen.press('end');
       assert.match(selected(screen), /web-05199/);
