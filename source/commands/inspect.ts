@@ -5,7 +5,13 @@ import { createLazyClient } from '../client/lazy-client.js';
 import { inspectFlags } from './inspect-flags.js';
 import { canDraw, isTerminal, runOnTerminal } from './run-on-terminal.js';
 import type { Command, Invocation } from './shared/command.js';
-import { type ConnectionTarget, findCluster, findGivenFile, openClient } from './shared/connection.js';
+import {
+  type ConnectionTarget,
+  findCluster,
+  findGivenFile,
+  openClient,
+  openFile,
+} from './shared/connection.js';
 import { write } from './shared/output/write.js';
 
 /** `etcdscope` without a command: opens the inspector. */
@@ -31,18 +37,29 @@ export const inspectCommand: Command = {
 
 async function findAndInspect(invocation: Invocation): Promise<number> {
   const file = findGivenFile(invocation);
-  if (file !== undefined && canDraw(invocation.io)) {
-    const { inspectFile } = await import('./local/inspect-file.js');
-    return inspectFile(file, invocation, { acceptsDamage: false });
+  return file === undefined
+    ? inspectTarget(await findCluster(invocation), invocation)
+    : inspectPath(file, invocation, { acceptsDamage: false });
+}
+
+/** Opens the inspector on a snapshot or a data directory. Without a terminal that can draw, it prints the contents. */
+export async function inspectPath(
+  path: string,
+  invocation: Invocation,
+  opening: { readonly acceptsDamage: boolean },
+): Promise<number> {
+  if (!canDraw(invocation.io)) {
+    return inspectTarget(await openFile(path, invocation, opening), invocation);
   }
-  return inspectTarget(await findCluster(invocation), invocation);
+  const { inspectFile } = await import('./local/inspect-file.js');
+  return inspectFile(path, invocation, opening);
 }
 
 /**
  * Calls `inspectCluster`, and closes the target at the end. The client's code is loaded on first use, so that the first
  * frame does not wait for it.
  */
-export async function inspectTarget(target: ConnectionTarget, invocation: Invocation): Promise<number> {
+async function inspectTarget(target: ConnectionTarget, invocation: Invocation): Promise<number> {
   const client = createLazyClient(target.options, () => openClient(target.options), invocation.io.now);
   try {
     return await inspectCluster(client, invocation, target);

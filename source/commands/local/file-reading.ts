@@ -1,4 +1,5 @@
 import type { FileContents } from '../../../node-core/offline/file-contents.js';
+import { errorMessage } from '../../client/error-message.js';
 import type { Moment } from '../../history/moment.js';
 import type { FileNews, FollowedFile } from '../../inspector/effects/followed-file.js';
 import type { ShownFile, UnreadFile } from '../../inspector/state/session.js';
@@ -55,7 +56,7 @@ export class FileReading implements FollowedFile {
   }
 
   fail(error: unknown): void {
-    this.#end({ kind: 'failed', reason: error instanceof Error ? error.message : String(error) });
+    this.#end({ kind: 'failed', reason: errorMessage(error) });
   }
 
   #end(outcome: FileNews): void {

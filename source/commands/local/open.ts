@@ -4,10 +4,8 @@ import { dirname } from 'node:path';
 import { damageVariable, type FileServerReport, socketVariable } from '../../local/file-server.js';
 import { removeTemporaryData } from '../../local/temporary-data.js';
 import { safeText } from '../../presentation/safe-text.js';
-import { inspectTarget } from '../inspect.js';
-import { canDraw } from '../run-on-terminal.js';
+import { inspectPath } from '../inspect.js';
 import type { Command, CommandIo, Invocation } from '../shared/command.js';
-import { openFile } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
 import { write } from '../shared/output/write.js';
 
@@ -45,11 +43,7 @@ async function runOpen(invocation: Invocation): Promise<number> {
   if (socket !== undefined) {
     return serveForParent(path, socket, io);
   }
-  if (canDraw(io)) {
-    const { inspectFile } = await import('./inspect-file.js');
-    return inspectFile(path, invocation, { acceptsDamage: true });
-  }
-  return inspectTarget(await openFile(path, invocation, { acceptsDamage: true }), invocation);
+  return inspectPath(path, invocation, { acceptsDamage: true });
 }
 
 /** Serves the file to the program that started this one, until that program ends. */
