@@ -45,7 +45,7 @@ export async function openCopiedBackend(
     clock: realClock,
     commitIntervalMs: 1_000,
     commitBytes: 8 << 20,
-    // What cannot be written stays in the buffer, where reads find it.
+    // The buffer keeps changes that cannot be written, and reads find them there.
     onWriteError: () => undefined,
   });
 }

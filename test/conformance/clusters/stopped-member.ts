@@ -1,4 +1,4 @@
-/** What the tests of stopped members' directories share. */
+/** The tests of stopped members' directories share these helpers. */
 
 import { createHash } from 'node:crypto';
 import { readdir, readFile, stat } from 'node:fs/promises';
