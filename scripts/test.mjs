@@ -1,7 +1,7 @@
 /**
  * `npm test` checks types, lint, import rules and dead code, and then runs the tests. It leaves out those
- * that take long (comparisons with real etcds and Kubernetes, endurance): they run with `npm run conformance`
- * (`--conformance` here), and in CI.
+ * that take long or need other programs (`test/conformance/`, `test/differential/`, `test/endurance/`): they run with
+ * `npm run conformance` (`--conformance` here), and in CI.
  *
  * `npm test -- FILE...` runs only those test files. ETCDSCOPE_FORBID_SKIP=1 makes skipped tests fail, as in
  * CI.

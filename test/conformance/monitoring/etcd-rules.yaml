@@ -1,5 +1,5 @@
 # Clusters as Prometheus sees them, and the alerts that docs/etcd-rules.yaml must raise: promtool test rules FILE
-rule_files: [../../docs/etcd-rules.yaml]
+rule_files: [../../../docs/etcd-rules.yaml]
 evaluation_interval: 5m
 tests:
   - name: a healthy cluster that writes 400 changes a second raises nothing

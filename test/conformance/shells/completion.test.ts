@@ -5,11 +5,11 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
-import { bundle } from '../support/bundle.js';
-import { haveEtcd, skip } from '../support/etcd-binaries.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { runProgram } from './run-program.js';
-import { openCommand } from './terminal.js';
+import { runProgram } from '../../e2e/run-program.js';
+import { openCommand } from '../../e2e/terminal.js';
+import { bundle } from '../../support/bundle.js';
+import { haveEtcd, skip } from '../../support/etcd-binaries.js';
+import { startEtcd } from '../../support/start-etcd.js';
 
 let home: string;
 let environment: Record<string, string>;

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { fileOf } from '../archive/snapshots.js';
-import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
-import { bytesOf } from '../node-core/bbolt/databases.js';
-import { etcdBuckets } from '../node-core/bbolt/etcd-buckets.js';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { runProgram } from './run-program.js';
+import { fileOf } from '../../archive/snapshots.js';
+import { runProgram } from '../../e2e/run-program.js';
+import { temporaryDirectory } from '../../node-core/backend/temporary-backend.js';
+import { bytesOf } from '../../node-core/bbolt/databases.js';
+import { etcdBuckets } from '../../node-core/bbolt/etcd-buckets.js';
+import { haveEtcd } from '../../support/etcd-binaries.js';
+import { startEtcd } from '../../support/start-etcd.js';
 
 /** Writes a backup whose keys were put in this order. So keys at the same place have the same revision. */
 async function backupOf(t: TestContext, keys: Readonly<Record<string, string>>): Promise<string> {

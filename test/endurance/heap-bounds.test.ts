@@ -3,10 +3,10 @@ import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { sourceFlags } from '../../support/source-flags.js';
+import { sourceFlags } from '../support/source-flags.js';
 
 const run = promisify(execFile);
-const program = fileURLToPath(new URL('../../support/heap-flood.ts', import.meta.url));
+const program = fileURLToPath(new URL('../support/heap-flood.ts', import.meta.url));
 
 interface Largest {
   readonly young: number;

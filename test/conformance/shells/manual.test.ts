@@ -3,12 +3,12 @@ import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { loadCommands } from '../../source/commands/registry.js';
-import { skip } from '../support/etcd-binaries.js';
+import { loadCommands } from '../../../source/commands/registry.js';
+import { skip } from '../../support/etcd-binaries.js';
 
 /** npm only installs manual pages from a list, and ignores a single name. */
-const { man } = createRequire(import.meta.url)('../../package.json') as { man: readonly string[] };
-const page = fileURLToPath(new URL(`../../${man[0]}`, import.meta.url));
+const { man } = createRequire(import.meta.url)('../../../package.json') as { man: readonly string[] };
+const page = fileURLToPath(new URL(`../../../${man[0]}`, import.meta.url));
 
 const mandoc = (...args: readonly string[]) => spawnSync('mandoc', [...args, page], { encoding: 'utf8' });
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startNodeCore, startSubject } from '../conformance/subjects.js';
 import { WireClient } from '../conformance/wire-client.js';
+import { fuzzMessages } from '../fuzz/fuzz-messages.js';
+import { fuzzFrames } from '../fuzz/fuzz-rounds.js';
 import { testSeed } from '../node-core/mvcc/seeded-random.js';
 import { findEtcd } from '../support/etcd-binaries.js';
-import { fuzzMessages } from './fuzz-messages.js';
-import { fuzzFrames } from './fuzz-rounds.js';
 
 const onRound = () => undefined;
 

@@ -3,13 +3,13 @@ import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { fileOf, sampleDatabase, withHash } from '../archive/snapshots.js';
-import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { eventually } from '../support/eventually.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { runProgram } from './run-program.js';
-import { openTerminal, type Terminal } from './terminal.js';
+import { fileOf, sampleDatabase, withHash } from '../../archive/snapshots.js';
+import { runProgram } from '../../e2e/run-program.js';
+import { openTerminal, type Terminal } from '../../e2e/terminal.js';
+import { temporaryDirectory } from '../../node-core/backend/temporary-backend.js';
+import { haveEtcd } from '../../support/etcd-binaries.js';
+import { eventually } from '../../support/eventually.js';
+import { startEtcd } from '../../support/start-etcd.js';
 
 const snapshotOf = async (t: TestContext) => fileOf(t, withHash(await sampleDatabase('3.6.0')));
 

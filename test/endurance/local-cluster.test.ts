@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { openMembers } from '../e2e/open-members.js';
+import { childrenOf, gone, temporaryData, temporaryDataGone } from '../e2e/shell.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
-import { openMembers } from './open-members.js';
-import { childrenOf, gone, temporaryData, temporaryDataGone } from './shell.js';
 
 test('a local cluster of three shows the loss of a member, and ends without a trace', async (t) => {
   const shell = await openMembers(t);

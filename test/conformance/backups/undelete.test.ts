@@ -3,12 +3,12 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { connect } from '../client/connect.js';
-import { field, stored } from '../kube/wire-writer.js';
-import { haveEtcd, oldestAndNewest } from '../support/etcd-binaries.js';
-import { type RunningEtcd, startEtcd } from '../support/start-etcd.js';
-import { runProgram } from './run-program.js';
-import { openTerminal, type Terminal } from './terminal.js';
+import { connect } from '../../client/connect.js';
+import { runProgram } from '../../e2e/run-program.js';
+import { openTerminal, type Terminal } from '../../e2e/terminal.js';
+import { field, stored } from '../../kube/wire-writer.js';
+import { haveEtcd, oldestAndNewest } from '../../support/etcd-binaries.js';
+import { type RunningEtcd, startEtcd } from '../../support/start-etcd.js';
 
 const configMap = (name: string, text: string) =>
   stored(

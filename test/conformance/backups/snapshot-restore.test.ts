@@ -4,15 +4,15 @@ import { access, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
-import { fileOf, sampleDatabase, withHash } from '../archive/snapshots.js';
-import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
-import { bundle } from '../support/bundle.js';
-import { findEtcd, haveEtcd } from '../support/etcd-binaries.js';
-import { type EtcdProcess, spawnEtcd } from '../support/etcd-process.js';
-import { eventually } from '../support/eventually.js';
-import { freePorts } from '../support/free-ports.js';
-import { runProgram } from './run-program.js';
-import { openShell } from './shell.js';
+import { fileOf, sampleDatabase, withHash } from '../../archive/snapshots.js';
+import { runProgram } from '../../e2e/run-program.js';
+import { openShell } from '../../e2e/shell.js';
+import { temporaryDirectory } from '../../node-core/backend/temporary-backend.js';
+import { bundle } from '../../support/bundle.js';
+import { findEtcd, haveEtcd } from '../../support/etcd-binaries.js';
+import { type EtcdProcess, spawnEtcd } from '../../support/etcd-process.js';
+import { eventually } from '../../support/eventually.js';
+import { freePorts } from '../../support/free-ports.js';
 
 const run = promisify(execFile);
 

@@ -3,12 +3,12 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { eventually } from '../support/eventually.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { typeCommand } from '../support/type-command.js';
+import { haveEtcd } from '../../support/etcd-binaries.js';
+import { eventually } from '../../support/eventually.js';
+import { startEtcd } from '../../support/start-etcd.js';
+import { typeCommand } from '../../support/type-command.js';
 
-const page = await readFile(path.join(import.meta.dirname, '../../docs/monitoring.md'), 'utf8');
+const page = await readFile(path.join(import.meta.dirname, '../../../docs/monitoring.md'), 'utf8');
 
 /** The text of a code block that contains the word. */
 function findBlock(word: string): string {

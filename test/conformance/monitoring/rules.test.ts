@@ -4,12 +4,12 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { etcdVersions, haveEtcd, skip } from '../support/etcd-binaries.js';
-import { eventually } from '../support/eventually.js';
-import { startEtcd } from '../support/start-etcd.js';
+import { etcdVersions, haveEtcd, skip } from '../../support/etcd-binaries.js';
+import { eventually } from '../../support/eventually.js';
+import { startEtcd } from '../../support/start-etcd.js';
 
 const run = promisify(execFile);
-const rules = path.join(import.meta.dirname, '../../docs/etcd-rules.yaml');
+const rules = path.join(import.meta.dirname, '../../../docs/etcd-rules.yaml');
 
 test('Prometheus raises the alerts of docs/etcd-rules.yaml when it should, and no others', async (t) => {
   try {
