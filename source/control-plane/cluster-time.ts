@@ -49,13 +49,18 @@ export function findClusterTime(evidence: Heartbeats): ClusterTime {
     : { judgedAtMs: clusterMs, halt: undefined };
 }
 
-/** The second newest of the last renewals: the newest may come from a host with a fast clock. */
+/**
+ * Returns the time of the last renewal. The newest time may come from a host with a fast clock. It counts if etcd has
+ * seen enough writes since the second newest, because then its holder was the only one that went on renewing.
+ */
 function findLastWrite(leases: readonly LeaseEvidence[]): number | undefined {
-  const newest = leases
-    .slice(0, lastWrites)
-    .map(({ renewedAtMs }) => renewedAtMs)
-    .toSorted((a, b) => b - a);
-  return newest[1] ?? newest[0];
+  const [newest, second] = leases.slice(0, lastWrites).toSorted((a, b) => b.renewedAtMs - a.renewedAtMs);
+  if (newest === undefined || second === undefined) {
+    return newest?.renewedAtMs;
+  }
+  const writes = newest.revision - second.revision;
+  const isPlausible = newest.renewedAtMs - second.renewedAtMs <= writes * writeMaxMs;
+  return (isPlausible ? newest : second).renewedAtMs;
 }
 
 function sortByRevision(leases: readonly LeaseEvidence[]): readonly LeaseEvidence[] {

@@ -85,6 +85,35 @@ test('what had failed before the API server stopped is still said', async () => 
   ]);
 });
 
+/** Other writes, as many as the renewals of one lease in ten minutes. */
+const writesOfTenMinutes = Array.from({ length: 60 }, (_, index) => service('shop', `write-${index}`));
+
+test('the only node that renews its lease shows that the API server is reached', async () => {
+  const objects = [
+    node('master-1'),
+    lease('kube-system', 'kube-scheduler', 10 * minuteMs),
+    lease('kube-system', 'kube-controller-manager', 10 * minuteMs),
+    ...writesOfTenMinutes,
+    lease('kube-node-lease', 'master-1', 4_000),
+    apiServerLease('master-1', 2_000),
+  ];
+  assert.deepEqual((await titlesOf({ objects, apiServers: ['10.0.0.1'] })).toSorted(), [
+    'no controller manager has worked for 10 m',
+    'no scheduler has worked for 10 m',
+  ]);
+});
+
+test('an API server that ran on alone stopped with its own lease', async () => {
+  const objects = [
+    node('master-1'),
+    lease('kube-node-lease', 'master-1', 30 * minuteMs),
+    ...writesOfTenMinutes,
+    apiServerLease('master-1', 20 * minuteMs),
+  ];
+  const [first] = await titlesOf({ objects });
+  assert.equal(first, 'no API server has run for 20 m');
+});
+
 test('wrong clocks do not make a node silent', async () => {
   const worker = 'worker-1';
   const written = healthyObjects.filter(
