@@ -81,6 +81,27 @@ test('certificates of k3s and of kubeconfigs are read', async (t) => {
   assert.deepEqual(await read(kubeadm), [[path, ...scheduler]]);
 });
 
+test('each certificate of kubeadm is named with the part that needs it', async (t) => {
+  const authority = await createAuthority();
+  t.after(authority.remove);
+  const users = {
+    '/etc/kubernetes/pki/apiserver.crt': 'the API server',
+    '/etc/kubernetes/pki/apiserver-kubelet-client.crt': 'kubectl logs and exec',
+    '/etc/kubernetes/pki/front-proxy-client.crt': 'aggregated APIs',
+    '/var/lib/kubelet/pki/kubelet-client-current.pem': 'the kubelet of this host',
+  };
+  const { certificateFile } = await authority.issue({ commonName: 'part' });
+  const certificate = await readFile(certificateFile, 'utf8');
+  for (const [path, user] of Object.entries(users)) {
+    const host = await look({ '/var/lib/kubelet/kubeadm-flags.env': '', [path]: certificate });
+    assert.deepEqual(
+      host?.certificates.map((each) => each.user),
+      [user],
+      path,
+    );
+  }
+});
+
 test('the last words of a program come from its newest log, and only when it ended', async () => {
   const logs = '/var/log/pods/kube-system_kube-scheduler-master-1_5a1e/kube-scheduler';
   const manifests = '/etc/kubernetes/manifests';

@@ -11,8 +11,8 @@ import type { ManifestProgram } from './manifest.js';
 
 /** The part of Kubernetes that needs a certificate, by the name of its file. The first match counts. */
 const users: readonly (readonly [name: RegExp, user: string])[] = [
-  [/kubelet-client|client-kubelet|^kubelet\.conf$/u, 'the kubelet of this host'],
   [/apiserver-kubelet-client/u, 'kubectl logs and exec'],
+  [/kubelet-client|client-kubelet|^kubelet\.conf$/u, 'the kubelet of this host'],
   [/apiserver-etcd-client/u, 'the API server'],
   [/^(?:apiserver|serving-kube-apiserver|server)\.crt$/u, 'the API server'],
   [/front-proxy|client-auth-proxy|aggregator/u, 'aggregated APIs'],
