@@ -14,8 +14,8 @@ import { describeNeed } from './webhooks.js';
 const patienceMs = 300_000;
 
 const effects: Readonly<Record<string, string>> = {
-  'kubernetes.io/kubelet-serving': 'kubectl logs and exec, and metrics, may fail for these nodes',
-  'kubernetes.io/kube-apiserver-client-kubelet': 'these nodes cannot join, or will be locked out',
+  'kubernetes.io/kubelet-serving': 'kubectl logs and exec, and metrics, may fail for a node that waits',
+  'kubernetes.io/kube-apiserver-client-kubelet': 'a node that waits cannot join, or will be locked out',
 };
 
 /** Reports certificate requests that wait for an approval, or for the signer. */
