@@ -15,7 +15,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'same-cluster': {
     title: 'A cluster that was set up anew',
     about:
-      'An etcd that starts empty is healthy by all other checks. So etcdscope remembers the id and the newest revision of each cluster that you look at, by its endpoints and the peer URLs of its members, in `~/.local/state/etcdscope/clusters/`. Members with loopback peer URLs are not remembered. As root on the host of a member, it also looks for older data directories: in the trash of kops’ etcd-manager, in kubeadm’s copies, next to those of k3s and RKE2, and in `/var/lib/etcd*`.',
+      'An etcd that starts empty is healthy by all other checks. So etcdscope remembers the id and the newest revision of each cluster that you look at, by its endpoints and the peer URLs of its members, in `~/.local/state/etcdscope/clusters/`. Members with loopback peer URLs are not remembered. As root on the host of a member, it also looks for older data directories: in the trash of kops’ etcd-manager, in kubeadm’s copies, next to those of k3s and RKE2, and in `/var/lib/etcd*`. If you never looked at the cluster before, such a directory alone gives the finding: it must have the same members, be more than 1,000 revisions ahead, and have been written within a week.',
   },
   quorum: {
     title: 'Quorum',

@@ -2,14 +2,12 @@
 
 import { type FileHandle, lstat, open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openDatabase } from '../../node-core/bbolt/reader.js';
-import { decodeRevisionKey } from '../../node-core/schema/revision-key.js';
 import { isDraftName, parseBackupName } from './backup-name.js';
 import { beginningBytes, findPacker } from './compression.js';
 import { ArchiveError } from './errors.js';
 import { readNames } from './keep-backups.js';
-import { openSnapshotFile, reasonOf, type SnapshotFile } from './snapshot-file.js';
-import { readClusterRevision } from './survey-snapshot.js';
+import { readSnapshotFacts } from './snapshot-facts.js';
+import { openSnapshotFile, reasonOf } from './snapshot-file.js';
 
 interface ListedFile {
   readonly path: string;
@@ -129,11 +127,12 @@ async function inspectFile(path: string, name: string): Promise<ListedSnapshot |
     }
     const snapshot = await openSnapshotFile(path);
     try {
-      const facts = await readSnapshotFacts(snapshot);
-      const isChecked = own !== undefined && own.revision === facts.revision && snapshot.hasHash;
+      const { revision, members } = await readSnapshotFacts(snapshot);
+      const isChecked = own !== undefined && own.revision === revision && snapshot.hasHash;
       return {
         ...file,
-        ...facts,
+        revision,
+        members,
         kind: 'snapshot',
         clusterId: own?.clusterId,
         isChecked,
@@ -173,43 +172,5 @@ async function readBeginning(path: string): Promise<Uint8Array> {
     throw new ArchiveError(`${path} cannot be read: ${reasonOf(error)}`);
   } finally {
     await file?.close();
-  }
-}
-
-export interface SnapshotFacts {
-  readonly revision: number;
-  readonly members: readonly string[];
-}
-
-/** Reads a few pages of a snapshot. @throws CorruptDatabaseError, ArchiveError */
-export async function readSnapshotFacts(file: SnapshotFile): Promise<SnapshotFacts> {
-  const database = await openDatabase(file.database);
-  const keys = await database.findBucket('key');
-  if (keys === undefined) {
-    throw new ArchiveError('it is a database, but not one of etcd: it has no keys');
-  }
-  const last = await keys.lastEntry();
-  const newest = last === undefined ? 0 : decodeRevisionKey(last.key).main;
-  const names: string[] = [];
-  for await (const batch of (await database.findBucket('members'))?.entries() ?? []) {
-    names.push(...batch.map(({ value }) => readName(value)));
-  }
-  return {
-    revision: await readClusterRevision(file, newest),
-    members: names.filter((name) => name !== '').toSorted(),
-  };
-}
-
-function readName(member: Uint8Array): string {
-  try {
-    const fields: unknown = JSON.parse(Buffer.from(member).toString());
-    return typeof fields === 'object' &&
-      fields !== null &&
-      'name' in fields &&
-      typeof fields.name === 'string'
-      ? fields.name
-      : '';
-  } catch {
-    return '';
   }
 }

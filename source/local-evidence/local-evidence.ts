@@ -6,7 +6,7 @@ import { userHome } from '../files/user-home.js';
 import { isLoopback } from '../triage/answering-members.js';
 import type { BackupDirectory, ClusterEvidence, OlderData, SeenCluster } from '../triage/evidence.js';
 import { findHostEtcd } from '../triage/host.js';
-import { findReplacement, newestRevision } from '../triage/rules/same-cluster.js';
+import { findReplacement, isFarBelow, newestRevision } from '../triage/rules/same-cluster.js';
 import { type KnownCluster, KnownClusters } from './known-clusters.js';
 
 export interface LocalEvidenceOptions {
@@ -26,6 +26,8 @@ interface Recalled {
 const ageMaxMs = 60_000;
 /** A finding goes away soon after the operator has accepted the cluster. */
 const ageOfFindingMaxMs = 6_000;
+/** A cluster that has run without its earlier data for a week was rebuilt on purpose. */
+const ageOfDataMaxMs = 7 * 86_400_000;
 
 /** Adds to the evidence what this user and this host know about the cluster from earlier. */
 export class LocalEvidence {
@@ -115,19 +117,48 @@ export class LocalEvidence {
     now: KnownCluster,
     before: KnownCluster | undefined,
   ): Promise<SeenCluster | undefined> {
-    if (before !== undefined && findReplacement(evidence, before) !== undefined) {
-      this.#olderData ??= this.#findOlderData(now.revision);
-      const { clusterId, revision, seenAtMs } = before;
-      return { clusterId, revision, seenAtMs, olderData: await waitAtMost(this.#olderData, []) };
+    const earlier = await (before === undefined
+      ? this.#findInData(evidence, now)
+      : this.#findInMemory(evidence, now, before));
+    if (earlier === undefined) {
+      await this.#clusters.remember({ ...now, revision: Math.max(now.revision, before?.revision ?? 0) });
+      this.#olderData = undefined;
     }
-    await this.#clusters.remember({ ...now, revision: Math.max(now.revision, before?.revision ?? 0) });
-    return undefined;
+    return earlier;
   }
 
-  /** Loads the code that reads databases only when it is needed. */
-  async #findOlderData(revision: number): Promise<readonly OlderData[]> {
-    const { findOlderData } = await import('./older-data.js');
-    return findOlderData(this.#openHost(), revision);
+  async #findInMemory(
+    evidence: ClusterEvidence,
+    now: KnownCluster,
+    before: KnownCluster,
+  ): Promise<SeenCluster | undefined> {
+    const { clusterId, revision, seenAtMs } = before;
+    return findReplacement(evidence, before) === undefined
+      ? undefined
+      : { clusterId, revision, seenAtMs, olderData: await this.#findOlderData(now) };
+  }
+
+  /** Many look for the first time after the accident. Then only the data on a member's host shows it. */
+  async #findInData(evidence: ClusterEvidence, now: KnownCluster): Promise<SeenCluster | undefined> {
+    const all = evidence.host?.etcd === undefined ? [] : await this.#findOlderData(now);
+    const olderData = all.filter(
+      ({ revision, writtenAtMs }) =>
+        isFarBelow(now.revision, revision) && evidence.lookedAtMs - writtenAtMs < ageOfDataMaxMs,
+    );
+    const [newest] = olderData;
+    return (
+      newest && { clusterId: undefined, revision: newest.revision, seenAtMs: newest.writtenAtMs, olderData }
+    );
+  }
+
+  /** Looks once for each accident, and loads the code that reads databases only then. */
+  #findOlderData({ revision, peers }: KnownCluster): Promise<readonly OlderData[]> {
+    const isOfCluster = (urls: readonly string[]): boolean =>
+      urls.some((url) => peers.includes(withoutScheme(url)));
+    this.#olderData ??= import('./older-data.js').then(({ findOlderData }) =>
+      findOlderData(this.#openHost(), revision, { isOfCluster }),
+    );
+    return waitAtMost(this.#olderData, []);
   }
 
   #openHost() {

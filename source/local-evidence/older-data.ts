@@ -1,7 +1,7 @@
 /** Looks for the data that a cluster had before it was set up again. */
 
 import { stat } from 'node:fs/promises';
-import { readSnapshotFacts } from '../archive/list-snapshots.js';
+import { readSnapshotFacts, type SnapshotFacts } from '../archive/snapshot-facts.js';
 import { openSnapshotFile } from '../archive/snapshot-file.js';
 import { type HostFiles, listNames } from '../connect/discovery/host-files.js';
 import type { OlderData } from '../triage/evidence.js';
@@ -27,15 +27,21 @@ const usualPlaces: readonly string[] = [
 const directoriesMax = 200;
 const shownMax = 3;
 
+interface Search {
+  /** Paths of directories, with `*` for any end of a name. */
+  readonly places?: readonly string[];
+  /** Tells by the peer URLs of its members whether data is of the wanted cluster. A host may have several. */
+  readonly isOfCluster?: (peerUrls: readonly string[]) => boolean;
+}
+
 /**
  * Finds data directories on this host that have later revisions than `revision`, the newest first. A few pages of each
  * are read. Those that this user may not read are left out.
- * @param places paths of directories, with `*` for any end of a name
  */
 export async function findOlderData(
   host: HostFiles,
   revision: number,
-  places: readonly string[] = usualPlaces,
+  { places = usualPlaces, isOfCluster = () => true }: Search = {},
 ): Promise<readonly OlderData[]> {
   const directories: string[] = [];
   // One after the other: each file system that hangs takes one of Node's few threads.
@@ -45,8 +51,8 @@ export async function findOlderData(
   const found: OlderData[] = [];
   for (const path of new Set(directories.slice(0, directoriesMax))) {
     const data = await readData(host, path).catch(() => undefined);
-    if (data !== undefined && data.revision > revision) {
-      found.push(data);
+    if (data !== undefined && data.revision > revision && isOfCluster(data.peerUrls)) {
+      found.push({ path, revision: data.revision, writtenAtMs: data.writtenAtMs });
     }
   }
   return found.toSorted((a, b) => b.revision - a.revision).slice(0, shownMax);
@@ -66,13 +72,15 @@ async function expand(host: HostFiles, place: string): Promise<readonly string[]
   return paths;
 }
 
-async function readData(host: HostFiles, path: string): Promise<OlderData> {
+async function readData(
+  host: HostFiles,
+  path: string,
+): Promise<SnapshotFacts & { readonly writtenAtMs: number }> {
   const database = await host.actualPath(`${path}/member/snap/db`);
   const { mtimeMs } = await stat(database);
   const file = await openSnapshotFile(database);
   try {
-    const { revision } = await readSnapshotFacts(file);
-    return { path, revision, writtenAtMs: mtimeMs };
+    return { ...(await readSnapshotFacts(file)), writtenAtMs: mtimeMs };
   } finally {
     await file.close();
   }

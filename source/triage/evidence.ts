@@ -45,7 +45,7 @@ export interface ClusterEvidence {
   readonly history: ClusterHistory;
   /** The etcd that this host's files describe. Undefined when they were not read. */
   readonly host?: HostEvidence | undefined;
-  /** The cluster that this user saw earlier at the same members. Undefined when there was none. */
+  /** The cluster that the same members had earlier. Undefined when there was none. */
   readonly seenBefore?: SeenCluster | undefined;
   /** The directories on this host that are known to get backups of the cluster. */
   readonly backups?: readonly BackupDirectory[] | undefined;
@@ -53,17 +53,15 @@ export interface ClusterEvidence {
   readonly certificateFiles?: (CertificateFilesEvidence & { readonly readAtMs: number }) | undefined;
 }
 
-/** A cluster as it was seen last. */
+/** A cluster as it was seen last, or as its data on this host shows it. */
 export interface SeenCluster {
-  readonly clusterId: bigint;
+  /** Undefined when only its data is known: a database does not hold the id. */
+  readonly clusterId: bigint | undefined;
   /** The newest revision that was seen. */
   readonly revision: number;
   /** Wall time in milliseconds. */
   readonly seenAtMs: number;
-  /**
-   * Data directories on this host with later revisions than the cluster has now, the newest first. Only looked for
-   * when the cluster was replaced.
-   */
+  /** Its data directories on this host with later revisions than the cluster has now, the newest first. */
   readonly olderData: readonly OlderData[];
 }
 

@@ -10,10 +10,19 @@ import { machineHostFiles } from '../../source/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../source/installation/installation.js';
 import { readBackups } from '../../source/local-evidence/backups.js';
 import { sampleDatabase, withHash } from '../archive/snapshots.js';
+import { kubeadmManifest } from '../connect/discovery/host-tree.js';
+import { runProgram } from '../e2e/run-program.js';
 import { runCommandWith } from '../history/run-command.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 import { haveEtcd } from '../support/etcd-binaries.js';
-import { startEtcd } from '../support/start-etcd.js';
+import { type RunningEtcd, startEtcd } from '../support/start-etcd.js';
+
+async function judgeSameCluster(env: NodeJS.ProcessEnv, etcd: RunningEtcd, ...flags: string[]) {
+  const said = await runCommandWith(env, triageCommand, etcd, '-w', 'json', ...flags);
+  const findings: readonly { rule: string; title: string; next: string; commands: readonly string[] }[] =
+    JSON.parse(said.stdout).findings;
+  return { code: said.code, finding: findings.find(({ rule }) => rule === 'same-cluster') };
+}
 
 test("kops' story: the control files are gone, and etcd starts empty", async (t) => {
   if (!haveEtcd(t, '3.6')) {
@@ -24,12 +33,7 @@ test("kops' story: the control files are gone, and etcd starts empty", async (t)
   t.after(etcd.stop);
   const root = temporaryDirectory(t);
   const env = { XDG_STATE_HOME: join(root, 'state'), XDG_CONFIG_HOME: root, ETCDSCOPE_ROOT: root };
-  const triage = async (...flags: string[]) => {
-    const said = await runCommandWith(env, triageCommand, etcd, '-w', 'json', ...flags);
-    const findings: readonly { rule: string; title: string; next: string; commands: readonly string[] }[] =
-      JSON.parse(said.stdout).findings;
-    return { code: said.code, finding: findings.find(({ rule }) => rule === 'same-cluster') };
-  };
+  const triage = (...flags: string[]) => judgeSameCluster(env, etcd, ...flags);
   for (const value of ['1', '2', '3']) {
     await etcd.etcdctl('put', 'a', value);
   }
@@ -62,6 +66,49 @@ test("kops' story: the control files are gone, and etcd starts empty", async (t)
 
   assert.equal((await triage('--accept-cluster')).finding, undefined);
   assert.equal((await triage()).finding, undefined);
+});
+
+test('without an earlier look, the data of the same members on this host shows what was lost', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const peer = 'http://192.0.2.12:2380';
+  const etcd = await startEtcd({ version: '3.6', advertisePeer: async () => peer });
+  t.after(etcd.stop);
+  const root = temporaryDirectory(t);
+  await mkdir(join(root, 'etc/kubernetes/manifests'), { recursive: true });
+  await mkdir(join(root, 'var/lib'), { recursive: true });
+  const manifest = kubeadmManifest([`--initial-advertise-peer-urls=${peer}`]);
+  await writeFile(join(root, 'etc/kubernetes/manifests/etcd.yaml'), manifest);
+  const lookAs = (user: string, ...flags: string[]) => {
+    const env = { XDG_STATE_HOME: join(root, user), XDG_CONFIG_HOME: root, ETCDSCOPE_ROOT: root };
+    return judgeSameCluster(env, etcd, ...flags);
+  };
+  const backup = join(root, 'backup.db');
+  await writeFile(backup, withHash(await sampleDatabase()));
+  const restore = async (name: string, url: string) => {
+    const flags = [`--data-dir=${join(root, 'var/lib', name)}`, '--name=m1', `--initial-cluster=m1=${url}`];
+    const bump = ['--bump-revision=5000', '--mark-compacted', '--yes'];
+    const { code, stderr } = await runProgram(['snapshot', 'restore', backup, ...flags, ...bump]);
+    assert.equal(code, 0, stderr);
+  };
+
+  await restore('etcd-events', 'http://192.0.2.12:2381');
+  assert.equal((await lookAs('ann')).finding, undefined, 'the cluster for events has other members');
+
+  await restore('etcd.old', peer);
+  const { code, finding } = await lookAs('bob');
+  assert.equal(code, 2);
+  assert.match(finding?.title ?? '', /^the data went back from revision 5,\d{3} to 1$/u);
+  assert.equal(finding?.commands[0], 'etcdscope open /var/lib/etcd.old');
+  assert.doesNotMatch(finding?.next ?? '', /etcd-events/u);
+  assert.notEqual((await lookAs('bob')).finding, undefined, 'it is not forgotten');
+  await lookAs('bob', '--accept-cluster');
+  assert.equal((await lookAs('bob')).finding, undefined);
+
+  const lastMonth = new Date(Date.now() - 30 * 24 * hourMs);
+  await utimes(join(root, 'var/lib/etcd.old/member/snap/db'), lastMonth, lastMonth);
+  assert.equal((await lookAs('eve')).finding, undefined, 'the cluster was rebuilt long ago');
 });
 
 test('triage says how old the last good backup is, where this user has saved some', async (t) => {

@@ -71,7 +71,7 @@ async function connectWhenRead(served: ServedFile, file: FileReading, io: Comman
  */
 async function readOutline(path: string, file: FileReading): Promise<void> {
   const { openSnapshotFile } = await import('../../archive/snapshot-file.js');
-  const { readSnapshotFacts } = await import('../../archive/list-snapshots.js');
+  const { readSnapshotFacts } = await import('../../archive/snapshot-facts.js');
   const snapshot = await openSnapshotFile(path);
   const { revision, members } = await readSnapshotFacts(snapshot).finally(() => snapshot.close());
   file.setFacts({ revision, members: members.map((name) => ({ name, peerUrls: [] })) });

@@ -2,7 +2,7 @@
 
 import { readdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { readSnapshotFacts } from '../../archive/list-snapshots.js';
+import { readSnapshotFacts } from '../../archive/snapshot-facts.js';
 import type { SnapshotFile } from '../../archive/snapshot-file.js';
 import { machineHostFiles } from '../../connect/discovery/host-files.js';
 import { duration, formatNumber } from '../../presentation/quantities.js';
@@ -59,7 +59,7 @@ async function findLaterData(
 ): Promise<readonly OlderData[]> {
   const { findOlderData } = await import('../../local-evidence/older-data.js');
   const found = [
-    ...(await findOlderData(machineHostFiles('/'), revision, [`${dirname(path)}/*`])),
+    ...(await findOlderData(machineHostFiles('/'), revision, { places: [`${dirname(path)}/*`] })),
     ...(await findOlderData(machineHostFiles(environment['ETCDSCOPE_ROOT'] || '/'), revision)),
   ];
   return [...new Map(found.map((data) => [data.path, data])).values()].toSorted(

@@ -11,6 +11,8 @@ import { findNewestBackup } from './backups.js';
 /** Revisions that the cluster may be behind what was seen, because a member that lags answers. */
 const revisionSlack = 1_000;
 
+export const isFarBelow = (revision: number, seen: number): boolean => revision + revisionSlack < seen;
+
 /**
  * Says whether the cluster is not the one that was seen before at the same members: `anew` when it has another id,
  * `older` when its data went back.
@@ -23,11 +25,11 @@ export function findReplacement(
   if (clusterId === undefined || isUndecided) {
     return undefined;
   }
-  if (clusterId !== seen.clusterId) {
+  if (seen.clusterId !== undefined && clusterId !== seen.clusterId) {
     return 'anew';
   }
   // Without a quorum, the members with the newest data may be silent.
-  const isBehind = quorumRead.known && newestRevision(evidence) + revisionSlack < seen.revision;
+  const isBehind = quorumRead.known && isFarBelow(newestRevision(evidence), seen.revision);
   return isBehind ? 'older' : undefined;
 }
 
@@ -37,7 +39,7 @@ export const newestRevision = (evidence: ClusterEvidence): number =>
 
 /**
  * Reports a cluster that took the place of another one. An empty etcd is healthy by all other rules. Returns nothing
- * when this user has not seen the members before.
+ * when nothing is known about the members' past.
  */
 export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict[] {
   const seen = evidence.seenBefore;
@@ -47,6 +49,11 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict[] 
   }
   const now = formatNumber(newestRevision(evidence));
   const before = formatNumber(seen.revision);
+  const age = duration(evidence.lookedAtMs - seen.seenAtMs);
+  const earlier =
+    seen.clusterId === undefined
+      ? `this host has data of the same members at revision ${before}, written ${age} ago`
+      : `cluster ${hexId(seen.clusterId)} at revision ${before}, seen ${age} ago`;
   const [older] = seen.olderData;
   return [
     {
@@ -57,7 +64,7 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict[] 
           ? `the cluster was set up anew: the one before had revision ${before}, this one has ${now}`
           : `the data went back from revision ${before} to ${now}`,
       why: 'if nobody did this on purpose, data is lost although etcd is healthy: Kubernetes no longer knows its objects, and kubelets end pods that it does not know',
-      evidence: `cluster ${hexId(seen.clusterId)} at revision ${before}, seen ${duration(evidence.lookedAtMs - seen.seenAtMs)} ago; now cluster ${hexId(evidence.clusterId ?? 0n)} at revision ${now}`,
+      evidence: `${earlier}; now cluster ${hexId(evidence.clusterId ?? 0n)} at revision ${now}`,
       next: `${older === undefined ? adviceWithoutData : describeOlderData(seen.olderData, evidence.lookedAtMs)}${describeBackup(evidence)}. If it was restored or rebuilt on purpose, accept it with the last command`,
       commands: [
         ...(older === undefined ? [] : [hostCommand('etcdscope', 'open', older.path)]),
