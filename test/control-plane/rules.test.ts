@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { KubernetesFinding } from '../../source/control-plane/finding.js';
 import { judgeKubernetes, kubernetesExitCode } from '../../source/control-plane/judge.js';
+import { nextText } from '../../source/triage/finding.js';
 import { commandText, noCommandFlags } from '../../source/triage/typed-command.js';
 import { exampleFaults, masterFiles, stoppedKubernetes } from './example-faults.js';
 import { type FakeKubernetes, judgeFake, lookAtFake, refusal } from './fake-kubernetes.js';
@@ -162,6 +163,16 @@ test('the command that renews certificates can be copied, and the step says that
   assert.match(finding?.next ?? '', /^one master at a time: renew them and restart/u);
   const lines = finding?.commands?.map((command) => commandText(command, noCommandFlags));
   assert.match(String(lines), /^kubeadm certs renew all && crictl stop/u);
+});
+
+test('a certificate of Kubernetes does not lead to etcd where the two are renewed apart', async () => {
+  const [expired] = exampleFaults['host-certificates'];
+  assert.ok(expired?.host !== undefined);
+  for (const kind of ['static-pods', 'openshift'] as const) {
+    const [finding] = await problemsOf({ ...expired, host: { ...expired.host, kind } });
+    assert.equal(finding?.rule, 'host-certificates');
+    assert.doesNotMatch(nextText(finding, noCommandFlags), /etcd/u, kind);
+  }
 });
 
 const guarded = (more: Parameters<typeof webhook>[2], ready: readonly boolean[] = []) =>

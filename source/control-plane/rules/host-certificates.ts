@@ -1,6 +1,6 @@
 /** Findings about the certificates of Kubernetes. */
 
-import { etcdCommands, type Installation, type Renewal } from '../../installation/installation.js';
+import { etcdCommands, type Renewal } from '../../installation/installation.js';
 import { calendarDay, duration, formatCount } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { reportOk, reportUnknown, type Verdict } from '../../triage/finding.js';
@@ -95,20 +95,26 @@ function findRenewal(role: Role, host: HostEvidence): Renewal {
             command: 'journalctl -u kubelet -n 100',
           };
     case 'usual':
-      return etcdCommands(installationOf(host)).renewal;
+      return findUsualRenewal(host);
   }
 }
 
-function installationOf({ kind }: HostEvidence): Installation {
-  const manifest = '/etc/kubernetes/manifests/etcd.yaml';
+/** Most installations renew the certificates of Kubernetes and of etcd with one command. */
+function findUsualRenewal({ kind }: HostEvidence): Renewal {
   switch (kind) {
-    case 'kubeadm':
     case 'static-pods':
-      return { kind: kind === 'kubeadm' ? kind : 'static-pod', manifest };
+      return { text: 'renew it with the tool that created it, then restart the control plane' };
+    case 'openshift':
+      return {
+        text: 'OpenShift renews it by itself; see why it did not',
+        command: 'oc get clusteroperator kube-apiserver kube-controller-manager kube-scheduler',
+      };
+    case 'kubeadm':
+      return etcdCommands({ kind, manifest: '/etc/kubernetes/manifests/etcd.yaml' }).renewal;
     case 'rke2':
-      return { kind, dataDirectory: '/var/lib/rancher/rke2' };
+      return etcdCommands({ kind, dataDirectory: '/var/lib/rancher/rke2' }).renewal;
     default:
-      return { kind };
+      return etcdCommands({ kind }).renewal;
   }
 }
 
