@@ -2,7 +2,7 @@
 
 import { shellWord } from '../../node-core/ports/shell-word.js';
 
-interface Packer {
+export interface Packer {
   readonly name: string;
   /** The first bytes of its files. */
   readonly beginning: readonly number[];

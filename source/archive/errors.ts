@@ -2,3 +2,10 @@
 export class ArchiveError extends Error {
   override readonly name = 'ArchiveError';
 }
+
+/** A compressed file cannot be unpacked, because it is damaged. */
+export class DamagedPackingError extends ArchiveError {
+  constructor(path: string, reason: string) {
+    super(`${path} is damaged and cannot be unpacked: ${reason}; use another copy.`);
+  }
+}

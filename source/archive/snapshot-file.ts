@@ -57,7 +57,8 @@ export async function openSnapshotFile(path: string): Promise<SnapshotFile> {
   }
 }
 
-function createSnapshotFile(path: string, file: FileHandle, fileBytes: number): SnapshotFile {
+/** @param path names the file in messages */
+export function createSnapshotFile(path: string, file: FileHandle, fileBytes: number): SnapshotFile {
   const hasHash = fileBytes % sectorBytes === hashBytes;
   const databaseBytes = hasHash ? fileBytes - hashBytes : fileBytes;
   const database: ReadAt = {

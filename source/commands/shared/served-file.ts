@@ -4,7 +4,7 @@ import { stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import type { FileContents } from '../../../node-core/offline/file-contents.js';
 import { openSnapshotFile } from '../../archive/snapshot-file.js';
-import { canUnpack } from '../../archive/unpack.js';
+import { canUnpack } from '../../archive/unpacker.js';
 import { type FileServer, type FileServerOptions, startFileServer } from '../../local/file-server.js';
 import { formatCount } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';

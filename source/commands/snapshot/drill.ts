@@ -5,8 +5,8 @@ import { access, constants, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { ArchiveError } from '../../archive/errors.js';
-import { openSnapshotFile } from '../../archive/snapshot-file.js';
+import { ArchiveError, DamagedPackingError } from '../../archive/errors.js';
+import type { SnapshotFile } from '../../archive/snapshot-file.js';
 import type { EtcdClient } from '../../client/api.js';
 import { findFreePorts } from '../../local/free-port.js';
 import { makeTemporaryData, removeTemporaryData } from '../../local/temporary-data.js';
@@ -49,19 +49,20 @@ interface Outcome {
 export async function runDrill(invocation: Invocation, path: string): Promise<number> {
   const { io, flags } = invocation;
   const startedMs = io.now();
-  let etcd: string | undefined;
-  try {
-    etcd = flags.has('etcd') ? await findEtcd(io) : undefined;
-    await requireRoom(path);
-  } catch (error) {
-    return reportFailure(error, 'the drill could not begin', notTried, io);
-  }
+  let hasBegun = false;
   let outcome: Outcome;
   try {
-    const expected = await readFile(path, invocation);
-    outcome = { ...(await tryOut(path, etcd, expected, invocation)), tookMs: io.now() - startedMs, expected };
+    const etcd = flags.has('etcd') ? await findEtcd(io) : undefined;
+    outcome = await withSnapshot(path, io, async (file) => {
+      await requireRoom(file);
+      hasBegun = true;
+      const expected = await readFile(file, invocation);
+      return { ...(await tryOut(file, etcd, expected, invocation)), tookMs: io.now() - startedMs, expected };
+    });
   } catch (error) {
-    return reportFailure(error, 'this backup would not bring the cluster back', failed, io);
+    return hasBegun || (error instanceof Error && error.cause instanceof DamagedPackingError)
+      ? reportFailure(error, 'this backup would not bring the cluster back', failed, io)
+      : reportFailure(error, 'the drill could not begin', notTried, io);
   }
   await report(path, outcome, invocation);
   return isSame(outcome) ? 0 : failed;
@@ -103,9 +104,7 @@ const tmpfsType = 0x01021994;
 const memoryBytesMax = 256 * 1024 ** 2;
 
 /** A drill on a master must not take the disk or the memory from its etcd. @throws ArchiveError */
-async function requireRoom(path: string): Promise<void> {
-  const file = await openSnapshotFile(path);
-  await file.close();
+async function requireRoom(file: SnapshotFile): Promise<void> {
   const needed = file.database.size * roomFactor;
   const { bavail, bsize, type } = await statfs(tmpdir());
   if (bavail * bsize < needed) {
@@ -121,9 +120,9 @@ async function requireRoom(path: string): Promise<void> {
 }
 
 /** Reads all of the file, and what a server should serve from it. */
-async function readFile(path: string, invocation: Invocation): Promise<Contents> {
-  const { totalKey } = await withSnapshot(path, (file) => verifySnapshot(file, invocation));
-  const target = await openFile(path, invocation);
+async function readFile(file: SnapshotFile, invocation: Invocation): Promise<Contents> {
+  const { totalKey } = await verifySnapshot(file, invocation);
+  const target = await openFile(file.path, invocation);
   const client = await openClient(target.options);
   const progress = new ProgressLine(invocation.io);
   try {
@@ -157,7 +156,7 @@ async function readContents(client: EtcdClient, revision: number, signal: AbortS
 
 /** Restores the file, starts a member on it, and reads what that serves. Nothing is left. */
 async function tryOut(
-  path: string,
+  file: SnapshotFile,
   etcd: string | undefined,
   { revision }: Contents,
   invocation: Invocation,
@@ -171,16 +170,14 @@ async function tryOut(
     const peerUrl = `http://127.0.0.1:${port}`;
     const dataDirectory = join(directory, 'data');
     member = prepareThrowAwayMember({ directory, name, dataDirectory, peerUrl, etcd });
-    await withSnapshot(path, (file) =>
-      restoreSnapshot(file, invocation, {
-        // The token makes the cluster's id unlike that of any other, so that no member can join it.
-        member: { name, peerUrls: new Map([[name, [peerUrl]]]), clusterToken: randomUUID() },
-        bumpRevision: 0,
-        dataDirectory,
-        walDirectory: undefined,
-        withoutAuth: true,
-      }),
-    );
+    await restoreSnapshot(file, invocation, {
+      // The token makes the cluster's id unlike that of any other, so that no member can join it.
+      member: { name, peerUrls: new Map([[name, [peerUrl]]]), clusterToken: randomUUID() },
+      bumpRevision: 0,
+      dataDirectory,
+      walDirectory: undefined,
+      withoutAuth: true,
+    });
     member.start();
     return await readMember(member, etcd !== undefined, revision, io);
   } finally {

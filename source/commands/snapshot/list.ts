@@ -1,11 +1,20 @@
 /** Runs `etcdscope snapshot list`. */
 
+import { tmpdir } from 'node:os';
 import { basename, relative } from 'node:path';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
-import { type ListedSnapshot, listSnapshots } from '../../archive/list-snapshots.js';
-import { byteSize, duration, formatNumber, hexId, unknownText } from '../../presentation/quantities.js';
+import { listSnapshots } from '../../archive/list-snapshots.js';
+import { type CompressedFile, type ListedSnapshot, readCompressed } from '../../archive/listed-file.js';
+import {
+  byteSize,
+  duration,
+  formatCount,
+  formatNumber,
+  hexId,
+  unknownText,
+} from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
-import type { Invocation } from '../shared/command.js';
+import type { CommandIo, Invocation } from '../shared/command.js';
 import { parseOutputFormat } from '../shared/output/format.js';
 import { type Json, jsonText } from '../shared/output/json.js';
 import { tableText } from '../shared/output/table.js';
@@ -23,6 +32,7 @@ export async function runList({ io, flags }: Invocation, directory: string): Pro
   } finally {
     progress.end();
   }
+  files = await readCompressedFiles(files, io);
   if (parseOutputFormat(flags, 'table') === 'json') {
     await write(io.stdout, `${jsonText({ files: files.map((file) => describeFile(file, io.now())) })}\n`);
     return 0;
@@ -42,6 +52,44 @@ export async function runList({ io, flags }: Invocation, directory: string): Pro
   return 0;
 }
 
+/** Compressed files are read whole. Older ones are left unread once so many bytes were. */
+const compressedBytesMax = 1e9;
+/** Less is read before the operator could react. */
+const announcedBytesMin = 50e6;
+
+const isReadable = (file: ListedSnapshot): file is CompressedFile =>
+  file.kind === 'compressed' && file.unpack === undefined;
+
+async function readCompressedFiles(
+  files: readonly ListedSnapshot[],
+  io: CommandIo,
+): Promise<readonly ListedSnapshot[]> {
+  const chosen: CompressedFile[] = [];
+  let bytes = 0;
+  for (const file of files.filter(isReadable)) {
+    if (bytes < compressedBytesMax) {
+      chosen.push(file);
+      bytes += file.bytes;
+    }
+  }
+  if (bytes >= announcedBytesMin) {
+    const what = `${formatCount(chosen.length, 'compressed file')} of ${byteSize(bytes)}`;
+    await write(io.stderr, `unpacking ${what} into ${safeText(tmpdir())}, one at a time\n`);
+  }
+  const read = new Map<ListedSnapshot, ListedSnapshot>();
+  const progress = new ProgressLine(io);
+  try {
+    for (const file of chosen) {
+      const show = (share: number): void =>
+        progress.show(`unpacking file ${read.size + 1} of ${chosen.length}, ${Math.floor(share * 100)} %`);
+      read.set(file, await readCompressed(file, io.signal, show));
+    }
+  } finally {
+    progress.end();
+  }
+  return files.map((file) => read.get(file) ?? file);
+}
+
 function describeFile(file: ListedSnapshot, nowMs: number): Json {
   const { path, bytes, savedAtMs, kind } = file;
   const facts = {
@@ -55,7 +103,8 @@ function describeFile(file: ListedSnapshot, nowMs: number): Json {
     case 'snapshot': {
       const { revision, members, isChecked, hasHash, clusterId } = file;
       const cluster = clusterId === undefined ? null : hexId(clusterId);
-      return { ...facts, revision, cluster, members, checked: isChecked, hasSha256: hasHash };
+      const compression = file.packer === undefined ? {} : { compression: file.packer };
+      return { ...facts, revision, cluster, members, checked: isChecked, hasSha256: hasHash, ...compression };
     }
     case 'compressed':
       return { ...facts, compression: file.packer };
@@ -98,7 +147,7 @@ function describeState(file: ListedSnapshot): string {
           ? 'not checked'
           : 'no SHA-256: a copied database, or cut off';
     case 'compressed':
-      return `compressed: ${file.unpack}`;
+      return file.unpack === undefined ? 'compressed, not read' : `compressed: ${file.unpack}`;
     case 'broken':
       return `broken: ${file.reason}`;
     case 'foreign':

@@ -1,8 +1,11 @@
 /** Opens the file that a `snapshot` command names. */
 
 import { ArchiveError } from '../../archive/errors.js';
-import { openSnapshotFile, type SnapshotFile } from '../../archive/snapshot-file.js';
+import type { SnapshotFile } from '../../archive/snapshot-file.js';
+import { openUnpacked } from '../../archive/unpack.js';
 import { safeText } from '../../presentation/safe-text.js';
+import type { CommandIo } from '../shared/command.js';
+import { ProgressLine } from '../shared/progress.js';
 
 /** The errors that the file readers throw for damage. Each message is a sentence about it. */
 const damage: ReadonlySet<string> = new Set([
@@ -13,10 +16,19 @@ const damage: ReadonlySet<string> = new Set([
   'MalformedMemberError',
 ]);
 
-/** Opens a snapshot for `use` and closes it. @throws ArchiveError with a sentence that names the file */
-export async function withSnapshot<T>(path: string, use: (file: SnapshotFile) => Promise<T>): Promise<T> {
+/**
+ * Opens a snapshot for `use` and closes it. A compressed one is unpacked first.
+ * @throws ArchiveError with a sentence that names the file
+ */
+export async function withSnapshot<T>(
+  path: string,
+  io: CommandIo,
+  use: (file: SnapshotFile) => Promise<T>,
+): Promise<T> {
+  const progress = new ProgressLine(io);
+  const showProgress = (share: number): void => progress.show(`unpacking, ${Math.floor(share * 100)} %`);
   try {
-    const file = await openSnapshotFile(path);
+    const file = await openUnpacked(path, io.signal, showProgress).finally(() => progress.end());
     try {
       return await use(file);
     } finally {
@@ -30,7 +42,7 @@ export async function withSnapshot<T>(path: string, use: (file: SnapshotFile) =>
 function toReadableError(error: unknown, path: string): unknown {
   const isSentence = error instanceof Error && error.name === 'RestoreError';
   if (error instanceof ArchiveError || isSentence) {
-    return new ArchiveError(safeText(error.message));
+    return new ArchiveError(safeText(error.message), { cause: error });
   }
   return error instanceof Error && damage.has(error.name)
     ? new ArchiveError(safeText(`${path}: ${error.message}`))

@@ -33,7 +33,7 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
     dataDirectory: parseTextFlag(flags, 'data-dir') ?? `${member.name}.etcd`,
     walDirectory: parseTextFlag(flags, 'wal-dir'),
   };
-  const restored = await withSnapshot(path, async (file) => {
+  const restored = await withSnapshot(path, io, async (file) => {
     await confirmOverLaterData(file, target.dataDirectory, invocation);
     return restoreSnapshot(file, invocation, target);
   });

@@ -14,7 +14,7 @@ import { withSnapshot } from './open-snapshot.js';
 /** `snapshot verify FILE`: checks the SHA-256, then reads every page in use and decodes every revision. */
 export async function runVerify(invocation: Invocation, path: string): Promise<number> {
   const { io, flags } = invocation;
-  const survey = await withSnapshot(path, (file) => verifySnapshot(file, invocation));
+  const survey = await withSnapshot(path, io, (file) => verifySnapshot(file, invocation));
   const isHashChecked = !flags.has('skip-hash-check');
   if (parseOutputFormat(flags, 'simple') === 'json') {
     await write(io.stdout, `${jsonText({ path, sound: true, sha256: isHashChecked, ...survey })}\n`);

@@ -1,0 +1,147 @@
+/** Finds out what one file in a directory of backups is. */
+
+import { type FileHandle, lstat, open } from 'node:fs/promises';
+import { parseBackupName } from './backup-name.js';
+import { beginningBytes, findPacker, type Packer } from './compression.js';
+import { ArchiveError, DamagedPackingError } from './errors.js';
+import { readSnapshotFacts } from './snapshot-facts.js';
+import { openSnapshotFile, reasonOf, type SnapshotFile } from './snapshot-file.js';
+import { openUnpacked } from './unpack.js';
+import { findUnpacker, unpackBeginning } from './unpacker.js';
+
+interface ListedFile {
+  readonly path: string;
+  readonly bytes: number;
+  /** Wall time in milliseconds: from the name of an own backup, otherwise when the file was last changed. */
+  readonly savedAtMs: number;
+}
+
+/** A compressed file that was not unpacked. */
+export interface CompressedFile extends ListedFile {
+  readonly kind: 'compressed';
+  readonly packer: string;
+  /** The command that unpacks it. Undefined if etcdscope can. */
+  readonly unpack: string | undefined;
+}
+
+/** A file in a directory of backups, as a quick look shows it. */
+export type ListedSnapshot =
+  | (ListedFile & {
+      readonly kind: 'snapshot';
+      readonly revision: number;
+      /** Known for own backups only: a snapshot has no cluster id in it. */
+      readonly clusterId: bigint | undefined;
+      /** The names of the members in it. Hostile text. */
+      readonly members: readonly string[];
+      /** True when all of it was read again after it was saved. */
+      readonly isChecked: boolean;
+      /** False for a copy of a data directory's database, which may be cut off. */
+      readonly hasHash: boolean;
+      /** The program that compressed it, if any did. */
+      readonly packer?: string;
+    })
+  | CompressedFile
+  /** `reason` is a clause. */
+  | (ListedFile & { readonly kind: 'broken'; readonly reason: string })
+  /** Something else than a snapshot. */
+  | (ListedFile & { readonly kind: 'foreign' });
+
+/** @returns undefined for what is no file */
+export async function inspectFile(path: string, name: string): Promise<ListedSnapshot | undefined> {
+  const stats = await lstat(path).catch(() => undefined);
+  if (stats?.isFile() !== true) {
+    return undefined;
+  }
+  const own = parseBackupName(name);
+  const file: ListedFile = { path, bytes: stats.size, savedAtMs: own?.savedAtMs ?? stats.mtimeMs };
+  try {
+    const beginning = await readBeginning(path);
+    const packer = findPacker(beginning);
+    if (packer !== undefined) {
+      return await inspectCompressed(file, packer);
+    }
+    if (own === undefined && !name.endsWith('.db') && !isDatabase(beginning)) {
+      return { ...file, kind: 'foreign' };
+    }
+    return await readSnapshot(file, await openSnapshotFile(path), own);
+  } catch (error) {
+    return toBroken(file, error);
+  }
+}
+
+async function inspectCompressed(file: ListedFile, { name, unpack }: Packer): Promise<ListedSnapshot> {
+  const unpacker = await findUnpacker(file.path);
+  const beginning = unpacker && (await unpackBeginning(file.path, unpacker));
+  return beginning !== undefined && !isDatabase(beginning)
+    ? { ...file, kind: 'foreign' }
+    : { ...file, kind: 'compressed', packer: name, unpack: unpacker === undefined ? unpack : undefined };
+}
+
+/**
+ * Unpacks a compressed file to look at it. It stays as it is listed when there is no room for that.
+ * @param onProgress gets the share of the file that was read, from 0 to 1
+ * @throws the reason of the signal
+ */
+export async function readCompressed(
+  listed: CompressedFile,
+  signal: AbortSignal,
+  onProgress: (share: number) => void,
+): Promise<ListedSnapshot> {
+  const { path, bytes, savedAtMs, packer } = listed;
+  const file = { path, bytes, savedAtMs };
+  let snapshot: SnapshotFile | undefined;
+  try {
+    snapshot = await openUnpacked(path, signal, onProgress);
+    return { ...(await readSnapshot(file, snapshot, undefined)), packer };
+  } catch (error) {
+    signal.throwIfAborted();
+    return snapshot !== undefined || error instanceof DamagedPackingError ? toBroken(file, error) : listed;
+  }
+}
+
+/** Reads a few pages of the snapshot, and closes it. */
+async function readSnapshot(
+  file: ListedFile,
+  snapshot: SnapshotFile,
+  own: ReturnType<typeof parseBackupName>,
+): Promise<Extract<ListedSnapshot, { kind: 'snapshot' }>> {
+  const { hasHash } = snapshot;
+  const { revision, members } = await readSnapshotFacts(snapshot).finally(() => snapshot.close());
+  const isChecked = own?.revision === revision && hasHash;
+  return { ...file, kind: 'snapshot', revision, members, clusterId: own?.clusterId, isChecked, hasHash };
+}
+
+const toBroken = (file: ListedFile, error: unknown): ListedSnapshot => ({
+  ...file,
+  kind: 'broken',
+  reason: describeDamage(error, file.path),
+});
+
+/** The error's sentence, without what the list says already. */
+const describeDamage = (error: unknown, path: string): string =>
+  reasonOf(error)
+    .replace(`${path} `, 'it ')
+    .replace(/^the database file is damaged at page \d+: /u, '')
+    .replace(/; use another copy(?: of it)?\.?$|\.$/u, '');
+
+/** bbolt's magic number, at the same place in each of the two first pages. */
+const magicOffset = 16;
+const magic = Buffer.from([0xed, 0xda, 0x0c, 0xed]);
+
+const isDatabase = (beginning: Uint8Array): boolean =>
+  Buffer.compare(beginning.subarray(magicOffset, magicOffset + magic.length), magic) === 0;
+
+async function readBeginning(path: string): Promise<Uint8Array> {
+  let file: FileHandle | undefined;
+  try {
+    file = await open(path, 'r');
+    const { buffer, bytesRead } = await file.read(
+      Buffer.alloc(Math.max(beginningBytes, magicOffset + magic.length)),
+    );
+    return buffer.subarray(0, bytesRead);
+  } catch (error) {
+    throw new ArchiveError(`${path} cannot be read: ${reasonOf(error)}`);
+  } finally {
+    await file?.close();
+  }
+}
