@@ -36,6 +36,8 @@ export interface PlanningPorts {
 export interface HistoryPorts extends PlanningPorts, Pick<MomentPorts, 'registryRoots' | 'reads'> {
   /** Times of revisions that were seen while this program ran. */
   readonly clock?: RevisionClock;
+  /** Adds the backups that this user and this host know. */
+  readonly addBackups?: (evidence: ClusterEvidence) => Promise<ClusterEvidence>;
 }
 
 /** Looks at the cluster, finds the oldest readable revision, and plans a compaction. */
@@ -44,7 +46,8 @@ export async function prepareCompact(
   target: CompactTarget,
   contextName: string,
 ): Promise<PlanResult> {
-  const evidence = await collectPlanEvidence(ports);
+  const look = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
+  const evidence = (await ports.addBackups?.(look)) ?? look;
   const oldestRevision = await findOldestRevision(ports, evidence);
   const dated = await dateTarget(ports, target);
   return 'reason' in dated ? dated : planCompact({ evidence, oldestRevision, contextName }, dated);

@@ -9,9 +9,10 @@ import {
   memberLabel,
 } from '../triage/answering-members.js';
 import type { Answer, ClusterEvidence } from '../triage/evidence.js';
+import { findNewestBackup, saveCommand } from '../triage/rules/backups.js';
 import { type DatedTarget, resolveTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';
-import { type PlanMember, type PlanResult, refusePlan } from './plan.js';
+import { type MaintenancePlan, type PlanMember, type PlanResult, refusePlan } from './plan.js';
 import { checkCompact } from './plan-checks.js';
 
 /** The facts that a plan for a compaction needs. */
@@ -65,11 +66,25 @@ export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResul
       ],
       checks: checkCompact(evidence),
       undo: 'Cannot be undone: the dropped history is gone, unless a snapshot holds it.',
+      backup: offerBackup(evidence),
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
       steps: [{ kind: 'compact', revision, members }],
     },
   };
+}
+
+function offerBackup({ backups = [], lookedAtMs }: ClusterEvidence): MaintenancePlan['backup'] {
+  const directory = findNewestBackup(backups) ?? backups[0];
+  if (directory === undefined) {
+    return undefined;
+  }
+  const { newest } = directory;
+  const last =
+    newest === undefined
+      ? 'No good one was found'
+      : `The last good one is ${duration(Math.max(0, lookedAtMs - newest.savedAtMs))} old`;
+  return { text: `${last}. To save one first:`, command: saveCommand(directory) };
 }
 
 /** The members that answer, in the form that a plan needs. */

@@ -32,6 +32,8 @@ export interface MaintenancePlan {
   readonly checks: readonly PlanCheck[];
   /** Says how to undo the action, or what is lost. */
   readonly undo: string;
+  /** The age of the last backup, and the command that saves one first. Missing when no directory of backups is known. */
+  readonly backup?: { readonly text: string; readonly command: TypedCommand } | undefined;
   /** The text that the operator types to confirm. */
   readonly confirmation: string;
   /** The cluster that the plan is for. No step runs on another one. */

@@ -3,6 +3,7 @@ import { mkdir, readdir, rename, stat, utimes, writeFile } from 'node:fs/promise
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { formatBackupName, parseBackupName } from '../../source/archive/backup-name.js';
+import { compactCommand } from '../../source/commands/change/compact.js';
 import { statusCommand } from '../../source/commands/cluster/status.js';
 import { triageCommand } from '../../source/commands/cluster/triage.js';
 import { snapshotCommand } from '../../source/commands/snapshot/snapshot.js';
@@ -111,7 +112,7 @@ test('without an earlier look, the data of the same members on this host shows w
   assert.equal((await lookAs('eve')).finding, undefined, 'the cluster was rebuilt long ago');
 });
 
-test('triage says how old the last good backup is, where this user has saved some', async (t) => {
+test('triage and a compaction say how old the last good backup is, where this user has saved some', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -137,6 +138,11 @@ test('triage says how old the last good backup is, where this user has saved som
   assert.equal(fresh?.severity, 'ok');
   assert.match(fresh?.title ?? '', /^the last good backup is .* old$/u);
   assert.equal(fresh?.why, `${path}, checked`);
+
+  await etcd.etcdctl('put', 'a', '1');
+  const compact = await runCommandWith(env, compactCommand, etcd, '--keep=0', '--dry-run');
+  const offer = /Backup\n +The last good one is .* old\. To save one first:\n +(.*)\n/u.exec(compact.stdout);
+  assert.equal(offer?.[1], `etcdscope snapshot save --dir ${directory} --endpoints=${etcd.endpoints}`);
 
   const facts = parseBackupName(basename(path));
   assert.ok(facts !== undefined);

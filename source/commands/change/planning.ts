@@ -1,6 +1,7 @@
 import type { EtcdClient } from '../../client/api.js';
 import type { HistoryPorts } from '../../cluster/prepare-plan.js';
 import { likelyRoots } from '../../kube/resources.js';
+import { LocalEvidence } from '../../local-evidence/local-evidence.js';
 import { type CompactTarget, parseCompactTarget } from '../../maintenance/compact-target.js';
 import { type CommandIo, type FlagValues, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
@@ -18,6 +19,8 @@ export function createPlanningPorts(
     nowMs: io.now,
     readHost,
     clock: [],
+    addBackups: (evidence) =>
+      new LocalEvidence({ environment: io.env, endpoints: client.endpoints }).add(evidence),
     registryRoots: likelyRoots(registryRoot),
     reads: createPacedReads(client, io),
   };

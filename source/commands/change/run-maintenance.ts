@@ -177,6 +177,9 @@ function planText(
     `  Checked now\n${textsOf(plan.checks.map(({ result, text }) => `${checkSymbols[result]} ${text}`))}`,
     ...(plan.preview === undefined ? [] : [`  Changes\n${linesOf(previewTexts(plan.preview, showSecrets))}`]),
     `  Undo\n${textsOf([plan.undo])}`,
+    ...(plan.backup === undefined
+      ? []
+      : [`  Backup\n${textsOf([plan.backup.text])}${linesOf([commandText(plan.backup.command, flags)])}`]),
   ].join('');
 }
 
@@ -249,7 +252,7 @@ function inUseText(before: number | undefined, after: number | undefined): strin
 }
 
 function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
-  const { action, title, found, happens, sameAs, checks, undo, start } = plan;
+  const { action, title, found, happens, sameAs, checks, undo, backup, start } = plan;
   return {
     action,
     title,
@@ -258,6 +261,9 @@ function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
     sameAs: sameAs.map((command) => commandText(command, flags)),
     checks: checks.map((check) => ({ ...check })),
     undo,
+    ...(backup === undefined
+      ? {}
+      : { backup: { text: backup.text, command: commandText(backup.command, flags) } }),
     ...(start === undefined ? {} : { start: start.join('\n') }),
   };
 }

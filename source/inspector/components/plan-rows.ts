@@ -57,6 +57,7 @@ function checkRows(checks: readonly PlanCheck[], width: number): readonly Row[] 
 }
 
 export function planRows(plan: MaintenancePlan, flags: CommandFlags, width: number): readonly Row[] {
+  const { backup } = plan;
   const sameAs = plan.sameAs.map((command) => commandText(command, flags));
   return [
     ...labelledRows('Now', plan.found ?? [], width),
@@ -64,6 +65,14 @@ export function planRows(plan: MaintenancePlan, flags: CommandFlags, width: numb
     ...labelledRows('Same as', sameAs, width, 'dim', wrapCommand),
     ...checkRows(plan.checks, width),
     ...labelledRows('Undo', [plan.undo], width),
+    ...labelledRows('Backup', backup === undefined ? [] : [backup.text], width),
+    ...labelledRows(
+      '',
+      backup === undefined ? [] : [commandText(backup.command, flags)],
+      width,
+      'dim',
+      wrapCommand,
+    ),
   ];
 }
 

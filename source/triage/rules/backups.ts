@@ -5,7 +5,7 @@ import { safeText } from '../../presentation/safe-text.js';
 import { formatList } from '../answering-members.js';
 import type { BackupDirectory, ClusterEvidence } from '../evidence.js';
 import { reportUnknown, type Verdict, wholeCluster } from '../finding.js';
-import { etcdscopeCommand, hostCommand } from '../typed-command.js';
+import { etcdscopeCommand, hostCommand, type TypedCommand } from '../typed-command.js';
 
 const dayMs = 86_400_000;
 /** The age that is too old when nothing shows how often there should be a backup. */
@@ -50,7 +50,8 @@ export const findNewestBackup = (backups: readonly BackupDirectory[]): BackupDir
 const limitOf = ({ usualGapMs }: BackupDirectory): number =>
   usualGapMs === undefined ? ageMaxMs : Math.max(dayMs, gapsMax * usualGapMs);
 
-const saveCommand = ({ path }: BackupDirectory) => etcdscopeCommand('snapshot', 'save', '--dir', path);
+export const saveCommand = ({ path }: BackupDirectory): TypedCommand =>
+  etcdscopeCommand('snapshot', 'save', '--dir', path);
 
 function judgeMissing(backups: readonly BackupDirectory[]): readonly Verdict[] {
   const [first] = backups;

@@ -15,6 +15,7 @@ import {
 import { userHome } from '../../../files/user-home.js';
 import type { RevisionClock } from '../../../history/revision-clock.js';
 import { likelyRoots } from '../../../kube/resources.js';
+import { LocalEvidence } from '../../../local-evidence/local-evidence.js';
 import {
   auditPath,
   machineActor,
@@ -96,13 +97,14 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
 };
 
 function createHistoryPorts(services: Services, clock: RevisionClock): HistoryPorts {
-  const { client, signal, readHost, registryRoot } = services;
+  const { client, signal, readHost, registryRoot, environment } = services;
   return {
     client,
     signal,
     readHost,
     nowMs: () => services.nowMs(),
     clock,
+    addBackups: (evidence) => new LocalEvidence({ environment, endpoints: client.endpoints }).add(evidence),
     registryRoots: likelyRoots(registryRoot),
     reads: getListingPorts(services),
   };
