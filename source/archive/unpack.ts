@@ -2,11 +2,12 @@
 
 import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { type FileHandle, open, rm, stat, statfs } from 'node:fs/promises';
+import { type FileHandle, open, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
+import { readFreeSpace } from '../files/free-space.js';
 import { ArchiveError, DamagedPackingError } from './errors.js';
 import {
   createSnapshotFile,
@@ -96,7 +97,7 @@ async function writeUnpacked(
   { path, unpacker, target, signal, onProgress }: Unpacking,
   copy: FileHandle,
 ): Promise<void> {
-  const [{ size }, { bavail, bsize }] = await Promise.all([stat(path), statfs(dirname(target))]);
+  const [{ size }, { freeBytes }] = await Promise.all([stat(path), readFreeSpace(dirname(target))]);
   const countBytes = async function* (pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
     let readBytes = unpacker.start;
     for await (const piece of pieces) {
@@ -108,7 +109,7 @@ async function writeUnpacked(
   let checksum = 0;
   const write = async (pieces: AsyncIterable<Uint8Array>): Promise<void> => {
     // On a master, etcd may need the same disk or memory.
-    let roomBytes = (bavail * bsize) / 2;
+    let roomBytes = freeBytes / 2;
     for await (const piece of pieces) {
       roomBytes -= piece.length;
       if (roomBytes < 0) {

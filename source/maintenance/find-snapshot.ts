@@ -1,11 +1,12 @@
 /** Decides whether freeing space needs a new snapshot. */
 
-import { access, constants, stat, statfs } from 'node:fs/promises';
+import { access, constants, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { openDatabase } from '../../node-core/bbolt/reader.js';
 import { decodeRevisionKey } from '../../node-core/schema/revision-key.js';
 import { ArchiveError } from '../archive/errors.js';
 import { openSnapshotFile, reasonOf, type SnapshotFile } from '../archive/snapshot-file.js';
+import { readFreeSpace } from '../files/free-space.js';
 import { duration, hexId } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
 import type { ClusterEvidence } from '../triage/evidence.js';
@@ -84,8 +85,7 @@ async function readTime(path: string): Promise<number | undefined> {
 async function readFreeBytes(directory: string): Promise<number> {
   try {
     await access(directory, constants.W_OK);
-    const { bavail, bsize } = await statfs(directory);
-    return bavail * bsize;
+    return (await readFreeSpace(directory)).freeBytes;
   } catch (error) {
     throw new ArchiveError(`${directory} cannot take a snapshot: ${reasonOf(error)}`);
   }

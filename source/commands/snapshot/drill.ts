@@ -1,13 +1,14 @@
 /** Proves that a backup brings the cluster back. */
 
 import { randomUUID } from 'node:crypto';
-import { access, constants, statfs } from 'node:fs/promises';
+import { access, constants } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ArchiveError, DamagedPackingError } from '../../archive/errors.js';
 import type { SnapshotFile } from '../../archive/snapshot-file.js';
 import type { EtcdClient } from '../../client/api.js';
+import { readFreeSpace } from '../../files/free-space.js';
 import { findFreePorts } from '../../local/free-port.js';
 import { makeTemporaryData, removeTemporaryData } from '../../local/temporary-data.js';
 import { prepareThrowAwayMember, type ThrowAwayMember } from '../../local/throw-away-member.js';
@@ -99,20 +100,18 @@ const canRun = (path: string): Promise<boolean> =>
 
 /** The restored copy, and what a server makes of it. */
 const roomFactor = 2.5;
-/** statfs's number for a file system in memory, on Linux. */
-const tmpfsType = 0x01021994;
 const memoryBytesMax = 256 * 1024 ** 2;
 
 /** A drill on a master must not take the disk or the memory from its etcd. @throws ArchiveError */
 async function requireRoom(file: SnapshotFile): Promise<void> {
   const needed = file.database.size * roomFactor;
-  const { bavail, bsize, type } = await statfs(tmpdir());
-  if (bavail * bsize < needed) {
+  const { freeBytes, isInMemory } = await readFreeSpace(tmpdir());
+  if (freeBytes < needed) {
     throw new ArchiveError(
-      `${tmpdir()} has ${byteSize(bavail * bsize)} free, and the drill needs ${byteSize(needed)}: set TMPDIR to a directory on a larger disk`,
+      `${tmpdir()} has ${byteSize(freeBytes)} free, and the drill needs ${byteSize(needed)}: set TMPDIR to a directory on a larger disk`,
     );
   }
-  if (type === tmpfsType && needed > memoryBytesMax) {
+  if (isInMemory && needed > memoryBytesMax) {
     throw new ArchiveError(
       `${tmpdir()} is in memory, and the drill needs ${byteSize(needed)}: set TMPDIR to a directory on a disk, such as /var/tmp`,
     );

@@ -1,7 +1,7 @@
 /** Saves a scheduled backup, and removes the old ones. */
 
 import { randomUUID } from 'node:crypto';
-import { access, constants, rm, stat, statfs } from 'node:fs/promises';
+import { access, constants, rm, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { type BackupFacts, formatBackupName, formatDraftName } from '../../archive/backup-name.js';
 import { ArchiveError } from '../../archive/errors.js';
@@ -19,6 +19,7 @@ import { reasonOf } from '../../archive/snapshot-file.js';
 import { readClusterRevision } from '../../archive/survey-snapshot.js';
 import type { EtcdClient } from '../../client/api.js';
 import { collectEvidence } from '../../cluster/evidence.js';
+import { readFreeSpace } from '../../files/free-space.js';
 import { renameDurably } from '../../files/write-atomically.js';
 import { LocalEvidence } from '../../local-evidence/local-evidence.js';
 import { chooseSnapshotSource, type SnapshotSource } from '../../maintenance/snapshot-source.js';
@@ -116,10 +117,10 @@ async function requireDirectory(directory: string): Promise<void> {
 }
 
 async function requireSpace(directory: string, neededBytes: number): Promise<void> {
-  const { bavail, bsize } = await statfs(directory);
-  if (bavail * bsize <= neededBytes) {
+  const { freeBytes } = await readFreeSpace(directory);
+  if (freeBytes <= neededBytes) {
     throw new ArchiveError(
-      `no backup was saved: ${safeText(directory)} has ${byteSize(bavail * bsize)} free, and the database has ${byteSize(neededBytes)}; free some space there.`,
+      `no backup was saved: ${safeText(directory)} has ${byteSize(freeBytes)} free, and the database has ${byteSize(neededBytes)}; free some space there.`,
     );
   }
 }
