@@ -5,7 +5,7 @@ import { stateDirectory } from '../files/state-directory.js';
 import { userHome } from '../files/user-home.js';
 import { isLoopback } from '../triage/answering-members.js';
 import type { BackupDirectory, ClusterEvidence, OlderData, SeenCluster } from '../triage/evidence.js';
-import { findHostEtcd } from '../triage/host.js';
+import { findHostEtcd, plainUrl } from '../triage/host.js';
 import { findReplacement, isFarBelow, newestRevision } from '../triage/rules/same-cluster.js';
 import { type KnownCluster, KnownClusters } from './known-clusters.js';
 
@@ -154,7 +154,7 @@ export class LocalEvidence {
   /** Looks once for each accident, and loads the code that reads databases only then. */
   #findOlderData({ revision, peers }: KnownCluster): Promise<readonly OlderData[]> {
     const isOfCluster = (urls: readonly string[]): boolean =>
-      urls.some((url) => peers.includes(withoutScheme(url)));
+      urls.some((url) => peers.includes(plainUrl(url)));
     this.#olderData ??= import('./older-data.js').then(({ findOlderData }) =>
       findOlderData(this.#openHost(), revision, { isOfCluster }),
     );
@@ -169,8 +169,8 @@ export class LocalEvidence {
   #describe(evidence: ClusterEvidence): KnownCluster | undefined {
     const { clusterId, isUndecided, membership, members, lookedAtMs } = evidence;
     const urls = members.flatMap(({ peerUrls }) => peerUrls);
-    const peers = urls.filter((url) => /^https?:/iu.test(url) && !isLoopback(url)).map(withoutScheme);
-    const endpoints = this.#options.endpoints.map(withoutScheme);
+    const peers = urls.filter((url) => /^https?:/iu.test(url) && !isLoopback(url)).map(plainUrl);
+    const endpoints = this.#options.endpoints.map(plainUrl);
     const revision = newestRevision(evidence);
     return clusterId === undefined || isUndecided || !membership.known || peers.length === 0 || revision === 0
       ? undefined
@@ -193,5 +193,3 @@ async function waitAtMost<T>(answer: Promise<T>, otherwise: T): Promise<T> {
     clearTimeout(timer);
   }
 }
-
-const withoutScheme = (url: string): string => url.toLowerCase().replace(/^https?:\/\/|\/+$/gu, '');

@@ -84,7 +84,7 @@ function configuredQuota(bytes: HostEtcd['quotaBytes'], isOwn: boolean): QuotaEv
  * Drops what does not matter when URLs are compared: `http://10.0.0.1:2380/` and `HTTPS://10.0.0.1:2380` are
  * the same place.
  */
-function plainUrl(url: string): string {
+export function plainUrl(url: string): string {
   return url
     .toLowerCase()
     .replace(/^https?:\/\//u, '')
