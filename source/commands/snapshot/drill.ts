@@ -8,6 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ArchiveError, DamagedPackingError } from '../../archive/errors.js';
 import type { SnapshotFile } from '../../archive/snapshot-file.js';
 import type { EtcdClient } from '../../client/api.js';
+import { errorMessage } from '../../client/error-message.js';
 import { readFreeSpace } from '../../files/free-space.js';
 import { findFreePorts } from '../../local/free-port.js';
 import { makeTemporaryData, removeTemporaryData } from '../../local/temporary-data.js';
@@ -71,8 +72,7 @@ export async function runDrill(invocation: Invocation, path: string): Promise<nu
 
 async function reportFailure(error: unknown, what: string, code: number, io: CommandIo): Promise<number> {
   io.signal.throwIfAborted();
-  const reason = error instanceof Error ? error.message : String(error);
-  await write(io.stderr, `etcdscope: ${what}: ${safeText(reason)}\n`);
+  await write(io.stderr, `etcdscope: ${what}: ${safeText(errorMessage(error))}\n`);
   return code;
 }
 
