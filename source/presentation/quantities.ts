@@ -145,3 +145,6 @@ export function sparkline(values: readonly number[], width: number, usual = 0): 
     value > 0 && greatest > 0 ? Math.ceil((value / greatest) * (levels.length - 1)) : 0;
   return shown.map((value) => levels[chooseLevel(value)] ?? levels[0]).join('');
 }
+
+/** Formats the progress of work, from 0 to 1. It rounds down, so that only finished work has 100 %. */
+export const formatProgress = (share: number): string => `${Math.floor(share * 100)} %`;

@@ -6,7 +6,7 @@ import type { FileContents } from '../../../node-core/offline/file-contents.js';
 import { openSnapshotFile } from '../../archive/snapshot-file.js';
 import { canUnpack } from '../../archive/unpacker.js';
 import { type FileServer, type FileServerOptions, startFileServer } from '../../local/file-server.js';
-import { formatCount } from '../../presentation/quantities.js';
+import { formatCount, formatProgress } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import type { CommandIo } from './command.js';
 import { ProgressLine } from './progress.js';
@@ -53,7 +53,7 @@ export async function serveWholeFile(
     const served = await serveFile(file, {
       signal: io.signal,
       acceptsDamage,
-      onProgress: (step, share) => progress.show(`${step} ${name}: ${Math.floor(share * 100)} %`),
+      onProgress: (step, share) => progress.show(`${step} ${name}: ${formatProgress(share)}`),
     });
     await served.contents;
     return served;

@@ -10,6 +10,7 @@ import {
   duration,
   formatCount,
   formatNumber,
+  formatProgress,
   hexId,
   unknownText,
 } from '../../presentation/quantities.js';
@@ -81,7 +82,7 @@ async function readCompressedFiles(
   try {
     for (const file of chosen) {
       const show = (share: number): void =>
-        progress.show(`unpacking file ${read.size + 1} of ${chosen.length}, ${Math.floor(share * 100)} %`);
+        progress.show(`unpacking file ${read.size + 1} of ${chosen.length}, ${formatProgress(share)}`);
       read.set(file, await readCompressed(file, io.signal, show));
     }
   } finally {

@@ -3,6 +3,7 @@
 import { ArchiveError } from '../../archive/errors.js';
 import type { SnapshotFile } from '../../archive/snapshot-file.js';
 import { openUnpacked } from '../../archive/unpack.js';
+import { formatProgress } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import type { CommandIo } from '../shared/command.js';
 import { ProgressLine } from '../shared/progress.js';
@@ -26,7 +27,7 @@ export async function withSnapshot<T>(
   use: (file: SnapshotFile) => Promise<T>,
 ): Promise<T> {
   const progress = new ProgressLine(io);
-  const showProgress = (share: number): void => progress.show(`unpacking, ${Math.floor(share * 100)} %`);
+  const showProgress = (share: number): void => progress.show(`unpacking, ${formatProgress(share)}`);
   try {
     const file = await openUnpacked(path, io.signal, showProgress).finally(() => progress.end());
     try {

@@ -7,6 +7,7 @@ import {
   clockTime,
   duration,
   formatNumber,
+  formatProgress,
   hexId,
   perSecond,
   sparkline,
@@ -109,7 +110,7 @@ function pastRow({ ui: { moment, nowMs }, time: { search } }: AppState, isRoomy:
 function fileRow(file: ShownFile, nowMs: number, isRoomy: boolean): Row {
   if (file.kind === 'unread') {
     const revision = file.revision === undefined ? '' : `rev ${formatNumber(file.revision)}, `;
-    return [span(`■ FILE: ${revision}${file.step} ${Math.floor(file.share * 100)} %`, 'accent', true)];
+    return [span(`■ FILE: ${revision}${file.step} ${formatProgress(file.share)}`, 'accent', true)];
   }
   const { newest, writtenMs, isDamaged } = file;
   const written =
