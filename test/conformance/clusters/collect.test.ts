@@ -99,7 +99,8 @@ for (const version of etcdVersions) {
     const etcd = await startEtcd({ version, flags: ['--quota-backend-bytes=200000'] });
     t.after(etcd.stop);
     const client = connect(t, { endpoints: etcd.endpoints });
-    const value = Buffer.alloc(60_000, 'x');
+    // etcd refuses the value that would not fit. A much larger one leaves so much free that triage sees room.
+    const value = Buffer.alloc(20_000, 'x');
     await eventually('the quota is crossed', async () => {
       const refusal = await client.kv.put({ key: Buffer.from('k'), value }).then(
         () => undefined,
