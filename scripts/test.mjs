@@ -116,10 +116,7 @@ await runAll(
 );
 
 function classify(file) {
-  if (
-    /^test\/(e2e|simulation|crash)\//u.test(file) ||
-    has(file, /start-etcd|subjects\.js|openTerminal|runProgram/u)
-  ) {
+  if (file.startsWith('test/e2e/') || has(file, /start-etcd|subjects\.js|openTerminal|runProgram/u)) {
     return 'waiting';
   }
   return file.startsWith('test/inspector/') || has(file, /harness\.js/u) ? 'drawing' : 'others';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:net';
 import { after, before, test } from 'node:test';
-import { clientOf } from '../client/connect.js';
-import { type CertificateAuthority, createAuthority, loopbackHosts } from '../support/certificates.js';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { freePorts } from '../support/free-ports.js';
-import { type RunningEtcd, startEtcd } from '../support/start-etcd.js';
-import { type Finished, runProgram } from './run-program.js';
+import { clientOf } from '../../client/connect.js';
+import { type Finished, runProgram } from '../../e2e/run-program.js';
+import { type CertificateAuthority, createAuthority, loopbackHosts } from '../../support/certificates.js';
+import { haveEtcd } from '../../support/etcd-binaries.js';
+import { freePorts } from '../../support/free-ports.js';
+import { type RunningEtcd, startEtcd } from '../../support/start-etcd.js';
 
 /** Checks a refusal: one line on stderr, nothing on stdout, no stack trace, and the right exit code. */
 function refusedWith(finished: Finished, code: number, ...texts: RegExp[]): void {

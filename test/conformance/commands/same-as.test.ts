@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runProgram } from '../e2e/run-program.js';
-import { createAuthority, loopbackHosts } from '../support/certificates.js';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { typeCommand } from '../support/type-command.js';
+import { runProgram } from '../../e2e/run-program.js';
+import { createAuthority, loopbackHosts } from '../../support/certificates.js';
+import { haveEtcd } from '../../support/etcd-binaries.js';
+import { startEtcd } from '../../support/start-etcd.js';
+import { typeCommand } from '../../support/type-command.js';
 
 test('etcd 3.6 over TLS: the etcdctl lines of a plan do the same when they are typed', async (t) => {
   if (!haveEtcd(t, '3.6')) {

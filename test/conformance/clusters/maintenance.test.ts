@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import type { EtcdClient } from '../../source/client/api.js';
-import { prepareCompact, prepareDefragment } from '../../source/cluster/prepare-plan.js';
-import { findOldestReadableRevision } from '../../source/maintenance/history-edge.js';
-import { canRun, type PlanResult } from '../../source/maintenance/plan.js';
-import { runPlan } from '../../source/maintenance/run.js';
-import { connect } from '../client/connect.js';
-import { etcdVersions, haveEtcd } from '../support/etcd-binaries.js';
-import { eventually } from '../support/eventually.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { portsFor } from './machine-ports.js';
+import type { EtcdClient } from '../../../source/client/api.js';
+import { prepareCompact, prepareDefragment } from '../../../source/cluster/prepare-plan.js';
+import { findOldestReadableRevision } from '../../../source/maintenance/history-edge.js';
+import { canRun, type PlanResult } from '../../../source/maintenance/plan.js';
+import { runPlan } from '../../../source/maintenance/run.js';
+import { connect } from '../../client/connect.js';
+import { portsFor } from '../../maintenance/machine-ports.js';
+import { etcdVersions, haveEtcd } from '../../support/etcd-binaries.js';
+import { eventually } from '../../support/eventually.js';
+import { startEtcd } from '../../support/start-etcd.js';
 
 const never = new AbortController().signal;
 

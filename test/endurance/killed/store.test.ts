@@ -3,14 +3,14 @@ import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { createLessor } from '../../../node-core/lease/lessor.js';
 import { openMvccStore } from '../../../node-core/mvcc/store.js';
-import { testClock } from '../backend/clocks.js';
-import { runUntilKilled } from '../backend/kill.js';
-import { openIn, temporaryDirectory } from '../backend/temporary-backend.js';
-import { textOf } from './byte-strings.js';
-import { applyToStore, nextOperation, type Subject } from './random-operations.js';
-import { type SeededRandom, seededRandom, testSeed } from './seeded-random.js';
+import { testClock } from '../../node-core/backend/clocks.js';
+import { openIn, temporaryDirectory } from '../../node-core/backend/temporary-backend.js';
+import { textOf } from '../../node-core/mvcc/byte-strings.js';
+import { applyToStore, nextOperation, type Subject } from '../../node-core/mvcc/random-operations.js';
+import { type SeededRandom, seededRandom, testSeed } from '../../node-core/mvcc/seeded-random.js';
+import { runUntilKilled } from './kill.js';
 
-const childProgram = fileURLToPath(new URL('./crash-child.ts', import.meta.url));
+const childProgram = fileURLToPath(new URL('./store-child.ts', import.meta.url));
 const longestRunMs = 400;
 
 for (const round of [1, 2, 3]) {

@@ -3,11 +3,11 @@ import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { createAuthority, loopbackHosts } from '../support/certificates.js';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { type Finished, runProgram } from './run-program.js';
-import { openTerminal } from './terminal.js';
+import { type Finished, runProgram } from '../../e2e/run-program.js';
+import { openTerminal } from '../../e2e/terminal.js';
+import { createAuthority, loopbackHosts } from '../../support/certificates.js';
+import { haveEtcd } from '../../support/etcd-binaries.js';
+import { startEtcd } from '../../support/start-etcd.js';
 
 async function directory(t: TestContext): Promise<string> {
   const made = await mkdtemp(path.join(tmpdir(), 'etcdscope-contexts-'));

@@ -1,6 +1,6 @@
 import { test } from 'node:test';
-import { testSeed } from '../node-core/mvcc/seeded-random.js';
-import { runCrashRounds } from './crash-rounds.js';
+import { runCrashRounds } from '../../crash/crash-rounds.js';
+import { testSeed } from '../../node-core/mvcc/seeded-random.js';
 
 const rounds = 5;
 

@@ -1,14 +1,14 @@
 /*
- * Applies random operations until it is killed, with a defragmentation now and then. Usage: `crash-child.ts
+ * Applies random operations until it is killed, with a defragmentation now and then. Usage: `store-child.ts
  * DIRECTORY SEED`. It prints each Raft index that its backend reports as on disk, one a line.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { openBackend } from '../../../node-core/backend/open.js';
 import { createLessor } from '../../../node-core/lease/lessor.js';
 import { openMvccStore } from '../../../node-core/mvcc/store.js';
-import { testClock } from '../backend/clocks.js';
-import { applyToStore, nextOperation } from './random-operations.js';
-import { seededRandom } from './seeded-random.js';
+import { testClock } from '../../node-core/backend/clocks.js';
+import { applyToStore, nextOperation } from '../../node-core/mvcc/random-operations.js';
+import { seededRandom } from '../../node-core/mvcc/seeded-random.js';
 
 const entriesBetweenDefragmentations = 300;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { haveEtcd, oldestAndNewest } from '../support/etcd-binaries.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { runProgram } from './run-program.js';
+import { runProgram } from '../../e2e/run-program.js';
+import { haveEtcd, oldestAndNewest } from '../../support/etcd-binaries.js';
+import { startEtcd } from '../../support/start-etcd.js';
 
 for (const version of oldestAndNewest) {
   test(`etcd ${version}: du and search are right, and report how much they have read`, async (t) => {

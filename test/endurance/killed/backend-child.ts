@@ -1,11 +1,11 @@
 /*
  * Continues the entries of the directory's backend until it is killed, with a defragmentation now and then.
- * Usage: `crash-child.ts DIRECTORY`. It prints each index that is on disk, one a line.
+ * Usage: `backend-child.ts DIRECTORY`. It prints each index that is on disk, one a line.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { openBackend } from '../../../node-core/backend/open.js';
-import { testClock } from './clocks.js';
-import { writeEntry } from './numbered-entries.js';
+import { testClock } from '../../node-core/backend/clocks.js';
+import { writeEntry } from '../../node-core/backend/numbered-entries.js';
 
 const entriesBetweenDefragmentations = 500;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Program, runSeeds } from './run-seeds.js';
-import type { Summary } from './worker.js';
+import { type Program, runSeeds } from '../simulation/run-seeds.js';
+import type { Summary } from '../simulation/worker.js';
 
 /** Runs seeds of a program. @returns the counts of each run */
 async function runAll(program: Program, seeds: number, seconds: number): Promise<readonly Summary[]> {

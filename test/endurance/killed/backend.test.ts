@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { actualKeys, expectedKeys } from '../../node-core/backend/numbered-entries.js';
+import { openIn, temporaryDirectory } from '../../node-core/backend/temporary-backend.js';
 import { runUntilKilled } from './kill.js';
-import { actualKeys, expectedKeys } from './numbered-entries.js';
-import { openIn, temporaryDirectory } from './temporary-backend.js';
 
-const childProgram = fileURLToPath(new URL('./crash-child.ts', import.meta.url));
+const childProgram = fileURLToPath(new URL('./backend-child.ts', import.meta.url));
 
 test('a backend that is killed again and again always stands at one whole entry', async (t) => {
   const directory = temporaryDirectory(t);

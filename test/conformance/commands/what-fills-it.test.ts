@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PutRequest, RequestOp } from '../../proto/generated/etcdserverpb.js';
-import { clientOf } from '../client/connect.js';
-import { haveEtcd, oldestAndNewest } from '../support/etcd-binaries.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { openShell } from './shell.js';
+import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
+import { clientOf } from '../../client/connect.js';
+import { openShell } from '../../e2e/shell.js';
+import { haveEtcd, oldestAndNewest } from '../../support/etcd-binaries.js';
+import { startEtcd } from '../../support/start-etcd.js';
 
 const putsInTxn = 100;
 

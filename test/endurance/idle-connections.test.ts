@@ -4,8 +4,8 @@ import { connect, type Socket } from 'node:net';
 import { test } from 'node:test';
 import { startNodeCore } from '../conformance/subjects.js';
 import { WireClient } from '../conformance/wire-client.js';
+import { putAndGet, residentBytes } from '../fuzz/fuzz-rounds.js';
 import { fields, hello, request } from '../node-core/http2/raw-frames.js';
-import { putAndGet, residentBytes } from './fuzz-rounds.js';
 
 const connections = Number(process.env['ETCDSCOPE_CONNECTIONS'] ?? 1_000);
 /** Far above the cost of one connection, and far below the cost if each stream had its own buffer. */

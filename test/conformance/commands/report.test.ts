@@ -3,10 +3,10 @@ import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { createHostTree, kubeadmManifest } from '../connect/discovery/host-tree.js';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { runProgram } from './run-program.js';
+import { createHostTree, kubeadmManifest } from '../../connect/discovery/host-tree.js';
+import { runProgram } from '../../e2e/run-program.js';
+import { haveEtcd } from '../../support/etcd-binaries.js';
+import { startEtcd } from '../../support/start-etcd.js';
 
 /** Every planted secret contains this word. */
 const secret = 'hunter2zQ9';

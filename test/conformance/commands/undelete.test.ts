@@ -3,14 +3,14 @@ import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
-import type { EtcdClient } from '../../source/client/api.js';
-import { undeleteCommand } from '../../source/commands/change/undelete/command.js';
-import { restoreKeys } from '../../source/maintenance/restore-keys-step.js';
-import { bytes, connect, text } from '../client/connect.js';
-import { runCommandWith } from '../history/run-command.js';
-import { field, stored } from '../kube/wire-writer.js';
-import { type EtcdVersion, etcdVersions, haveEtcd } from '../support/etcd-binaries.js';
-import { startEtcd } from '../support/start-etcd.js';
+import type { EtcdClient } from '../../../source/client/api.js';
+import { undeleteCommand } from '../../../source/commands/change/undelete/command.js';
+import { restoreKeys } from '../../../source/maintenance/restore-keys-step.js';
+import { bytes, connect, text } from '../../client/connect.js';
+import { runCommandWith } from '../../history/run-command.js';
+import { field, stored } from '../../kube/wire-writer.js';
+import { type EtcdVersion, etcdVersions, haveEtcd } from '../../support/etcd-binaries.js';
+import { startEtcd } from '../../support/start-etcd.js';
 
 interface Stage {
   readonly client: EtcdClient;

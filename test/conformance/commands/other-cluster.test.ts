@@ -4,11 +4,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { eventually } from '../support/eventually.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { runProgram } from './run-program.js';
-import { openShell } from './shell.js';
+import { runProgram } from '../../e2e/run-program.js';
+import { openShell } from '../../e2e/shell.js';
+import { haveEtcd } from '../../support/etcd-binaries.js';
+import { eventually } from '../../support/eventually.js';
+import { startEtcd } from '../../support/start-etcd.js';
 
 /** Counts the established TCP connections to a local port (Linux: /proc/net/tcp, state 01). */
 function connectionsTo(endpoint: string): number {
