@@ -51,6 +51,10 @@ export class Page {
     return this.#id;
   }
 
+  get sizeBytes(): number {
+    return this.#bytes.length;
+  }
+
   /**
    * Checks that a leaf has only buckets, or only keys with their values. In etcd's databases, buckets are in the root,
    * and keys are in these buckets.

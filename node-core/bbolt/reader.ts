@@ -1,7 +1,15 @@
 import type { DatabaseEntry } from './entry.js';
+import type { Page } from './page.js';
 import { PageSource } from './page-source.js';
 import type { ReadAt } from './read-at.js';
-import { type BucketRoot, findNested, findValue, LeafCursor, type LeafPosition } from './tree.js';
+import {
+  type BucketRoot,
+  findNested,
+  findValue,
+  LeafCursor,
+  type LeafPosition,
+  readLastLeaves,
+} from './tree.js';
 
 /**
  * Opens a bbolt database for reading. Nothing may write to the file meanwhile.
@@ -41,9 +49,6 @@ export class Database {
     return this.#root.findBucket(typeof name === 'string' ? Buffer.from(name) : name);
   }
 }
-
-/** Larger than the keys of etcd's buckets, which are text, revisions and counters. */
-const aboveAllKeys = new Uint8Array(32).fill(0xff);
 
 /** Sorted keys with their values, and nested buckets. */
 export class Bucket {
@@ -89,22 +94,19 @@ export class Bucket {
    */
   async *entries(start?: Uint8Array): AsyncGenerator<readonly DatabaseEntry[], void, undefined> {
     for await (const { page, from } of this.#leaves(start)) {
-      page.requireAll('keys');
-      const batch: DatabaseEntry[] = [];
-      for (let index = from; index < page.count; index += 1) {
-        batch.push({ key: page.key(index), value: page.value(index) });
-      }
-      yield batch;
+      yield listEntries(page, from);
     }
   }
 
   /** Reads the entry with the largest key, without those before it. @returns undefined for an empty bucket */
   async lastEntry(): Promise<DatabaseEntry | undefined> {
-    for await (const { page } of this.#leaves(aboveAllKeys)) {
-      const index = page.count - 1;
-      return index < 0 ? undefined : { key: page.key(index), value: page.value(index) };
-    }
-    return undefined;
+    return (await this.lastEntries(1))[0];
+  }
+
+  /** Reads whole pages from the end until they have at least so many bytes. The largest key comes first. */
+  async lastEntries(bytes: number): Promise<readonly DatabaseEntry[]> {
+    const leaves = await this.#pages.run(readLastLeaves(this.#pages.meta, this.#root, bytes));
+    return leaves.flatMap((page) => listEntries(page, 0).toReversed());
   }
 
   async *#leaves(start: Uint8Array | undefined): AsyncGenerator<LeafPosition, void, undefined> {
@@ -115,4 +117,13 @@ export class Bucket {
       leaf = await this.#pages.run(cursor.next());
     }
   }
+}
+
+function listEntries(leaf: Page, from: number): readonly DatabaseEntry[] {
+  leaf.requireAll('keys');
+  const entries: DatabaseEntry[] = [];
+  for (let index = from; index < leaf.count; index += 1) {
+    entries.push({ key: leaf.key(index), value: leaf.value(index) });
+  }
+  return entries;
 }

@@ -128,6 +128,30 @@ export class LeafCursor {
   }
 }
 
+/** Reads the leaves at the end of a bucket, the last one first, until they have at least so many bytes. */
+export function* readLastLeaves(meta: Meta, root: BucketRoot, bytes: number): Reading<readonly Page[]> {
+  const leaves: Page[] = [];
+  let left = bytes;
+  function* collect(page: Page, depth: number): Reading<void> {
+    if (page.isLeaf) {
+      leaves.push(page);
+      left -= page.sizeBytes;
+      return;
+    }
+    let index = page.count;
+    do {
+      index -= 1;
+      yield* collect(yield* descend(meta, page, index, depth), depth + 1);
+    } while (index > 0 && left > 0);
+  }
+  yield* collect(yield* readRoot(meta, root), 1);
+  const order = new OrderCheck(meta.highWater);
+  for (const leaf of leaves.toReversed()) {
+    order.checkLeaf(leaf);
+  }
+  return leaves;
+}
+
 function* readRoot(meta: Meta, root: BucketRoot): Reading<Page> {
   return typeof root === 'number' ? yield* readTreePage(meta, root) : root;
 }

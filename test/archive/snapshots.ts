@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import type { ReadAt } from '../../node-core/bbolt/read-at.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 import { bytesOf } from '../node-core/bbolt/databases.js';
 import { etcdBuckets } from '../node-core/bbolt/etcd-buckets.js';
@@ -24,4 +25,21 @@ export async function fileOf(t: TestContext, bytes: Uint8Array): Promise<string>
   const path = join(temporaryDirectory(t), 'snapshot.db');
   await writeFile(path, bytes);
   return path;
+}
+
+/** A file in memory that counts the bytes read. */
+export class CountedFile {
+  readonly database: ReadAt;
+  readBytes = 0;
+
+  constructor(bytes: Uint8Array) {
+    this.database = {
+      size: bytes.length,
+      read: async (offset, length) => {
+        const part = bytes.subarray(offset, offset + length);
+        this.readBytes += part.length;
+        return part;
+      },
+    };
+  }
 }

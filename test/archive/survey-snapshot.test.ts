@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ReadAt } from '../../node-core/bbolt/read-at.js';
 import { surveySnapshot } from '../../source/archive/survey-snapshot.js';
 import { seededRandom, testSeed } from '../node-core/mvcc/seeded-random.js';
-import { sampleDatabase } from './snapshots.js';
+import { CountedFile, sampleDatabase } from './snapshots.js';
 
 const signal = new AbortController().signal;
 /** The errors for damaged data. */
@@ -13,23 +12,6 @@ const sentences = [
   'MalformedMessageError',
   'ArchiveError',
 ];
-
-/** A file in memory that counts the bytes read. */
-class CountedFile {
-  readonly database: ReadAt;
-  readBytes = 0;
-
-  constructor(bytes: Uint8Array) {
-    this.database = {
-      size: bytes.length,
-      read: async (offset, length) => {
-        const part = bytes.subarray(offset, offset + length);
-        this.readBytes += part.length;
-        return part;
-      },
-    };
-  }
-}
 
 test('the numbers of a snapshot: living keys, entries, revision, size', async () => {
   const bytes = await sampleDatabase();

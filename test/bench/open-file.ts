@@ -46,7 +46,7 @@ export const openLargeFile: Bench = {
           unit,
           better: 'less',
         });
-      for (const shown of ['the file', 'the tree', 'its count'] as const) {
+      for (const shown of ['the file', 'the newest keys', 'all keys'] as const) {
         report({
           what: `time until the inspector shows ${shown}`,
           ours: median(firstScreens.map((times) => times[shown])),
@@ -67,10 +67,10 @@ export const openLargeFile: Bench = {
 };
 
 /**
- * Seconds from the start of `etcdscope open` until a terminal shows the first screen with the file's revision, the root
- * of the tree, and the count of all keys.
+ * Seconds from the start of `etcdscope open` until a terminal shows the first screen with the file's revision, the tree
+ * of the newest keys, and the tree with the count of all keys.
  */
-type ScreenTimes = Readonly<Record<'the file' | 'the tree' | 'its count', number>>;
+type ScreenTimes = Readonly<Record<'the file' | 'the newest keys' | 'all keys', number>>;
 
 async function timeFirstScreen(snapshot: string): Promise<ScreenTimes> {
   const startMs = performance.now();
@@ -83,8 +83,8 @@ async function timeFirstScreen(snapshot: string): Promise<ScreenTimes> {
     await terminal.see(new RegExp(`/registry/ +${snapshotKeys.toLocaleString('en')}`, 'u'));
     return {
       'the file': fileMs / 1_000,
-      'the tree': treeMs / 1_000,
-      'its count': (performance.now() - startMs) / 1_000,
+      'the newest keys': treeMs / 1_000,
+      'all keys': (performance.now() - startMs) / 1_000,
     };
   } finally {
     terminal.kill('SIGTERM');

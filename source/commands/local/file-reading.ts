@@ -12,7 +12,14 @@ const progressEveryMs = 200;
 export class FileReading implements FollowedFile {
   readonly #nowMs: () => number;
   readonly #listeners = new Set<(news: FileNews) => void>();
-  #current: ShownFile = { kind: 'unread', step: 'reading', share: 0, revision: undefined, members: [] };
+  #current: ShownFile = {
+    kind: 'unread',
+    step: 'reading',
+    share: 0,
+    revision: undefined,
+    members: [],
+    newestKeys: [],
+  };
   #outcome: FileNews | undefined;
   #progressMs = Number.NEGATIVE_INFINITY;
 

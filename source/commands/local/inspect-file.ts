@@ -1,14 +1,19 @@
 /** Opens the inspector on a file. The screen does not wait until all of the file is read. */
 
+import { openSnapshotFile } from '../../archive/snapshot-file.js';
 import type { EtcdClient } from '../../client/api.js';
 import { createLazyClient } from '../../client/lazy-client.js';
 import type { FileServerOptions } from '../../local/file-server.js';
+import { toFoundKey } from '../../tree/discovery.js';
 import { loadInspector, runOnTerminal } from '../run-on-terminal.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { fileTarget, openClient } from '../shared/connection.js';
 import { ProgressLine } from '../shared/progress.js';
 import { type ServedFile, serveFile } from '../shared/served-file.js';
 import { FileReading } from './file-reading.js';
+
+/** A smaller file is read so soon that a part of its keys would only flicker. */
+const earlyKeysBytesMin = 50e6;
 
 /**
  * Needs a terminal that can draw.
@@ -42,6 +47,8 @@ export async function inspectFile(
     const isData = readOutline(served.path, file).catch(() => Promise.race([begun.promise, opened]));
     await Promise.all([isData, loadInspector()]).finally(() => line.end());
     io.signal.throwIfAborted();
+    // The file's server reports what is wrong with a file.
+    findNewestKeys(served.path, file).catch(() => undefined);
     return await runOnTerminal(client, invocation, { ...target, file });
   } finally {
     client.close();
@@ -70,9 +77,21 @@ async function connectWhenRead(served: ServedFile, file: FileReading, io: Comman
  * compressed or damaged there: the file's server finds out more.
  */
 async function readOutline(path: string, file: FileReading): Promise<void> {
-  const { openSnapshotFile } = await import('../../archive/snapshot-file.js');
   const { readSnapshotFacts } = await import('../../archive/snapshot-facts.js');
   const snapshot = await openSnapshotFile(path);
   const { revision, members } = await readSnapshotFacts(snapshot).finally(() => snapshot.close());
   file.setFacts({ revision, members: members.map((name) => ({ name, peerUrls: [] })) });
+}
+
+/** Lets the tree show keys before all are read. Rejects for the same files as `readOutline`. */
+async function findNewestKeys(path: string, file: FileReading): Promise<void> {
+  const { readNewestKeys } = await import('../../archive/newest-keys.js');
+  const snapshot = await openSnapshotFile(path);
+  try {
+    if (snapshot.fileBytes >= earlyKeysBytesMin) {
+      file.setFacts({ newestKeys: (await readNewestKeys(snapshot)).map(toFoundKey) });
+    }
+  } finally {
+    await snapshot.close();
+  }
 }

@@ -76,6 +76,19 @@ export class ChildrenDraft {
     }
   }
 
+  /** Takes over the keys and directories with these paths from other children. */
+  copyChildren(others: Children, paths: readonly ByteString[]): void {
+    for (const path of paths) {
+      const leaf = others.find(path)?.leaf;
+      const directory = others.find(this.nameOf(path))?.directory;
+      if (directory?.path === path) {
+        this.setDirectory({ ...directory, count: undefined });
+      } else if (leaf !== undefined) {
+        this.setLeaf(leaf);
+      }
+    }
+  }
+
   /** Stores a count that arrived after the directory was found, corrected by the changes since. */
   #count(entry: DirectoryEntry, found: number): void {
     const count = entry.drift === undefined ? undefined : found + entry.drift;

@@ -9,6 +9,7 @@ import { applyKeptChanges } from './apply-changes.js';
 import type { Child } from './children.js';
 import { ChildrenDraft, withChildren } from './children-draft.js';
 import { type KeysStep, pageSize, settleCursor } from './cursor.js';
+import { withEarlyChildren } from './early-children.js';
 import type { KeysEffect, KeysEvent, KeysState } from './state.js';
 import {
   type Directory,
@@ -52,7 +53,13 @@ function knownTotal(
   return { total: count, revision: Math.max(revision, feed.revision) };
 }
 
-/** Begins to read a directory. One that was read before is only shown again. */
+/** Listings are counted from 1. */
+const noListing = 0;
+
+/**
+ * Begins to read a directory. One that was read before is only shown again. While a file is read, a directory shows
+ * its early keys.
+ */
 export function openDirectory(
   state: KeysState,
   path: ByteString,
@@ -61,6 +68,14 @@ export function openDirectory(
   const known = state.tree.directories.get(path);
   if (known !== undefined) {
     return { state: { ...state, tree: withDirectory(state.tree, { ...known, isOpen: true }) }, effects: [] };
+  }
+  if (state.earlyKeys !== undefined) {
+    const early = withEarlyChildren(
+      newDirectory(path, parent, noListing),
+      state.earlyKeys,
+      state.tree.separator,
+    );
+    return { state: { ...state, tree: withDirectory(state.tree, early) }, effects: [] };
   }
   const above = parent === undefined ? undefined : state.tree.directories.get(parent);
   const name = directoryName(path, state.tree.separator);
@@ -90,6 +105,9 @@ export function closeDirectory(state: KeysState, path: ByteString): UnsettledSte
 
 /** Reads all open directories again, and forgets the closed ones. */
 export function reloadTree(state: KeysState): KeysStep {
+  if (state.earlyKeys !== undefined) {
+    return step(state);
+  }
   let current: UnsettledStep = { state, effects: [] };
   for (const directory of state.tree.directories.values()) {
     const { path, listing, isOpen } = directory;
@@ -165,6 +183,9 @@ export function applyListing(state: KeysState, event: ListingEvent): KeysStep {
   const draft = new ChildrenDraft(directory, state.tree.separator);
   const ahead = directory.ahead.filter((path) => event.reading.kind !== 'done' && path >= event.frontier);
   removeMissingChildren(draft, directory.ahead, ahead, event.discoveries);
+  if (directory.isOutdated) {
+    draft.copyChildren(directory.children, ahead);
+  }
   draft.applyDiscoveries(event.discoveries);
   const isNew = event.discoveries.length > 0 || event.reading.kind === 'done';
   const next: Directory = {

@@ -20,6 +20,7 @@ import {
   showGrantedDirectories,
   type UnsettledStep,
 } from './directories.js';
+import { followFile } from './follow-file.js';
 import { findUsagePlace, reduceUsage } from './reduce-usage.js';
 import { findKindAt } from './registries.js';
 import { type ChildName, rowIndex, type TreeRow } from './rows.js';
@@ -421,13 +422,11 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
   }
   switch (event.type) {
     case 'session-started':
-      return step({ ...state, isFileUnread: event.facts.file?.kind === 'unread' }, [
-        { type: 'follow-changes' },
-      ]);
+      return step(followFile(state, event.facts.file).state, [{ type: 'follow-changes' }]);
     case 'connection-changed':
       return resumeReads(state, event);
     case 'file-changed':
-      return step({ ...state, isFileUnread: event.file.kind === 'unread' });
+      return followFile(state, event.file);
     case 'second-passed':
       return step(state);
     case 'reveal-key':

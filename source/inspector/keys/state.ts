@@ -40,8 +40,8 @@ export interface KeysState {
   readonly feed: Feed;
   /** Used part of the budget for reading keys, in percent. At 100 %, requests wait, to spare the member. */
   readonly budgetPercent: number;
-  /** True while the file that is shown is still being read. No key is known before that ends. */
-  readonly isFileUnread: boolean;
+  /** The keys that are known while the file that is shown is still read. Undefined at any other time. */
+  readonly earlyKeys: readonly FoundKey[] | undefined;
   /** The directory that is being read to its end because the cursor is to go there. */
   readonly toEnd: ByteString | undefined;
   /**
@@ -233,7 +233,7 @@ export const initialKeys: KeysState = {
   sought: undefined,
   top: 0,
   rows: 1,
-  isFileUnread: false,
+  earlyKeys: undefined,
   toEnd: undefined,
   feed: { kind: 'starting' },
   budgetPercent: 0,

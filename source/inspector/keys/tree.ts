@@ -20,8 +20,8 @@ export interface KeyChange {
 }
 
 export type Reading =
-  /** `isPaced`: the next request waits, to spare the member. */
-  | { readonly kind: 'reading'; readonly isPaced?: boolean }
+  /** `isPaced`: the next request waits, to spare the member. `isEarly`: the listing waits until the file is read. */
+  | { readonly kind: 'reading'; readonly isPaced?: boolean; readonly isEarly?: boolean }
   /** There are more children, which are read once the user scrolls to them. */
   | { readonly kind: 'paused' }
   | { readonly kind: 'done' }

@@ -1,6 +1,7 @@
 import type { ConnectionState } from '../../client/api.js';
 import type { Moment } from '../../history/moment.js';
 import type { OwnMember } from '../../local/cluster/own-members.js';
+import type { FoundKey } from '../../tree/discovery.js';
 import type { CommandFlags } from '../../triage/typed-command.js';
 
 /** A file that is shown in place of a running cluster. */
@@ -21,6 +22,8 @@ export interface UnreadFile {
   /** Undefined if a few pages do not show the newest revision. There are no members then, either. */
   readonly revision: number | undefined;
   readonly members: readonly FileMember[];
+  /** Some of the keys that were written last. Empty while none is known. */
+  readonly newestKeys: readonly FoundKey[];
 }
 
 export interface ReadFile {

@@ -3,6 +3,7 @@ import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { socketVariable } from '../../../source/local/file-server.js';
 import { fileOf, sampleDatabase, withHash } from '../../archive/snapshots.js';
 import { runProgram } from '../../e2e/run-program.js';
 import { openTerminal, type Terminal } from '../../e2e/terminal.js';
@@ -35,6 +36,47 @@ test('open shows a snapshot as a file that cannot be changed, and leaves nothing
   terminal.type('q');
   assert.equal(await terminal.exited, 0);
   assert.deepEqual(await readdir(TMPDIR), []);
+});
+
+test('the newest keys of a large file of etcd can be browsed before the file is read', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(etcd.stop);
+  for (let count = 0; count < 55; count += 1) {
+    await etcd.etcdctlWithInput('x'.repeat(1e6), 'put', `/archive/${count}`);
+  }
+  await etcd.etcdctl('put', '/shop/closed', 'for good');
+  await etcd.etcdctl('put', '/shop/open', 'until six');
+  await etcd.etcdctl('del', '/shop/closed');
+  const directory = temporaryDirectory(t);
+  const [snapshot, gate, waiter] = [
+    join(directory, 'a.db'),
+    join(directory, 'go'),
+    join(directory, 'wait.cjs'),
+  ];
+  await etcd.etcdctl('snapshot', 'save', snapshot);
+  // The file's server does not begin until the gate exists.
+  await writeFile(
+    waiter,
+    `while (process.env.${socketVariable} && !require('node:fs').existsSync(${JSON.stringify(gate)}))
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);`,
+  );
+  const terminal = openTerminal(['open', snapshot], { env: { NODE_OPTIONS: `--require ${waiter}` } });
+  t.after(() => terminal.kill('SIGTERM'));
+  await terminal.see(/only the newest so far[\s\S]*▸ \/shop\//u);
+  terminal.type('j');
+  await terminal.see('❯▸ /shop/');
+  terminal.type('l');
+  assert.doesNotMatch(await terminal.see(/open +rev 58/u), /closed/u);
+  terminal.type('j');
+  await terminal.see(/❯ +open/u);
+
+  await writeFile(gate, '');
+  await terminal.see(/\/archive\/ +55/u);
+  assert.doesNotMatch(await terminal.see('until six'), /newest so far/u);
+  await terminal.see(/❯ +open/u);
 });
 
 test('a file that is no database is refused before the screen opens', async (t) => {

@@ -9,6 +9,7 @@ import {
 import { rowAt, rowCount, rowIndex, type TreeRow } from '../../../source/inspector/keys/rows.js';
 import { keysPane } from '../../../source/inspector/keys/view/pane.js';
 import type { Intent } from '../../../source/inspector/state/intent.js';
+import type { ShownFile } from '../../../source/inspector/state/session.js';
 import { rowText } from '../../../source/presentation/rows.js';
 import { FakeClock } from '../screens/fake-clock.js';
 import type { VersionedCluster } from './versioned-cluster.js';
@@ -24,7 +25,7 @@ export class KeysSession {
   state: KeysState = initialKeys;
   readonly #services: Services;
 
-  constructor(cluster: VersionedCluster, rows: number) {
+  constructor(cluster: VersionedCluster, rows: number, file?: ShownFile) {
     this.cluster = cluster;
     this.#services = {
       client: cluster,
@@ -34,7 +35,7 @@ export class KeysSession {
       after: (delayMs, callback) => this.clock.after(delayMs, callback),
     };
     this.send({ type: 'keys-resized', rows });
-    this.send({ type: 'session-started', facts, nowMs: this.clock.nowMs() });
+    this.send({ type: 'session-started', facts: { ...facts, file }, nowMs: this.clock.nowMs() });
   }
 
   readonly send = (event: KeysEvent): void => {

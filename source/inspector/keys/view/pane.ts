@@ -107,9 +107,10 @@ function view(state: KeysState, size: PaneSize, context: ViewContext): PaneConte
     return {
       title: keysTitle(state, size.columns),
       note: noteRow(state, size.columns),
-      lines: state.isFileUnread
-        ? unreadLines
-        : (failureLines(state, size.columns) ?? treeLines(state, size, context)),
+      lines:
+        state.earlyKeys?.length === 0
+          ? unreadLines
+          : (failureLines(state, size.columns) ?? treeLines(state, size, context)),
     };
   }
   return {

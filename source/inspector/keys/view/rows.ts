@@ -114,6 +114,9 @@ function tailText(
   }
   switch (reading.kind) {
     case 'reading':
+      if (reading.isEarly === true) {
+        return ['others follow once the file is read …', 'dim'];
+      }
       if (reading.isPaced === true) {
         return ['reading slowly, to spare the member …', 'dim'];
       }

@@ -14,8 +14,11 @@ import { separatorText } from '../separator.js';
 import type { SortOrder } from '../sort.js';
 import { bytesText } from './rows.js';
 
-/** A warning that the shown keys may be outdated; empty while the live feed delivers every change. */
-function stalenessRow({ feed, missedTo, tree }: KeysState): Row {
+/** A warning that the shown keys may be outdated or incomplete; empty while the live feed delivers every change. */
+function stalenessRow({ feed, missedTo, tree, earlyKeys = [] }: KeysState): Row {
+  if (earlyKeys.length > 0) {
+    return [span(' ─ ', 'dim'), span('▲ only the newest so far', 'warning')];
+  }
   const hasMissed = [...tree.directories.values()].some(
     ({ revision }) => revision !== undefined && revision < missedTo,
   );
