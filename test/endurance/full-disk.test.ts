@@ -6,9 +6,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
+import { gzipSync } from 'node:zlib';
 import { KVService } from '../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../source/client/api.js';
+import { fileOf } from '../archive/snapshots.js';
 import { clientOf } from '../client/connect.js';
+import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 import { askMember, findLeader, waitForSameData } from '../support/ask-members.js';
 import { bundle } from '../support/bundle.js';
 import { skip } from '../support/etcd-binaries.js';
@@ -83,8 +86,7 @@ async function fill({ kv }: EtcdClient): Promise<number> {
 }
 
 test('a member with a full disk keeps running, continues when there is space, loses nothing, and can be stopped', async (t) => {
-  if (!(await canMount())) {
-    skip(t, 'this system does not let users mount a file system');
+  if (!(await canMount(t))) {
     return;
   }
   const { child, client, ballast } = await startOnSmallDisk(t);
@@ -117,8 +119,7 @@ test('a member with a full disk keeps running, continues when there is space, lo
 });
 
 test('the others go on while the disk of the leader is full, and it catches up when there is space', async (t) => {
-  if (!(await canMount())) {
-    skip(t, 'this system does not let users mount a file system');
+  if (!(await canMount(t))) {
     return;
   }
   const mountPoint = await mkdtemp(path.join(tmpdir(), 'etcdscope-full-'));
@@ -142,9 +143,31 @@ test('the others go on while the disk of the leader is full, and it catches up w
   await waitForSameData(members);
 });
 
-function canMount(): Promise<boolean> {
+test('a compressed backup is not unpacked into more than half of the free space, and leaves nothing', async (t) => {
+  if (!(await canMount(t))) {
+    return;
+  }
+  const TMPDIR = temporaryDirectory(t);
+  const backup = await fileOf(t, gzipSync(Buffer.alloc(6e6)));
+  const script =
+    'mount -t tmpfs -o size=10m small "$TMPDIR" && { "$@" 2>&1; echo "exit $?"; ls -A "$TMPDIR"; }';
+  for (const command of [['snapshot', 'verify'], ['open']]) {
+    const inside = ['bash', '-c', script, 'bash', process.execPath, bundle, ...command, backup];
+    const { stdout } = await run('unshare', ['-rm', ...inside], { env: { ...process.env, TMPDIR } });
+    assert.match(
+      stdout,
+      /more than half of the free space; set TMPDIR to a directory with more room\.\nexit 1\n$/u,
+    );
+  }
+});
+
+/** Skips the test if the answer is no. */
+function canMount(t: TestContext): Promise<boolean> {
   return run('unshare', ['-rm', 'mount', '-t', 'tmpfs', 'none', '/mnt']).then(
     () => true,
-    () => false,
+    () => {
+      skip(t, 'this system does not let users mount a file system');
+      return false;
+    },
   );
 }
