@@ -53,9 +53,10 @@ function runTests(summary, { flags, files, env }) {
       env: { ...process.env, NODE_ENV: 'production', ...env },
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
-    child.stdout.setEncoding('utf8').on('data', (text) => summary.print(text));
-    // Ink shows the cursor at the end of a process, also after it drew on a terminal of the tests.
-    child.stderr.setEncoding('utf8').on('data', (text) => summary.print(text.replace('\x1b[?25h', '')));
+    for (const output of [child.stdout, child.stderr]) {
+      // Ink shows the cursor at the end of a process, also after it drew on a terminal of the tests.
+      output.setEncoding('utf8').on('data', (text) => summary.print(text.replace('\x1b[?25h', '')));
+    }
     child.on('message', (event) => summary.take(event));
     child.once('error', reject);
     child.once('close', (status) => resolve(status === 0));
