@@ -5,7 +5,7 @@ import { prepareDefragment } from '../../source/cluster/prepare-plan.js';
 import { failedChecks } from '../../source/maintenance/plan.js';
 import { connect } from '../client/connect.js';
 import type { EtcdVersion } from '../support/etcd-binaries.js';
-import { eventually } from '../support/eventually.js';
+import { eventually, eventuallySucceeds } from '../support/eventually.js';
 import { start } from './advice.js';
 import { readEndpointStatus } from './endpoint-status.js';
 import { problemsIn, triage } from './run-triage.js';
@@ -39,11 +39,14 @@ export async function findSlowMember(
   const etcd = await start(t, version, 3);
   const { leaderIndex } = await readEndpointStatus(etcd);
   const index = who === 'leader' ? leaderIndex : (leaderIndex + 1) % 3;
-  await whileSlow(etcd.pids()[index], async () => {
-    const titles = problemsIn(await triage(etcd.endpoints));
-    const expected = `m${index + 1} answers much more slowly than the others`;
-    assert.ok(titles.includes(expected), titles.join('; '));
-  });
+  const expected = `m${index + 1} answers much more slowly than the others`;
+  // A triage that asks only while the member runs gets quick answers, and has no reason to look again.
+  await whileSlow(etcd.pids()[index], () =>
+    eventuallySucceeds('triage names the member', async () => {
+      const titles = problemsIn(await triage(etcd.endpoints));
+      assert.ok(titles.includes(expected), titles.join('; '));
+    }),
+  );
 }
 
 /**
