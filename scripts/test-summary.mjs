@@ -27,10 +27,11 @@ export class TestSummary {
     this.#timer = setInterval(() => this.#showProgress(), this.#out.isTTY ? redrawEveryMs : logEveryMs);
   }
 
-  /** Adds an event from `report-tests.mjs`. */
+  /** Adds an event from `report-tests.mjs`, or output of a process. */
   take(event) {
     if (event.type === 'output') {
-      this.print(event.text);
+      // Ink shows the cursor at the end of a process, also after it drew on a terminal of the tests.
+      this.print(event.text.replace('\x1b[?25h', ''));
       return;
     }
     if (event.file !== undefined) {

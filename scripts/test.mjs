@@ -54,8 +54,7 @@ function runTests(summary, { flags, files, env }) {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
     for (const output of [child.stdout, child.stderr]) {
-      // Ink shows the cursor at the end of a process, also after it drew on a terminal of the tests.
-      output.setEncoding('utf8').on('data', (text) => summary.print(text.replace('\x1b[?25h', '')));
+      output.setEncoding('utf8').on('data', (text) => summary.take({ type: 'output', text }));
     }
     child.on('message', (event) => summary.take(event));
     child.once('error', reject);
