@@ -95,15 +95,6 @@ export async function readActions({ directory }: FullCluster): Promise<readonly 
   return [...log.matchAll(/"action":"([^"]+)"/gu)].map(([, action = '']) => action);
 }
 
-/**
- * Checks that a text reports most of three full files as freed. The files of the members differ by a few pages from
- * run to run, and the newest history is kept.
- */
-export function assertFreedMost(text: string): void {
-  const freedBytes = Number(/done: freed ([\d.]+) MB on 3 members/u.exec(text)?.[1]) * 1e6;
-  assert.ok(freedBytes > 3 * quotaBytes * 0.6 && freedBytes < 3 * quotaBytes * 1.5, text);
-}
-
 export async function assertWritable({ client, etcd }: FullCluster): Promise<void> {
   await client.kv.put({ key: Buffer.from('/app/new'), value: Buffer.from('1') });
   for (const key of Array.from({ length: 10 }, (_, index) => `/app/${index}`)) {

@@ -5,7 +5,7 @@ import { prepareDefragment } from '../../source/cluster/prepare-plan.js';
 import { failedChecks } from '../../source/maintenance/plan.js';
 import { connect } from '../client/connect.js';
 import type { EtcdVersion } from '../support/etcd-binaries.js';
-import { eventually, eventuallySucceeds } from '../support/eventually.js';
+import { eventually } from '../support/eventually.js';
 import { start } from './advice.js';
 import { readEndpointStatus } from './endpoint-status.js';
 import { problemsIn, triage } from './run-triage.js';
@@ -41,12 +41,13 @@ export async function findSlowMember(
   const index = who === 'leader' ? leaderIndex : (leaderIndex + 1) % 3;
   const expected = `m${index + 1} answers much more slowly than the others`;
   // A triage that asks only while the member runs gets quick answers, and has no reason to look again.
-  await whileSlow(etcd.pids()[index], () =>
-    eventuallySucceeds('triage names the member', async () => {
-      const titles = problemsIn(await triage(etcd.endpoints));
-      assert.ok(titles.includes(expected), titles.join('; '));
-    }),
-  );
+  await whileSlow(etcd.pids()[index], async () => {
+    const titles: string[] = [];
+    for (let left = 3; left > 0 && !titles.includes(expected); left -= 1) {
+      titles.push(...problemsIn(await triage(etcd.endpoints)));
+    }
+    assert.ok(titles.includes(expected), titles.join('; '));
+  });
 }
 
 /**

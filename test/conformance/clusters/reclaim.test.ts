@@ -1,14 +1,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { test } from 'node:test';
-import {
-  assertFreedMost,
-  assertWritable,
-  readActions,
-  reclaim,
-  resultIn,
-  startFullCluster,
-} from '../../e2e/full-cluster.js';
+import { assertWritable, readActions, reclaim, resultIn, startFullCluster } from '../../e2e/full-cluster.js';
 import { runProgram } from '../../e2e/run-program.js';
 import { openShell } from '../../e2e/shell.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd-binaries.js';
@@ -27,7 +20,8 @@ for (const version of etcdVersions) {
 
     const done = await reclaim(cluster, '--snapshot', file, '--yes');
     assert.equal(done.code, 0, done.stderr);
-    assertFreedMost(resultIn(done).message);
+    // The alarm needs only one full file. The two others may be a little smaller.
+    assert.match(resultIn(done).message, /^done: freed (3[7-9]|4\d)\.\d MB on 3 members$/u);
     await assertWritable(cluster);
     assert.deepEqual(await readActions(cluster), [
       ...['confirm', 'save-snapshot', 'compact', 'defragment', 'defragment', 'move-leader', 'defragment'],
@@ -62,6 +56,7 @@ test('the inspector frees the space of a full cluster', async (t) => {
   const plan = await shell.see(/Type \S+ to go on:/u);
   const name = /Type (\S+) to go on:/u.exec(plan)?.[1] ?? '';
   shell.type(`${name}\r`);
-  assertFreedMost(await shell.see(/Free space ─ done/u));
+  const done = await shell.see(/Free space ─ done/u);
+  assert.match(done, /done: freed (3[7-9]|4\d)\.\d MB on 3 members/u);
   await assertWritable(cluster);
 });
