@@ -154,7 +154,9 @@ test('whatever bytes are changed, reading ends, with the entries or a CorruptDat
       const db = await openBytes(damaged);
       for (const name of await db.bucketNames()) {
         const bucket = await db.findBucket(name);
-        await bucket?.lastEntries(3 * pageBytes);
+        await bucket
+          ?.lastEntries(3 * pageBytes)
+          .catch((error) => assert.ok(error instanceof CorruptDatabaseError, error));
         await entriesOf(bucket);
         await bucket?.get(Buffer.from('k000500'));
       }
