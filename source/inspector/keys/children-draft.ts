@@ -5,6 +5,8 @@ import type { ChunkListEditor } from './chunks.js';
 import { type ChildChange, keepOrder } from './sort.js';
 import { type Directory, directoryName, neverChanged } from './tree.js';
 
+const newEntry = (path: ByteString): DirectoryEntry => ({ path, count: undefined, ...neverChanged });
+
 /**
  * Applies several changes to a directory's children, and copies the list once rather than for each change.
  */
@@ -64,6 +66,13 @@ export class ChildrenDraft {
     this.set(name, this.find(name)?.leaf, entry);
   }
 
+  /** Adds a directory without a count, unless it is there already. */
+  addDirectory(path: ByteString): void {
+    if (this.find(this.nameOf(path))?.directory === undefined) {
+      this.setDirectory(newEntry(path));
+    }
+  }
+
   /** Removes the key or the directory with this path. The other one under the same name stays. */
   remove(path: ByteString): void {
     if (this.find(path)?.leaf !== undefined) {
@@ -106,7 +115,7 @@ export class ChildrenDraft {
         this.setLeaf({ ...each.found, changedMs: this.find(key)?.leaf?.changedMs ?? 0 });
       } else {
         const before = this.find(this.nameOf(each.path))?.directory;
-        const entry = before ?? { path: each.path, count: undefined, ...neverChanged };
+        const entry = before ?? newEntry(each.path);
         if (each.kind === 'counted') {
           this.#count(entry, each.count);
         } else {

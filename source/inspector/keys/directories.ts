@@ -15,7 +15,6 @@ import {
   type Directory,
   directoryName,
   type KeyTree,
-  neverChanged,
   newDirectory,
   withDirectory,
   withoutDirectory,
@@ -262,7 +261,7 @@ export function addSeenDirectories(
     (path) => path >= root.frontier && draft.find(draft.nameOf(path))?.directory === undefined,
   );
   for (const path of fresh) {
-    draft.setDirectory({ path, count: undefined, ...neverChanged });
+    draft.addDirectory(path);
   }
   const shown = { ...withChildren(root, draft), ahead: [...root.ahead, ...fresh] };
   return settleCursor(state, { ...state, tree: withDirectory(state.tree, shown) });
@@ -285,8 +284,8 @@ function insertPath(state: KeysState, key: ByteString, found: FoundKey | undefin
     if (path === undefined && found !== undefined) {
       const changedMs = draft.find(key)?.leaf?.changedMs ?? 0;
       draft.setLeaf({ ...found, changedMs });
-    } else if (path !== undefined && draft.find(draft.nameOf(path))?.directory === undefined) {
-      draft.setDirectory({ path, count: undefined, ...neverChanged });
+    } else if (path !== undefined) {
+      draft.addDirectory(path);
     }
     const { isOutdated } = directory;
     const tree = withDirectory(current.state.tree, { ...withChildren(directory, draft), isOutdated, ahead });

@@ -5,7 +5,7 @@ import { childOf } from '../../tree/child.js';
 import type { FoundKey } from '../../tree/discovery.js';
 import { ChildrenDraft, withChildren } from './children-draft.js';
 import type { RowName } from './rows.js';
-import { type Directory, type KeyTree, neverChanged } from './tree.js';
+import type { Directory, KeyTree } from './tree.js';
 
 /** Gives a directory the children that these keys show. The first answer of a listing replaces them. */
 export function withEarlyChildren(
@@ -17,7 +17,7 @@ export function withEarlyChildren(
   for (const found of keys.filter(({ key }) => key.startsWith(directory.path))) {
     const child = childOf(directory.path, found.key, separator);
     if (child.directory) {
-      draft.setDirectory({ path: child.path, count: undefined, ...neverChanged });
+      draft.addDirectory(child.path);
     } else {
       draft.setLeaf({ ...found, changedMs: 0 });
     }
