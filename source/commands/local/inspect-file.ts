@@ -85,10 +85,10 @@ async function readOutline(path: string, file: FileReading): Promise<void> {
 
 /** Lets the tree show keys before all are read. Rejects for the same files as `readOutline`. */
 async function findNewestKeys(path: string, file: FileReading): Promise<void> {
-  const { readNewestKeys } = await import('../../archive/newest-keys.js');
   const snapshot = await openSnapshotFile(path);
   try {
     if (snapshot.fileBytes >= earlyKeysBytesMin) {
+      const { readNewestKeys } = await import('../../archive/newest-keys.js');
       file.setFacts({ newestKeys: (await readNewestKeys(snapshot)).map(toFoundKey) });
     }
   } finally {
