@@ -6,10 +6,11 @@ import { describeValue } from '../../source/kube/describe.js';
 import { parseJson } from '../../source/kube/json.js';
 import { yamlText } from '../../source/kube/print-yaml.js';
 import { differences } from '../kube/same.js';
+import { sharedFixtures } from '../support/shared-fixtures.js';
 import type { Bench, BenchRow } from './bench.js';
 import { median } from './support/statistics.js';
 
-const fixtures = fileURLToPath(new URL('../../../shared/fixtures/kubernetes/', import.meta.url));
+const fixtures = path.join(sharedFixtures, 'kubernetes');
 const facts = fileURLToPath(new URL('../../source/kube/facts.ts', import.meta.url));
 const rounds = 7;
 const roundMs = 400;

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
 import { test } from 'node:test';
 import { describeValue } from '../../source/kube/describe.js';
 import { mergeSelections, selectFields } from '../../source/kube/field-selection.js';
@@ -8,9 +6,24 @@ import { isMap, type KubeTree, listAt, valueAt } from '../../source/kube/tree.js
 import { encodeObject } from './encode-object.js';
 import { field, stored } from './wire-writer.js';
 
-const pod = readFileSync(
-  path.join(import.meta.dirname, '../../../shared/fixtures/kubernetes/full/core.v1.Pod.pb'),
-);
+const pod = encodeObject('v1', 'Pod', {
+  metadata: { name: 'web', namespace: 'shop', labels: { app: 'web' } },
+  spec: {
+    volumes: [{ name: 'settings', configMap: { name: 'web' } }],
+    containers: [
+      { name: 'server', image: 'nginx' },
+      { name: 'proxy', image: 'envoy' },
+    ],
+    nodeName: 'worker-1',
+  },
+  status: {
+    phase: 'Running',
+    containerStatuses: [
+      { name: 'server', ready: true, image: 'nginx' },
+      { name: 'proxy', ready: false, image: 'envoy' },
+    ],
+  },
+});
 
 function treeOf(value: Uint8Array, paths?: readonly string[]): KubeTree {
   const described = describeValue(value, paths && selectFields(paths));
@@ -35,6 +48,9 @@ test('a selection has the selected fields as a whole reading has them, and no ot
       (status) => new Map([['ready', valueAt(status, 'ready') ?? false]]),
     ),
   );
+  assert.equal(valueAt(part, 'spec', 'nodeName'), 'worker-1');
+  assert.equal(listAt(part, 'spec', 'volumes').length, 1);
+  assert.equal(listAt(part, 'status', 'containerStatuses').length, 2);
   assert.equal(valueAt(part, 'spec', 'containers'), undefined);
 });
 

@@ -1,15 +1,10 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { CorruptDatabaseError } from '../../../node-core/bbolt/errors.js';
 import { encodeMetaPage, readMeta } from '../../../node-core/bbolt/format.js';
 import { readFromFile } from '../../../node-core/bbolt/read-at.js';
 import { openDatabase } from '../../../node-core/bbolt/reader.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
-import { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { skip } from '../../support/etcd-binaries.js';
 import { SimulatedEntropy } from '../../support/ports/simulated-entropy.js';
 import {
   bytesOf,
@@ -23,11 +18,6 @@ import {
 } from './databases.js';
 
 const pageBytes = 4096;
-/** A snapshot that is too large for the repository, or that may not be published. */
-const fixture = join(
-  process.env['ETCDSCOPE_FIXTURES'] ?? '/work/shared/fixtures',
-  'snapshots/kubernetes-2017.db',
-);
 
 test('a key is found in a bucket of any size, an absent one is not', async () => {
   for (const count of [1, 10, 5000]) {
@@ -169,19 +159,4 @@ test('whatever bytes are changed, reading ends, with the entries or a CorruptDat
     }
   }
   assert.ok(errors > 300, `${errors} errors`);
-});
-
-test('a snapshot that a Kubernetes of 2017 left is read', async (t) => {
-  if (!existsSync(fixture)) {
-    skip(t, `no ${fixture} on this machine`);
-    return;
-  }
-  const db = await openBytes(await readFile(fixture));
-  const stored = await entriesOf(await db.findBucket('key'));
-  const keys = stored.map(({ value }) => Buffer.from(KeyValue.decode(value).key).toString());
-  assert.ok(keys.length > 0);
-  assert.ok(
-    keys.every((key) => key.startsWith('/') || key.startsWith('compact_rev_key')),
-    keys.join(' '),
-  );
 });

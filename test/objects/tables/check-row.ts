@@ -1,0 +1,31 @@
+/** Tables declare the fields that they read, and only those are decoded. Rows must not differ for it. */
+import assert from 'node:assert/strict';
+import { describeValue } from '../../../source/kube/describe.js';
+import type { FieldSelection } from '../../../source/kube/field-selection.js';
+import type { KubeMap } from '../../../source/kube/tree.js';
+import type { ObjectKind } from '../../../source/objects/kind.js';
+import { tableOf } from '../../../source/objects/tables/table.js';
+
+const nowMs = Date.parse('2026-03-01T12:00:00Z');
+
+function decode(value: Uint8Array, selection?: FieldSelection): KubeMap {
+  const described = describeValue(value, selection);
+  assert.ok(described.kind === 'object');
+  assert.deepEqual(described.problems, []);
+  return described.tree;
+}
+
+export function checkRow(kind: ObjectKind, value: Uint8Array, name: string): void {
+  const table = tableOf(kind);
+  const [whole, part] = [decode(value), decode(value, table.selection)];
+  assert.deepEqual(table.cells(part, nowMs), table.cells(whole, nowMs), name);
+  assert.equal(table.isWell(part, nowMs), table.isWell(whole, nowMs), name);
+  const narrow = decode(value, table.narrowSelection);
+  const isNarrow = (_cell: unknown, column: number): boolean => table.columns[column]?.priority === 0;
+  assert.deepEqual(
+    table.cells(narrow, nowMs).filter(isNarrow),
+    table.cells(whole, nowMs).filter(isNarrow),
+    `${name}, narrow`,
+  );
+  assert.equal(table.isWell(narrow, nowMs), table.isWell(whole, nowMs), `${name}, narrow`);
+}
