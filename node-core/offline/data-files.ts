@@ -28,11 +28,12 @@ export interface EtcdFiles {
 
 /**
  * Finds the data in a snapshot, a copied database, or a data directory: that of `--data-dir`, or `member` in it.
+ * @param walDirectory etcd's `--wal-dir`
  * @throws OfflineError if there is none, or if an etcd runs on it
  */
-export async function findDataFiles(path: string): Promise<DataFiles> {
+export async function findDataFiles(path: string, walDirectory?: string): Promise<DataFiles> {
   try {
-    return await findFiles(path);
+    return await findFiles(path, walDirectory);
   } catch (error) {
     if (errorCode(error) === 'EACCES') {
       throw new OfflineError(
@@ -43,13 +44,13 @@ export async function findDataFiles(path: string): Promise<DataFiles> {
   }
 }
 
-async function findFiles(path: string): Promise<DataFiles> {
+async function findFiles(path: string, walDirectory: string | undefined): Promise<DataFiles> {
   if (!statSync(path).isDirectory()) {
     requireNoEtcd(path);
     return { format: 'bbolt', database: path, received: undefined, log: undefined };
   }
   const member = basename(path) === 'member' ? path : join(path, 'member');
-  const log = join(member, 'wal');
+  const log = walDirectory ?? join(member, 'wal');
   if ((await realDisk.list(member)).some((name) => name.startsWith('backend'))) {
     // This loads LMDB, which etcd's files do not need.
     const { findOwnDatabase } = await import('./own-database.js');

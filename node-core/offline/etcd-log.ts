@@ -24,18 +24,20 @@ export interface EtcdLog extends AcceptedLog {
  * Reads the log of a stopped etcd, and who the members of its cluster are. etcd's database does not say that for
  * certain: after a restore it may still have the members of the old cluster.
  * @param stored index of the last entry that etcd's database has
+ * @param includesUncertain true to take all entries for accepted
  * @throws OfflineError, and the errors of `readWal`
  */
 export async function readEtcdLog(
   disk: Disk,
   { member, wal }: { readonly member: string; readonly wal: string },
   stored: number,
+  includesUncertain = false,
 ): Promise<EtcdLog> {
   const contents = await readWal(disk, wal, { index: stored, term: 0, confState: undefined });
   const { start, hardState } = contents;
   const { nodeID, clusterID } = Metadata.decode(contents.metadata);
   const confState = start.confState ?? (await readConfState(disk, join(member, 'snap'), start));
-  const log = findAcceptedLog(contents, confState, nodeID, stored);
+  const log = findAcceptedLog(contents, confState, nodeID, includesUncertain ? Number.POSITIVE_INFINITY : stored);
   if (log.last.index < stored) {
     throw new OfflineError(
       `the write-ahead log in ${wal} ends at entry ${log.last.index}, but the database in ${member} has entry ${stored}: they come from different data directories`,

@@ -1,3 +1,14 @@
+/** Says how to read the write-ahead log of a data directory. */
+export interface LogOptions {
+  /** etcd's `--wal-dir`. Without it, the log is in the data directory. */
+  readonly directory?: string | undefined;
+  /**
+   * True to apply the entries after the last known commit, too. A follower learns of a commit only with the leader's
+   * next message, so clients may have been told that these were written.
+   */
+  readonly includesUncertain?: boolean | undefined;
+}
+
 /** The contents of a file or data directory that is served. */
 export interface FileContents {
   readonly revision: number;

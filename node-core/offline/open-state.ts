@@ -1,5 +1,6 @@
 /** Opens the stores on a snapshot, or on the directory of a stopped member. */
 
+import { dirname } from 'node:path';
 import { noTokens } from '../auth/no-tokens.js';
 import type { Backend } from '../backend/types.js';
 import { CorruptDatabaseError } from '../bbolt/errors.js';
@@ -16,6 +17,7 @@ import { type EtcdFiles, findDataFiles, findLastWrite, type OwnFiles } from './d
 import { type DatabaseFile, openDatabaseFile } from './database-file.js';
 import { OfflineError } from './errors.js';
 import { FileBackend } from './file-backend.js';
+import type { LogOptions } from './file-contents.js';
 import { readIndex } from './read-index.js';
 import { type ReplayedLog, replayLog } from './replay.js';
 
@@ -30,6 +32,7 @@ export interface OfflineStateOptions {
   readonly onProgress: (share: number) => void;
   /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
   readonly acceptsDamage: boolean;
+  readonly log?: LogOptions | undefined;
 }
 
 export interface OfflineState {
@@ -52,7 +55,7 @@ const unknownIdentity: MemberIdentity = { clusterId: 0n, memberId: 1n };
  * @throws OfflineError, CorruptDatabaseError, WalCorruptError and others for data that cannot be read
  */
 export async function openOfflineState(options: OfflineStateOptions): Promise<OfflineState> {
-  const files = await findDataFiles(options.path);
+  const files = await findDataFiles(options.path, options.log?.directory);
   return files.format === 'lmdb'
     ? openOwnFiles(files, options).catch(explainLmdbError)
     : openEtcdFiles(files, options);
@@ -63,7 +66,7 @@ async function openOwnFiles(files: OwnFiles, options: OfflineStateOptions): Prom
   const backend = await openCopiedBackend(files.database, options);
   try {
     const state = openStores(backend, options);
-    const log = await replayLog(files.log, state);
+    const log = await replayLog({ member: dirname(files.log), wal: files.log }, state, options.log?.includesUncertain);
     const close = async () => {
       await closeStores(state);
       await backend.close();
@@ -98,7 +101,7 @@ async function openEtcdFiles(files: EtcdFiles, options: OfflineStateOptions): Pr
   const file = acceptsDamage ? openDatabaseFile(files.database, true) : openNewest(files);
   try {
     const { state, damage } = await openReadable(file, options, acceptsDamage);
-    const log = files.log === undefined ? undefined : await replayOrExplain(files.log, files.database, state);
+    const log = files.log === undefined ? undefined : await replayOrExplain(files.log, files.database, state, options);
     file.requireUnchanged();
     const close = async () => {
       await closeStores(state);
@@ -112,9 +115,9 @@ async function openEtcdFiles(files: EtcdFiles, options: OfflineStateOptions): Pr
   }
 }
 
-async function replayOrExplain(log: string, database: string, state: MemberState): Promise<ReplayedLog> {
+async function replayOrExplain(wal: string, database: string, state: MemberState, { log }: OfflineStateOptions): Promise<ReplayedLog> {
   try {
-    return await replayLog(log, state);
+    return await replayLog({ member: dirname(dirname(database)), wal }, state, log?.includesUncertain);
   } catch (error) {
     const isOfLog = [WalCorruptError, WalSnapshotMissingError, OfflineError].some(
       (kind) => error instanceof kind,

@@ -1,6 +1,5 @@
 /** Brings the data of a stopped member up to the end of its log. */
 
-import { dirname } from 'node:path';
 import { InternalRaftRequest, Request } from '../../proto/generated/etcdserverpb.js';
 import { type Entry, EntryType } from '../../proto/generated/raftpb.js';
 import { realClock } from '../ports/real-clock.js';
@@ -33,10 +32,13 @@ const noLimitBytes = -1;
  * Applies the entries of a stopped member's log that its database lacks, as that member will do at its next start.
  * @throws WalCorruptError and others for a log that cannot be read
  */
-export async function replayLog(directory: string, state: MemberState): Promise<ReplayedLog> {
+export async function replayLog(
+  places: { readonly member: string; readonly wal: string },
+  state: MemberState,
+  includesUncertain: boolean | undefined,
+): Promise<ReplayedLog> {
   const stored = state.store.applied.index;
-  const places = { member: dirname(directory), wal: directory };
-  const { identity, entries, uncertain } = await readEtcdLog(realDisk, places, stored);
+  const { identity, entries, uncertain } = await readEtcdLog(realDisk, places, stored, includesUncertain);
   const missing = entries.filter(({ index }) => index > stored);
   const replay = new Replay(state);
   for (const entry of missing) {

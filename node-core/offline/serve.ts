@@ -6,7 +6,7 @@ import { realClock } from '../ports/real-clock.js';
 import { Turns } from '../ports/turns.js';
 import { rpcError, toStatus } from '../rpc/errors.js';
 import { openListener } from '../rpc/transport/listener.js';
-import type { FileContents } from './file-contents.js';
+import type { FileContents, LogOptions } from './file-contents.js';
 import { createOfflineMember } from './member.js';
 import { openOfflineState } from './open-state.js';
 import { offlineServices } from './services.js';
@@ -22,6 +22,7 @@ export interface ServeOptions {
   readonly onProgress: (share: number) => void;
   /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
   readonly acceptsDamage: boolean;
+  readonly log?: LogOptions | undefined;
   /** Stops the server when it is aborted. */
   readonly signal: AbortSignal;
 }
@@ -37,7 +38,7 @@ const drainMs = 1_000;
  * @throws OfflineError, CorruptDatabaseError and others for data that cannot be read
  */
 export async function serveOffline(
-  { path, name, socket, onProgress, acceptsDamage, signal }: ServeOptions,
+  { path, name, socket, onProgress, acceptsDamage, log: logOptions, signal }: ServeOptions,
   onReady: (contents: FileContents) => void,
 ): Promise<void> {
   const turns = new Turns(realClock, setImmediate);
@@ -50,6 +51,7 @@ export async function serveOffline(
     maxFragmentBytes,
     onProgress,
     acceptsDamage,
+    log: logOptions,
   });
   try {
     const member = createOfflineMember({ identity, state, turns, temporaryDirectory });

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { readFileSync, statSync } from 'node:fs';
+import { type BigIntStats, readdirSync, readFileSync, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { errorCode } from './disk-error.js';
 
@@ -59,10 +59,25 @@ function runFlock(file: FileHandle): Promise<number | undefined> {
  * only on their host. @returns undefined if none is listed
  */
 export function findLockHolder(path: string): number | undefined {
-  const { ino } = statSync(path, { bigint: true });
+  const file = statSync(path, { bigint: true });
   const locks = [...readLocks().matchAll(/FLOCK +ADVISORY +WRITE +(\d+) +\S+:(\d+) /gu)];
-  const pid = locks.find(([, , inode]) => inode === String(ino))?.[1];
+  const pid = locks.find(([, holder = '', inode]) => inode === String(file.ino) && mayHaveOpen(holder, file))?.[1];
   return pid === undefined ? undefined : Number(pid);
+}
+
+/**
+ * Inode numbers repeat between file systems, and on btrfs and overlayfs the list of locks has another device than
+ * stat(2). So the holder's open files decide, unless this user may not see them.
+ */
+function mayHaveOpen(pid: string, { dev, ino }: BigIntStats): boolean {
+  try {
+    return readdirSync(`/proc/${pid}/fd`).some((descriptor) => {
+      const open = statSync(`/proc/${pid}/fd/${descriptor}`, { bigint: true, throwIfNoEntry: false });
+      return open?.dev === dev && open.ino === ino;
+    });
+  } catch {
+    return true;
+  }
 }
 
 function readLocks(): string {

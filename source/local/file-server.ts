@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { FileContents } from '../../node-core/offline/file-contents.js';
+import type { FileContents, LogOptions } from '../../node-core/offline/file-contents.js';
 import { findOwnProgram } from './own-program.js';
 import { makeTemporaryData, removeTemporaryData } from './temporary-data.js';
 
@@ -12,6 +12,9 @@ export const socketVariable = 'ETCDSCOPE_OPEN_SOCKET';
 
 /** The variable that lets it show a damaged file as of the last revision before the damage. */
 export const damageVariable = 'ETCDSCOPE_OPEN_DAMAGED';
+
+/** The variable that has its `LogOptions`, as JSON. */
+export const logVariable = 'ETCDSCOPE_OPEN_LOG';
 
 /** A line that the child writes to its stdout, as JSON. */
 export type FileServerReport =
@@ -45,6 +48,7 @@ export interface FileServerOptions {
   readonly signal: AbortSignal;
   /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
   readonly acceptsDamage: boolean;
+  readonly log?: LogOptions;
   /** Gets the share of the file that was unpacked or read, from 0 to 1. */
   readonly onProgress: (step: 'unpacking' | 'reading', share: number) => void;
 }
@@ -54,7 +58,7 @@ export interface FileServerOptions {
  * @throws Error with a sentence
  */
 export async function startFileServer(options: FileServerOptions): Promise<FileServer> {
-  const { path, signal, acceptsDamage } = options;
+  const { path, signal, acceptsDamage, log = {} } = options;
   // The directory is private, and so is the socket in it.
   const directory = await makeTemporaryData();
   const socketPath = join(directory, 'etcd.sock');
@@ -70,6 +74,7 @@ export async function startFileServer(options: FileServerOptions): Promise<FileS
     env: {
       ...process.env,
       [socketVariable]: socketPath,
+      [logVariable]: JSON.stringify(log),
       ...(acceptsDamage ? { [damageVariable]: '1' } : {}),
     },
     detached: true,

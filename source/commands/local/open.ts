@@ -1,7 +1,7 @@
 /** `etcdscope open`: the inspector on a backup. */
 
 import { dirname } from 'node:path';
-import { damageVariable, type FileServerReport, socketVariable } from '../../local/file-server.js';
+import { damageVariable, type FileServerReport, logVariable, socketVariable } from '../../local/file-server.js';
 import { removeTemporaryData } from '../../local/temporary-data.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { inspectPath } from '../inspect.js';
@@ -76,6 +76,7 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
         socket,
         onProgress: createProgress('reading'),
         acceptsDamage: io.env[damageVariable] === '1',
+        log: JSON.parse(io.env[logVariable] ?? '{}'),
         signal: stop.signal,
       },
       (contents) => void report({ contents }),
