@@ -198,7 +198,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^source/',
-        pathNot: '^source/commands/(local/(newest-directory|node|open)|snapshot/restore)\\.ts$',
+        pathNot: '^source/(commands/local/(newest-directory|node|open)|archive/restore-snapshot)\\.ts$',
       },
       to: {
         path: '^node-core/',

@@ -37,7 +37,12 @@ export async function readEtcdLog(
   const { start, hardState } = contents;
   const { nodeID, clusterID } = Metadata.decode(contents.metadata);
   const confState = start.confState ?? (await readConfState(disk, join(member, 'snap'), start));
-  const log = findAcceptedLog(contents, confState, nodeID, includesUncertain ? Number.POSITIVE_INFINITY : stored);
+  const log = findAcceptedLog(
+    contents,
+    confState,
+    nodeID,
+    includesUncertain ? Number.POSITIVE_INFINITY : stored,
+  );
   if (log.last.index < stored) {
     throw new OfflineError(
       `the write-ahead log in ${wal} ends at entry ${log.last.index}, but the database in ${member} has entry ${stored}: they come from different data directories`,

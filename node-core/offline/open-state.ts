@@ -66,7 +66,11 @@ async function openOwnFiles(files: OwnFiles, options: OfflineStateOptions): Prom
   const backend = await openCopiedBackend(files.database, options);
   try {
     const state = openStores(backend, options);
-    const log = await replayLog({ member: dirname(files.log), wal: files.log }, state, options.log?.includesUncertain);
+    const log = await replayLog(
+      { member: dirname(files.log), wal: files.log },
+      state,
+      options.log?.includesUncertain,
+    );
     const close = async () => {
       await closeStores(state);
       await backend.close();
@@ -101,7 +105,8 @@ async function openEtcdFiles(files: EtcdFiles, options: OfflineStateOptions): Pr
   const file = acceptsDamage ? openDatabaseFile(files.database, true) : openNewest(files);
   try {
     const { state, damage } = await openReadable(file, options, acceptsDamage);
-    const log = files.log === undefined ? undefined : await replayOrExplain(files.log, files.database, state, options);
+    const log =
+      files.log === undefined ? undefined : await replayOrExplain(files.log, files.database, state, options);
     file.requireUnchanged();
     const close = async () => {
       await closeStores(state);
@@ -115,7 +120,12 @@ async function openEtcdFiles(files: EtcdFiles, options: OfflineStateOptions): Pr
   }
 }
 
-async function replayOrExplain(wal: string, database: string, state: MemberState, { log }: OfflineStateOptions): Promise<ReplayedLog> {
+async function replayOrExplain(
+  wal: string,
+  database: string,
+  state: MemberState,
+  { log }: OfflineStateOptions,
+): Promise<ReplayedLog> {
   try {
     return await replayLog({ member: dirname(dirname(database)), wal }, state, log?.includesUncertain);
   } catch (error) {

@@ -61,7 +61,9 @@ function runFlock(file: FileHandle): Promise<number | undefined> {
 export function findLockHolder(path: string): number | undefined {
   const file = statSync(path, { bigint: true });
   const locks = [...readLocks().matchAll(/FLOCK +ADVISORY +WRITE +(\d+) +\S+:(\d+) /gu)];
-  const pid = locks.find(([, holder = '', inode]) => inode === String(file.ino) && mayHaveOpen(holder, file))?.[1];
+  const pid = locks.find(
+    ([, holder = '', inode]) => inode === String(file.ino) && mayHaveOpen(holder, file),
+  )?.[1];
   return pid === undefined ? undefined : Number(pid);
 }
 

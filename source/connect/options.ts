@@ -38,3 +38,16 @@ export interface UserCredentials {
   readonly name: string;
   readonly password: string;
 }
+
+/** Members that this program started on loopback. */
+export function localConnection(...endpoints: readonly string[]): ConnectOptions {
+  return {
+    endpoints,
+    tls: undefined,
+    user: undefined,
+    dialTimeoutMs: 2_000,
+    commandTimeoutMs: 5_000,
+    keepaliveTimeMs: 10_000,
+    keepaliveTimeoutMs: 6_000,
+  };
+}

@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import type { EtcdClient } from '../../source/client/api.js';
 import { createEtcdClient } from '../../source/client/client.js';
 import { systemEnvironment } from '../../source/client/environment.js';
-import { localConnection } from '../../source/commands/shared/connection.js';
+import { localConnection } from '../../source/connect/options.js';
 import { sumOfRows } from '../../source/search/describe-usage.js';
 import { sampleUsage, surveyUsage, type UsagePorts } from '../../source/search/usage.js';
 import { Budget, cautiousRates } from '../../source/tree/budget.js';

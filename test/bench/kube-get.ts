@@ -4,7 +4,7 @@ import type { EtcdClient } from '../../source/client/api.js';
 import { createEtcdClient } from '../../source/client/client.js';
 import { systemEnvironment } from '../../source/client/environment.js';
 import { readPages } from '../../source/commands/kube/read-objects.js';
-import { localConnection } from '../../source/commands/shared/connection.js';
+import { localConnection } from '../../source/connect/options.js';
 import { KindCatalog } from '../../source/objects/catalog.js';
 import { EtcdObjects } from '../../source/objects/etcd-objects.js';
 import type { ObjectKind } from '../../source/objects/kind.js';

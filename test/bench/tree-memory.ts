@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../source/client/api.js';
 import { createEtcdClient } from '../../source/client/client.js';
 import { systemEnvironment } from '../../source/client/environment.js';
-import { localConnection } from '../../source/commands/shared/connection.js';
+import { localConnection } from '../../source/connect/options.js';
 import { bundle } from '../support/bundle.js';
 import type { Bench } from './bench.js';
 import { memoryUse } from './support/process-usage.js';

@@ -5,7 +5,7 @@ import { describe, test } from 'node:test';
 import { createEtcdClient } from '../../source/client/client.js';
 import { systemEnvironment } from '../../source/client/environment.js';
 import { createLazyClient } from '../../source/client/lazy-client.js';
-import { localConnection } from '../../source/commands/shared/connection.js';
+import { localConnection } from '../../source/connect/options.js';
 import { Budget, ratesFor } from '../../source/tree/budget.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 

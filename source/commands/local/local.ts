@@ -4,6 +4,7 @@ import path from 'node:path';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { createEtcdClient } from '../../client/client.js';
 import { systemEnvironment } from '../../client/environment.js';
+import { localConnection } from '../../connect/options.js';
 import type { LocalCluster } from '../../local/cluster/cluster.js';
 import { controlCluster } from '../../local/cluster/control.js';
 import { startLocalCluster } from '../../local/cluster/start.js';
@@ -11,7 +12,6 @@ import { fillDemo, hasRoomForDemo, runDemo } from '../../local/demo/run.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { inspectCluster } from '../inspect.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
-import { localConnection } from '../shared/connection.js';
 
 export const localCommand: Command = {
   name: 'local',

@@ -1,7 +1,12 @@
 /** `etcdscope open`: the inspector on a backup. */
 
 import { dirname } from 'node:path';
-import { damageVariable, type FileServerReport, logVariable, socketVariable } from '../../local/file-server.js';
+import {
+  damageVariable,
+  type FileServerReport,
+  logVariable,
+  socketVariable,
+} from '../../local/file-server.js';
 import { removeTemporaryData } from '../../local/temporary-data.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { inspectPath } from '../inspect.js';

@@ -9,7 +9,7 @@ import { systemEnvironment } from '../../client/environment.js';
 import { ConnectionError } from '../../connect/connection-error.js';
 import { contextsPath, readContexts } from '../../connect/contexts/contexts-file.js';
 import { machineHostFiles } from '../../connect/discovery/host-files.js';
-import type { ConnectOptions } from '../../connect/options.js';
+import { type ConnectOptions, localConnection } from '../../connect/options.js';
 import { checkConnectionFlags, parseConnection } from '../../connect/parse-connection.js';
 import { type Resolved, resolveConnection } from '../../connect/resolve-connection.js';
 import { userHome } from '../../files/user-home.js';
@@ -174,19 +174,6 @@ function rethrowSafely(error: unknown): never {
     throw new ConnectionError(error.message.split('\n').map(safeText).join('\n'), error.fault);
   }
   throw error;
-}
-
-/** Members that this program started on loopback. */
-export function localConnection(...endpoints: readonly string[]): ConnectOptions {
-  return {
-    endpoints,
-    tls: undefined,
-    user: undefined,
-    dialTimeoutMs: 2_000,
-    commandTimeoutMs: 5_000,
-    keepaliveTimeMs: 10_000,
-    keepaliveTimeoutMs: 6_000,
-  };
 }
 
 /** Asks for a password. Echo is off before the question appears. */

@@ -1,3 +1,4 @@
+import type { Task } from '../../archive/restore-snapshot.js';
 import { byteSize } from '../../presentation/quantities.js';
 import type { CommandIo } from './command.js';
 
@@ -32,5 +33,15 @@ export class ProgressLine {
     if (this.#isShown) {
       this.#io.stderr.write('\r\u001b[K');
     }
+  }
+}
+
+/** Runs long work that the operator can cancel, and shows its progress. */
+export async function withProgress<T>(io: CommandIo, work: (task: Task) => Promise<T>): Promise<T> {
+  const progress = new ProgressLine(io);
+  try {
+    return await work({ signal: io.signal, onProgress: (text) => progress.show(text) });
+  } finally {
+    progress.end();
   }
 }

@@ -1,12 +1,5 @@
+import type { RestoredMember } from '../../archive/restore-snapshot.js';
 import { type FlagValues, UsageError } from '../shared/command.js';
-
-/** The member that a snapshot is restored for, and its cluster. */
-export interface RestoredMember {
-  readonly name: string;
-  /** Peer URLs of every member, by its name. */
-  readonly peerUrls: ReadonlyMap<string, readonly string[]>;
-  readonly clusterToken: string;
-}
 
 /** Parses etcdutl's flags. Their defaults are for a cluster of one member. @throws UsageError */
 export function parseRestoredMember(flags: FlagValues): RestoredMember {

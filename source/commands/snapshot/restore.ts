@@ -1,27 +1,18 @@
 /** Runs `etcdscope snapshot restore`. */
 
 import { shellWord } from '../../../node-core/ports/shell-word.js';
-import type { SnapshotFile } from '../../archive/snapshot-file.js';
-import { byteSize, formatCount, formatNumber, hexId } from '../../presentation/quantities.js';
+import { type Restored, type RestoreTarget, restoreSnapshot } from '../../archive/restore-snapshot.js';
+import { formatCount, formatNumber, hexId } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { parseOutputFormat } from '../shared/output/format.js';
 import { type Json, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
-import { ProgressLine } from '../shared/progress.js';
-import { parseRestoredMember, parseTextFlag, type RestoredMember } from './initial-cluster.js';
+import { withProgress } from '../shared/progress.js';
+import { parseRestoredMember, parseTextFlag } from './initial-cluster.js';
 import { confirmOverLaterData } from './later-data.js';
 import { withSnapshot } from './open-snapshot.js';
-
-export interface RestoreTarget {
-  readonly member: RestoredMember;
-  readonly bumpRevision: number;
-  readonly dataDirectory: string;
-  readonly walDirectory: string | undefined;
-  /** True to turn authentication off. */
-  readonly withoutAuth?: boolean;
-}
 
 /** `snapshot restore FILE`: creates a data directory that etcd starts with. The flags are etcdutl's. */
 export async function runRestore(invocation: Invocation, path: string): Promise<number> {
@@ -32,10 +23,11 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
     bumpRevision: parseBumpFlag(flags),
     dataDirectory: parseTextFlag(flags, 'data-dir') ?? `${member.name}.etcd`,
     walDirectory: parseTextFlag(flags, 'wal-dir'),
+    skipsHashCheck: flags.has('skip-hash-check'),
   };
   const restored = await withSnapshot(path, io, async (file) => {
     await confirmOverLaterData(file, target.dataDirectory, invocation);
-    return restoreSnapshot(file, invocation, target);
+    return withProgress(io, (task) => restoreSnapshot(file, target, task));
   });
   const text =
     parseOutputFormat(flags, 'simple') === 'json'
@@ -44,8 +36,6 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
   await write(io.stdout, text);
   return 0;
 }
-
-type Restored = Awaited<ReturnType<typeof restoreSnapshot>>;
 
 function restoredJson({
   dataDirectory,
@@ -84,40 +74,6 @@ function describeRestored(restored: Restored, { member, walDirectory }: RestoreT
     `start etcd on it, with the listen URLs and certificates it had: etcd ${flags}`,
     `or try it out without etcd: etcdscope node ${others.length === 0 ? '' : '--experimental-cluster '}${flags}`,
   ];
-}
-
-/** Creates a data directory, and shows the progress. If it fails, nothing is left. */
-export async function restoreSnapshot(file: SnapshotFile, { io, flags }: Invocation, target: RestoreTarget) {
-  // The server's code is loaded only here, because no other command on snapshots needs it.
-  const [{ restoreDataDirectory }, { foundingCluster }, { realDisk }] = await Promise.all([
-    import('../../../node-core/restore/restore.js'),
-    import('../../../node-core/membership/founding-cluster.js'),
-    import('../../../node-core/ports/real-disk.js'),
-  ]);
-  const { name, peerUrls, clusterToken } = target.member;
-  const cluster = foundingCluster(peerUrls, clusterToken);
-  const memberId = cluster.members.find((member) => member.name === name)?.id ?? 0n;
-  const progress = new ProgressLine(io);
-  try {
-    const restored = await restoreDataDirectory({
-      ...target,
-      cluster,
-      memberId,
-      database: file.database,
-      checkHash: flags.has('skip-hash-check') ? undefined : await file.createHashCheck(),
-      disk: realDisk,
-      signal: io.signal,
-      onProgress: (now) =>
-        progress.show(
-          now.step === 'copying'
-            ? `copying ${byteSize(now.bytes)} of ${byteSize(file.database.size)}`
-            : `checking what was copied: ${formatNumber(now.entries)} entries`,
-        ),
-    });
-    return { ...restored, memberId, clusterId: cluster.id };
-  } finally {
-    progress.end();
-  }
 }
 
 function parseBumpFlag(flags: FlagValues): number {

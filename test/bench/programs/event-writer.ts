@@ -8,7 +8,7 @@
 import { RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import { createEtcdClient } from '../../../source/client/client.js';
 import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/commands/shared/connection.js';
+import { localConnection } from '../../../source/connect/options.js';
 
 const [endpoint = '', pace = ''] = process.argv.slice(2);
 const txnsPerSecond = Number(pace);

@@ -6,7 +6,7 @@
  */
 import { createEtcdClient } from '../../../source/client/client.js';
 import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/commands/shared/connection.js';
+import { localConnection } from '../../../source/connect/options.js';
 import { clockTimeMs, formatNumber } from '../../../source/presentation/quantities.js';
 
 const { columns = 120, rows = 40 } = process.stdout;

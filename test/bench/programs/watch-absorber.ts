@@ -11,7 +11,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../../source/client/api.js';
 import { createEtcdClient } from '../../../source/client/client.js';
 import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/commands/shared/connection.js';
+import { localConnection } from '../../../source/connect/options.js';
 import { boundHeap } from '../../../source/heap-bounds.js';
 import type { Services } from '../../../source/inspector/effects/services.js';
 import { runWatchEffect } from '../../../source/inspector/watch/effects/run.js';

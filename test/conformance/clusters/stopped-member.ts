@@ -7,7 +7,7 @@ import type { TestContext } from 'node:test';
 import type { EtcdClient } from '../../../source/client/api.js';
 import { createEtcdClient } from '../../../source/client/client.js';
 import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/commands/shared/connection.js';
+import { localConnection } from '../../../source/connect/options.js';
 import { putOperation } from '../../node-core/offline/history.js';
 
 export function connect(t: TestContext, endpoint = ''): EtcdClient {

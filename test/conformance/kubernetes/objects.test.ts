@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createEtcdClient } from '../../../source/client/client.js';
 import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/commands/shared/connection.js';
+import { localConnection } from '../../../source/connect/options.js';
 import { describeValue } from '../../../source/kube/describe.js';
 import { textAt } from '../../../source/kube/tree.js';
 import { EtcdObjects } from '../../../source/objects/etcd-objects.js';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { createEtcdClient } from '../../../source/client/client.js';
 import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/commands/shared/connection.js';
+import { localConnection } from '../../../source/connect/options.js';
 import { serveApi } from '../../../source/kube-api/serve.js';
 import { EtcdObjects } from '../../../source/objects/etcd-objects.js';
 import { haveKubernetes, kubernetesBinary, runKubectl, startApiServer } from '../../support/api-server.js';

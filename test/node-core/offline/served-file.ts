@@ -5,7 +5,7 @@ import { serveOffline } from '../../../node-core/offline/serve.js';
 import type { EtcdClient } from '../../../source/client/api.js';
 import { createEtcdClient } from '../../../source/client/client.js';
 import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/commands/shared/connection.js';
+import { localConnection } from '../../../source/connect/options.js';
 import { temporaryDirectory } from '../backend/temporary-backend.js';
 
 /** Serves a file in this process until the test ends, and connects to it. */

@@ -6,7 +6,7 @@ import { encodeMetaPage, readMeta } from '../../../node-core/bbolt/format.js';
 import { createEtcdClient } from '../../../source/client/client.js';
 import { systemEnvironment } from '../../../source/client/environment.js';
 import type { EtcdError } from '../../../source/client/errors.js';
-import { localConnection } from '../../../source/commands/shared/connection.js';
+import { localConnection } from '../../../source/connect/options.js';
 import { fileOf, sampleDatabase } from '../../archive/snapshots.js';
 import { type EtcdVersion, haveEtcd } from '../../support/etcd-binaries.js';
 import { startEtcd } from '../../support/start-etcd.js';

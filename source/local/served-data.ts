@@ -1,0 +1,79 @@
+/** Reads data through a server that this program has started. */
+
+import type { FileContents, LogOptions } from '../../node-core/offline/file-contents.js';
+import type { Task } from '../archive/restore-snapshot.js';
+import type { EtcdClient } from '../client/api.js';
+import { systemEnvironment } from '../client/environment.js';
+import { localConnection } from '../connect/options.js';
+import { formatProgress } from '../presentation/quantities.js';
+import { startFileServer } from './file-server.js';
+
+/** Reading or hashing a whole database takes minutes on a slow disk. */
+const commandTimeoutMs = 30 * 60_000;
+
+export async function connectToSocket(socketPath: string): Promise<EtcdClient> {
+  const { createEtcdClient } = await import('../client/client.js');
+  return createEtcdClient({ ...localConnection('local'), socketPath }, systemEnvironment);
+}
+
+/**
+ * Serves a snapshot or the data directory of a stopped member while `use` runs.
+ * @throws Error with a sentence that says why the data cannot be read
+ */
+export async function withServedData<T>(
+  path: string,
+  log: LogOptions,
+  { signal, onProgress }: Task,
+  use: (client: EtcdClient, contents: FileContents) => Promise<T>,
+): Promise<T> {
+  const server = await startFileServer({
+    path,
+    log,
+    signal,
+    acceptsDamage: false,
+    onProgress: (step, share) => onProgress(`${step} the data: ${formatProgress(share)}`),
+  });
+  const contents = await server.contents;
+  const client = await connectToSocket(server.socketPath);
+  try {
+    return await use(client, contents);
+  } finally {
+    client.close();
+    await server.stop();
+  }
+}
+
+/** The data of a server at one revision. */
+export interface Digest {
+  readonly revision: number;
+  readonly keys: number;
+  /** etcd's HashKV, over all keys and their history. */
+  readonly hash: number;
+}
+
+export const isSameDigest = (one: Digest, other: Digest): boolean =>
+  one.revision === other.revision && one.keys === other.keys && one.hash === other.hash;
+
+const everyKey = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+
+/** @param revision 0 for the newest */
+export async function countKeys(
+  { kv }: Pick<EtcdClient, 'kv'>,
+  revision: number,
+  signal: AbortSignal,
+): Promise<Omit<Digest, 'hash'>> {
+  const options = { signal, timeoutMs: commandTimeoutMs };
+  const { count, header } = await kv.range({ ...everyKey, revision, countOnly: true }, options);
+  return { revision: header?.revision ?? 0, keys: count };
+}
+
+export async function readDigest(client: EtcdClient, revision: number, signal: AbortSignal): Promise<Digest> {
+  const options = { signal, timeoutMs: commandTimeoutMs };
+  const counted = await countKeys(client, revision, signal);
+  // etcd before 3.6 refuses the revision of the last compaction, unless it is asked for the newest one.
+  const newest = await client.maintenance.hashKv(0, options);
+  const { hash } =
+    newest.header?.revision === revision ? newest : await client.maintenance.hashKv(revision, options);
+  // A lease of a backup may end meanwhile, which makes a new revision.
+  return { revision: Math.min(revision, counted.revision), keys: counted.keys, hash };
+}

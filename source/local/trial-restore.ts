@@ -1,0 +1,132 @@
+/** Restores a snapshot into a member of its own, to see what that member serves. */
+
+import { randomUUID } from 'node:crypto';
+import { access, constants } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { ArchiveError } from '../archive/errors.js';
+import { restoreSnapshot, type Task } from '../archive/restore-snapshot.js';
+import type { SnapshotFile } from '../archive/snapshot-file.js';
+import type { EtcdClient } from '../client/api.js';
+import { readFreeSpace } from '../files/free-space.js';
+import { byteSize, duration } from '../presentation/quantities.js';
+import { safeText } from '../presentation/safe-text.js';
+import { findFreePorts } from './free-port.js';
+import { connectToSocket, type Digest, readDigest } from './served-data.js';
+import { makeTemporaryData, removeTemporaryData } from './temporary-data.js';
+import { prepareThrowAwayMember, type ThrowAwayMember } from './throw-away-member.js';
+
+export interface TrialOptions extends Task {
+  /** The `etcd` to run. Undefined: the bundled server. */
+  readonly etcd: string | undefined;
+  /** The revision at which the member's data is read. */
+  readonly revision: number;
+}
+
+export interface Trial {
+  /** Such as `etcd 3.6.4`. Safe text. */
+  readonly server: string;
+  readonly restored: Digest;
+}
+
+/** Finds the program as a shell does. @throws ArchiveError */
+export async function findEtcdProgram(searchPath = ''): Promise<string> {
+  for (const directory of searchPath.split(delimiter).filter((each) => each !== '')) {
+    const path = join(directory, 'etcd');
+    if (await canRun(path)) {
+      return path;
+    }
+  }
+  throw new ArchiveError('there is no etcd in PATH: leave out --etcd to use the bundled server');
+}
+
+const canRun = (path: string): Promise<boolean> =>
+  access(path, constants.X_OK).then(
+    () => true,
+    () => false,
+  );
+
+/** The restored copy, and what a server makes of it. */
+const roomFactor = 2.5;
+const memoryBytesMax = 256 * 1024 ** 2;
+
+/**
+ * A trial on a master must not take the disk or the memory from its etcd.
+ * @returns a sentence if the temporary directory has no room for it
+ */
+export async function findLackOfRoom(databaseBytes: number): Promise<string | undefined> {
+  const needed = databaseBytes * roomFactor;
+  const { freeBytes, isInMemory } = await readFreeSpace(tmpdir());
+  if (freeBytes < needed) {
+    return `${tmpdir()} has ${byteSize(freeBytes)} free, and the drill needs ${byteSize(needed)}: set TMPDIR to a directory on a larger disk`;
+  }
+  return isInMemory && needed > memoryBytesMax
+    ? `${tmpdir()} is in memory, and the drill needs ${byteSize(needed)}: set TMPDIR to a directory on a disk, such as /var/tmp`
+    : undefined;
+}
+
+/** The caller has checked the file's SHA-256. Nothing is left of the member, however this program ends. */
+export async function tryRestore(file: SnapshotFile, options: TrialOptions): Promise<Trial> {
+  const directory = await makeTemporaryData();
+  let member: ThrowAwayMember | undefined;
+  try {
+    const [port] = await findFreePorts(1);
+    const name = 'drill';
+    const peerUrl = `http://127.0.0.1:${port}`;
+    const dataDirectory = join(directory, 'data');
+    member = prepareThrowAwayMember({ directory, name, dataDirectory, peerUrl, etcd: options.etcd });
+    const target = {
+      // The token makes the cluster's id unlike that of any other, so that no member can join it.
+      member: { name, peerUrls: new Map([[name, [peerUrl]]]), clusterToken: randomUUID() },
+      bumpRevision: 0,
+      dataDirectory,
+      walDirectory: undefined,
+      skipsHashCheck: true,
+      withoutAuth: true,
+    };
+    await restoreSnapshot(file, target, options);
+    member.start();
+    return await readMember(member, options);
+  } finally {
+    await member?.stop();
+    await removeTemporaryData(directory);
+  }
+}
+
+async function readMember(member: ThrowAwayMember, options: TrialOptions): Promise<Trial> {
+  const { etcd, revision, signal, onProgress } = options;
+  const client = await connectToSocket(member.socketPath);
+  try {
+    const version = await waitUntilReady(client, member, options);
+    onProgress('comparing what it serves');
+    const restored = await readDigest(client, revision, signal);
+    return { server: etcd === undefined ? 'the bundled server' : `etcd ${safeText(version)}`, restored };
+  } finally {
+    client.close();
+  }
+}
+
+const askEveryMs = 200;
+
+/** Waits as long as the member runs: a large database takes minutes. @returns its version */
+async function waitUntilReady(
+  client: EtcdClient,
+  member: ThrowAwayMember,
+  { signal, onProgress }: Task,
+): Promise<string> {
+  const startedMs = performance.now();
+  for (;;) {
+    signal.throwIfAborted();
+    const ended = member.describeEnd();
+    if (ended !== undefined) {
+      throw new ArchiveError(`a member did not start on the restored data: ${ended}`);
+    }
+    onProgress(`starting a member on the restored data: ${duration(performance.now() - startedMs)}`);
+    const status = await client.maintenance.status({ signal }).catch(() => undefined);
+    if (status !== undefined && status.leader !== 0n) {
+      return status.version;
+    }
+    await pause(askEveryMs, undefined, { signal }).catch(() => undefined);
+  }
+}
