@@ -27,6 +27,14 @@ export interface HostEtcd {
   readonly metricsUrls: readonly string[];
   /** `--quota-backend-bytes`, etcd's default included; `none` when it is turned off, undefined when the files do not say it. */
   readonly quotaBytes: number | 'none' | undefined;
+  /** The absolute path of its data directory on the host, not below `ETCDSCOPE_ROOT`; undefined when it is not known. */
+  readonly dataDirectory?: string | undefined;
+  /** The same for `--wal-dir`; undefined when the log is in the data directory. */
+  readonly walDirectory?: string | undefined;
+  /** The unit's `User=`, or a pod's `runAsUser` as digits; undefined when the files set none. */
+  readonly user?: string | undefined;
+  /** The present path of a static pod's manifest that was moved away to stop it. `installation` has its proper path. */
+  readonly parkedManifest?: string | undefined;
   /** The flags that its files set, by name and without secrets. Missing when its files do not have them. */
   readonly settings?: ReadonlyMap<string, string>;
 }

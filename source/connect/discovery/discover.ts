@@ -12,10 +12,10 @@ import { ignoreUnreadable } from './optional-files.js';
 import { apiServer } from './places/api-server.js';
 import { rke1, talos } from './places/certificates-only.js';
 import { k0s } from './places/k0s.js';
-import { kubeadm } from './places/kubeadm.js';
+import { kubeadm, parkedPod } from './places/kubeadm.js';
 import { openshift } from './places/openshift.js';
 import { k3s, rke2 } from './places/rancher.js';
-import { service } from './places/service.js';
+import { defaultService, service } from './places/service.js';
 import { canonical, microk8s } from './places/snap.js';
 import type { Place, Sighting } from './sighting.js';
 
@@ -72,9 +72,11 @@ const places: readonly Place[] = [
   rke1,
   talos,
   service,
+  parkedPod,
   microk8s,
   canonical,
   apiServer,
+  defaultService,
 ];
 
 /** Looks for an etcd in the files of a host. Reads a few dozen small files, and runs no program. */

@@ -1,5 +1,6 @@
 /** Interprets the flags of an etcd that was found on this host. */
 
+import { posix } from 'node:path';
 import {
   clientRenewal,
   defaultQuotaBytes,
@@ -24,6 +25,8 @@ export interface ServerContext {
   readonly clients: readonly ClientPair[];
   /** True when etcd's real settings are not known, and these are the usual ones. */
   readonly isGuess?: boolean;
+  readonly user?: string | undefined;
+  readonly parkedManifest?: string | undefined;
 }
 
 /** Works out from etcd's settings how to connect to it. */
@@ -56,10 +59,22 @@ export function createSighting(settings: Settings, context: ServerContext): Sigh
   };
 }
 
-function createHostEtcd(settings: Settings, { installation, isGuess = false }: ServerContext): HostEtcd {
+function createHostEtcd(settings: Settings, context: ServerContext): HostEtcd {
+  const { installation, isGuess = false, hostPath, user, parkedManifest } = context;
+  // etcd's defaults are the name `default` and the directory `NAME.etcd`. k0s sets both itself.
+  const hasDefaults = !isGuess && installation.kind !== 'k0s';
+  const name = settings.get('name') || (hasDefaults ? 'default' : undefined);
+  const findDirectory = (path: string | undefined): string | undefined => {
+    const onHost = path ? hostPath(path) : '';
+    return onHost.startsWith('/') ? posix.resolve(onHost) : undefined;
+  };
   return {
     installation,
-    name: settings.get('name') || undefined,
+    name,
+    dataDirectory: findDirectory(settings.get('data-dir') || (hasDefaults ? `${name}.etcd` : undefined)),
+    walDirectory: findDirectory(settings.get('wal-dir')),
+    user,
+    parkedManifest,
     peerUrls: splitUrls(settings.get('initial-advertise-peer-urls') ?? ''),
     clientUrls: listOwnEndpoints(settings),
     metricsUrls: ['listen-metrics-urls', 'listen-client-http-urls'].flatMap((name) =>

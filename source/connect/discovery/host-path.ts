@@ -1,8 +1,16 @@
+import { posix } from 'node:path';
+
 /** Maps a path that a program sees to the path on the host. */
 export type HostPath = (path: string) => string;
 
 /** The mapping for a program that runs outside a container. */
 export const sameOnHost: HostPath = (path) => path;
+
+/** Resolves relative paths first. They stay relative when the working directory is not known. */
+export function inWorkingDirectory(directory: string | undefined, hostPath: HostPath): HostPath {
+  return (path) =>
+    hostPath(directory?.startsWith('/') && /^[^/]/u.test(path) ? posix.join(directory, path) : path);
+}
 
 /** The mapping for a container with mounted directories. The innermost mount wins. */
 export function mapDirectories(

@@ -4,7 +4,7 @@ import { ConnectionError } from '../connection-error.js';
 import { isImageOf } from './container-run.js';
 import type { HostFiles } from './host-files.js';
 import { listNames } from './host-files.js';
-import { type HostPath, mapDirectories } from './host-path.js';
+import { type HostPath, inWorkingDirectory, mapDirectories } from './host-path.js';
 import { ignoreMissing } from './optional-files.js';
 import { findCall } from './program-call.js';
 import { readYamlFile, type Settings, settingsFromArguments, settingsFromVariables } from './settings.js';
@@ -18,6 +18,8 @@ export interface PodProgram {
   readonly variables: Variables;
   /** Maps a path in the container to the path on the host. */
   readonly hostPath: HostPath;
+  /** `runAsUser` */
+  readonly user: string | undefined;
 }
 
 /** A program of a static pod, and the pod's manifest. */
@@ -102,7 +104,7 @@ async function listManifestNames(
 }
 
 /** Reads the kubelet's directory for static pods. undefined when it is the usual one. */
-async function readConfiguredDirectory(host: HostFiles): Promise<string | undefined> {
+export async function readConfiguredDirectory(host: HostFiles): Promise<string | undefined> {
   const file = { value: '/var/lib/kubelet/config.yaml', source: 'kubelet' };
   const configuration = await readYamlFile(host, file, 'staticPodPath').catch(() => null);
   const path = textOf(findYamlValue(configuration, 'staticPodPath'))?.replace(/\/+$/u, '');
@@ -125,7 +127,14 @@ function findProgramOfPod(manifest: YamlValue, program: string): PodProgram | un
       return {
         settings: new Map([...settingsFromVariables(call.variables), ...settingsFromArguments(call.args)]),
         variables: call.variables,
-        hostPath: mapMounts(manifest, container),
+        hostPath: inWorkingDirectory(
+          textOf(findYamlValue(container, 'workingDir')),
+          mapMounts(manifest, container),
+        ),
+        user: textOf(
+          findYamlValue(container, 'securityContext', 'runAsUser') ??
+            findYamlValue(manifest, 'spec', 'securityContext', 'runAsUser'),
+        ),
       };
     }
   }

@@ -4,7 +4,7 @@ import { readNamedText } from '../pem-files.js';
 import { isContainerRun, parseContainerRun } from './container-run.js';
 import { parseEnvironmentFile } from './environment-file.js';
 import { type HostFiles, listNames } from './host-files.js';
-import { type HostPath, sameOnHost } from './host-path.js';
+import { type HostPath, inWorkingDirectory, sameOnHost } from './host-path.js';
 import { ignoreMissing } from './optional-files.js';
 import { findCall } from './program-call.js';
 import { type Settings, settingsFromArguments, settingsFromVariables } from './settings.js';
@@ -20,6 +20,8 @@ export interface SystemService {
   readonly settings: Settings;
   readonly variables: Variables;
   readonly hostPath: HostPath;
+  /** `User=`. Undefined for a container, whose program does not run as the unit's user. */
+  readonly user: string | undefined;
 }
 
 /**
@@ -72,7 +74,7 @@ async function readService(
   if (text === undefined) {
     return undefined;
   }
-  const unit = parseServiceUnit(name, [text, ...(await listDropIns(host, name))]);
+  const unit = parseServiceUnit(name, [text, ...(await listDropIns(host, name))], await readHostname(host));
   const variables = new Map([...unit.environment, ...(await readVariables(host, unit.environmentFiles))]);
   const words = splitWords(unit.execStart ?? '', variables);
   const container = isContainerRun(words) ? parseContainerRun(words) : undefined;
@@ -87,9 +89,18 @@ async function readService(
       args: call.args,
       variables: call.variables,
       settings: new Map([...settingsFromVariables(call.variables), ...settingsFromArguments(call.args)]),
-      hostPath: container?.hostPath ?? sameOnHost,
+      hostPath: container?.hostPath ?? inWorkingDirectory(unit.workingDirectory, sameOnHost),
+      user: container === undefined ? unit.user : undefined,
     }
   );
+}
+
+/** Below another root directory, as in a debug pod, the kernel has the name of the pod. */
+async function readHostname(host: HostFiles): Promise<string | undefined> {
+  const ofKernel = '/proc/sys/kernel/hostname';
+  const path = (await host.actualPath('/')) === '/' ? ofKernel : '/etc/hostname';
+  const text = await host.read(path).catch(() => '');
+  return text.toString().trim() || undefined;
 }
 
 async function readVariables(

@@ -8,22 +8,28 @@ export interface ServiceUnit {
   readonly environment: Variables;
   /** `EnvironmentFile=`, without the `-` that allows it to be missing. */
   readonly environmentFiles: readonly string[];
+  readonly user: string | undefined;
+  /** `WorkingDirectory=`, which is the root directory by default. `~` is the user's home. */
+  readonly workingDirectory: string;
 }
 
 /**
  * Parses a unit and its drop-ins, in that order. An empty value resets a list.
  * Source: systemd.syntax(7), systemd.service(5), systemd.exec(5).
  */
-export function parseServiceUnit(unitName: string, texts: readonly string[]): ServiceUnit {
+export function parseServiceUnit(unitName: string, texts: readonly string[], hostname?: string): ServiceUnit {
+  const expand = (text: string): string => replaceSpecifiers(text, unitName, hostname);
   const settings = texts.flatMap(parseServiceSettings);
   const execStart = collectValues(settings, 'ExecStart')[0]?.replace(/^[-@:+!]+/u, '');
   const assignments = collectValues(settings, 'Environment').flatMap((value) => splitWords(value, new Map()));
   return {
-    execStart: execStart && replaceSpecifiers(execStart, unitName),
-    environment: new Map(assignments.flatMap((text) => parseAssignment(replaceSpecifiers(text, unitName)))),
+    execStart: execStart && expand(execStart),
+    environment: new Map(assignments.flatMap((text) => parseAssignment(expand(text)))),
     environmentFiles: collectValues(settings, 'EnvironmentFile').map((path) =>
-      replaceSpecifiers(path.replace(/^-/u, ''), unitName),
+      expand(path.replace(/^-/u, '')),
     ),
+    user: collectValues(settings, 'User').map(expand).at(-1),
+    workingDirectory: expand(collectValues(settings, 'WorkingDirectory').at(-1) ?? '/').replace(/^-/u, ''),
   };
 }
 
@@ -63,13 +69,17 @@ function parseAssignment(text: string): readonly (readonly [string, string])[] {
   return at > 0 ? [[text.slice(0, at), text.slice(at + 1)]] : [];
 }
 
-/**
- * Replaces the specifiers for the unit's name: `%p`, `%N` and `%n`. Others would need more knowledge of the
- * host.
- */
-function replaceSpecifiers(text: string, unitName: string): string {
+/** Replaces the specifiers for the names of the unit and the host, and for the state directory. Others stay. */
+function replaceSpecifiers(text: string, unitName: string, hostname: string | undefined): string {
   const name = unitName.replace(/\.service$/u, '');
-  return text.replaceAll(/%[pNn%]/gu, (specifier) =>
-    specifier === '%%' ? '%' : specifier === '%n' ? unitName : name,
-  );
+  const values: Readonly<Record<string, string | undefined>> = {
+    '%%': '%',
+    '%n': unitName,
+    '%N': name,
+    '%p': name,
+    '%H': hostname,
+    '%l': hostname?.split('.')[0],
+    '%S': '/var/lib',
+  };
+  return text.replaceAll(/%./gu, (specifier) => values[specifier] ?? specifier);
 }

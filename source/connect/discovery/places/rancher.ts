@@ -55,6 +55,7 @@ async function look(source: Distribution, host: HostFiles): Promise<Sighting | u
   }
   const certificates = `${directory}/tls/etcd`;
   const settings = new Map([
+    ['data-dir', `${directory}/db/etcd`],
     ...defaultSettings(certificates),
     ...settingsFromArguments(flags.listValues('etcd-arg').map((flag) => `--${flag}`)),
   ]);

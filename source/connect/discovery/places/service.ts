@@ -6,7 +6,7 @@ import { parseEnvironmentFile } from '../environment-file.js';
 import { createSighting } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { type HostPath, sameOnHost } from '../host-path.js';
-import { ignoreMissing } from '../optional-files.js';
+import { ignoreMissing, ignoreUnreadable } from '../optional-files.js';
 import {
   readYamlFile,
   type Settings,
@@ -29,6 +29,13 @@ export const service: Place = {
   look,
 };
 
+/** A service that sets no address, as Debian installs it. It counts once it has run, and when there is no other. */
+export const defaultService: Place = {
+  source: 'plain service',
+  looksAt: 'the data directory of an etcd.service without addresses',
+  look: lookForDefaults,
+};
+
 interface Configured {
   readonly source: string;
   readonly evidence: string;
@@ -37,16 +44,14 @@ interface Configured {
   readonly settings: Settings;
   readonly variables: Variables;
   readonly hostPath: HostPath;
+  readonly user?: string | undefined;
 }
 
 async function look(host: HostFiles): Promise<Sighting | undefined> {
   const unit = await readUnit(host);
   const configured = unit !== undefined && isConfigured(unit.settings) ? unit : await readFiles(host);
   if (configured !== undefined) {
-    const { source, evidence, unit: name, settings, variables, hostPath } = configured;
-    const clients = await findUsualClients(host, variables, settings.get('cert-file'), hostPath);
-    const installation = { kind: 'service', unit: name } as const;
-    return createSighting(settings, { source, evidence, installation, hostPath, clients });
+    return createServiceSighting(host, configured);
   }
   if (unit !== undefined) {
     throw new ConnectionError(
@@ -54,6 +59,22 @@ async function look(host: HostFiles): Promise<Sighting | undefined> {
     );
   }
   return undefined;
+}
+
+async function lookForDefaults(host: HostFiles): Promise<Sighting | undefined> {
+  const unit = await ignoreUnreadable(readUnit(host));
+  const sighting =
+    unit === undefined || isConfigured(unit.settings) ? undefined : await createServiceSighting(host, unit);
+  const data = sighting?.etcd?.dataDirectory;
+  return data !== undefined && (await host.exists(data)) ? sighting : undefined;
+}
+
+async function createServiceSighting(
+  host: HostFiles,
+  { unit, settings, variables, ...context }: Configured,
+): Promise<Sighting> {
+  const clients = await findUsualClients(host, variables, settings.get('cert-file'), context.hostPath);
+  return createSighting(settings, { ...context, installation: { kind: 'service', unit }, clients });
 }
 
 /**
@@ -73,6 +94,7 @@ async function readUnit(host: HostFiles): Promise<Configured | undefined> {
       settings: await withConfigurationFile(found.settings, host, 'systemd', found.hostPath),
       variables: found.variables,
       hostPath: found.hostPath,
+      user: found.user,
     }
   );
 }
