@@ -12,7 +12,7 @@ import { hasZeroSector, isRestOfSectorZero, lengthsDisagree } from './torn-recor
 const windowBytes = 1 << 20;
 
 export interface Segment {
-  readonly file: DiskFile;
+  readonly file: Pick<DiskFile, 'size' | 'read'>;
   /** Path, for error messages. */
   readonly path: string;
   /** Only the newest segment can have a torn end. An older one was synced before the next was begun. */

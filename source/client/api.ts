@@ -1,6 +1,7 @@
 import type * as authpb from '../../proto/generated/authpb.js';
 import type * as etcd from '../../proto/generated/etcdserverpb.js';
 import type * as mvccpb from '../../proto/generated/mvccpb.js';
+import type { ConnectOptions } from '../connect/options.js';
 import type { EtcdError, Limits } from './errors.js';
 
 /** A client URL, such as `https://10.0.0.1:2379`. */
@@ -186,6 +187,8 @@ export interface EtcdClient {
   readonly endpoints: readonly Endpoint[];
   /** True for a server that has no other clients, such as that of a file. */
   readonly isPrivate?: boolean;
+  /** Undefined unless the endpoints are those of this host's member. */
+  readonly readKnownMembers?: ConnectOptions['readKnownMembers'];
   /** The timeout of calls that set none. */
   readonly commandTimeoutMs: number;
   readonly connection: ConnectionState;

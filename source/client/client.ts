@@ -72,6 +72,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
   const pool = new Pool({
     endpoints,
     otherMembers,
+    readKnownMembers: otherMembers && options.readKnownMembers,
     environment,
     identities,
     dialTimeoutMs,
@@ -83,6 +84,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
   return {
     endpoints,
     isPrivate: options.socketPath !== undefined,
+    readKnownMembers: options.readKnownMembers,
     commandTimeoutMs,
     get connection() {
       return pool.connection;

@@ -1,6 +1,7 @@
 /** Chooses one cluster where endpoints disagree. */
 
 import { formatEndpointUrl, isLoopbackUrl, parseEndpointUrl } from '../connect/endpoint.js';
+import type { ConnectOptions } from '../connect/options.js';
 import type { Endpoint } from './api.js';
 import { type AnsweringCluster, electCluster, type ListedMember, listsEndpoint } from './cluster-vote.js';
 import type { ClientEnvironment } from './environment.js';
@@ -12,6 +13,8 @@ export interface ClusterChoiceParts {
   readonly endpoints: readonly Endpoint[];
   /** Other members that this host's files name. */
   readonly otherMembers: readonly Endpoint[];
+  /** Undefined unless the endpoints are those of this host's member. */
+  readonly readKnownMembers: ConnectOptions['readKnownMembers'];
   readonly identities: Identities;
   readonly environment: ClientEnvironment;
   /** Longest wait for endpoints that are still connecting, in milliseconds. */
@@ -29,6 +32,12 @@ interface Answer {
   readonly identity: Identity;
 }
 
+interface SurveyedCluster extends AnsweringCluster {
+  readonly revision: number;
+}
+
+type KnownMembers = Awaited<ReturnType<NonNullable<ConnectOptions['readKnownMembers']>>>;
+
 const surveyAgainMs = 2_000;
 
 /**
@@ -45,19 +54,52 @@ export class ClusterChoice {
   #clusterId: bigint | undefined;
   /** The member list that was read last, and its cluster. */
   #listing: { readonly clusterId: bigint; readonly members: readonly ListedMember[] } | undefined;
+  /** The members that this host knows. They are read once its own member is found not to serve. */
+  #known: KnownMembers | undefined;
+  #reading: Promise<void> | undefined;
+  /** Clusters that answer at guessed URLs, and have nothing to do with this host's member. */
+  readonly #unrelated = new Set<bigint>();
   #problem: EtcdError | undefined;
   #isPatient = true;
   #isSurveying = false;
-  #isOutdated = false;
   #isClosed = false;
-  #stopTimer: () => void;
+  #stopTimer: () => void = () => {};
 
   constructor(parts: ClusterChoiceParts) {
     this.#parts = parts;
-    this.#stopTimer = parts.environment.after(parts.patienceMs, () => {
+    this.#beginWaiting();
+  }
+
+  #beginWaiting(): void {
+    this.#isPatient = true;
+    this.#stopTimer();
+    this.#stopTimer = this.#parts.environment.after(this.#parts.patienceMs, () => {
       this.#isPatient = false;
       this.#consider();
+      this.#parts.onChange();
     });
+  }
+
+  /** Adds the members that this host knows to `otherUrls`, and reports that as a change. */
+  readKnownMembers(): Promise<void> | undefined {
+    this.#reading ??= this.#parts.readKnownMembers?.().then((known) => {
+      this.#known = known;
+      if (!this.#isClosed) {
+        this.#beginWaiting();
+        this.#parts.onChange();
+      }
+    });
+    return this.#reading;
+  }
+
+  /** True while the members that this host knows are being read. */
+  get isReading(): boolean {
+    return this.#reading !== undefined && this.#known === undefined;
+  }
+
+  /** True while a member that is being looked for may turn out to serve. */
+  get isSearching(): boolean {
+    return this.isReading || (this.#known !== undefined && this.#isWaiting());
   }
 
   /** undefined until a cluster is chosen, and when members do not name theirs. */
@@ -72,7 +114,10 @@ export class ClusterChoice {
 
   /** URLs of other members: those in the chosen cluster's member list, and those in this host's files. */
   get otherUrls(): readonly Endpoint[] {
-    return this.#urlsToAsk([{ members: this.#members }], this.#parts.otherMembers);
+    return this.#urlsToAsk(
+      [{ members: this.#members }],
+      [...this.#parts.otherMembers, ...(this.#known?.clientUrls ?? [])],
+    );
   }
 
   close(): void {
@@ -107,13 +152,14 @@ export class ClusterChoice {
   }
 
   /** Returns true when calls without a fixed endpoint may go to this member. */
-  serves({ client }: ReadyEndpoint): boolean {
+  serves({ endpoint, client }: ReadyEndpoint): boolean {
     if (this.#problem !== undefined) {
       return false;
     }
-    const { identities, endpoints, otherMembers } = this.#parts;
+    const { identities, endpoints, otherMembers, readKnownMembers } = this.#parts;
     // A single endpoint is the cluster that was asked for, so its first call need not wait.
-    if (this.#clusterId === undefined && endpoints.length === 1 && otherMembers.length === 0) {
+    const isAlone = endpoints.length === 1 && otherMembers.length === 0 && readKnownMembers === undefined;
+    if (this.#clusterId === undefined && isAlone) {
       return true;
     }
     if (!identities.isSettled(client)) {
@@ -121,7 +167,13 @@ export class ClusterChoice {
     }
     const identity = identities.findKnownIdentity(client);
     // A member that does not name its cluster is checked by its answers.
-    return identity === undefined || identity.clusterId === this.#clusterId;
+    return identity === undefined ? !this.#isUnverified(endpoint) : identity.clusterId === this.#clusterId;
+  }
+
+  /** True for a URL that may be a wrong guess, as long as there is no cluster id to compare its answers with. */
+  #isUnverified(endpoint: Endpoint): boolean {
+    const { endpoints, otherMembers } = this.#parts;
+    return this.#clusterId === undefined && !endpoints.includes(endpoint) && !otherMembers.includes(endpoint);
   }
 
   /** True while the cluster is being chosen. */
@@ -132,6 +184,12 @@ export class ClusterChoice {
   /** The error for a member that belongs to another cluster than the chosen one; undefined for all others. */
   strayError({ endpoint, client }: ReadyEndpoint): EtcdError | undefined {
     const clusterId = this.#parts.identities.findKnownIdentity(client)?.clusterId;
+    const isUnrecognized =
+      clusterId === undefined ? this.#parts.identities.isSettled(client) : this.#unrelated.has(clusterId);
+    if (isUnrecognized && this.#isUnverified(endpoint)) {
+      const message = `${endpoint} does not answer as a member of this host's cluster, so it is not asked: name it with --endpoints if it is one.`;
+      return new EtcdError('unreachable', message, 'not recognized', endpoint);
+    }
     if (clusterId === undefined || this.#clusterId === undefined || clusterId === this.#clusterId) {
       return undefined;
     }
@@ -148,8 +206,27 @@ export class ClusterChoice {
   #answers(): readonly Answer[] {
     return this.#ready().flatMap((at) => {
       const identity = this.#parts.identities.findKnownIdentity(at.client);
-      return identity === undefined ? [] : [{ at, identity }];
+      return identity === undefined || this.#isUnrelated(at.endpoint, identity) ? [] : [{ at, identity }];
     });
+  }
+
+  #isUnrelated(endpoint: Endpoint, { clusterId }: Identity): boolean {
+    return (
+      this.#unrelated.has(clusterId) &&
+      clusterId !== this.#clusterId &&
+      !this.#parts.endpoints.includes(endpoint)
+    );
+  }
+
+  /** True for an endpoint that the operator gave, or one of this host's member. */
+  #isOwn(endpoint: Endpoint): boolean {
+    return this.#parts.endpoints.includes(endpoint) && !this.#parts.otherMembers.includes(endpoint);
+  }
+
+  /** True when this host's member cannot speak for its cluster, so that the others have to be asked. */
+  #needsOthers(answers: readonly Answer[]): boolean {
+    const isServing = answers.some(({ at, identity }) => identity.isServing && this.#isOwn(at.endpoint));
+    return this.#parts.readKnownMembers !== undefined && !isServing;
   }
 
   /** True while an endpoint that is still connecting could change the choice. */
@@ -158,8 +235,10 @@ export class ClusterChoice {
     return (
       this.#isPatient &&
       this.#links.some(
-        ({ state }) =>
-          state.kind === 'connecting' || (state.kind === 'ready' && !identities.isSettled(state.client)),
+        ({ endpoint, state }) =>
+          // This host's member has had its time when the others are looked for.
+          (this.#known === undefined || !this.#isOwn(endpoint)) &&
+          (state.kind === 'connecting' || (state.kind === 'ready' && !identities.isSettled(state.client))),
       )
     );
   }
@@ -174,7 +253,7 @@ export class ClusterChoice {
     if (only === undefined) {
       return;
     }
-    if (ids.size === 1 && (only === this.#clusterId || this.#isObvious(answers.length))) {
+    if (ids.size === 1 && (only === this.#clusterId || this.#isObvious(answers))) {
       this.#settle(this.#clusterId === undefined ? only : this.#clusterId, undefined);
     } else {
       void this.#survey();
@@ -184,9 +263,14 @@ export class ClusterChoice {
   /**
    * True when most endpoints name the same cluster, and no files name members that could belong to another.
    */
-  #isObvious(answering: number): boolean {
+  #isObvious(answers: readonly Answer[]): boolean {
     const { endpoints, otherMembers } = this.#parts;
-    return this.#clusterId === undefined && otherMembers.length === 0 && 2 * answering > endpoints.length;
+    return (
+      this.#clusterId === undefined &&
+      otherMembers.length === 0 &&
+      2 * answers.length > endpoints.length &&
+      !this.#needsOthers(answers)
+    );
   }
 
   #settle(clusterId: bigint | undefined, problem: EtcdError | undefined): void {
@@ -201,18 +285,19 @@ export class ClusterChoice {
   /** One survey at a time. When an answer came in meanwhile, its result is dropped and everything is read again. */
   async #survey(): Promise<void> {
     if (this.#isSurveying) {
-      this.#isOutdated = true;
       return;
     }
     this.#isSurveying = true;
-    this.#isOutdated = false;
-    const clusters = await this.#readClusters();
+    const before = this.#answers();
+    const clusters = await this.#readClusters(before);
     this.#isSurveying = false;
     if (this.#isClosed) {
       return;
     }
-    if (this.#isOutdated) {
+    const now = this.#answers();
+    if (now.length !== before.length || now.some(({ at }, index) => at.client !== before[index]?.at.client)) {
       this.#consider();
+      this.#parts.onChange();
       return;
     }
     this.#judge(clusters);
@@ -224,29 +309,36 @@ export class ClusterChoice {
 
   /** A member outside the endpoints may come back without a change of any connection here. */
   #surveyLater(): void {
+    this.#isPatient = false;
     this.#stopTimer();
     this.#stopTimer = this.#parts.environment.after(surveyAgainMs, () => this.#consider());
   }
 
   /** Reads the clusters that answer at the endpoints and, when these leave a doubt, at all known members. */
-  async #readClusters(): Promise<readonly AnsweringCluster[]> {
-    const given = this.#answers();
+  async #readClusters(given: readonly Answer[]): Promise<readonly SurveyedCluster[]> {
+    if (this.#needsOthers(given)) {
+      await this.readKnownMembers();
+    }
     const clusters = await this.#groupByCluster(given);
     const known = [...clusters, { members: this.#members }];
     const unlisted = this.#parts.otherMembers.filter(
       (url) => !clusters.some((each) => listsEndpoint(each, url)),
     );
-    const isPlain = clusters.length === 1 && this.#clusterId === undefined && unlisted.length === 0;
+    const isServed = this.#known === undefined || given.some(({ identity }) => identity.isServing);
+    const isPlain =
+      clusters.length === 1 && this.#clusterId === undefined && unlisted.length === 0 && isServed;
     if (isPlain) {
       return clusters;
     }
     const asked = new Set(given.map(({ at }) => at.endpoint));
-    const others = this.#urlsToAsk(known, unlisted).filter((url) => !asked.has(url));
+    const others = this.#urlsToAsk(known, [...unlisted, ...(this.#known?.clientUrls ?? [])]).filter(
+      (url) => !asked.has(url),
+    );
     const answers = await Promise.all(others.map((endpoint) => this.#ask(endpoint)));
     return this.#groupByCluster([...given, ...answers.flatMap((answer) => answer ?? [])]);
   }
 
-  #judge(clusters: readonly AnsweringCluster[]): void {
+  #judge(clusters: readonly SurveyedCluster[]): void {
     const [first, ...others] = clusters;
     const chosen = this.#clusterId;
     if (first === undefined) {
@@ -258,7 +350,8 @@ export class ClusterChoice {
       }
       return;
     }
-    const elected = electCluster(clusters, this.#silent(clusters));
+    const isBreakaway = others.length === 0 && this.#recognize(first) === 'breakaway';
+    const elected = isBreakaway ? undefined : electCluster(clusters, this.#silent(clusters));
     if (chosen === undefined) {
       if (elected !== undefined) {
         this.#settle(elected, undefined);
@@ -274,7 +367,8 @@ export class ClusterChoice {
   /** The endpoints that do not answer and that the cluster does not list. */
   #unknownTo(cluster: AnsweringCluster): readonly Endpoint[] {
     const answering = new Set(this.#answers().map(({ at }) => at.endpoint));
-    return this.#parts.endpoints.filter((url) => !answering.has(url) && !listsEndpoint(cluster, url));
+    const urls = new Set([...this.#parts.endpoints, ...(this.#known?.clientUrls ?? [])]);
+    return [...urls].filter((url) => !answering.has(url) && !listsEndpoint(cluster, url));
   }
 
   /**
@@ -282,12 +376,19 @@ export class ClusterChoice {
    * list them. A member that was set up again as a cluster of its own looks like this while the others are
    * down.
    */
-  #isDoubtful(cluster: AnsweringCluster): boolean {
-    return !this.#isWaiting() && 2 * this.#unknownTo(cluster).length > this.#parts.endpoints.length;
+  #isDoubtful(cluster: SurveyedCluster): boolean {
+    const isDoubtful =
+      this.#known === undefined
+        ? 2 * this.#unknownTo(cluster).length > this.#parts.endpoints.length
+        : this.#recognize(cluster) === 'breakaway';
+    return isDoubtful && !this.#isWaiting();
   }
 
   #isHeldUp(cluster: AnsweringCluster): boolean {
-    return this.#isWaiting() && this.#unknownTo(cluster).length > 0;
+    return (
+      this.#isWaiting() &&
+      this.#unknownTo(cluster).some((url) => this.#known === undefined || !this.#isOwn(url))
+    );
   }
 
   /** Endpoints and members of the chosen cluster that do not answer. */
@@ -327,19 +428,53 @@ export class ClusterChoice {
     return at && identity && { at, identity };
   }
 
-  #groupByCluster(answers: readonly Answer[]): Promise<readonly AnsweringCluster[]> {
+  /** Compares a cluster with the members that this host knows, unless this host's member answers for it. */
+  #recognize({
+    clusterId,
+    answers,
+    members,
+    revision,
+  }: SurveyedCluster): ReturnType<KnownMembers['recognize']> {
+    const endpoints = answers.map(({ endpoint }) => endpoint);
+    if (
+      this.#known === undefined ||
+      clusterId === this.#clusterId ||
+      endpoints.some((url) => this.#isOwn(url))
+    ) {
+      return 'own';
+    }
+    const peerUrls = members.flatMap(({ peerURLs }) => peerURLs);
+    const recognition = this.#known.recognize({
+      endpoint: endpoints[0] ?? '',
+      clusterId,
+      revision,
+      peerUrls,
+    });
+    // Certificates vouch for the members that this host's files name.
+    const isNamed = endpoints.some((url) => this.#parts.otherMembers.includes(url));
+    return recognition === 'unrelated' && isNamed ? 'own' : recognition;
+  }
+
+  /** Reads the member list of each cluster that answers, and leaves out the unrelated clusters. */
+  async #groupByCluster(answers: readonly Answer[]): Promise<readonly SurveyedCluster[]> {
     const ids = [...new Set(answers.map(({ identity }) => identity.clusterId))];
-    return Promise.all(
+    const clusters = await Promise.all(
       ids.map(async (clusterId) => {
         const own = answers.filter(({ identity }) => identity.clusterId === clusterId);
         const [first] = own;
         return {
           clusterId,
+          revision: Math.max(...own.map(({ identity }) => identity.revision)),
           members: first === undefined ? [] : await this.#parts.listMembers(first.at),
           answers: own.map(({ at, identity }) => ({ endpoint: at.endpoint, memberId: identity.memberId })),
         };
       }),
     );
+    const unrelated = clusters.filter((cluster) => this.#recognize(cluster) === 'unrelated');
+    for (const { clusterId } of unrelated) {
+      this.#unrelated.add(clusterId);
+    }
+    return clusters.filter((cluster) => !unrelated.includes(cluster));
   }
 }
 

@@ -5,6 +5,10 @@ import type { ReadyEndpoint } from './link.js';
 export interface Identity {
   readonly clusterId: bigint;
   readonly memberId: bigint;
+  /** The revision when it was asked. */
+  readonly revision: number;
+  /** False when it was a learner or had no leader then. */
+  readonly isServing: boolean;
 }
 
 /** Asks a member for its identity. undefined when it does not answer in time, or refuses. */

@@ -12,7 +12,10 @@ import type {
 import { EtcdError } from './errors.js';
 
 /** The properties of a client that are known before its code is loaded. */
-type LazyClientOptions = Pick<ConnectOptions, 'endpoints' | 'commandTimeoutMs' | 'socketPath'>;
+type LazyClientOptions = Pick<
+  ConnectOptions,
+  'endpoints' | 'commandTimeoutMs' | 'socketPath' | 'readKnownMembers'
+>;
 
 /** The names of an API's methods that answer with a stream. */
 type StreamNames<Api> = {
@@ -36,6 +39,7 @@ class LazyClient implements EtcdClient {
   readonly endpoints: readonly Endpoint[];
   readonly isPrivate: boolean;
   readonly commandTimeoutMs: number;
+  readonly readKnownMembers: EtcdClient['readKnownMembers'];
   readonly kv = createLazyApi<EtcdClient['kv']>(async () => (await this.#ready()).kv, { rangeStream: true });
   readonly lease = createLazyApi<EtcdClient['lease']>(async () => (await this.#ready()).lease, {});
   readonly cluster = createLazyApi<EtcdClient['cluster']>(async () => (await this.#ready()).cluster, {});
@@ -56,13 +60,14 @@ class LazyClient implements EtcdClient {
   #isClosed = false;
 
   constructor(
-    { endpoints, commandTimeoutMs, socketPath }: LazyClientOptions,
+    { endpoints, commandTimeoutMs, socketPath, readKnownMembers }: LazyClientOptions,
     load: () => Promise<EtcdClient>,
     nowMs: () => number,
   ) {
     this.endpoints = endpoints;
     this.isPrivate = socketPath !== undefined;
     this.commandTimeoutMs = commandTimeoutMs;
+    this.readKnownMembers = readKnownMembers;
     this.#load = load;
     this.#nowMs = nowMs;
   }

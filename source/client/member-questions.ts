@@ -41,8 +41,11 @@ export class MemberQuestions {
     const response = await this.#ask(at, (attempt) =>
       attemptUnaryCall(MaintenanceService.status, {}, attempt),
     );
-    const header = response?.header;
-    return header && { clusterId: header.clusterId, memberId: header.memberId };
+    if (response?.header === undefined) {
+      return undefined;
+    }
+    const { clusterId, memberId, revision } = response.header;
+    return { clusterId, memberId, revision, isServing: response.leader !== 0n && !response.isLearner };
   }
 
   /** Reads the member list that this member has. Empty when it refuses, or does not answer in time. */

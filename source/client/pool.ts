@@ -1,5 +1,6 @@
 /** Failover between endpoints. */
 
+import type { ConnectOptions } from '../connect/options.js';
 import type { ConnectionState, Endpoint } from './api.js';
 import { ClusterChoice } from './cluster-choice.js';
 import type { ListedMember } from './cluster-vote.js';
@@ -23,6 +24,7 @@ export interface PoolParts {
    * members of the cluster while none of the endpoints serves.
    */
   readonly otherMembers: readonly Endpoint[] | undefined;
+  readonly readKnownMembers: ConnectOptions['readKnownMembers'];
   readonly environment: ClientEnvironment;
   readonly identities: Identities;
   readonly dialTimeoutMs: number;
@@ -48,13 +50,17 @@ export class Pool {
   #current: Link | undefined;
   #state: ConnectionState = { kind: 'connecting' };
   #closed = false;
+  /** True once this host's member has failed to serve, which may be found out only by a call. */
+  #needsOthers = false;
+  readonly #stopTimer: (() => void) | undefined;
 
   constructor(parts: PoolParts) {
-    const { endpoints, otherMembers = [], environment, identities, dialTimeoutMs } = parts;
+    const { endpoints, otherMembers = [], readKnownMembers, environment, identities, dialTimeoutMs } = parts;
     this.#parts = parts;
     this.#choice = new ClusterChoice({
       endpoints,
       otherMembers,
+      readKnownMembers,
       identities,
       environment,
       patienceMs: dialTimeoutMs / 2,
@@ -66,6 +72,10 @@ export class Pool {
     for (const link of this.#links) {
       link.start();
     }
+    // A frozen member accepts connections and says nothing. Calls would time out before its link has failed.
+    this.#stopTimer =
+      readKnownMembers &&
+      environment.after(dialTimeoutMs / 4, () => this.#current === undefined && this.#tryOtherMembers());
   }
 
   /** The cluster that calls go to. */
@@ -140,7 +150,7 @@ export class Pool {
 
   /** True when there is no other member to try. */
   get isOne(): boolean {
-    return this.#links.length === 1;
+    return this.#links.length === 1 && !this.#choice.isReading;
   }
 
   hasOtherReady(tried: ReadonlySet<Endpoint>): boolean {
@@ -152,7 +162,11 @@ export class Pool {
     const index = this.#links.findIndex((link) => link.endpoint === endpoint);
     if (this.#current?.endpoint === endpoint) {
       const others = [...this.#links.slice(index + 1), ...this.#links.slice(0, index)];
-      this.#current = others.find((link) => this.#isUsable(link)) ?? this.#current;
+      const next = others.find((link) => this.#isUsable(link));
+      this.#current = next ?? this.#current;
+      if (next === undefined) {
+        this.#tryOtherMembers();
+      }
       this.#announce();
     }
   }
@@ -171,6 +185,7 @@ export class Pool {
 
   close(): void {
     this.#closed = true;
+    this.#stopTimer?.();
     this.#choice.close();
     for (const link of [...this.#links, ...this.#extraLinks.values()]) {
       link.close();
@@ -200,6 +215,9 @@ export class Pool {
   #findAny(avoid: ReadonlySet<Endpoint>): ReadyEndpoint | EtcdError | undefined {
     const current =
       this.#current !== undefined && !avoid.has(this.#current.endpoint) ? this.#current : undefined;
+    if (this.#current === undefined && this.#choice.isSearching) {
+      return this.#state.kind === 'down' ? this.#state.error : undefined;
+    }
     const link = current ?? this.#firstReady(avoid) ?? this.#firstReady(new Set());
     if (link?.state.kind === 'ready' && this.#isUsable(link)) {
       return { endpoint: link.endpoint, client: link.state.client };
@@ -244,14 +262,33 @@ export class Pool {
   }
 
   #choiceChanged(): void {
-    if (this.#current === undefined || !this.#isUsable(this.#current)) {
-      this.#current = this.#firstReady(new Set());
-    }
-    if (this.#links.every((link) => this.#errorOf(link) !== undefined)) {
+    if (
+      this.#needsOthers ||
+      this.#links.every((link) => this.#errorOf(link) !== undefined || this.#isIdle(link))
+    ) {
       this.#tryOtherMembers();
     }
+    this.#current = this.#chooseLink();
     this.#announce();
     this.#wake();
+  }
+
+  /** Keeps the link in use, unless another member serves and this one does not. */
+  #chooseLink(): Link | undefined {
+    const usable = [this.#current, ...this.#links].filter(
+      (link) => link !== undefined && this.#isUsable(link),
+    );
+    const mayWait = this.#choice.isSearching && usable[0] !== this.#current;
+    return (
+      usable.find((link) => link !== undefined && !this.#isIdle(link)) ?? (mayWait ? undefined : usable[0])
+    );
+  }
+
+  /** True for a learner or a member without a leader, if the client may choose among all members. */
+  #isIdle({ state }: Link): boolean {
+    const { identities, readKnownMembers } = this.#parts;
+    const identity = state.kind === 'ready' ? identities.findKnownIdentity(state.client) : undefined;
+    return readKnownMembers !== undefined && identity?.isServing === false;
   }
 
   /** True for a connection to a member of the chosen cluster. */
@@ -268,6 +305,7 @@ export class Pool {
     if (this.#parts.otherMembers === undefined || this.#closed) {
       return;
     }
+    this.#needsOthers = this.#choice.readKnownMembers() !== undefined;
     const known = new Set(this.#links.map((link) => link.endpoint));
     const added = this.#choice.otherUrls
       .filter((url) => !known.has(url))
@@ -315,7 +353,7 @@ export class Pool {
     }
     const errors = this.#links.flatMap((link) => this.#errorOf(link) ?? []);
     const [first] = errors;
-    if (first === undefined || errors.length < this.#links.length) {
+    if (first === undefined || errors.length < this.#links.length || this.#choice.isReading) {
       // A member that is back, but has not named its cluster yet, does not change the state.
       const isAsking = this.#links.every(({ state }) => state.kind !== 'connecting');
       return this.#state.kind === 'down' && isAsking ? this.#state : { kind: 'connecting' };

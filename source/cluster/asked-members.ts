@@ -1,6 +1,12 @@
 import type { CallOptions, EtcdClient } from '../client/api.js';
-import type { Answer, ClusterEvidence, MemberEvidence, MemberStatus } from '../triage/evidence.js';
-import { answerTimeoutMs } from './status.js';
+import type {
+  Answer,
+  ClusterEvidence,
+  MemberEvidence,
+  MemberStatus,
+  UnansweredReason,
+} from '../triage/evidence.js';
+import { answerTimeoutMs, captureAnswer } from './status.js';
 
 /** The client, the previous evidence and the options for one look at the cluster. */
 export interface Look {
@@ -23,4 +29,31 @@ export interface EndpointAnswer {
 
 export function callOptions({ client, signal }: Look): CallOptions {
   return { timeoutMs: answerTimeoutMs(client), ...(signal === undefined ? {} : { signal }) };
+}
+
+/** Reasons that concern only the member that was asked, so that another member may still answer. */
+const reasonsToAskOthers: ReadonlySet<UnansweredReason> = new Set([
+  'unreachable',
+  'timeout',
+  'other-cluster',
+  'no-leader',
+  // A learner refuses most requests.
+  'not-supported',
+]);
+
+/**
+ * Returns the first answer, unless the member that was asked is down, cannot serve or belongs to another cluster. Then it
+ * asks all `others` in parallel.
+ */
+export async function askOthersIfNeeded<T>(
+  answer: Answer<T>,
+  others: readonly MemberEvidence[],
+  ask: (at: { readonly endpoint: string }) => Promise<T>,
+): Promise<Answer<T>> {
+  if (answer.known || !reasonsToAskOthers.has(answer.why.reason)) {
+    return answer;
+  }
+  const endpoints = others.flatMap(({ endpoint }) => endpoint ?? []);
+  const answers = await Promise.all(endpoints.map((endpoint) => captureAnswer(ask({ endpoint }))));
+  return answers.find(({ known }) => known) ?? answers[0] ?? answer;
 }

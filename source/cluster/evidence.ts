@@ -1,10 +1,8 @@
 /** Asks all members for the facts that triage and plans rest on. */
 
-import type * as etcd from '../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../client/api.js';
 import { normalizeUrl } from '../client/cluster-vote.js';
 import { EtcdError } from '../client/errors.js';
-import { compareNaturally } from '../presentation/natural-order.js';
 import { advertisesLoopback, isInconclusive } from '../triage/answering-members.js';
 import type {
   Answer,
@@ -14,18 +12,18 @@ import type {
   MemberEvidence,
   MemberStatus,
   Stranger,
-  UnansweredReason,
 } from '../triage/evidence.js';
 import { extendHistory } from '../triage/history.js';
-import { callOptions, type EndpointAnswer, type Listed, type Look } from './asked-members.js';
 import {
-  askList,
-  buildOtherClusterAnswer,
-  findFirstCluster,
-  findOtherClusters,
-  keepToCluster,
-} from './clusters.js';
+  askOthersIfNeeded,
+  callOptions,
+  type EndpointAnswer,
+  type Listed,
+  type Look,
+} from './asked-members.js';
+import { buildOtherClusterAnswer, findFirstCluster, findOtherClusters, keepToCluster } from './clusters.js';
 import { findRevisionConflict } from './compare-data.js';
+import { listMembers, recallMembers } from './member-list.js';
 import { answerTimeoutMs, askStatus, buildNoAnswer, captureAnswer } from './status.js';
 
 /**
@@ -45,9 +43,9 @@ export async function collectEvidence(
   const lookedAtMs = nowMs();
   const reading = captureAnswer(readWithQuorum(look));
   const list = await listMembers(look);
-  const listed = list.known
-    ? list.value.members
-    : (listPreviousMembers(previous) ?? client.endpoints.map(toEndpointMember));
+  const { members: listed, sources } = list.known
+    ? { members: list.value.members, sources: ['cluster'] as const }
+    : await recallMembers(look);
   const knownId = list.known ? list.value.clusterId : previous?.clusterId;
   const { asked, answers } = await askEveryone(look, listed, knownId);
   const clusterId = knownId ?? findFirstCluster(asked);
@@ -66,6 +64,7 @@ export async function collectEvidence(
     isUndecided: list.known && list.value.isUndecided,
     membership: list.known ? { known: true, value: 'listed' } : list,
     members,
+    knownFrom: sources,
     strangers: list.known ? findStrangers(answers, listed, clusterId) : [],
     deadEndpoints: list.known ? findDeadEndpoints(answers, members) : [],
     cutOff: list.known && list.value.isUndecided ? undefined : describeCutOff(look, answering),
@@ -77,105 +76,11 @@ export async function collectEvidence(
   };
 }
 
-/** Reasons that concern only the member that was asked, so that another member may still answer. */
-const reasonsToAskOthers: ReadonlySet<UnansweredReason> = new Set([
-  'unreachable',
-  'timeout',
-  'other-cluster',
-]);
-
-/**
- * Returns the first answer, unless the member that was asked is down or belongs to another cluster. Then it
- * asks all `others` in parallel.
- */
-async function askOthersIfNeeded<T>(
-  answer: Answer<T>,
-  others: readonly MemberEvidence[],
-  ask: (at: { readonly endpoint: string }) => Promise<T>,
-): Promise<Answer<T>> {
-  if (answer.known || !reasonsToAskOthers.has(answer.why.reason)) {
-    return answer;
-  }
-  const endpoints = others.flatMap(({ endpoint }) => endpoint ?? []);
-  const answers = await Promise.all(endpoints.map((endpoint) => captureAnswer(ask({ endpoint }))));
-  return answers.find(({ known }) => known) ?? answers[0] ?? answer;
-}
-
 function describeCutOff(
   { client: { connection } }: Look,
   answering: readonly MemberEvidence[],
 ): string | undefined {
   return connection.kind === 'down' && answering.length > 0 ? connection.error.message : undefined;
-}
-
-/** `etcd grpc-proxy` lists the proxies, which have no ids, instead of the members. */
-const proxyMessage =
-  'a gRPC proxy answers, which does not list the members: name their own URLs with --endpoints';
-
-/** Reads the member list of any member. That needs no leader, so it works when it is needed most. */
-async function listMembers(look: Look): Promise<Answer<Listing>> {
-  const before = look.previous?.members.filter(({ status }) => status.known) ?? [];
-  const answer = await askOthersIfNeeded(await captureAnswer(askList(look)), before, (at) =>
-    askList(look, at),
-  );
-  if (answer.known) {
-    return answer.value.members.some(({ id }) => id === 0n)
-      ? buildNoAnswer('not-supported', proxyMessage)
-      : { known: true, value: listingOf(answer.value, false) };
-  }
-  return (await listWithoutChoice(look, answer.why.reason)) ?? answer;
-}
-
-function listingOf({ header, members }: etcd.MemberListResponse, isUndecided: boolean): Listing {
-  const clusterId = header?.clusterId;
-  return { clusterId, members: members.map(toListedMember).toSorted(compareByName), isUndecided };
-}
-
-/**
- * Reads the member list when the client refuses to choose between clusters. It asks each endpoint, and takes
- * the cluster with the most members. That does not mean that this one is the real cluster.
- */
-async function listWithoutChoice(look: Look, reason: UnansweredReason): Promise<Answer<Listing> | undefined> {
-  if (reason !== 'other-cluster') {
-    return undefined;
-  }
-  const asking = look.client.endpoints.map((endpoint) =>
-    captureAnswer(askList(look, { endpoint, anyCluster: true })),
-  );
-  const lists = (await Promise.all(asking)).flatMap((answer) => (answer.known ? [answer.value] : []));
-  const [largest] = lists.toSorted((a, b) => b.members.length - a.members.length);
-  return largest && { known: true, value: listingOf(largest, true) };
-}
-
-function toListedMember(member: etcd.Member): Listed {
-  const { id, name, clientURLs, peerURLs, isLearner } = member;
-  return { id, name, clientUrls: clientURLs, peerUrls: peerURLs, isLearner };
-}
-
-/** Sorts members by name, and those without a name last. etcd sorts them by id. */
-function compareByName(one: Listed, other: Listed): number {
-  if (one.name === '' || other.name === '') {
-    return Number(one.name === '') - Number(other.name === '');
-  }
-  return compareNaturally(one.name, other.name);
-}
-
-/** A member list, and the cluster it belongs to. */
-interface Listing {
-  readonly clusterId: bigint | undefined;
-  readonly members: readonly Listed[];
-  readonly isUndecided: boolean;
-}
-
-function listPreviousMembers(previous: ClusterEvidence | undefined): readonly Listed[] | undefined {
-  // Without a list there were only endpoints, and behind a proxy each answer may come from another member.
-  return previous?.members.some(({ peerUrls }) => peerUrls.length > 0) === true
-    ? previous.members
-    : undefined;
-}
-
-function toEndpointMember(endpoint: string): Listed {
-  return { id: undefined, name: '', clientUrls: [endpoint], peerUrls: [], isLearner: false };
 }
 
 const healthKey = new TextEncoder().encode('health');

@@ -1,19 +1,23 @@
 import { totalmem } from 'node:os';
 import type { HostEtcd } from '../installation/installation.js';
-import type { CertificateFilesEvidence, ClusterEvidence } from '../triage/evidence.js';
-import { addHostQuota } from '../triage/host.js';
+import type { StoredCluster } from '../installation/known-members.js';
+import type { Answer, CertificateFilesEvidence, ClusterEvidence } from '../triage/evidence.js';
+import { addHostQuota, findMemberOnHost } from '../triage/host.js';
 
 /** The etcd and the certificates that this host's files describe. */
 export interface HostReport {
   /** Undefined when this host's files did not provide the connection. */
   readonly certificateFiles: CertificateFilesEvidence | undefined;
   readonly etcd: HostEtcd | undefined;
+  /** Reads the cluster in the member's data directory. Never rejects. */
+  readonly readStored?: (etcd: HostEtcd) => Promise<Answer<StoredCluster | undefined>>;
 }
 
 export type ReadHost = () => Promise<HostReport>;
 
 /** The age at which the files are read again. They are a few dozen, and change about once a year. */
 const ageMaxMs = 10 * 60_000;
+const troubledAgeMaxMs = 10_000;
 
 /** Adds the etcd and the certificates that this host's files describe to the evidence. */
 export async function addHostReport(
@@ -25,19 +29,37 @@ export async function addHostReport(
     return evidence;
   }
   const before = previous?.host;
-  if (before !== undefined && evidence.lookedAtMs - before.readAtMs < ageMaxMs) {
+  // The operator is probably at work on a member that does not serve, and moves its manifest or its data.
+  const isTroubled = before?.etcd !== undefined && needsData({ ...evidence, host: before });
+  const maxMs = isTroubled || before?.stored !== undefined ? troubledAgeMaxMs : ageMaxMs;
+  const isCurrent =
+    before !== undefined &&
+    isTroubled === (before.stored !== undefined) &&
+    evidence.lookedAtMs - before.readAtMs < maxMs;
+  if (isCurrent) {
     return addHostQuota({ ...evidence, host: before, certificateFiles: previous?.certificateFiles });
   }
   try {
-    const { certificateFiles, etcd } = await read();
+    const { certificateFiles, etcd, readStored } = await read();
     const readAtMs = evidence.lookedAtMs;
+    const host = { etcd, isSource: certificateFiles !== undefined, memoryBytes: totalmem(), readAtMs };
+    const stored =
+      etcd !== undefined && needsData({ ...evidence, host }) ? await readStored?.(etcd) : undefined;
     return addHostQuota({
       ...evidence,
-      host: { etcd, isSource: certificateFiles !== undefined, memoryBytes: totalmem(), readAtMs },
+      host: { ...host, stored },
       certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
     });
   } catch {
     // The search for this host's files has already reported the ones that cannot be read.
     return evidence;
   }
+}
+
+/** True when this host's member belongs to the cluster, or did, and does not follow its leader. */
+function needsData(evidence: ClusterEvidence): boolean {
+  const own = findMemberOnHost(evidence);
+  return own === undefined
+    ? evidence.host?.isSource === true
+    : !own.status.known || own.status.value.leader === undefined || evidence.isUndecided;
 }

@@ -1,3 +1,5 @@
+import type { KnownMembers } from '../installation/known-members.js';
+
 /** The options of a connection, after flags, variables and files were read. */
 export interface ConnectOptions {
   readonly endpoints: readonly string[];
@@ -6,6 +8,8 @@ export interface ConnectOptions {
    * other members of the cluster while none of the endpoints serves. Without them it uses only the endpoints.
    */
   readonly otherMembers?: readonly string[] | undefined;
+  /** Reads the members that this host knows, when its own does not serve. Never rejects. */
+  readonly readKnownMembers?: (() => Promise<KnownMembers>) | undefined;
   /**
    * Unix socket of a server that this program started on a file. All connections go there, and the endpoint is
    * only the file's name.

@@ -62,6 +62,8 @@ export interface Resolved {
    * is down. undefined: it uses only the endpoints.
    */
   readonly otherMembers?: readonly string[] | undefined;
+  /** The member on this host, when the endpoints are its own. */
+  readonly ownMember?: HostEtcd | undefined;
   readonly readHost: () => Promise<HostReport>;
   /**
    * The prefix under which this host's API server keeps its objects, `/k8s/`. undefined when it is not known.
@@ -163,7 +165,11 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     registryRoot: registry.root,
   };
   if (discovery.found !== undefined) {
-    return { ...found, ...(await resolveEndpoints(discovery.found, discovery.etcd, registry, inputs)) };
+    return {
+      ...found,
+      ownMember: discovery.etcd,
+      ...(await resolveEndpoints(discovery.found, discovery.etcd, registry, inputs)),
+    };
   }
   const wantsTls = isGiven('cacert', 'cert', 'insecure-skip-tls-verify', 'tls-server-name');
   const answer = await inputs.askLoopback();

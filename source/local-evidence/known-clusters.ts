@@ -3,12 +3,15 @@ import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeDirectory } from '../../node-core/ports/make-directory.js';
 import { writeFileAtomically } from '../files/write-atomically.js';
+import type { KnownMember } from '../installation/known-members.js';
 import { hexId } from '../presentation/quantities.js';
 
 /** A cluster that this user has looked at. */
 export interface KnownCluster {
   /** Peer URLs of its members, without the scheme. */
   readonly peers: readonly string[];
+  /** Undefined in a file of the first release. */
+  readonly members?: readonly KnownMember[] | undefined;
   /** The endpoints at which it was asked, without the scheme. */
   readonly endpoints: readonly string[];
   readonly clusterId: bigint;
@@ -43,6 +46,11 @@ export class KnownClusters {
   async find(cluster: KnownCluster): Promise<KnownCluster | undefined> {
     const all = (await this.#readAll()).filter((each) => isSamePlace(each, cluster));
     return all.find(({ clusterId }) => clusterId === cluster.clusterId) ?? all[0];
+  }
+
+  /** Finds the cluster that was last seen with a member at one of these peer URLs, which have no scheme. */
+  async findByPeer(peers: readonly string[]): Promise<KnownCluster | undefined> {
+    return (await this.#readAll()).find((each) => each.peers.some((peer) => peers.includes(peer)));
   }
 
   /** Remembers the cluster, in place of those that were there before. */
@@ -95,9 +103,16 @@ const nameOf = ({ peers, clusterId }: KnownCluster): string =>
     .digest('hex')
     .slice(0, 16)}.json`;
 
-function format({ peers, endpoints, clusterId, revision, seenAtMs, backups }: KnownCluster): string {
+function format(cluster: KnownCluster): string {
+  const { peers, endpoints, clusterId, revision, seenAtMs, backups } = cluster;
+  const members = cluster.members?.map(({ name, peerUrls, clientUrls, isLearner }) => ({
+    name,
+    peerUrls,
+    clientUrls,
+    isLearner,
+  }));
   const seenAt = new Date(seenAtMs).toISOString();
-  return `${JSON.stringify({ cluster: hexId(clusterId), revision, seenAt, peers, endpoints, backups })}\n`;
+  return `${JSON.stringify({ cluster: hexId(clusterId), revision, seenAt, peers, endpoints, backups, members })}\n`;
 }
 
 /** undefined for a text that `format` has not made. */
@@ -108,7 +123,7 @@ function parse(text: string): KnownCluster | undefined {
   } catch {
     return undefined;
   }
-  const { peers, endpoints, cluster, revision, seenAt, backups } = {
+  const { peers, endpoints, cluster, revision, seenAt, backups, members } = {
     ...(value as Readonly<Record<string, unknown>> | null),
   };
   const seenAtMs = Date.parse(String(seenAt));
@@ -122,6 +137,7 @@ function parse(text: string): KnownCluster | undefined {
   return isValid
     ? {
         peers: peers.map(String),
+        members: Array.isArray(members) ? members.map(parseMember) : undefined,
         endpoints: endpoints.map(String),
         clusterId: BigInt(`0x${cluster}`),
         revision,
@@ -129,4 +145,17 @@ function parse(text: string): KnownCluster | undefined {
         backups: typeof backups === 'string' ? backups : undefined,
       }
     : undefined;
+}
+
+/** Ids are not remembered: a member that was replaced since has another one at the same URLs. */
+function parseMember(value: Readonly<Record<string, unknown>> | null): KnownMember {
+  const { name, peerUrls, clientUrls, isLearner } = { ...value };
+  const toUrls = (urls: unknown): readonly string[] => (Array.isArray(urls) ? urls.map(String) : []);
+  return {
+    id: undefined,
+    name: typeof name === 'string' ? name : '',
+    peerUrls: toUrls(peerUrls),
+    clientUrls: toUrls(clientUrls),
+    isLearner: isLearner === true,
+  };
 }

@@ -8,6 +8,7 @@ import type { BackupDirectory, ClusterEvidence, OlderData, SeenCluster } from '.
 import { findHostEtcd, plainUrl } from '../triage/host.js';
 import { findReplacement, isFarBelow, newestRevision } from '../triage/rules/same-cluster.js';
 import { type KnownCluster, KnownClusters } from './known-clusters.js';
+import { waitAtMost } from './wait-at-most.js';
 
 export interface LocalEvidenceOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -174,22 +175,6 @@ export class LocalEvidence {
     const revision = newestRevision(evidence);
     return clusterId === undefined || isUndecided || !membership.known || peers.length === 0 || revision === 0
       ? undefined
-      : { peers, endpoints, clusterId, revision, seenAtMs: lookedAtMs, backups: undefined };
-  }
-}
-
-/** Disks of other machines may hang for ever. */
-const patienceMs = 2_000;
-
-/** Waits for an answer for a while. @returns `otherwise` when it does not come, or fails */
-async function waitAtMost<T>(answer: Promise<T>, otherwise: T): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<T>((resolve) => {
-    timer = setTimeout(resolve, patienceMs, otherwise);
-  });
-  try {
-    return await Promise.race([answer.catch(() => otherwise), late]);
-  } finally {
-    clearTimeout(timer);
+      : { peers, members, endpoints, clusterId, revision, seenAtMs: lookedAtMs, backups: undefined };
   }
 }

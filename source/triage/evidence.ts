@@ -1,4 +1,5 @@
 import type { HostEtcd } from '../installation/installation.js';
+import type { MemberSource, StoredCluster } from '../installation/known-members.js';
 import type { MemberMetrics } from '../metrics/member-metrics.js';
 
 /**
@@ -17,11 +18,13 @@ export interface ClusterEvidence {
   /** True when etcdscope cannot decide whether `clusterId` or one of the others is the real cluster. */
   readonly isUndecided: boolean;
   /**
-   * The result of reading the member list. If it failed, `members` has the last list that was read, or the
-   * members that answered at the endpoints.
+   * The result of reading the member list. If it failed, `members` has the last list that was read, the
+   * members that this host knows, or else the endpoints.
    */
   readonly membership: Answer<'listed'>;
   readonly members: readonly MemberEvidence[];
+  /** The sources of `members`. Empty when they are only the endpoints. */
+  readonly knownFrom: readonly MemberSource[];
   /** Endpoints of this cluster that belong to a member that is not in the member list. */
   readonly strangers: readonly Stranger[];
   /**
@@ -96,6 +99,11 @@ export interface HostEvidence {
   readonly etcd: HostEtcd | undefined;
   /** True when this host's files provided the connection, so that the member belongs to this cluster. */
   readonly isSource: boolean;
+  /**
+   * The cluster in the member's data directory; the value is undefined when it has no data. Only read while the
+   * member does not serve.
+   */
+  readonly stored?: Answer<StoredCluster | undefined> | undefined;
   /** The memory of this host in bytes. */
   readonly memoryBytes?: number;
   /** Wall time, in milliseconds. */

@@ -23,7 +23,13 @@ export function findMemberOnHost({ host, members }: ClusterEvidence): MemberEvid
     // Without an answer there is no member list. The evidence then has only the endpoints that were asked.
     members.filter(({ id, clientUrls }) => id === undefined && sharesUrl(clientUrls, etcd.clientUrls)),
     members.filter(({ name }) => name !== '' && name === etcd.name),
-    host?.isSource === true ? members : [],
+    // The only member of a cluster is on another host if this host's files have other peer URLs.
+    host?.isSource === true &&
+    (etcd.peerUrls.length === 0 ||
+      members[0]?.route === 'configured' ||
+      members.some(({ clientUrls }) => sharesUrl(clientUrls, etcd.clientUrls)))
+      ? members
+      : [],
   ];
   return candidates.find(({ length }) => length === 1)?.[0];
 }

@@ -143,6 +143,7 @@ export function clusterOf(
     clusterId,
     otherClusters: [],
     isUndecided: false,
+    knownFrom: ['cluster'],
     revisionConflict: [],
     membership: { known: true, value: 'listed' },
     members,

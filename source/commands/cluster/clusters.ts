@@ -3,9 +3,9 @@
 import { readFile } from 'node:fs/promises';
 import type { EtcdClient } from '../../client/api.js';
 import { EtcdError } from '../../client/errors.js';
+import type { ReadHost } from '../../cluster/host-report.js';
 import { contextsPath, readContexts } from '../../connect/contexts/contexts-file.js';
 import { noContexts, type SavedContexts } from '../../connect/contexts/saved-context.js';
-import { machineHostFiles } from '../../connect/discovery/host-files.js';
 import {
   type ConnectionFlagName,
   type Environment,
@@ -24,6 +24,7 @@ import { clusterName } from '../shared/cluster-name.js';
 import type { CommandIo } from '../shared/command.js';
 import { fullCommandFlags } from '../shared/command-flags.js';
 import { openClient } from '../shared/connection.js';
+import { addHostKnowledge, openHost } from '../shared/host-knowledge.js';
 import { acceptsConnections, askLoopback } from '../shared/reachability.js';
 
 /** The cluster that a session started with, and everything needed to return to it. */
@@ -32,7 +33,7 @@ export interface StartedCluster {
   readonly source: string;
   readonly options: ConnectOptions;
   readonly commandFlags: CommandFlags;
-  readonly readHost?: Resolved['readHost'];
+  readonly readHost?: ReadHost;
   readonly registryRoot?: Resolved['registryRoot'];
   readonly ownMembers?: OwnMembers;
   readonly file?: OpenedCluster['file'];
@@ -57,7 +58,7 @@ export function createClusters(started: StartedCluster, flags: GivenFlags, io: C
       env,
       contextName,
       nowMs: io.now(),
-      openHost: () => machineHostFiles(io.env['ETCDSCOPE_ROOT'] || '/'),
+      openHost: () => openHost(io),
       readContexts: () => (contextName === undefined ? Promise.resolve(noContexts) : readContexts(path)),
       askLoopback,
       acceptsConnections,
@@ -72,7 +73,7 @@ export function createClusters(started: StartedCluster, flags: GivenFlags, io: C
       }
       const resolved =
         id === hostId ? await resolveHost() : await resolveCluster(id.slice(contextId('').length), io.env);
-      const options = await parseConnection({
+      const parsed = await parseConnection({
         flags: keptFlags,
         env: resolved.env,
         ground: resolved.ground,
@@ -81,7 +82,8 @@ export function createClusters(started: StartedCluster, flags: GivenFlags, io: C
         nowMs: io.now(),
         askPassword,
       });
-      const { source, notes, readHost, registryRoot } = resolved;
+      const { options, readHost } = addHostKnowledge(resolved, parsed, io);
+      const { source, notes, registryRoot } = resolved;
       const contextName = resolved.contextName ?? clusterName(options.endpoints[0] ?? '');
       const { env, ground } = resolved;
       const commandFlags = fullCommandFlags({ flags: keptFlags, shell: io.env, env, ground });

@@ -6,9 +6,9 @@ import type { FileContents } from '../../../node-core/offline/file-contents.js';
 import type { EtcdClient } from '../../client/api.js';
 import { checkOptions } from '../../client/check-options.js';
 import { systemEnvironment } from '../../client/environment.js';
+import type { ReadHost } from '../../cluster/host-report.js';
 import { ConnectionError } from '../../connect/connection-error.js';
 import { contextsPath, readContexts } from '../../connect/contexts/contexts-file.js';
-import { machineHostFiles } from '../../connect/discovery/host-files.js';
 import { type ConnectOptions, localConnection } from '../../connect/options.js';
 import { checkConnectionFlags, parseConnection } from '../../connect/parse-connection.js';
 import { type Resolved, resolveConnection } from '../../connect/resolve-connection.js';
@@ -20,6 +20,7 @@ import { clusterName } from './cluster-name.js';
 import { type CommandIo, type Invocation, UsageError } from './command.js';
 import { commandFlagsOf } from './command-flags.js';
 import { fileFlag } from './file-flag.js';
+import { addHostKnowledge, openHost } from './host-knowledge.js';
 import { parseOutputFormat } from './output/format.js';
 import { write } from './output/write.js';
 import { acceptsConnections, askLoopback } from './reachability.js';
@@ -37,7 +38,7 @@ export interface ConnectionTarget {
   /** Sentences about choices that the program made for the operator, such as the client certificate. */
   readonly notes: readonly string[];
   /** Reads what this host's files say about its etcd. */
-  readonly readHost?: Resolved['readHost'];
+  readonly readHost?: ReadHost;
   /** The `--etcd-prefix` of this host's API server, when it is set. */
   readonly registryRoot?: Resolved['registryRoot'];
   /** Set for a file that is shown in place of a cluster. */
@@ -142,9 +143,16 @@ async function resolveTarget(invocation: Invocation): Promise<ConnectionTarget> 
     askPassword: io.stdin.isTTY === true ? (user) => askPassword(user, io) : undefined,
   });
   const contextName = resolved.contextName ?? safeText(clusterName(options.endpoints[0] ?? ''));
-  const { source, notes, readHost, registryRoot, env, ground } = resolved;
+  const { source, notes, registryRoot, env, ground } = resolved;
   const commandFlags = commandFlagsOf({ flags, shell: io.env, env, ground });
-  return { contextName, source, options, commandFlags, notes, readHost, registryRoot };
+  return {
+    contextName,
+    source,
+    commandFlags,
+    notes,
+    registryRoot,
+    ...addHostKnowledge(resolved, options, io),
+  };
 }
 
 function resolveInvocation({ flags, io }: Invocation): Promise<Resolved> {
@@ -154,7 +162,7 @@ function resolveInvocation({ flags, io }: Invocation): Promise<Resolved> {
     env: io.env,
     contextName: typeof context === 'string' ? context : undefined,
     nowMs: io.now(),
-    openHost: () => machineHostFiles(io.env['ETCDSCOPE_ROOT'] || '/'),
+    openHost: () => openHost(io),
     readContexts: () => readContexts(contextsPath(io.env, userHome())),
     askLoopback,
     acceptsConnections,

@@ -1,0 +1,50 @@
+/** Lets a connection fall back on what this host's data directory and earlier runs know about the cluster. */
+
+import type { ReadHost } from '../../cluster/host-report.js';
+import { machineHostFiles } from '../../connect/discovery/host-files.js';
+import type { ConnectOptions } from '../../connect/options.js';
+import type { Resolved } from '../../connect/resolve-connection.js';
+import type { HostEtcd } from '../../installation/installation.js';
+import type { KnownMembers } from '../../installation/known-members.js';
+import type { CommandIo } from './command.js';
+
+type HostIo = Pick<CommandIo, 'env' | 'now'>;
+
+export function addHostKnowledge(
+  { readHost, ownMember }: Resolved,
+  options: ConnectOptions,
+  io: HostIo,
+): { readonly options: ConnectOptions; readonly readHost: ReadHost } {
+  return {
+    options: { ...options, readKnownMembers: ownMember && createMemberReader(ownMember, options, io) },
+    readHost: async () => ({
+      ...(await readHost()),
+      readStored: async (etcd) => (await loadHostKnowledge()).readHostData(openHost(io), etcd),
+    }),
+  };
+}
+
+export const openHost = ({ env }: HostIo) => machineHostFiles(env['ETCDSCOPE_ROOT'] || '/');
+
+/** The readers of etcd's files are loaded only when this host's member does not serve. */
+const loadHostKnowledge = () => import('../../local-evidence/known-members.js');
+
+const knownMembersAgeMaxMs = 60_000;
+
+/** The client and each probe of the cluster ask for the members, and share one reading of the files. */
+function createMemberReader(
+  etcd: HostEtcd,
+  { user, endpoints }: ConnectOptions,
+  io: HostIo,
+): () => Promise<KnownMembers> {
+  const canGuess = user === undefined || endpoints.every((url) => url.startsWith('https:'));
+  const read = async () =>
+    (await loadHostKnowledge()).readKnownMembers({ host: openHost(io), etcd, environment: io.env, canGuess });
+  let latest: { readonly atMs: number; readonly members: Promise<KnownMembers> } | undefined;
+  return () => {
+    if (latest === undefined || io.now() - latest.atMs > knownMembersAgeMaxMs) {
+      latest = { atMs: io.now(), members: read() };
+    }
+    return latest.members;
+  };
+}

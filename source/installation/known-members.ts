@@ -1,0 +1,53 @@
+/** The members of a cluster as this host knows them, without asking any of them. */
+
+export interface KnownMember {
+  /** Undefined when the source has only addresses. */
+  readonly id: bigint | undefined;
+  /** Empty when it is not known. */
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+  readonly clientUrls: readonly string[];
+  readonly isLearner: boolean;
+}
+
+export interface StoredMember extends KnownMember {
+  readonly id: bigint;
+}
+
+/** The cluster in a member's data directory. Its texts are hostile. */
+export interface StoredCluster {
+  /** The ids are undefined when the log cannot be read, because the database does not hold them. */
+  readonly clusterId: bigint | undefined;
+  readonly memberId: bigint | undefined;
+  /** Empty for a member that has not heard from its cluster yet. */
+  readonly members: readonly StoredMember[];
+  /** The newest revision in the database; the log may have later ones. Undefined when it cannot be read. */
+  readonly revision?: number | undefined;
+}
+
+/**
+ * A source of members: the member list of a running member, this host's data directory, `--initial-cluster`,
+ * `--etcd-servers`, or an earlier run of this program. Only `cluster` and `data` are sure to name all of them.
+ */
+export type MemberSource = 'cluster' | 'data' | 'configuration' | 'api-server' | 'memory';
+
+export interface KnownMembers {
+  /** A member without a known client URL has a guessed one. */
+  readonly members: readonly KnownMember[];
+  readonly sources: readonly MemberSource[];
+  /** Client URLs of other members from all sources, also from those that the data directory overrules. */
+  readonly clientUrls: readonly string[];
+  /** Decides whether a cluster that answers at one of `clientUrls` is the one of this host. */
+  recognize(cluster: RespondingCluster): Recognition;
+}
+
+export interface RespondingCluster {
+  readonly endpoint: string;
+  readonly clusterId: bigint;
+  readonly revision: number;
+  /** The peer URLs in its member list. */
+  readonly peerUrls: readonly string[];
+}
+
+/** `breakaway`: a few of the known members run a new cluster that lacks the data of the old one. */
+export type Recognition = 'own' | 'breakaway' | 'unrelated';
