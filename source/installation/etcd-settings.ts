@@ -5,7 +5,7 @@ import { type HostEtcd, hiddenSetting } from './installation.js';
 /** The settings with which a member has to be started, worked out from those of another member. */
 
 /** Names of etcd's flags, without dashes, with their values. */
-type Setting = readonly [name: string, value: string];
+export type Setting = readonly [name: string, value: string];
 
 export interface MemberAddress {
   readonly name: string;
@@ -59,7 +59,7 @@ export function listHiddenSettings(like: HostEtcd | undefined): readonly string[
 
 /** Flags that differ from member to member, or count only once. */
 const ownFlags =
-  /^(?:name|data-dir|wal-dir|config-file|initial-.*|discovery.*|force-new-cluster.*|(?:listen|advertise)-(?:peer|client)-urls)$/u;
+  /^(?:name|data-dir|wal-dir|config-file|initial-.*|discovery.*|force-new-cluster.*|(?:listen|advertise)-.*urls)$/u;
 
 /** The start of a path that the operator has to replace. */
 export const placeholder = '/PATH/TO/';

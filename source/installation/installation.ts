@@ -3,16 +3,35 @@ import { shellWord } from '../../node-core/ports/shell-word.js';
 /** The way in which etcd was installed on a host. It decides which commands manage etcd there. */
 export type Installation =
   /** A static pod next to the API server, set up by kubeadm or by something else. */
-  | { readonly kind: 'kubeadm' | 'static-pod'; readonly manifest: string }
-  | { readonly kind: 'k3s' }
-  | { readonly kind: 'rke2'; readonly dataDirectory: string }
+  | {
+      readonly kind: 'kubeadm' | 'static-pod';
+      readonly manifest: string;
+      /** True for kubeadm's external etcd, whose members `kubeadm join` does not add. */
+      readonly isExternal?: boolean;
+    }
+  | { readonly kind: 'k3s'; readonly dataDirectory?: string; readonly server?: RancherServer }
+  | { readonly kind: 'rke2'; readonly dataDirectory: string; readonly server?: RancherServer }
   | { readonly kind: 'rke1' }
   | { readonly kind: 'openshift' }
-  | { readonly kind: 'k0s' }
-  | { readonly kind: 'kops' }
+  | { readonly kind: 'k0s'; readonly unitFlags?: readonly UnitFlag[] }
+  | { readonly kind: 'kops'; readonly backupStore?: string | undefined }
   | { readonly kind: 'talos' }
   /** A service of systemd; `unit` is its name without `.service`. */
   | { readonly kind: 'service'; readonly unit: string };
+
+/** A flag of a distribution's unit, without dashes. The value is `hiddenSetting` if it may be a secret. */
+export type UnitFlag = readonly [name: string, value: string];
+
+/** The configuration of a k3s or RKE2 server. */
+export interface RancherServer {
+  /** The name of its unit, without `.service`. */
+  readonly unit: string;
+  readonly configFile: string;
+  /** The configuration files that set `server`. */
+  readonly filesWithServer: readonly string[];
+  /** The flags that the unit sets as arguments or variables, and that a command in a shell therefore lacks. */
+  readonly unitFlags: readonly UnitFlag[];
+}
 
 /** The etcd member that runs on a host, as the host's files describe it. */
 export interface HostEtcd {

@@ -97,7 +97,7 @@ test('kubeadm, k3s and RKE2 add the member themselves when the host joins', () =
   const lost = silentMember(3);
   const installations = [
     [{ kind: 'kubeadm', manifest: '/etc/kubernetes/manifests/etcd.yaml' }, /kubeadm token create/u],
-    [{ kind: 'k3s' }, /server --server https:\/\/10\.0\.0\.241:6443/u],
+    [{ kind: 'k3s' }, /server: https:\/\/10\.0\.0\.241:6443/u],
     [{ kind: 'rke2', dataDirectory: '/var/lib/rancher/rke2' }, /server: https:\/\/10\.0\.0\.241:9345/u],
   ] as const;
   for (const [installation, join] of installations) {

@@ -1,19 +1,28 @@
+import type { RancherServer, UnitFlag } from '../../installation/installation.js';
 import { readNamedText } from '../pem-files.js';
 import { parseEnvironmentFile } from './environment-file.js';
 import { type HostFiles, listNames } from './host-files.js';
 import { ignoreMissing } from './optional-files.js';
 import { readYamlFile } from './settings.js';
-import type { Variables } from './shell-words.js';
+import { baseName, type Variables } from './shell-words.js';
 import { findService } from './system-service.js';
+import { selectUnitFlags } from './unit-flags.js';
 import type { YamlValue } from './yaml/yaml-value.js';
 
 /** The flags of k3s or RKE2, from its unit, its configuration files and its variables. */
 export class RancherFlags {
+  readonly server: RancherServer;
   readonly #values: ReadonlyMap<string, readonly string[]>;
   readonly #variables: Variables;
   readonly #prefix: string;
 
-  constructor(values: ReadonlyMap<string, readonly string[]>, variables: Variables, name: string) {
+  constructor(
+    values: ReadonlyMap<string, readonly string[]>,
+    variables: Variables,
+    name: string,
+    server: RancherServer,
+  ) {
+    this.server = server;
     this.#values = values;
     this.#variables = variables;
     this.#prefix = `${name.toUpperCase()}_`;
@@ -42,11 +51,34 @@ export async function readRancherFlags(host: HostFiles, name: 'k3s' | 'rke2'): P
     `/etc/rancher/${name}/config.yaml`;
   const names = (await listNames(host, `${path}.d`)).filter((each) => /\.ya?ml$/u.test(each));
   const values = new Map<string, readonly string[]>();
+  const filesWithServer: string[] = [];
   for (const file of [path, ...names.map((each) => `${path}.d/${each}`)]) {
-    mergeFile(values, await ignoreMissing(readYamlFile(host, { value: file, source: name })));
+    const content = await ignoreMissing(readYamlFile(host, { value: file, source: name }));
+    mergeFile(values, content);
+    if (content instanceof Map && content.has('server')) {
+      filesWithServer.push(file);
+    }
   }
-  // Flags on the command line override those in files.
-  return new RancherFlags(new Map([...values, ...typed]), variables, name);
+  // Flags on the command line override those in files, and both override variables.
+  const merged = new Map([...values, ...typed]);
+  const usualUnit = name === 'k3s' ? name : 'rke2-server';
+  return new RancherFlags(merged, variables, name, {
+    unit: service === undefined ? usualUnit : baseName(service.path).replace(/\.service$/u, ''),
+    configFile: path,
+    filesWithServer,
+    unitFlags: selectUnitFlags([
+      ...[...typed].flatMap(([flag, each]) => each.map((value) => [flag, value] as const)),
+      ...listVariableFlags(variables, name).filter(([flag]) => !merged.has(flag)),
+    ]),
+  });
+}
+
+function listVariableFlags(variables: Variables, name: string): readonly UnitFlag[] {
+  const flags = { CONFIG_FILE: 'config', DATA_DIR: 'data-dir', NODE_NAME: 'node-name' };
+  return Object.entries(flags).flatMap(([variable, flag]) => {
+    const value = variables.get(`${name.toUpperCase()}_${variable}`);
+    return value ? [[flag, value] as const] : [];
+  });
 }
 
 /** Reads the variables from their usual files on a host without systemd, such as one with OpenRC. */

@@ -3,41 +3,40 @@
  * or be broken by it.
  */
 
-import type { MemberAddress } from '../etcd-settings.js';
 import type { HostEtcd, Installation } from '../installation.js';
+import { describeK0sRecovery } from './k0s.js';
+import { describeKopsRecovery } from './kops.js';
+import { describeOpenShiftRecovery } from './openshift.js';
+import { describeRancherRecovery } from './rancher.js';
+import { describeRke1Recovery } from './rke1.js';
+import type { LostQuorum, Procedure } from './script.js';
+import { describeTalosRecovery } from './talos.js';
 
-export interface ProcedureStep {
-  /** Begins with the place, such as `Here: ` or `On the host of m2: `. Has no final colon. */
-  readonly text: string;
-  /** Commands and `#` comments, as safe text. They can be copied as they stand. */
-  readonly lines: readonly string[];
-}
-
-export interface Procedure {
-  readonly title: string;
-  /** The name and the address of the manual's page that the steps come from. */
-  readonly manual: string;
-  readonly steps: readonly ProcedureStep[];
-}
-
-export interface LostQuorum {
-  /** The member whose data the cluster continues with. */
-  readonly survivor: MemberAddress;
-  readonly isSurvivorHere: boolean;
-  readonly others: readonly MemberAddress[];
-}
+export type { LostQuorum, Procedure, ProcedureStep } from './script.js';
 
 /** True when a distribution creates, starts and restores the members, so that their files must be left to it. */
 export const isManagedByDistribution = ({ kind }: Installation): boolean =>
   kind !== 'kubeadm' && kind !== 'static-pod' && kind !== 'service';
 
 /** Undefined unless a distribution manages etcd: `etcdscope rescue` does the work there. */
-export function findRecoveryProcedure({ installation }: HostEtcd, _lost: LostQuorum): Procedure | undefined {
-  return isManagedByDistribution(installation)
-    ? {
-        title: `Follow the manual of ${installation.kind}`,
-        manual: 'its page about disaster recovery',
-        steps: [],
-      }
-    : undefined;
+export function findRecoveryProcedure({ installation }: HostEtcd, lost: LostQuorum): Procedure | undefined {
+  switch (installation.kind) {
+    case 'k3s':
+    case 'rke2':
+      return describeRancherRecovery(installation, lost);
+    case 'k0s':
+      return describeK0sRecovery(installation, lost);
+    case 'talos':
+      return describeTalosRecovery(lost);
+    case 'openshift':
+      return describeOpenShiftRecovery(lost);
+    case 'rke1':
+      return describeRke1Recovery(lost);
+    case 'kops':
+      return describeKopsRecovery(installation.backupStore, lost);
+    case 'kubeadm':
+    case 'static-pod':
+    case 'service':
+      return undefined;
+  }
 }

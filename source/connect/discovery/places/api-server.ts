@@ -50,7 +50,7 @@ async function findKopsMember(
   const isKops = manager !== undefined || /^(\/etc)?\/srv\/kubernetes\//u.test(authority ?? '');
   return isKops
     ? {
-        installation: { kind: 'kops' },
+        installation: { kind: 'kops', backupStore: manager?.settings.get('backup-store') },
         name: undefined,
         peerUrls: [],
         clientUrls: endpoints,

@@ -6,9 +6,10 @@ import { createRemoteSighting, createSighting, listPairsNextTo, splitUrls } from
 import type { HostFiles } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
 import { ignoreMissing } from '../optional-files.js';
-import { flattenScalars, readYamlFile, type Settings } from '../settings.js';
+import { flattenScalars, readYamlFile, type Settings, settingsFromArguments } from '../settings.js';
 import type { Place, Sighting } from '../sighting.js';
 import { findService } from '../system-service.js';
+import { selectUnitFlags } from '../unit-flags.js';
 import { findYamlValue, itemsOf, textOf, type YamlValue } from '../yaml/yaml-value.js';
 
 const source = 'k0s';
@@ -39,7 +40,10 @@ async function look(host: HostFiles): Promise<Sighting | undefined> {
   return createSighting(await readSettings(host, directory, storage), {
     source,
     evidence: `k0s certificates in ${directory}/pki`,
-    installation: { kind: 'k0s' },
+    installation: {
+      kind: 'k0s',
+      unitFlags: selectUnitFlags([...settingsFromArguments(service?.args ?? [])]),
+    },
     hostPath: sameOnHost,
     clients: listPairsNextTo(`${directory}/pki/ca.crt`, ['apiserver-etcd-client']),
   });

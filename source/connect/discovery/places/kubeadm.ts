@@ -4,6 +4,7 @@ import { clientRenewal, type Installation } from '../../../installation/installa
 import { parking } from '../../../installation/service-control.js';
 import { ConnectionError } from '../../connection-error.js';
 import { createSighting, listPairsNextTo } from '../etcd-server.js';
+import { isExternalEtcd } from '../external-etcd.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { ignoreUnreadable } from '../optional-files.js';
 import { withConfigurationFile } from '../settings.js';
@@ -75,7 +76,11 @@ async function createPodSighting(host: HostFiles, pod: StaticPod, manifest: stri
   const settings = await withConfigurationFile(pod.settings, host, source, hostPath);
   const certificate = settings.get('cert-file');
   const isKubeadm = manifest.endsWith('/etcd.yaml');
-  const installation: Installation = { kind: isKubeadm ? 'kubeadm' : 'static-pod', manifest };
+  const installation: Installation = {
+    kind: isKubeadm ? 'kubeadm' : 'static-pod',
+    manifest,
+    ...(isKubeadm && (await isExternalEtcd(host, settings)) && { isExternal: true }),
+  };
   return createSighting(settings, {
     source: isKubeadm ? source : 'static pod',
     evidence: `${isKubeadm ? 'kubeadm' : 'static pod'} manifest ${path}`,

@@ -1,5 +1,6 @@
 /** Finds the etcd of k3s and RKE2. */
 
+import type { RancherServer } from '../../../installation/installation.js';
 import { ConnectionError } from '../../connection-error.js';
 import { createRemoteSighting, createSighting, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
@@ -46,7 +47,14 @@ async function look(source: Distribution, host: HostFiles): Promise<Sighting | u
   const configured = settingsFromConfiguration(configuration ?? null);
   // A full disk leaves an empty file.
   if (configured.has('listen-client-urls')) {
-    return createMemberSighting(source, dataDirectory, configured, `configuration ${path}`, false);
+    return createMemberSighting(
+      source,
+      dataDirectory,
+      flags.server,
+      configured,
+      `configuration ${path}`,
+      false,
+    );
   }
   if (await host.exists(`${directory}/db/state.db`)) {
     throw new ConnectionError(
@@ -60,18 +68,25 @@ async function look(source: Distribution, host: HostFiles): Promise<Sighting | u
     ...settingsFromArguments(flags.listValues('etcd-arg').map((flag) => `--${flag}`)),
   ]);
   return (await host.exists(`${certificates}/client.crt`))
-    ? createMemberSighting(source, dataDirectory, settings, `certificates in ${certificates}`, true)
+    ? createMemberSighting(
+        source,
+        dataDirectory,
+        flags.server,
+        settings,
+        `certificates in ${certificates}`,
+        true,
+      )
     : undefined;
 }
 
 function createMemberSighting(
   source: Distribution,
   dataDirectory: string,
+  server: RancherServer,
   settings: Settings,
   what: string,
   isGuess: boolean,
 ): Sighting {
-  const name = nameOf(source);
   const certificates = `${dataDirectory}/server/tls/etcd`;
   const client: ClientPair = {
     name: 'client',
@@ -81,7 +96,7 @@ function createMemberSighting(
   return createSighting(settings, {
     source,
     evidence: `${source} ${what}`,
-    installation: name === 'k3s' ? { kind: name } : { kind: name, dataDirectory },
+    installation: { kind: nameOf(source), dataDirectory, server },
     hostPath: sameOnHost,
     clients: [client],
     isGuess,
