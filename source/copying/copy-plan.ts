@@ -10,22 +10,7 @@ import { keyText, safeText } from '../presentation/safe-text.js';
 import { describeMissingMembers, findAnsweringMembers } from '../triage/answering-members.js';
 import type { ClusterEvidence } from '../triage/evidence.js';
 import { markName } from './copy-mark.js';
-
-/** The keys that the target has below its prefix. */
-export type TargetState =
-  | { readonly kind: 'empty' }
-  /** An earlier copy from the same source was cut off. `foreign` is a key that somebody else has written since. */
-  | { readonly kind: 'begun'; readonly revision: number; readonly foreign: ByteString | undefined }
-  /** A copy of other keys was cut off. */
-  | { readonly kind: 'other-copy' }
-  | {
-      readonly kind: 'filled';
-      readonly equal: number;
-      readonly otherValue: number;
-      readonly onlyOnTarget: number;
-      /** One of those that differ. */
-      readonly example: ByteString | undefined;
-    };
+import type { TargetState } from './target-state.js';
 
 export interface CopyFacts {
   /** One look at the target. */
@@ -43,7 +28,6 @@ export interface CopyFacts {
   /** True when an API server keeps its objects there. */
   readonly isKubernetes: boolean;
   readonly target: TargetState;
-  readonly targetKeys: number;
   /** Why this user may not write there. Safe text. */
   readonly writeLimit: string | undefined;
   readonly isOnce: boolean;
@@ -57,7 +41,7 @@ export function planCopy(facts: CopyFacts, copy: CopyStep['copy']): PlanResult {
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
   }
-  if (keys === 0 && facts.target.kind === 'empty' && facts.isOnce) {
+  if (keys === 0 && isEmpty(facts.target) && facts.isOnce) {
     return { kind: 'needless', reason: `there are no keys below ${nameOf(facts.sourcePrefix)}` };
   }
   const confirmation = confirmationFor(targetName, evidence);
@@ -73,13 +57,13 @@ export function planCopy(facts: CopyFacts, copy: CopyStep['copy']): PlanResult {
         ...checkWrite(evidence, false),
         passCheck('source and target are two clusters'),
         ...(facts.writeLimit === undefined ? [] : [failCheck(facts.writeLimit)]),
-        checkTarget(facts),
+        ...checkTarget(facts),
         ...findAnsweringMembers(evidence).map((answer) =>
           checkQuotaRoom(answer, estimateGrowth(facts), roomLimits),
         ),
         ...(facts.isKubernetes ? kubernetesCautions : []),
       ],
-      undo: `Delete the keys below ${nameOf(facts.targetPrefix)} on ${confirmation}. The source is only read.`,
+      undo: `${describeUndo(facts, confirmation)} The source is only read.`,
       confirmation,
       clusterId: evidence.clusterId,
       steps: [
@@ -109,32 +93,44 @@ function describeSource({ sourceName, sourcePrefix, keys, bytes, revision }: Cop
   return `${safeText(sourceName)} has ${formatCount(keys, 'key')}${sourcePrefix === '' ? '' : ` below ${nameOf(sourcePrefix)}`}, about ${byteSize(bytes)}, at revision ${formatNumber(revision)}.`;
 }
 
-function describeTarget({ target, targetKeys, targetPrefix }: CopyFacts, name: string): string {
+const countKeys = ({ equal, otherValue, onlyOnTarget }: TargetState): number =>
+  equal + otherValue + onlyOnTarget;
+
+const isEmpty = (target: TargetState): boolean => countKeys(target) === 0 && target.earlier === undefined;
+
+function describeTarget({ target, targetPrefix }: CopyFacts, name: string): string {
+  const { equal, otherValue, onlyOnTarget, earlier } = target;
   const where = targetPrefix === '' ? name : `${name} below ${nameOf(targetPrefix)}`;
-  switch (target.kind) {
-    case 'empty':
-      return `There are no keys on ${where}.`;
-    case 'begun':
-      return `On ${where} are ${formatCount(targetKeys, 'key')} of this copy, as of revision ${formatNumber(target.revision)} of the source. It goes on from there.`;
-    case 'other-copy':
-      return `On ${where} are ${formatCount(targetKeys, 'key')}, and the mark of another copy.`;
-    case 'filled':
-      return `On ${where} are ${formatCount(targetKeys, 'key')}: ${formatNumber(target.equal)} equal, ${formatNumber(target.otherValue)} with another value, ${formatNumber(target.onlyOnTarget)} that the source does not have.`;
+  if (isEmpty(target)) {
+    return `There are no keys on ${where}.`;
   }
+  const counts = `On ${where} are ${formatCount(countKeys(target), 'key')}: ${formatNumber(equal)} equal, ${formatNumber(otherValue)} with another value, ${formatNumber(onlyOnTarget)} that the source does not have.`;
+  if (earlier === undefined) {
+    return counts;
+  }
+  return earlier.isOfSource
+    ? `${counts} An earlier copy ended at revision ${formatNumber(earlier.revision)} of the source.`
+    : `${counts} The mark of another copy is there.`;
 }
 
-function describeEffects(facts: CopyFacts): readonly string[] {
-  const { isOnce, replaces, target, targetPrefix, operationsMax } = facts;
+function describeUndo({ target, targetPrefix }: CopyFacts, name: string): string {
+  return isEmpty(target)
+    ? `Delete the keys below ${nameOf(targetPrefix)} on ${name}.`
+    : `Replaced and deleted keys stay in the history of ${name} until it is compacted; save a snapshot of it first.`;
+}
+
+function describeEffects({ isOnce, target, targetPrefix, operationsMax }: CopyFacts): readonly string[] {
+  const { equal, otherValue, onlyOnTarget } = target;
   return [
     `Missing keys are written as of one revision, up to ${operationsMax - 1} in a transaction.`,
-    ...(replaces
-      ? [
-          'REPLACES keys of the target that have another value on the source,',
-          'and DELETES those that the source does not have.',
-        ]
+    ...(otherValue > 0
+      ? [`REPLACES ${formatCount(otherValue, 'key')} of the target with the value of the source.`]
       : []),
-    ...(!replaces && target.kind === 'filled' ? ['Keys that are equal stay as they are.'] : []),
-    ...(isOnce ? [] : ['Later changes of the source follow, until you press control-C.']),
+    ...(onlyOnTarget > 0
+      ? [`DELETES ${formatCount(onlyOnTarget, 'key')} of the target that the source does not have.`]
+      : []),
+    ...(equal > 0 ? ['Keys that are equal stay as they are.'] : []),
+    ...(isOnce ? [] : ['Later changes and deletions of the source follow, until you press control-C.']),
     'At the end both sides are compared, key by key.',
     'Not copied: history, revisions, users, roles and leases.',
     'A key with a lease stays on the target until it is deleted.',
@@ -142,28 +138,58 @@ function describeEffects(facts: CopyFacts): readonly string[] {
   ];
 }
 
-function checkTarget({ target, replaces }: CopyFacts): PlanCheck {
-  switch (target.kind) {
-    case 'empty':
-      return passCheck('the target has no keys there');
-    case 'begun':
-      if (target.foreign === undefined) {
-        return passCheck('nobody else has written there since the copy began');
-      }
-      return refuseOr(
-        replaces,
-        `somebody else has written ${keyText(toBytes(target.foreign))} on the target since`,
-      );
-    case 'other-copy':
-      return refuseOr(replaces, 'another copy into this prefix is not finished');
-    case 'filled':
-      return target.example === undefined
-        ? passCheck('the keys of the target are equal to those of the source')
-        : refuseOr(
-            replaces,
-            `${formatCount(target.otherValue + target.onlyOnTarget, 'key')} of the target would be lost, such as ${keyText(toBytes(target.example))}`,
-          );
+function checkTarget(facts: CopyFacts): readonly PlanCheck[] {
+  const { target, replaces } = facts;
+  const { earlier, example, lost } = target;
+  const accident = findAccident(facts);
+  if (accident !== undefined) {
+    return [failCheck(accident)];
   }
+  const obstacles: string[] = [];
+  if (earlier?.isOfSource === false) {
+    obstacles.push('another copy into this prefix is not finished');
+  } else if (earlier?.foreign !== undefined) {
+    obstacles.push(`somebody else has written ${keyText(toBytes(earlier.foreign))} on the target since`);
+  }
+  if (example !== undefined) {
+    const doubt =
+      earlier?.isOfSource === true
+        ? ', and the history of the source does not show why (it was compacted or restored)'
+        : '';
+    obstacles.push(
+      `${formatCount(lost, 'key')} of the target would be lost, such as ${keyText(toBytes(example))}${doubt}`,
+    );
+  }
+  return obstacles.length > 0
+    ? obstacles.map((text) => refuseOr(replaces, text))
+    : [passCheck(describeSafety(target))];
+}
+
+function describeSafety(target: TargetState): string {
+  if (target.earlier !== undefined) {
+    return 'nobody else has written there, and the source has made every change since the earlier copy';
+  }
+  return isEmpty(target)
+    ? 'the target has no keys there'
+    : 'the keys of the target are equal to those of the source';
+}
+
+/**
+ * Finds signs that the source has lost data, so that the target may have the only copy. `--replace` does not override
+ * them, because an interrupted command is run again with the flags that it had.
+ */
+function findAccident({ target, keys, revision, sourcePrefix, targetPrefix }: CopyFacts): string | undefined {
+  const { earlier, lost } = target;
+  const advice = `the target may have the only copy, so save a snapshot of it. To overwrite it all the same, delete its key ${keyText(toBytes(targetPrefix + markName))} and add --replace`;
+  if (earlier?.isOfSource === true && revision < earlier.revision) {
+    return `the source went back from revision ${formatNumber(earlier.revision)} to ${formatNumber(revision)}, so it has lost data or was restored: ${advice}`;
+  }
+  if (keys === 0 && lost > 0) {
+    return `the source has no keys${sourcePrefix === '' ? '' : ` below ${nameOf(sourcePrefix)}`}, and the copy would only delete ${formatCount(lost, 'key')} of the target: check the source and the prefix`;
+  }
+  return earlier?.wasComplete === true && lost > countKeys(target) / 2
+    ? `the source lacks ${formatNumber(lost)} of the ${formatCount(countKeys(target), 'value')} that an earlier copy left, and its history does not show why: ${advice}`
+    : undefined;
 }
 
 const refuseOr = (isAllowed: boolean, text: string): PlanCheck =>
@@ -175,9 +201,8 @@ const refuseOr = (isAllowed: boolean, text: string): PlanCheck =>
 const storedShare = 1.5;
 const storedPerKey = 100;
 
-function estimateGrowth({ keys, bytes, target, targetKeys }: CopyFacts): number {
-  const replaced = target.kind === 'filled' ? target.otherValue : 0;
-  const missing = Math.min(keys, Math.max(0, keys - targetKeys) + replaced);
+function estimateGrowth({ keys, bytes, target }: CopyFacts): number {
+  const missing = Math.max(0, keys - target.equal);
   return keys === 0 ? 0 : (missing / keys) * (bytes + keys * storedPerKey) * storedShare;
 }
 

@@ -30,6 +30,8 @@ export class FollowedChanges {
   #wake = (): void => undefined;
   /** Why no changes arrive now. Undefined while the watch is up. */
   obstacle: string | undefined;
+  /** How often the watch was created. The source may have been replaced in between. */
+  connections = 0;
 
   constructor(side: WatchedSide, revision: number) {
     this.#side = side;
@@ -104,6 +106,7 @@ export class FollowedChanges {
     switch (message.kind) {
       case 'created':
         this.obstacle = undefined;
+        this.connections += 1;
         break;
       case 'events':
         for (const event of message.events) {

@@ -10,12 +10,15 @@ import { type CopyMark, markName, parseMark } from './copy-mark.js';
 import { type CopySide, NamesAt, rangeOf, readRevision } from './copy-side.js';
 import { FollowedChanges } from './followed-changes.js';
 import { Patience } from './patience.js';
+import { canFollow, readPosition, type SourcePosition } from './source-position.js';
 import { CopyFailure, type KeyWrite, TargetWriter } from './target-writer.js';
 
 export interface CopyWish {
   readonly source: CopySide;
   readonly target: CopySide;
   readonly sourceClusterId: bigint;
+  /** The source as the plan saw it. */
+  readonly position: SourcePosition;
   /** Operations in a transaction, with that of the mark. The target's `--max-txn-ops` limits them. */
   readonly operationsMax: number;
   /** True to end as soon as all is copied, in place of following the source. */
@@ -62,6 +65,8 @@ const roundsMax = 20;
 /** While nothing changes below the prefix, the mark follows the source this often, so that history stays readable. */
 const idleMarkMs = 60_000;
 const waitMs = 500;
+/** The status may come from a member that lags behind, so one position that does not fit proves nothing. */
+const positionReadsMax = 4;
 
 /** Copies the keys of a prefix to another cluster, follows the changes, and compares both sides at the end. */
 export class KeyCopy {
@@ -70,6 +75,7 @@ export class KeyCopy {
   readonly #stop: AbortSignal;
   readonly #patience: Patience;
   #writer: TargetWriter;
+  #position: SourcePosition;
   /** The source's revision that the target has. */
   #revision = 0;
   /** See `CopyMark`. */
@@ -83,6 +89,7 @@ export class KeyCopy {
     this.#wish = wish;
     this.#ports = ports;
     this.#stop = stop;
+    this.#position = wish.position;
     const onWait = (reason: string): Promise<void> => ports.onPhase(`waiting for an answer: ${reason}`);
     this.#patience = new Patience({ ...ports, onWait, stop });
     this.#writer = this.#createWriter(0);
@@ -91,6 +98,7 @@ export class KeyCopy {
   /** Copies until `stop` is aborted. @throws CopyFailure, EtcdError */
   async run(): Promise<CopyResult> {
     const { source, target, isOnce, replaceUpTo } = this.#wish;
+    await this.#requireSameHistory();
     const mark = await this.#readMark();
     this.#begun = mark?.begun ?? (await this.#patience.call(() => readRevision(target)));
     if (mark === undefined || replaceUpTo > 0) {
@@ -117,6 +125,21 @@ export class KeyCopy {
     const again = this.#stop.aborted ? '; control-C again ends without it' : '';
     await this.#ports.onPhase(`comparing both sides${again}`);
     return this.#finish();
+  }
+
+  /** @param seen a revision that the source had @throws CopyFailure if the source has lost data or was restored */
+  async #requireSameHistory(seen = this.#revision): Promise<void> {
+    for (let read = 0; read < positionReadsMax; read += 1) {
+      const position = await this.#patience.call(() => readPosition(this.#wish.source));
+      if (position.revision >= seen && canFollow(this.#position, position)) {
+        this.#position = position;
+        return;
+      }
+      await this.#ports.pause(waitMs);
+    }
+    throw new CopyFailure(
+      'the source has lost data or was restored while the copy ran; the target stays as it is and may have the only copy, so save a snapshot of it',
+    );
   }
 
   /** True when it is no longer known which keys the source has deleted since the revision. */
@@ -163,8 +186,11 @@ export class KeyCopy {
     this.#deletions += writes.length - puts;
   }
 
-  /** Makes the target equal to one revision of the source. Writes only what differs. */
-  async #copyAll(mark?: CopyMark): Promise<void> {
+  /**
+   * Makes the target equal to one revision of the source. Writes only what differs.
+   * @param isPlanned true if the plan has counted what differs
+   */
+  async #copyAll(mark?: CopyMark, isPlanned = true): Promise<void> {
     let from = mark?.next ?? '';
     let revision = mark?.revision;
     // Keys before `from` may be of an earlier revision. Then all are compared again.
@@ -172,8 +198,10 @@ export class KeyCopy {
     for (let round = 0; round < roundsMax; round += 1) {
       const at = revision ?? (await this.#patience.call(() => readRevision(this.#wish.source)));
       const position = { next: from };
+      await this.#requireSameHistory(Math.max(at, this.#revision));
+      const canDelete = (isPlanned && round === 0) || this.#position.index !== undefined;
       try {
-        await this.#copyFrom(at, position);
+        await this.#copyFrom(at, position, canDelete);
         if (!isMixed) {
           this.#revision = at;
           this.#begun = 0;
@@ -198,7 +226,7 @@ export class KeyCopy {
   }
 
   /** @param position is moved behind each key that the target has */
-  async #copyFrom(revision: number, position: { next: ByteString }): Promise<void> {
+  async #copyFrom(revision: number, position: { next: ByteString }, canDelete: boolean): Promise<void> {
     const { target, operationsMax, replaceUpTo } = this.#wish;
     const startMs = this.#ports.nowMs();
     const { markRevision } = this.#writer;
@@ -227,6 +255,11 @@ export class KeyCopy {
       if (after !== undefined && !isOwn(after)) {
         throw new CopyFailure(
           `${keyText(toBytes(target.prefix + key))} on the target is not from this copy, and differs from the source; nothing of it was overwritten. --replace allows that`,
+        );
+      }
+      if (before === undefined && !canDelete) {
+        throw new CopyFailure(
+          `${keyText(toBytes(target.prefix + key))} is gone from the source, whose history is compacted and whose status cannot be read; run the same command again to see what would be deleted`,
         );
       }
       const size = key.length + (before?.value?.length ?? 0);
@@ -303,8 +336,13 @@ export class KeyCopy {
     const { source, target, operationsMax } = this.#wish;
     const followed = new FollowedChanges(source, this.#revision);
     let markedMs = this.#ports.nowMs();
+    let checkedConnections = 0;
     try {
       while (!this.#stop.aborted && !followed.isBroken) {
+        while (checkedConnections < followed.connections) {
+          checkedConnections = followed.connections;
+          await this.#requireSameHistory(followed.seen);
+        }
         const group = followed.take(operationsMax - 1, transactionBytesMax);
         if (group !== undefined) {
           const writes = [...group.changes].flatMap(([name, value]) =>
@@ -329,7 +367,7 @@ export class KeyCopy {
       await this.#ports.onPhase(
         'the source has compacted changes that were not read yet; comparing all keys',
       );
-      await this.#copyAll();
+      await this.#copyAll(undefined, false);
     }
   }
 
@@ -348,7 +386,8 @@ export class KeyCopy {
     const { source } = this.#wish;
     this.#isEnding = this.#stop.aborted;
     for (let round = 0; round < roundsMax; round += 1) {
-      const revision = await this.#patience.call(() => readRevision(source));
+      await this.#requireSameHistory();
+      const { revision } = this.#position;
       try {
         let compared = await this.#compare(revision);
         if (compared.late > 0) {

@@ -5,17 +5,18 @@ import { EtcdError } from '../client/errors.js';
 import { covers } from '../client/grants.js';
 import { addHostReport } from '../cluster/host-report.js';
 import { collectPlanEvidence, type PlanningPorts } from '../cluster/prepare-plan.js';
-import { hasSameValue, KeysDiff } from '../history/keys-diff.js';
 import { registryKey } from '../kube/registry-key.js';
 import { type PlanResult, refusePlan } from '../maintenance/plan.js';
 import { keyText, safeText } from '../presentation/safe-text.js';
 import { sampleUsage, surveyUsage } from '../search/usage.js';
 import { defaultSeparator } from '../tree/separator.js';
-import { type CopyMark, markName, parseMark } from './copy-mark.js';
-import { planCopy, type TargetState } from './copy-plan.js';
-import { type CopySide, NamesAt, rangeOf, readRevision } from './copy-side.js';
+import { markName } from './copy-mark.js';
+import { planCopy } from './copy-plan.js';
+import { type CopySide, rangeOf, readRevision } from './copy-side.js';
 import { describeCopyResult } from './describe-result.js';
 import { type CopyPorts, type CopyResult, KeyCopy } from './key-copy.js';
+import { readPosition } from './source-position.js';
+import { readTargetState } from './target-state.js';
 import { CopyFailure } from './target-writer.js';
 
 /** The cluster that is read, or the one that is written, with the operator's name for it. */
@@ -57,7 +58,8 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     );
   }
   const targetRevision = await readRevision(target);
-  const { state, count: targetKeys } = await readTarget(request, sourceClusterId, signal);
+  const position = await readPosition(source);
+  const state = await readTargetState({ ...source, clusterId: sourceClusterId }, target, signal);
   const replaceUpTo = replaces ? targetRevision : 0;
   const facts = {
     evidence,
@@ -71,13 +73,12 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     revision: header?.revision ?? 0,
     isKubernetes: await hasObjects(source, request.registryRoots, signal),
     target: state,
-    targetKeys,
     writeLimit: await findWriteLimit(target),
     isOnce,
     replaces,
     operationsMax,
   };
-  const wish = { source, target, sourceClusterId, operationsMax, isOnce, replaceUpTo };
+  const wish = { source, target, sourceClusterId, position, operationsMax, isOnce, replaceUpTo };
   return planCopy(facts, async (stop, onProgress) => {
     try {
       const result = await new KeyCopy(wish, { ...ports, onProgress }, stop).run();
@@ -104,66 +105,6 @@ async function haveSameRevisions(source: CopySide, target: CopySide): Promise<bo
   const before = await readRevision(source);
   const between = await readRevision(target);
   return before <= between && between <= (await readRevision(source));
-}
-
-async function readTarget(
-  { source, target }: CopyRequest,
-  sourceClusterId: bigint,
-  signal: AbortSignal,
-): Promise<{ readonly state: TargetState; readonly count: number }> {
-  const markKey = toBytes(target.prefix + markName);
-  const options = { signal };
-  const { kvs } = await target.client.kv.range({ key: markKey }, options);
-  const { count: all } = await target.client.kv.range({ ...rangeOf(target), countOnly: true }, options);
-  const [kv] = kvs;
-  const count = all - kvs.length;
-  const mark = kv && parseMark(kv.value);
-  if (kv !== undefined && (mark?.clusterId !== sourceClusterId || mark.prefix !== source.prefix)) {
-    return { count, state: { kind: 'other-copy' } };
-  }
-  if (kv !== undefined && mark !== undefined) {
-    return { count, state: await readBegun(target, mark, kv.modRevision, signal) };
-  }
-  return { count, state: count === 0 ? { kind: 'empty' } : await compareTarget(source, target, signal) };
-}
-
-/** Looks for keys that were written after the last transaction of the copy. Reads no values. */
-async function readBegun(
-  target: CopySide,
-  { revision }: CopyMark,
-  markRevision: number,
-  signal: AbortSignal,
-): Promise<TargetState> {
-  const names = new NamesAt(target, await readRevision(target), '', false);
-  for (let next = await names.peek(signal); next !== undefined; next = await names.peek(signal)) {
-    if (next.modRevision > markRevision) {
-      return { kind: 'begun', revision, foreign: target.prefix + next.key };
-    }
-    names.advance();
-  }
-  return { kind: 'begun', revision, foreign: undefined };
-}
-
-async function compareTarget(source: CopySide, target: CopySide, signal: AbortSignal): Promise<TargetState> {
-  const diff = new KeysDiff(
-    new NamesAt(source, await readRevision(source), ''),
-    new NamesAt(target, await readRevision(target), ''),
-    hasSameValue,
-  );
-  let [otherValue, onlyOnTarget] = [0, 0];
-  let example: ByteString | undefined;
-  for (
-    let change = await diff.next(undefined, signal);
-    change !== undefined;
-    change = await diff.next(undefined, signal)
-  ) {
-    if (change.after !== undefined) {
-      example ??= target.prefix + change.key;
-      otherValue += change.before === undefined ? 0 : 1;
-      onlyOnTarget += change.before === undefined ? 1 : 0;
-    }
-  }
-  return { kind: 'filled', equal: diff.unchanged, otherValue, onlyOnTarget, example };
 }
 
 /** Estimates the bytes of keys and values from a sample. */

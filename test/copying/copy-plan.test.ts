@@ -4,6 +4,9 @@ import { type CopyFacts, planCopy } from '../../source/copying/copy-plan.js';
 import { failedChecks } from '../../source/maintenance/plan.js';
 import { clusterOf, memberId, membersOf, withStatus } from '../triage/cluster-evidence.js';
 
+const empty = { equal: 0, otherValue: 0, onlyOnTarget: 0, lost: 0, example: undefined, earlier: undefined };
+const earlier = { isOfSource: true, revision: 9, wasComplete: true, foreign: undefined };
+
 const facts: CopyFacts = {
   evidence: clusterOf(membersOf(3)),
   targetName: 'new',
@@ -15,8 +18,7 @@ const facts: CopyFacts = {
   bytes: 1_000_000,
   revision: 5_000,
   isKubernetes: false,
-  target: { kind: 'empty' },
-  targetKeys: 0,
+  target: empty,
   writeLimit: undefined,
   isOnce: false,
   replaces: false,
@@ -41,36 +43,50 @@ test('the operator confirms with the name of the target', () => {
 
 test('a copy is refused where it would harm the target', () => {
   const alarms = [{ memberId: memberId(2), alarm: 'NOSPACE' }];
-  const filled = {
-    kind: 'filled',
-    equal: 5,
-    otherValue: 2,
-    onlyOnTarget: 1,
-    example: '/a/x\x1b[2J',
-  } as const;
-  const begun = { kind: 'begun', revision: 9, foreign: '/a/y' } as const;
+  const filled = { ...empty, equal: 5, otherValue: 2, onlyOnTarget: 1, lost: 3, example: '/a/x\x1b[2J' };
+  const begun = { ...empty, equal: 8, earlier: { ...earlier, foreign: '/a/y' } };
   const cases: readonly (readonly [RegExp, Partial<CopyFacts>])[] = [
     [/NOSPACE/u, { evidence: clusterOf([1, 2, 3].map((each) => withStatus(each, { alarms }))) }],
     [/m1 will use about .* of its quota: raise/u, { bytes: 3e9 }],
-    [/3 keys of the target would be lost/u, { target: filled, targetKeys: 8 }],
-    [/somebody else has written \/a\/y on the target/u, { target: begun, targetKeys: 8 }],
-    [/another copy into this prefix/u, { target: { kind: 'other-copy' } }],
+    [/3 keys of the target would be lost/u, { target: filled }],
+    [/somebody else has written \/a\/y on the target/u, { target: begun }],
+    [/another copy into this prefix/u, { target: { ...empty, earlier: { ...earlier, isOfSource: false } } }],
     [/may not/u, { writeLimit: 'may not' }],
   ];
   for (const [expected, change] of cases) {
     assert.match(refusalsOf(change), expected);
     assert.doesNotMatch(refusalsOf(change), /\x1b/u);
   }
-  assert.equal(refusalsOf({ target: filled, targetKeys: 8, replaces: true }), '');
-  assert.match(
-    plan({ target: filled, targetKeys: 8, replaces: true }).happens.join(' '),
-    /REPLACES.*DELETES/u,
-  );
+  assert.equal(refusalsOf({ target: filled, replaces: true }), '');
+  assert.match(plan({ target: filled, replaces: true }).happens.join(' '), /REPLACES 2 keys.*DELETES 1 key/u);
+});
+
+test('--replace does not let a source that lost its data empty the target', () => {
+  const most = { ...empty, equal: 3, onlyOnTarget: 57, lost: 57, example: '/a/x' };
+  const cases: readonly (readonly [RegExp, Partial<CopyFacts>])[] = [
+    [/went back from revision 9 to 4/u, { revision: 4, target: { ...empty, equal: 3, earlier } }],
+    [/would only delete 57 keys/u, { keys: 0, target: { ...most, equal: 0 } }],
+    [/lacks 57 of the 60/u, { target: { ...most, earlier } }],
+    [/lacks 57 of the 60/u, { target: { ...most, earlier: { ...earlier, isOfSource: false } } }],
+  ];
+  for (const [expected, change] of cases) {
+    assert.match(refusalsOf({ ...change, replaces: true }), expected);
+  }
+  assert.equal(refusalsOf({ target: most, replaces: true }), '');
+  const interrupted = { ...most, earlier: { ...earlier, wasComplete: false } };
+  assert.equal(refusalsOf({ target: interrupted, replaces: true }), '');
+});
+
+test('deletions that the source made since an earlier copy are counted, and need no flag', () => {
+  const target = { ...empty, onlyOnTarget: 57, earlier };
+  assert.equal(refusalsOf({ target, keys: 0 }), '');
+  assert.match(plan({ target }).happens.join(' '), /DELETES 57 keys/u);
+  assert.doesNotMatch(plan({ target }).undo, /^Delete/u);
 });
 
 test('room is needed only for keys that are missing', () => {
-  const target = { kind: 'begun', revision: 9, foreign: undefined } as const;
-  assert.equal(refusalsOf({ bytes: 3e9, target, targetKeys: 990 }), '');
+  const target = { ...empty, equal: 990, earlier };
+  assert.equal(refusalsOf({ bytes: 3e9, target }), '');
 });
 
 test('Kubernetes objects bring their cautions', () => {

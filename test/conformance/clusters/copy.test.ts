@@ -166,8 +166,11 @@ test('after SIGKILL it goes on, with what was deleted meanwhile, into the bundle
   await writer.kv.deleteRange({ key: Buffer.from('/app/last') });
   const { header } = await writer.kv.put({ key: Buffer.from('/app/000102'), value: Buffer.from('later') });
   await writer.kv.compact({ revision: header?.revision ?? 0, physical: true });
-  const fourth = startProgram(args, { env });
-  await fourth.see('comparing all keys');
+  // The compaction has removed the proof that the source deleted the key.
+  const unproved = await runProgram([...args, '--once'], { env });
+  assert.equal(unproved.code, 3);
+  assert.match(unproved.stderr, /1 key of the target would be lost, such as \/app\/last.*--replace/u);
+  const fourth = startProgram([...args, '--replace'], { env });
   await fourth.see('following /app/');
   fourth.signal('SIGINT');
   const ended = await fourth.finished;
