@@ -203,7 +203,7 @@ module.exports = {
       to: {
         path: '^node-core/',
         pathNot:
-          '^node-core/((bbolt|checksum|schema|wal)/|ports/(make-directory|shell-word|text-file)\\.ts$|membership/member-json\\.ts$|config/self-signed\\.ts$|offline/file-contents\\.ts$)',
+          '^node-core/((bbolt|checksum|schema|wal)/|ports/(duration|make-directory|shell-word|text-file)\\.ts$|membership/member-json\\.ts$|config/self-signed\\.ts$|offline/file-contents\\.ts$)',
       },
     },
     {

@@ -11,9 +11,9 @@ import {
 } from '../auth/jwt-algorithm.js';
 import type { JwtKeys } from '../auth/jwt-tokens.js';
 import type { TokenScheme } from '../auth/token-scheme.js';
+import { parseGoDuration } from '../ports/duration.js';
 import { errorMessage } from '../ports/error-message.js';
 import { plainPem } from '../ports/text-file.js';
-import { parseDurationMs } from './duration.js';
 import { ConfigError } from './errors.js';
 
 const usualJwtTtl = '5m';
@@ -57,8 +57,8 @@ function parseOptions(parts: readonly string[]): ReadonlyMap<string, string> {
 
 function jwtTtlMs(options: ReadonlyMap<string, string>): number {
   const text = options.get('ttl') || usualJwtTtl;
-  const ttlMs = parseDurationMs(text);
-  if (ttlMs === undefined) {
+  const ttlMs = parseGoDuration(text);
+  if (ttlMs === undefined || ttlMs < 0) {
     throw new ConfigError(`${flag}: ttl must be a duration such as 10m, not "${text}"`);
   }
   return ttlMs;

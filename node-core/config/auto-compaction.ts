@@ -1,4 +1,4 @@
-import { parseDurationMs } from './duration.js';
+import { parseGoDuration } from '../ports/duration.js';
 import { ConfigError } from './errors.js';
 import type { Values } from './values.js';
 
@@ -25,8 +25,8 @@ export function parseAutoCompaction(values: Values): AutoCompaction | undefined 
     }
     return plain === 0 ? undefined : { mode, revisions: plain };
   }
-  const periodMs = plain === undefined ? parseDurationMs(text) : plain * hourMs;
-  if (periodMs === undefined || !Number.isFinite(periodMs)) {
+  const periodMs = plain === undefined ? parseGoDuration(text) : plain * hourMs;
+  if (periodMs === undefined || periodMs < 0 || !Number.isFinite(periodMs)) {
     throw new ConfigError(
       `${source} must be a duration such as 5m or 1h, or a number of hours, not "${text}"`,
     );

@@ -1,5 +1,5 @@
+import { parseGoDuration } from '../ports/duration.js';
 import { parseBoolean } from './boolean.js';
-import { parseDurationMs } from './duration.js';
 import { ConfigError } from './errors.js';
 import { type ChoiceFlagName, type FlagName, flags } from './flags.js';
 import type { Setting, Settings } from './setting.js';
@@ -62,8 +62,8 @@ export class Values {
 
   durationMs(name: FlagName): number {
     const { source, text } = this.setting(name);
-    const value = parseDurationMs(text);
-    if (value === undefined) {
+    const value = parseGoDuration(text);
+    if (value === undefined || value < 0) {
       throw new ConfigError(`${source} must be a duration such as 10m or 1.5s, not "${text}"`);
     }
     return value;

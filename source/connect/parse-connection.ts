@@ -1,5 +1,6 @@
 /** Turns flags and `ETCDCTL_*` variables into the settings of a connection. */
 
+import { parseGoDuration } from '../../node-core/ports/duration.js';
 import { ConnectionError } from './connection-error.js';
 import { formatEndpointUrl, parseEndpointUrl } from './endpoint.js';
 import {
@@ -11,7 +12,6 @@ import {
   removeOverruled,
   type Setting,
 } from './flags.js';
-import { parseGoDuration } from './go-duration.js';
 import type { ConnectOptions, TlsOptions, UserCredentials } from './options.js';
 import { type ReadFile, readAuthorities, readClientCertificate, readNamedText } from './pem-files.js';
 

@@ -1,4 +1,4 @@
-import { parseAge } from '../presentation/parse-age.js';
+import { explainAmbiguousAge, parseAge } from '../presentation/parse-age.js';
 
 /** A point in the past, as the operator typed it. */
 export type RequestedMoment =
@@ -37,6 +37,10 @@ export function parseMoment(text: string, nowMs: number): ParsedMoment {
   }
   if (/^-?\d[\d,_]*$/.test(typed)) {
     return parseRevision(typed);
+  }
+  const ambiguity = explainAmbiguousAge(text);
+  if (ambiguity !== undefined) {
+    return refuseMoment(`${ambiguity}.`);
   }
   const atMs =
     parseUnixTime(typed) ??

@@ -1,4 +1,4 @@
-import { parseAge } from '../presentation/parse-age.js';
+import { explainAmbiguousAge, parseAge } from '../presentation/parse-age.js';
 import { calendarDay, clockTime, duration, formatCount, formatNumber } from '../presentation/quantities.js';
 import { unixTimeMs } from '../presentation/unix-time.js';
 
@@ -30,7 +30,9 @@ export function parseCompactTarget(text: string): ParsedTarget {
   if (digits === undefined) {
     return {
       kind: 'refused',
-      reason: 'type a revision, or how much to keep: keep 10,000 for revisions, keep 1h for a time',
+      reason:
+        explainAmbiguousAge(text) ??
+        'type a revision, or how much to keep: keep 10,000 for revisions, keep 1h for a time',
     };
   }
   const count = Number(digits.replaceAll(/[,_ ]/g, ''));

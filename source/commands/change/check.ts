@@ -1,7 +1,7 @@
 /** `etcdscope check perf`: a load test. */
 
+import { parseGoDuration } from '../../../node-core/ports/duration.js';
 import { prepareLoad } from '../../cluster/prepare-load.js';
-import { parseGoDuration } from '../../connect/go-duration.js';
 import { loadNames } from '../../maintenance/load/load-size.js';
 import { isTestDuration, type LoadWish, usualWish } from '../../maintenance/load/load-wish.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';

@@ -3,6 +3,7 @@ import type { HistoryPorts } from '../../cluster/prepare-plan.js';
 import { likelyRoots } from '../../kube/resources.js';
 import { LocalEvidence } from '../../local-evidence/local-evidence.js';
 import { type CompactTarget, parseCompactTarget } from '../../maintenance/compact-target.js';
+import { explainAmbiguousAge } from '../../presentation/parse-age.js';
 import { type CommandIo, type FlagValues, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { createPacedReads } from '../shared/paced-reads.js';
@@ -35,7 +36,7 @@ export function parseKeepFlag(flags: FlagValues): CompactTarget | undefined {
   const parsed = parseCompactTarget(`keep ${text}`);
   if (parsed.kind === 'refused') {
     throw new UsageError(
-      `--keep ${JSON.stringify(text)}: give a number of revisions or a time, such as 10000 or 1h`,
+      `--keep ${JSON.stringify(text)}: ${explainAmbiguousAge(text) ?? 'give a number of revisions or a time, such as 10000 or 1h'}`,
     );
   }
   return parsed.target;

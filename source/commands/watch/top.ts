@@ -1,5 +1,6 @@
 /** `etcdscope top`: shows the rates of changes. */
 
+import { parseGoDuration } from '../../../node-core/ports/duration.js';
 import { toBytes } from '../../bytes/byte-string.js';
 import { countChange } from '../../changes/count-change.js';
 import { wholeBytesMax } from '../../changes/log-entry.js';
@@ -16,7 +17,6 @@ import {
 import { WriterBudget } from '../../changes/writer-budget.js';
 import type { EtcdClient, WatchMessage } from '../../client/api.js';
 import type { EtcdError } from '../../client/errors.js';
-import { parseGoDuration } from '../../connect/go-duration.js';
 import { byteSize, clockTime, formatNumber, perSecond } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';

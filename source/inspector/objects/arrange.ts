@@ -4,6 +4,7 @@ import type { ByteString } from '../../bytes/byte-string.js';
 import { textAt } from '../../kube/tree.js';
 import type { ObjectTable } from '../../objects/tables/table.js';
 import { compareNaturally } from '../../presentation/natural-order.js';
+import { parseAge } from '../../presentation/parse-age.js';
 import type { RowFilter } from './query.js';
 import type { ObjectRow } from './row.js';
 import { createFilter } from './row-filter.js';
@@ -18,19 +19,6 @@ export const plainArrangement: Arrangement = { filter: '', onlyUnwell: false, so
 
 type SortKey = number | string | undefined;
 
-const seconds: Readonly<Record<string, number>> = { y: 31_536_000, d: 86_400, h: 3_600, m: 60, s: 1 };
-
-/** The seconds of a duration such as `3d4h`; undefined for other text. */
-function parseDuration(text: string): number | undefined {
-  if (!/^(?:\d+[ydhms])+$/u.test(text)) {
-    return undefined;
-  }
-  return [...text.matchAll(/(\d+)([ydhms])/gu)].reduce(
-    (sum, [, count, unit = '']) => sum + Number(count) * (seconds[unit] ?? 0),
-    0,
-  );
-}
-
 /**
  * Counts such as `12 (5m ago)` are numbers. Ages are the times that they go back to, because rows are read at
  * different times. Cells without a value come last.
@@ -44,9 +32,9 @@ function toSortKey({ cells, readMs }: ObjectRow, column: number): SortKey {
     return cell;
   }
   const [, count] = /^(\d+)(?: \(|$)/u.exec(String(cell)) ?? [];
-  const age = parseDuration(String(cell));
-  if (age !== undefined) {
-    return readMs - age * 1_000;
+  const ageMs = parseAge(String(cell));
+  if (ageMs !== undefined) {
+    return readMs - ageMs;
   }
   return count === undefined ? String(cell) : Number(count);
 }
