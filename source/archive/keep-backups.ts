@@ -4,10 +4,6 @@ import { type BackupFacts, isDraftName, parseBackupName } from './backup-name.js
 import { ArchiveError } from './errors.js';
 import { reasonOf } from './snapshot-file.js';
 
-/** How many of the newest backups to keep, or for how long. */
-export type Keep =
-  { readonly kind: 'count'; readonly count: number } | { readonly kind: 'age'; readonly ageMs: number };
-
 /** A file that `snapshot save --dir` has made. */
 export interface Backup extends BackupFacts {
   readonly path: string;
@@ -39,24 +35,6 @@ export async function readNames(directory: string): Promise<readonly string[]> {
  */
 export const findBackupsAhead = (backups: readonly Backup[], saved: BackupFacts): readonly Backup[] =>
   backups.filter((each) => each.clusterId === saved.clusterId && each.revision > saved.revision);
-
-/**
- * Chooses the backups to remove after `saved` was proved good. Those of other clusters are not chosen, nor those with
- * later revisions: after an accident they are all that is left.
- */
-export function chooseExpired(backups: readonly Backup[], saved: BackupFacts, keep: Keep): readonly Backup[] {
-  const older = backups
-    .filter(
-      (each) =>
-        each.clusterId === saved.clusterId &&
-        each.revision <= saved.revision &&
-        each.savedAtMs < saved.savedAtMs,
-    )
-    .toSorted((a, b) => b.savedAtMs - a.savedAtMs);
-  return keep.kind === 'count'
-    ? older.slice(Math.max(0, keep.count - 1))
-    : older.filter((each) => saved.savedAtMs - each.savedAtMs > keep.ageMs);
-}
 
 export interface Removal {
   readonly removed: readonly Backup[];

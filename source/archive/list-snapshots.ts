@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { isDraftName, parseBackupName } from './backup-name.js';
 import { readNames } from './keep-backups.js';
 import { inspectFile, type ListedSnapshot } from './listed-file.js';
+import { isFutureDated } from './retention.js';
 
 /** The file of etcd-manager's backups, each in a directory of its own. */
 const managerFile = 'etcd.backup.gz';
@@ -39,6 +40,8 @@ export interface NewestSnapshot {
   readonly file: Extract<ListedSnapshot, { kind: 'snapshot' | 'compressed' }> | undefined;
   /** The usual time between two backups in milliseconds. undefined when there are too few to say. */
   readonly usualGapMs: number | undefined;
+  /** A file whose date is in the future. Such files do not count, because their age is unknown. */
+  readonly futureDated: string | undefined;
 }
 
 /** Fewer backups do not show how often there is one. */
@@ -49,7 +52,11 @@ const backupsForGap = 4;
  * takes. Compressed files count without being unpacked.
  * @throws ArchiveError when the directory cannot be read
  */
-export async function findNewestSnapshot(directory: string, clusterId: bigint): Promise<NewestSnapshot> {
+export async function findNewestSnapshot(
+  directory: string,
+  clusterId: bigint,
+  nowMs: number,
+): Promise<NewestSnapshot> {
   const files = (await readNames(directory))
     .filter((name) => !isDraftName(name))
     .map(async (name) => {
@@ -60,7 +67,9 @@ export async function findNewestSnapshot(directory: string, clusterId: bigint): 
         ? { path: join(path, managerFile), name: managerFile, timeMs }
         : { path, name, timeMs };
     });
-  const sorted = (await Promise.all(files)).toSorted((a, b) => b.timeMs - a.timeMs);
+  const all = (await Promise.all(files)).toSorted((a, b) => b.timeMs - a.timeMs);
+  const sorted = all.filter(({ timeMs }) => !isFutureDated(timeMs, nowMs));
+  const futureDated = all.find(({ timeMs }) => isFutureDated(timeMs, nowMs))?.path;
   const gaps = sorted
     .slice(1)
     .map(({ timeMs }, index) => (sorted[index]?.timeMs ?? 0) - timeMs)
@@ -72,8 +81,8 @@ export async function findNewestSnapshot(directory: string, clusterId: bigint): 
       file?.kind === 'compressed' ||
       (file?.kind === 'snapshot' && file.hasHash && (file.clusterId ?? clusterId) === clusterId);
     if (isGood) {
-      return { file, usualGapMs };
+      return { file, usualGapMs, futureDated };
     }
   }
-  return { file: undefined, usualGapMs };
+  return { file: undefined, usualGapMs, futureDated };
 }

@@ -16,6 +16,7 @@ export async function readBackups(
   directories: readonly string[],
   etcd: HostEtcd | undefined,
   clusterId: bigint,
+  nowMs: number,
 ): Promise<readonly BackupDirectory[]> {
   const own = await findOwnDirectory(host, etcd).catch(() => undefined);
   const places = [
@@ -29,20 +30,27 @@ export async function readBackups(
   const found: BackupDirectory[] = [];
   // One after the other: each file system that hangs takes one of Node's few threads.
   for (const { path, actualPath } of distinct) {
-    found.push(await readDirectory(path, actualPath, clusterId));
+    found.push(await readDirectory(path, actualPath, clusterId, nowMs));
   }
   return found;
 }
 
-async function readDirectory(path: string, actualPath: string, clusterId: bigint): Promise<BackupDirectory> {
+async function readDirectory(
+  path: string,
+  actualPath: string,
+  clusterId: bigint,
+  nowMs: number,
+): Promise<BackupDirectory> {
   try {
-    const { file, usualGapMs } = await findNewestSnapshot(actualPath, clusterId);
+    const { file, usualGapMs, futureDated } = await findNewestSnapshot(actualPath, clusterId, nowMs);
     const newest = file && {
       path: path + file.path.slice(actualPath.length),
       savedAtMs: file.savedAtMs,
       state: file.kind === 'compressed' ? 'compressed' : file.isChecked ? 'checked' : 'not checked',
     };
-    return { path, newest, usualGapMs, problem: undefined };
+    const future =
+      futureDated === undefined ? {} : { futureDated: path + futureDated.slice(actualPath.length) };
+    return { path, newest, usualGapMs, problem: undefined, ...future };
   } catch (error) {
     const isMissing = error instanceof Error && errorCode(error.cause) === 'ENOENT';
     const problem = isMissing ? undefined : error instanceof Error ? error.message : String(error);

@@ -104,11 +104,15 @@ export class LocalEvidence {
     }
     const { readBackups } = await import('./backups.js');
     this.#reading = directories;
-    const reading = readBackups(this.#openHost(), directories, findHostEtcd(evidence), clusterId).finally(
-      () => {
-        this.#reading = undefined;
-      },
-    );
+    const reading = readBackups(
+      this.#openHost(),
+      directories,
+      findHostEtcd(evidence),
+      clusterId,
+      evidence.lookedAtMs,
+    ).finally(() => {
+      this.#reading = undefined;
+    });
     return waitAtMost(reading, silent);
   }
 

@@ -82,6 +82,8 @@ export interface BackupDirectory {
     | undefined;
   /** The usual time between two backups in milliseconds. Undefined when there are too few to say. */
   readonly usualGapMs: number | undefined;
+  /** The path of a file that is dated in the future. It does not count as the newest. */
+  readonly futureDated?: string;
   /** The reason why the directory cannot be read, as a sentence. */
   readonly problem: string | undefined;
 }

@@ -5,7 +5,6 @@ import { test } from 'node:test';
 import { type BackupFacts, formatBackupName, parseBackupName } from '../../source/archive/backup-name.js';
 import {
   type Backup,
-  chooseExpired,
   findBackupsAhead,
   listBackups,
   removeAbandonedDrafts,
@@ -37,21 +36,10 @@ test('the name has cluster, time in UTC and revision, and nothing else is taken 
   }
 });
 
-test('a count or an age decides which older backups go', () => {
-  const saved = backup(0, 100);
-  const all = [backup(9, 10), saved, backup(1, 90), backup(8, 20), backup(6, 50)];
-  const days = (backups: readonly Backup[]) => backups.map((each) => (nowMs - each.savedAtMs) / dayMs);
-  assert.deepEqual(days(chooseExpired(all, saved, { kind: 'count', count: 3 })), [8, 9]);
-  assert.deepEqual(days(chooseExpired(all, saved, { kind: 'count', count: 1 })), [1, 6, 8, 9]);
-  assert.deepEqual(days(chooseExpired(all, saved, { kind: 'age', ageMs: 7 * dayMs })), [8, 9]);
-  assert.deepEqual(chooseExpired(all, saved, { kind: 'count', count: 9 }), []);
-});
-
-test('after a cluster was set up again, the backups of the old one stay', () => {
+test('after a cluster was set up again, the backups of the old one are found', () => {
   const saved = backup(0, 5);
   const sameId = backup(2, 1_000_000);
   const otherId = backup(2, 3, 0xdefn);
-  assert.deepEqual(chooseExpired([sameId, otherId, saved], saved, { kind: 'count', count: 1 }), []);
   assert.deepEqual(findBackupsAhead([sameId, otherId, saved], saved), [sameId]);
 });
 

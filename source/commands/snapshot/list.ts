@@ -5,6 +5,7 @@ import { basename, relative } from 'node:path';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
 import { listSnapshots } from '../../archive/list-snapshots.js';
 import { type CompressedFile, type ListedSnapshot, readCompressed } from '../../archive/listed-file.js';
+import { isFutureDated } from '../../archive/retention.js';
 import {
   byteSize,
   duration,
@@ -99,6 +100,7 @@ function describeFile(file: ListedSnapshot, nowMs: number): Json {
     bytes,
     savedAt: new Date(savedAtMs).toISOString(),
     ageSeconds: Math.max(0, Math.floor((nowMs - savedAtMs) / 1000)),
+    ...(isFutureDated(savedAtMs, nowMs) ? { futureDated: true } : {}),
   };
   switch (file.kind) {
     case 'snapshot': {
@@ -127,17 +129,20 @@ function listTable(files: readonly ListedSnapshot[], directory: string, nowMs: n
       { title: 'STATE' },
     ],
     files.map((file) => [
-      duration(Math.max(0, nowMs - file.savedAtMs)),
+      isFutureDated(file.savedAtMs, nowMs) ? unknownText : duration(Math.max(0, nowMs - file.savedAtMs)),
       file.kind === 'snapshot' ? formatNumber(file.revision) : unknownText,
       byteSize(file.bytes),
       file.kind === 'snapshot'
         ? file.members.map((name) => safeText(name)).join(',') || unknownText
         : unknownText,
       safeText(relative(directory, file.path) || basename(file.path)),
-      safeText(describeState(file)),
+      safeText(describeState(file)) + describeDate(file, nowMs),
     ]),
   );
 }
+
+const describeDate = ({ savedAtMs }: ListedSnapshot, nowMs: number): string =>
+  isFutureDated(savedAtMs, nowMs) ? `; dated ${duration(savedAtMs - nowMs)} in the future` : '';
 
 function describeState(file: ListedSnapshot): string {
   switch (file.kind) {

@@ -6,24 +6,24 @@ import { join, resolve } from 'node:path';
 import { type BackupFacts, formatBackupName, formatDraftName } from '../../archive/backup-name.js';
 import { ArchiveError } from '../../archive/errors.js';
 import {
-  chooseExpired,
+  type Backup,
   findBackupsAhead,
-  type Keep,
   listBackups,
   type Removal,
   removeAbandonedDrafts,
   removeBackups,
 } from '../../archive/keep-backups.js';
+import { type Keep, planRetention } from '../../archive/retention.js';
 import { saveSnapshot } from '../../archive/save-snapshot.js';
-import { reasonOf } from '../../archive/snapshot-file.js';
-import { readClusterRevision } from '../../archive/survey-snapshot.js';
+import { openSnapshotFile, reasonOf } from '../../archive/snapshot-file.js';
+import { readClusterRevision, surveySnapshot } from '../../archive/survey-snapshot.js';
 import type { EtcdClient } from '../../client/api.js';
 import { collectEvidence } from '../../cluster/evidence.js';
 import { readFreeSpace } from '../../files/free-space.js';
 import { renameDurably } from '../../files/write-atomically.js';
 import { LocalEvidence } from '../../local-evidence/local-evidence.js';
 import { chooseSnapshotSource, type SnapshotSource } from '../../maintenance/snapshot-source.js';
-import { parseAge } from '../../presentation/parse-age.js';
+import { explainAmbiguousAge, parseAge } from '../../presentation/parse-age.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { memberLabel } from '../../triage/answering-members.js';
@@ -67,10 +67,14 @@ export async function runSaveBackup(invocation: Invocation, directory: string): 
     const saved = await saveChecked(client, source, directory, invocation);
     const backups = await listBackups(directory);
     const ahead = findBackupsAhead(backups, saved);
-    const isPruned = keep !== undefined && source.doubt === undefined;
-    const removal = await removeBackups(isPruned ? chooseExpired(backups, saved, keep) : []);
+    const retention =
+      keep === undefined || source.doubt !== undefined
+        ? { expired: [], problems: [] }
+        : await planRetention(backups, saved, keep, (backup) => countKeys(backup, io.signal));
+    const removal = await removeBackups(retention.expired);
     const problems = [
       ...(source.doubt === undefined ? [] : [`${source.doubt}; no older backup was removed`]),
+      ...retention.problems,
       ...removal.problems,
       ...describeAhead(ahead),
       ...judgeSameCluster(evidence).map(({ title }) => `${title}; see etcdscope triage`),
@@ -95,9 +99,23 @@ function parseKeep(flags: FlagValues): Keep | undefined {
   if (ageMs !== undefined && ageMs > 0) {
     return { kind: 'age', ageMs };
   }
+  const ambiguity = explainAmbiguousAge(text);
   throw new UsageError(
-    `--keep is a number of backups such as 14, or an age such as 7d or 36h, not ${JSON.stringify(text)}`,
+    ambiguity === undefined
+      ? `--keep is a number of backups such as 14, or an age such as 7d, 36h or 3mo, not ${JSON.stringify(text)}`
+      : `--keep ${JSON.stringify(text)}: ${ambiguity}`,
   );
+}
+
+/** Returns undefined for a backup that cannot be read to its end. */
+async function countKeys({ path }: Backup, signal: AbortSignal): Promise<number | undefined> {
+  try {
+    const file = await openSnapshotFile(path);
+    return (await surveySnapshot(file, signal).finally(() => file.close())).totalKey;
+  } catch {
+    signal.throwIfAborted();
+    return undefined;
+  }
 }
 
 /** A missing directory is not created: it may be the mount point of a disk that is not mounted. */

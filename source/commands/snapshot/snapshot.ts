@@ -24,7 +24,7 @@ export const snapshotCommand: Command = {
       placeholder: 'N|AGE',
       actions: ['save'],
       description:
-        'once the new backup in --dir is proved good, remove all of this cluster but the newest N, or those of the last 7d or 36h',
+        'once the new backup in --dir is proved good, remove all of this cluster but the newest N, or those of the last 36h, 7d, 3mo or 1y',
     },
     {
       name: 'data-dir',

@@ -15,19 +15,45 @@ const gapsMax = 3;
 
 /** Says how old the last good backup is. Returns nothing when no directory of backups is known. */
 export function judgeBackups({ backups = [], lookedAtMs }: ClusterEvidence): readonly Verdict[] {
+  const misdated = backups.flatMap(judgeDates);
   const newest = findNewestBackup(backups);
   if (newest?.newest === undefined) {
-    return judgeMissing(backups);
+    return misdated.length > 0 ? misdated : judgeMissing(backups);
   }
-  const { path, savedAtMs, state } = newest.newest;
+  return [...misdated, ...judgeAge(newest, newest.newest, lookedAtMs)];
+}
+
+function judgeDates({ path, futureDated }: BackupDirectory): readonly Verdict[] {
+  return futureDated === undefined
+    ? []
+    : [
+        {
+          severity: 'warning',
+          subject: wholeCluster,
+          title: 'a backup is dated in the future',
+          why: 'the clock of this host is behind, or was ahead when it was saved. Its age is unknown, and the backups from before it are not removed',
+          evidence: safeText(futureDated),
+          next: 'correct the clock, or move the backups with wrong dates to another directory',
+          commands: [hostCommand('etcdscope', 'snapshot', 'list', path)],
+        },
+      ];
+}
+
+function judgeAge(
+  directory: BackupDirectory,
+  { path, savedAtMs, state }: NonNullable<BackupDirectory['newest']>,
+  lookedAtMs: number,
+): readonly Verdict[] {
   const age = duration(Math.max(0, lookedAtMs - savedAtMs));
   const file = `${safeText(path)}, ${state}`;
-  if (lookedAtMs - savedAtMs <= limitOf(newest)) {
+  if (lookedAtMs - savedAtMs <= limitOf(directory)) {
     const title = `the last good backup is ${age} old`;
     return [{ severity: 'ok', subject: wholeCluster, title, why: file, evidence: '', next: '' }];
   }
   const usual =
-    newest.usualGapMs === undefined ? '' : `; usually there is one every ${duration(newest.usualGapMs)}`;
+    directory.usualGapMs === undefined
+      ? ''
+      : `; usually there is one every ${duration(directory.usualGapMs)}`;
   return [
     {
       severity: 'warning',
@@ -36,7 +62,7 @@ export function judgeBackups({ backups = [], lookedAtMs }: ClusterEvidence): rea
       why: 'if the majority of the members is lost, so is everything that was written since',
       evidence: `${file}${usual}`,
       next: 'save one now, and find out why there was none since: read the log of what saves them',
-      commands: [saveCommand(newest)],
+      commands: [saveCommand(directory)],
     },
   ];
 }

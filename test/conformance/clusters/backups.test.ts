@@ -79,7 +79,8 @@ test('backups of a cluster: saved, checked, and older ones removed', async (t) =
     `-${basename(older).split('-')[1]}-`,
   );
   await copyFile(older, join(directory, ahead));
-  const fourth = await save('--keep', '1h');
+  await age(third.saved.path, 1);
+  const fourth = await save('--keep', '2');
   assert.equal(fourth.code, 2);
   assert.deepEqual(fourth.saved.removed, [older]);
   assert.match(fourth.saved.problems.join(), /1 older backup has later revisions, up to 9,000/u);
@@ -99,6 +100,32 @@ test('backups of a cluster: saved, checked, and older ones removed', async (t) =
   assert.equal(alone.code, 2);
   assert.deepEqual([alone.saved.member, alone.saved.removed], [`m${leader + 1}`, []]);
   assert.match(alone.saved.problems.join(), /no healthy majority answers/u);
+});
+
+test('a backup of a cluster that lost its keys pushes out no good one', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(etcd.stop);
+  const directory = temporaryDirectory(t);
+  const snapshot = (...words: string[]) => runCommand(snapshotCommand, etcd, ...words);
+  await etcd.etcdctl('put', 'a', '1');
+  const good: SavedBackup = JSON.parse((await snapshot('save', '--dir', directory, '-w', 'json')).stdout);
+  const facts = parseBackupName(basename(good.path));
+  assert.ok(facts !== undefined);
+  const dated = (hours: number) =>
+    join(directory, formatBackupName({ ...facts, savedAtMs: facts.savedAtMs + hours * hourMs }));
+  await rename(good.path, dated(-1));
+  await assert.rejects(snapshot('save', '--dir', directory, '--keep', '3M'), /M is ambiguous/u);
+  await etcd.etcdctl('del', 'a');
+  for (const _run of [1, 2]) {
+    const { code, stderr } = await snapshot('save', '--dir', directory, '--keep', '1');
+    assert.equal(code, 2);
+    assert.match(stderr, /the new backup has 0 keys, and .* has 1 key/u);
+  }
+  await rename(dated(-1), dated(49));
+  assert.match((await snapshot('list', directory)).stdout, /^ *– .*checked; dated 2 d.* in the future$/mu);
 });
 
 test('an isolated member is not asked for a backup', async (t) => {

@@ -10,6 +10,7 @@ import { snapshotCommand } from '../../../source/commands/snapshot/snapshot.js';
 import { machineHostFiles } from '../../../source/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../../source/installation/installation.js';
 import { readBackups } from '../../../source/local-evidence/backups.js';
+import { judgeBackups } from '../../../source/triage/rules/backups.js';
 import { sampleDatabase, withHash } from '../../archive/snapshots.js';
 import { kubeadmManifest } from '../../connect/discovery/host-tree.js';
 import { runProgram } from '../../e2e/run-program.js';
@@ -17,6 +18,7 @@ import { runCommandWith } from '../../history/run-command.js';
 import { temporaryDirectory } from '../../node-core/backend/temporary-backend.js';
 import { haveEtcd } from '../../support/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/start-etcd.js';
+import { clusterOf } from '../../triage/cluster-evidence.js';
 
 async function judgeSameCluster(env: NodeJS.ProcessEnv, etcd: RunningEtcd, ...flags: string[]) {
   const said = await runCommandWith(env, triageCommand, etcd, '-w', 'json', ...flags);
@@ -166,7 +168,7 @@ test('the snapshots of k3s are found where its configuration puts them', async (
     metricsUrls: [],
     quotaBytes: undefined,
   };
-  const read = () => readBackups(machineHostFiles(root), [], etcd, 1n);
+  const read = () => readBackups(machineHostFiles(root), [], etcd, 1n, Date.now());
   const none = { path: '/data/snapshots', newest: undefined, usualGapMs: undefined, problem: undefined };
   assert.deepEqual(await read(), [none]);
 
@@ -183,6 +185,13 @@ test('the snapshots of k3s are found where its configuration puts them', async (
     state: 'not checked',
   };
   assert.deepEqual(await read(), [{ ...none, newest, usualGapMs: 12 * hourMs }]);
+
+  // At hour 13, the later files are dated in the future, and their age is unknown.
+  const backups = await readBackups(machineHostFiles(root), [], etcd, 1n, 13 * hourMs);
+  assert.deepEqual(
+    judgeBackups({ ...clusterOf([]), backups, lookedAtMs: 13 * hourMs }).map(({ title }) => title),
+    ['a backup is dated in the future', 'the last good backup is 1 h old'],
+  );
 });
 
 const hourMs = 3_600_000;
