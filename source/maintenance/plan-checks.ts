@@ -143,7 +143,7 @@ function checkDefects(evidence: ClusterEvidence): readonly PlanCheck[] {
   const all = findAnsweringMembers(evidence);
   const versions = new Set(all.map(({ status }) => status.version));
   return [...versions].flatMap((version) => {
-    const known = findDefects(version, evidence.members.length).filter((each) => each.isOfDefragmentation);
+    const known = findDefects(version, evidence.members).filter((each) => each.isOfDefragmentation);
     if (known.length === 0) {
       return [];
     }

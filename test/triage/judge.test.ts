@@ -733,6 +733,24 @@ test('versions: releases that can corrupt data, by the last patch that does', ()
   }
   // A single member receives no database from a leader.
   assert.equal(about('3.4.37', 1), undefined);
+  // The last release with each bug, and the first without it, are those of etcd's changelogs.
+  for (const [bug, members, last, fixed] of [
+    [/after an interrupted one/u, 1, '3.4.3', '3.4.4'],
+    [/restarts while auth is on/u, 3, '3.4.7', '3.4.8'],
+    [/saves a Raft snapshot/u, 1, '3.4.7', '3.4.8'],
+    [/single voting member/u, 1, '3.4.20', '3.4.21'],
+    [/single voting member/u, 1, '3.5.4', '3.5.5'],
+    [/revoke live leases/u, 3, '3.4.30', '3.4.31'],
+    [/revoke live leases/u, 3, '3.5.12', '3.5.13'],
+    [/during a compaction/u, 1, '3.4.31', '3.4.32'],
+    [/during a compaction/u, 3, '3.5.13', '3.5.14'],
+    [/applied in part/u, 1, '3.5.16', '3.5.17'],
+  ] as const) {
+    assert.match(about(last, members)?.why ?? '', bug);
+    assert.doesNotMatch(about(fixed, members)?.why ?? '', bug);
+  }
+  assert.equal(about('3.5.4', 1)?.severity, 'warning');
+  assert.doesNotMatch(about('3.5.4', 3)?.why ?? '', /single voting member/u);
 });
 
 test('certificates: 30 days warn, 7 days and expired are critical, no TLS is ok, no handshake is unknown', () => {

@@ -139,21 +139,22 @@ const versionsText = (all: readonly AnsweringMember[]): string =>
 function judgeDefects({ members }: ClusterEvidence, all: readonly Running[]): readonly Verdict[] {
   const byVersion = Map.groupBy(all, ({ status }) => safeText(status.version));
   return [...byVersion].flatMap(([version, running]) => {
-    const known = findDefects(version, members.length);
+    const known = findDefects(version, members);
     if (known.length === 0) {
       return [];
     }
     const names = namesOf(running);
-    const isOfDefragmentation = known.every((defect) => defect.isOfDefragmentation);
+    const likely = known.filter(({ isRare }) => isRare !== true);
+    const isOfDefragmentation = likely.length > 0 && likely.every((defect) => defect.isOfDefragmentation);
     const fault = isOfDefragmentation
       ? 'in which defragmenting can corrupt a member'
-      : 'which can corrupt data';
+      : `which can corrupt data${likely.length === 0 ? ' in rare cases' : ''}`;
     const care = isOfDefragmentation
       ? '. Until then, defragment only while no member is joining or far behind; etcdscope checks that'
       : '';
     return [
       {
-        severity: known.every(({ isGuarded }) => isGuarded === true) ? 'ok' : 'warning',
+        severity: likely.every(({ isGuarded }) => isGuarded === true) ? 'ok' : 'warning',
         ...buildSubject(running.map(({ member }) => memberLabel(member))),
         title: `${names} ${running.length === 1 ? 'runs' : 'run'} ${version}, ${fault}`,
         why: known.map(({ what }) => what).join('; '),
