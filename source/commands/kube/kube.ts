@@ -78,7 +78,7 @@ const serveFlags: readonly FlagSpec[] = [
     type: 'string',
     placeholder: 'FILE',
     actions: ['serve'],
-    description: 'file for the kubeconfig, which is deleted when the command ends',
+    description: 'new file for the kubeconfig, which is deleted when the command ends',
   },
 ];
 

@@ -1,8 +1,9 @@
 /** `etcdscope kube serve`: a read-only API for kubectl and k9s. */
 
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { errorCode } from '../../files/error-code.js';
 import { writeFileAtomically } from '../../files/write-atomically.js';
 import { describeValue } from '../../kube/describe.js';
 import { selectFields } from '../../kube/field-selection.js';
@@ -28,13 +29,18 @@ export async function runServe(invocation: Invocation, operands: readonly string
   if (port > portMax) {
     throw new UsageError(`--port ${port} is no port: write a number up to ${portMax}, or leave it out`);
   }
+  const wanted = flags.get('kubeconfig');
+  if (typeof wanted === 'string' && !(await isReplaceable(wanted))) {
+    throw new UsageError(
+      `${safeText(wanted)} exists, and kube serve would replace and then delete it: name a new file in --kubeconfig`,
+    );
+  }
   return withObjects(invocation, async ({ source, target: { contextName, file: backup } }) => {
     const version = await findVersion(source);
     const api = await serveApi(
       { source, version, showsSecrets: flags.has('show-secrets'), nowMs: io.now },
       port,
     );
-    const wanted = flags.get('kubeconfig');
     const file = typeof wanted === 'string' ? path.resolve(wanted) : temporaryFile(api.url);
     try {
       await writeFileAtomically(file, 'replace', (handle) => handle.writeFile(api.kubeconfig));
@@ -56,6 +62,20 @@ export async function runServe(invocation: Invocation, operands: readonly string
     }
     return 0;
   });
+}
+
+/** True for a file that is missing or empty, or that a killed `kube serve` has left. */
+async function isReplaceable(file: string): Promise<boolean> {
+  try {
+    const text = await readFile(file, 'utf8');
+    if (text === '') {
+      return true;
+    }
+    const { clusters } = JSON.parse(text) as { readonly clusters: readonly { readonly name: unknown }[] };
+    return clusters.length === 1 && clusters[0]?.name === 'etcdscope';
+  } catch (error) {
+    return errorCode(error) === 'ENOENT';
+  }
 }
 
 const temporaryFile = (url: string): string =>

@@ -1,8 +1,14 @@
 /** Saves one snapshot under the name that the operator gives. */
 
+import { link } from 'node:fs/promises';
+import { basename, dirname, resolve } from 'node:path';
+import { ArchiveError } from '../../archive/errors.js';
+import { inspectFile } from '../../archive/listed-file.js';
 import { type SnapshotChunk, saveSnapshot } from '../../archive/save-snapshot.js';
+import { reasonOf } from '../../archive/snapshot-file.js';
 import type { EtcdClient } from '../../client/api.js';
-import { byteSize } from '../../presentation/quantities.js';
+import { errorCode } from '../../files/error-code.js';
+import { byteSize, formatNumber } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import type { Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
@@ -17,6 +23,7 @@ export function runSave(invocation: Invocation, path: string): Promise<number> {
 }
 
 async function saveToFile(client: EtcdClient, path: string, { io, flags }: Invocation): Promise<number> {
+  await write(io.stderr, await protectOlderFile(client, path, io.signal));
   const progress = new ProgressLine(io);
   const source = new Source();
   let bytes: number;
@@ -37,6 +44,38 @@ async function saveToFile(client: EtcdClient, path: string, { io, flags }: Invoc
       : `Snapshot saved at ${safeText(path)}: ${byteSize(bytes)}, SHA-256 checked`;
   await write(io.stdout, `${text}\n`);
   return 0;
+}
+
+/**
+ * The file is replaced, as etcdctl does it. But a member's database is not, and a snapshot with a later revision than the
+ * cluster keeps a second name, because it has data that the cluster lacks.
+ * @returns a line for the operator, or nothing
+ */
+async function protectOlderFile(client: EtcdClient, path: string, signal: AbortSignal): Promise<string> {
+  const older = await inspectFile(path, basename(path));
+  if (older !== undefined && basename(path) === 'db' && basename(dirname(resolve(path))) === 'snap') {
+    throw new ArchiveError(
+      `${safeText(path)} is the database of a member, so nothing was saved: name another file.`,
+    );
+  }
+  if (older?.kind !== 'snapshot') {
+    return '';
+  }
+  const revision = (await client.maintenance.status({ signal })).header?.revision ?? 0;
+  if (older.revision <= revision) {
+    return '';
+  }
+  const kept = `${path}.rev${older.revision}`;
+  const found = `${safeText(path)} has revision ${formatNumber(older.revision)}, and the cluster only ${formatNumber(revision)}`;
+  await link(path, kept).catch((error: unknown) => {
+    // An earlier run has made the link, and then failed.
+    if (errorCode(error) !== 'EEXIST') {
+      throw new ArchiveError(
+        `${found}, and it cannot get a second name (${reasonOf(error)}): name another file.`,
+      );
+    }
+  });
+  return `etcdscope: ${found}, so that file is kept as ${safeText(kept)}\n`;
 }
 
 /** Reads the chunks of a snapshot, and remembers the storage version that they name. */
