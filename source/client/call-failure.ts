@@ -1,6 +1,6 @@
 import { status as grpcStatus, type ServiceError, type StatusObject } from '@grpc/grpc-js';
 import type { CallPolicy } from './call-policy.js';
-import { EtcdError, type EtcdErrorKind } from './errors.js';
+import { EtcdError, type EtcdErrorKind, UnknownOutcomeError } from './errors.js';
 import { sanitizeText } from './sanitize-text.js';
 
 /** The way in which a failed call may be repeated. */
@@ -106,10 +106,7 @@ const rulesByText: ReadonlyMap<string, Rule> = new Map([
   ],
   [
     'etcdserver: mvcc: database space exceeded',
-    noRetryRule(
-      'no-space',
-      'was refused: the database is full (NOSPACE); compact, defragment, then disarm the alarm.',
-    ),
+    noRetryRule('no-space', 'found the database full (NOSPACE): compact, defragment, then disarm the alarm.'),
   ],
   [
     'etcdserver: mvcc: required revision has been compacted',
@@ -172,9 +169,16 @@ export function classifyCallFailure(
 ): CallFailure {
   const detail = failure.details;
   const rule = rulesByText.get(detail) ?? findRuleByCode(failure.code, detail, policy);
-  const ending = rule.remedy === 'elsewhere-if-repeatable' ? describeUncertainty(policy) : '';
-  const message = `${policy.verb} at ${endpoint} ${rule.text.replace(/\.$/u, `${ending}.`)}`;
-  return { error: new EtcdError(rule.kind, message, detail, endpoint), remedy: rule.remedy };
+  // etcd applies the write that crosses the quota, and returns NOSPACE for it all the same.
+  const isUncertain =
+    !policy.repeatable && (rule.remedy === 'elsewhere-if-repeatable' || rule.kind === 'no-space');
+  const uncertainty =
+    rule.kind === 'no-space'
+      ? '; it may have been applied, so look before repeating it'
+      : describeUncertainty(policy);
+  const message = `${policy.verb} at ${endpoint} ${isUncertain ? rule.text.replace(/\.$/u, `${uncertainty}.`) : rule.text}`;
+  const error = new (isUncertain ? UnknownOutcomeError : EtcdError)(rule.kind, message, detail, endpoint);
+  return { error, remedy: rule.remedy };
 }
 
 /**

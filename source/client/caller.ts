@@ -15,7 +15,7 @@ import {
 import { type CallPolicy, quorumReadPolicy } from './call-policy.js';
 import { ClusterCheck } from './cluster-check.js';
 import type { ClientEnvironment } from './environment.js';
-import { EtcdError, type Limits } from './errors.js';
+import { EtcdError, type Limits, UnknownOutcomeError } from './errors.js';
 import { describeGrants, grantsPolicy, isLimited, readGrants } from './grants.js';
 import type { Identities } from './identities.js';
 import type { ReadyEndpoint } from './link.js';
@@ -375,7 +375,12 @@ export class Caller {
     }
     const advice = `give it more time with --command-timeout, or check the load of the member${describeUncertainty(policy)}`;
     const message = `${policy.verb} at ${endpoint} got no answer within ${bound}: ${advice}.`;
-    return new EtcdError('timeout', message, 'deadline exceeded', endpoint);
+    return new (policy.repeatable ? EtcdError : UnknownOutcomeError)(
+      'timeout',
+      message,
+      'deadline exceeded',
+      endpoint,
+    );
   }
 
   /** @throws LoginFailed */

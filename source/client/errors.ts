@@ -66,3 +66,6 @@ export class EtcdError extends Error {
     this.grants = grants;
   }
 }
+
+/** A write that was sent, and that etcd may have applied in spite of the error. */
+export class UnknownOutcomeError extends EtcdError {}

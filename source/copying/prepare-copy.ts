@@ -1,7 +1,7 @@
 /** Reads the facts that the plan of a copy needs. */
 
 import { type ByteString, toBytes } from '../bytes/byte-string.js';
-import { EtcdError } from '../client/errors.js';
+import { EtcdError, UnknownOutcomeError } from '../client/errors.js';
 import { covers } from '../client/grants.js';
 import { addHostReport } from '../cluster/host-report.js';
 import { collectPlanEvidence, type PlanningPorts } from '../cluster/prepare-plan.js';
@@ -90,7 +90,11 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
       }
       if (error instanceof EtcdError) {
         const reason = safeText(error.message).replace(/\.$/u, '');
-        return { outcome: 'failed', message: `${reason}; after that, the same command goes on from there` };
+        return {
+          outcome: 'failed',
+          mayBeApplied: error instanceof UnknownOutcomeError,
+          message: `${reason}; after that, the same command goes on from there`,
+        };
       }
       throw error;
     }

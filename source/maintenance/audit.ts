@@ -21,7 +21,8 @@ export interface AuditEntry {
   readonly clusterId: bigint;
   readonly member: string | undefined;
   readonly endpoint: string | undefined;
-  readonly outcome: 'confirmed' | 'done' | 'failed';
+  /** `unknown`: the request failed, and may have been applied all the same. */
+  readonly outcome: 'confirmed' | 'done' | 'failed' | 'unknown';
   /** The request and its result, as numbers and short texts. */
   readonly details: Readonly<Record<string, string | number>>;
 }

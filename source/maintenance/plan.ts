@@ -135,7 +135,11 @@ export interface CopyStep {
   readonly copy: (
     stop: AbortSignal,
     onProgress: (text: string) => void,
-  ) => Promise<{ readonly outcome: 'done' | 'failed'; readonly message: string }>;
+  ) => Promise<{
+    readonly outcome: 'done' | 'failed';
+    readonly mayBeApplied?: boolean;
+    readonly message: string;
+  }>;
 }
 
 /** Writes keys at a constant rate for a while, measures that, and removes the keys. */

@@ -4,7 +4,7 @@
 
 import { ArchiveError } from '../archive/errors.js';
 import type { EtcdClient } from '../client/api.js';
-import { EtcdError } from '../client/errors.js';
+import { EtcdError, UnknownOutcomeError } from '../client/errors.js';
 import { byteSize, formatCount, hexId } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
 import { describeMissingMembers, findAnsweringLeader, findVoters } from '../triage/answering-members.js';
@@ -331,14 +331,15 @@ async function attemptStep(
       throw error;
     }
     const durationMs = ports.nowMs() - startedMs;
-    return { outcome: 'failed', message: safeText(error.message), sizes: [], durationMs };
+    const mayBeApplied = error instanceof UnknownOutcomeError;
+    return { outcome: 'failed', mayBeApplied, message: safeText(error.message), sizes: [], durationMs };
   }
 }
 
 function stepEntry(
   plan: MaintenancePlan,
   step: PlanStep,
-  { outcome, message, sizes, durationMs, write }: StepOutcome,
+  { outcome, mayBeApplied, message, sizes, durationMs, write }: StepOutcome,
   atMs: number,
 ): AuditEntry {
   const at = memberOf(step);
@@ -349,7 +350,7 @@ function stepEntry(
     clusterId: plan.clusterId,
     member: at?.name,
     endpoint: at?.endpoint || undefined,
-    outcome,
+    outcome: mayBeApplied === true ? 'unknown' : outcome,
     details: { ...stepDetails(step, sizes, write), duration_ms: durationMs, message },
   };
 }

@@ -40,6 +40,8 @@ export interface FileSizes {
 
 export interface StepOutcome {
   readonly outcome: 'done' | 'failed';
+  /** True for a failed write that etcd may have applied. */
+  readonly mayBeApplied?: boolean;
   readonly message: string;
   readonly sizes: readonly SizeChange[];
   /** The time that the server took. 0 when it was not asked to do anything. */
