@@ -96,6 +96,7 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
   ],
   'response-times': [withSlowMember()],
   'disk-speed': [clusterOf([withMetrics(1), withMetrics(2), withSlowDisk(3)])],
+  'disk-space': [withFreeDisk(1e6), withFreeDisk(130e6)],
   'open-files': [
     clusterOf([withMetrics(1, { values: { process_open_fds: 60_000 } }), withMetrics(2), withMetrics(3)]),
   ],
@@ -188,6 +189,12 @@ function withLittleMemory(): ClusterEvidence {
   };
   const host = { etcd, isSource: true, memoryBytes: 16e9, readAtMs: lookedAtMs };
   return clusterOf([member, withMetrics(2), withMetrics(3)], { host });
+}
+
+function withFreeDisk(diskFreeBytes: number): ClusterEvidence {
+  const { host, ...evidence } = withLittleMemory();
+  const etcd = host?.etcd && { ...host.etcd, dataDirectory: '/var/lib/etcd' };
+  return { ...evidence, host: host && { ...host, etcd, diskFreeBytes } };
 }
 
 /** A file that grew by 300 MB in half an hour. */

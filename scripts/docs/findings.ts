@@ -65,6 +65,11 @@ const topics: Readonly<Record<RuleId, Topic>> = {
     title: 'Open files',
     about: 'From the metrics. Warning from 80 % of the limit, critical from 95 %.',
   },
+  'disk-space': {
+    title: 'Disk space',
+    about:
+      'Only for the member on this host, because etcd does not report it. Critical below 128 MB, which are two WAL segments. Warning when there is no room for a copy of the database.',
+  },
   quota: {
     title: 'Quota',
     about:
@@ -115,7 +120,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   backups: {
     title: 'Backups',
     about:
-      'The directory of backups on this host is that of `--backups DIR`, of an earlier `snapshot save --dir` by this user, or of k3s, RKE2 or kops’ etcd-manager. Without one, nothing is said. Warning when there is no good backup, when three in a row are missing, or when the last one is older than eight days and it does not show how often there should be one. `snapshot list` shows the files.',
+      'The directory of backups on this host is that of `--backups DIR`, of an earlier `snapshot save --dir` by this user, or of k3s, RKE2 or kops’ etcd-manager. Without one, nothing is said. Warning when there is no good backup, when three in a row are missing, or when the last one is older than eight days and it does not show how often there should be one. A backup that is dated in the future is a warning, and does not count. `snapshot list` shows the files.',
   },
   fragmentation: {
     title: 'Fragmentation',

@@ -11,6 +11,8 @@ export interface HostReport {
   readonly etcd: HostEtcd | undefined;
   /** Reads the cluster in the member's data directory. Never rejects. */
   readonly readStored?: (etcd: HostEtcd) => Promise<Answer<StoredCluster | undefined>>;
+  /** Reads the free bytes on the file system of a directory. Never rejects. */
+  readonly readDiskFree?: (directory: string) => Promise<number | undefined>;
 }
 
 export type ReadHost = () => Promise<HostReport>;
@@ -18,6 +20,8 @@ export type ReadHost = () => Promise<HostReport>;
 /** The age at which the files are read again. They are a few dozen, and change about once a year. */
 const ageMaxMs = 10 * 60_000;
 const troubledAgeMaxMs = 10_000;
+/** A disk with less room may be full before `ageMaxMs` is over. */
+const lowDiskBytes = 2e9;
 
 /** Adds the etcd and the certificates that this host's files describe to the evidence. */
 export async function addHostReport(
@@ -31,7 +35,8 @@ export async function addHostReport(
   const before = previous?.host;
   // The operator is probably at work on a member that does not serve, and moves its manifest or its data.
   const isTroubled = before?.etcd !== undefined && needsData({ ...evidence, host: before });
-  const maxMs = isTroubled || before?.stored !== undefined ? troubledAgeMaxMs : ageMaxMs;
+  const isDiskLow = (before?.diskFreeBytes ?? lowDiskBytes) < lowDiskBytes;
+  const maxMs = isTroubled || isDiskLow || before?.stored !== undefined ? troubledAgeMaxMs : ageMaxMs;
   const isCurrent =
     before !== undefined &&
     isTroubled === (before.stored !== undefined) &&
@@ -40,14 +45,16 @@ export async function addHostReport(
     return addHostQuota({ ...evidence, host: before, certificateFiles: previous?.certificateFiles });
   }
   try {
-    const { certificateFiles, etcd, readStored } = await read();
+    const { certificateFiles, etcd, readStored, readDiskFree } = await read();
     const readAtMs = evidence.lookedAtMs;
     const host = { etcd, isSource: certificateFiles !== undefined, memoryBytes: totalmem(), readAtMs };
     const stored =
       etcd !== undefined && needsData({ ...evidence, host }) ? await readStored?.(etcd) : undefined;
+    const diskFreeBytes =
+      etcd?.dataDirectory === undefined ? undefined : await readDiskFree?.(etcd.dataDirectory);
     return addHostQuota({
       ...evidence,
-      host: { ...host, stored },
+      host: { ...host, stored, diskFreeBytes },
       certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
     });
   } catch {

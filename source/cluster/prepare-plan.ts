@@ -125,7 +125,8 @@ async function chooseSnapshot(
 }
 
 export async function prepareDefragment(ports: PlanningPorts, contextName: string): Promise<PlanResult> {
-  const [limits, evidence] = await Promise.all([ports.client.auth.limits(), collectPlanEvidence(ports)]);
+  const [limits, look] = await Promise.all([ports.client.auth.limits(), collectPlanEvidence(ports)]);
+  const evidence = await addHostReport(look, undefined, ports.readHost);
   return planDefragment({ evidence, contextName, limits }, 'all');
 }
 

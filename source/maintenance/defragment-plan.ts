@@ -16,7 +16,7 @@ import { reclaimableBytes } from '../triage/rules/storage.js';
 import type { TypedCommand } from '../triage/typed-command.js';
 import { confirmationFor } from './confirmation.js';
 import { type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';
-import { checkDefragment, checkReclaimableSpace } from './plan-checks.js';
+import { checkDefragment, checkDiskRoom, checkReclaimableSpace } from './plan-checks.js';
 
 type DefragmentStep = Extract<PlanStep, { kind: 'defragment' | 'move-leader' }>;
 
@@ -77,7 +77,11 @@ export function planDefragment(facts: DefragmentFacts, members: 'all' | Readonly
       title: titleOf(chosen),
       happens: describeEffects(chosen, steps),
       sameAs: steps.map(etcdctlCommand),
-      checks: [...checkDefragment(evidence), ...checkReclaimableSpace(evidence, ids)],
+      checks: [
+        ...checkDefragment(evidence),
+        ...checkDiskRoom(evidence, steps),
+        ...checkReclaimableSpace(evidence, ids),
+      ],
       undo: 'Cannot be undone, but no data is lost.',
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,

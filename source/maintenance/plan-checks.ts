@@ -15,10 +15,11 @@ import { findDefects, findFixedVersion } from '../triage/defects.js';
 import type { ClusterEvidence } from '../triage/evidence.js';
 import { hasAlarm } from '../triage/rules/alarms.js';
 import { judgeData } from '../triage/rules/data.js';
+import { findDataDisk } from '../triage/rules/disk-space.js';
 import { judgeApplyLag, judgeRaftLag } from '../triage/rules/lag.js';
 import { measureMargin } from '../triage/rules/quorum.js';
 import { reclaimableBytes } from '../triage/rules/storage.js';
-import type { PlanCheck } from './plan.js';
+import type { PlanCheck, PlanStep } from './plan.js';
 
 export const passCheck = (text: string): PlanCheck => ({ result: 'passed', text });
 export const cautionCheck = (text: string): PlanCheck => ({ result: 'caution', text });
@@ -55,6 +56,25 @@ export function checkDefragment(evidence: ClusterEvidence): readonly PlanCheck[]
     checkLag(evidence),
     checkCorruptAlarm(evidence),
     ...checkDefects(evidence),
+  ];
+}
+
+/** Fails when this host's member is to be defragmented, and its disk has no room for the copy: etcd would exit. */
+export function checkDiskRoom(evidence: ClusterEvidence, steps: readonly PlanStep[]): readonly PlanCheck[] {
+  const disk = findDataDisk(evidence);
+  if (
+    disk === undefined ||
+    !steps.some((step) => step.kind === 'defragment' && step.member.id === disk.member.id)
+  ) {
+    return [];
+  }
+  const name = memberLabel(disk.member);
+  return [
+    disk.freeBytes >= disk.defragmentBytes
+      ? passCheck(`room for the copy on the disk of ${name}`)
+      : failCheck(
+          `${name} needs ${byteSize(disk.defragmentBytes)} for a copy of its database, and ${safeText(disk.directory)} has ${byteSize(disk.freeBytes)} free: make room there, or shrink the copy with etcdscope compact`,
+        ),
   ];
 }
 

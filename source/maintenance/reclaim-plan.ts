@@ -30,7 +30,7 @@ import {
   refuseFile,
   refusePlan,
 } from './plan.js';
-import { cautionCheck, checkDefragment, failCheck, passCheck } from './plan-checks.js';
+import { cautionCheck, checkDefragment, checkDiskRoom, failCheck, passCheck } from './plan-checks.js';
 
 /** The snapshot that is saved before anything is dropped. */
 export type SnapshotChoice =
@@ -114,6 +114,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResul
       sameAs: [],
       checks: [
         ...(changes.length === 0 ? checkDisarm(evidence, 'NOSPACE') : checkDefragment(evidence)),
+        ...checkDiskRoom(evidence, steps),
         ...checkSnapshot(evidence, snapshot, changes),
       ],
       undo:

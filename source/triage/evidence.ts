@@ -106,6 +106,8 @@ export interface HostEvidence {
    * member does not serve.
    */
   readonly stored?: Answer<StoredCluster | undefined> | undefined;
+  /** The free bytes on the file system of the member's data directory. Undefined when they could not be read. */
+  readonly diskFreeBytes?: number | undefined;
   /** The memory of this host in bytes. */
   readonly memoryBytes?: number;
   /** Wall time, in milliseconds. */

@@ -21,6 +21,7 @@ export type RuleId =
   | 'raft-lag'
   | 'apply-lag'
   | 'response-times'
+  | 'disk-space'
   | 'disk-speed'
   | 'peer-speed'
   | 'peer-connections'

@@ -8,6 +8,7 @@ import { judgeBackups } from './rules/backups.js';
 import { judgeCertificateFiles } from './rules/certificate-files.js';
 import { judgeCertificates } from './rules/certificates.js';
 import { judgeData } from './rules/data.js';
+import { judgeDiskSpace } from './rules/disk-space.js';
 import { judgeDiskSpeed } from './rules/disk-speed.js';
 import { judgeApplyLag, judgeRaftLag } from './rules/lag.js';
 import { judgeLeader, judgeLeaderStability } from './rules/leader.js';
@@ -35,6 +36,7 @@ const rules: Readonly<Record<RuleId, Rule>> = {
   'same-cluster': judgeSameCluster,
   quorum: judgeQuorum,
   leader: judgeLeader,
+  'disk-space': judgeDiskSpace,
   alarms: judgeAlarms,
   data: judgeData,
   'member-answers': judgeMembersAnswer,

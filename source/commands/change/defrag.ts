@@ -2,6 +2,7 @@
 
 import type { EtcdClient } from '../../client/api.js';
 import { collectEvidence } from '../../cluster/evidence.js';
+import { addHostReport } from '../../cluster/host-report.js';
 import { planDefragment } from '../../maintenance/defragment-plan.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
@@ -30,10 +31,11 @@ async function defragMembers(
   invocation: Invocation,
 ): Promise<number> {
   const { operands, io } = invocation;
-  const [limits, evidence] = await Promise.all([
+  const [limits, look] = await Promise.all([
     client.auth.limits(),
     collectEvidence(client, undefined, io.now, io.signal),
   ]);
+  const evidence = await addHostReport(look, undefined, target.readHost);
   const members =
     operands.length === 0 ? 'all' : new Set(operands.flatMap((word) => findMember(evidence, word).id ?? []));
   const { contextName } = target;

@@ -3,6 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../client/api.js';
 import { collectEvidence } from '../../cluster/evidence.js';
+import { addHostReport, type ReadHost } from '../../cluster/host-report.js';
 import { userHome } from '../../files/user-home.js';
 import { auditPath, machineActor, machineFiles, openAuditLog } from '../../maintenance/audit-file.js';
 import { nameStep } from '../../maintenance/name-step.js';
@@ -71,7 +72,7 @@ export interface RunFrame {
 export async function confirmAndRunPlan(
   client: EtcdClient,
   planned: PlanResult,
-  { commandFlags }: ConnectionTarget,
+  { commandFlags, readHost }: ConnectionTarget,
   invocation: Invocation,
   frame?: RunFrame,
 ): Promise<number> {
@@ -106,7 +107,7 @@ export async function confirmAndRunPlan(
   const line = new ProgressLine(io);
   const result = await runPlan(
     plan,
-    createPorts(client, io),
+    createPorts(client, io, readHost),
     io.signal,
     (event) => void showProgress(event, plan, line, json ? { ...io, stdout: io.stderr } : io),
   );
@@ -137,10 +138,10 @@ function needlessText(reason: string, json: boolean): string {
   return json ? `${jsonText({ outcome: 'needless', message: reason })}\n` : `nothing was done: ${reason}\n`;
 }
 
-function createPorts(client: EtcdClient, io: CommandIo) {
+function createPorts(client: EtcdClient, io: CommandIo, readHost: ReadHost | undefined) {
   return {
     client,
-    collect: () => collectEvidence(client, undefined, io.now),
+    collect: async () => addHostReport(await collectEvidence(client, undefined, io.now), undefined, readHost),
     audit: openAuditLog(auditPath(io.env, userHome()), machineFiles),
     actor: machineActor(io.env),
     nowMs: io.now,

@@ -6,6 +6,7 @@ import type { ConnectOptions } from '../../connect/options.js';
 import type { Resolved } from '../../connect/resolve-connection.js';
 import type { HostEtcd } from '../../installation/installation.js';
 import type { KnownMembers } from '../../installation/known-members.js';
+import { readDiskFree } from '../../local-evidence/data-disk.js';
 import type { CommandIo } from './command.js';
 
 type HostIo = Pick<CommandIo, 'env' | 'now'>;
@@ -19,6 +20,7 @@ export function addHostKnowledge(
     options: { ...options, readKnownMembers: ownMember && createMemberReader(ownMember, options, io) },
     readHost: async () => ({
       ...(await readHost()),
+      readDiskFree: (directory) => readDiskFree(openHost(io), directory),
       readStored: async (etcd) => (await loadHostKnowledge()).readHostData(openHost(io), etcd),
     }),
   };

@@ -1,6 +1,7 @@
 /** Plans actions and runs them on the cluster. */
 
 import { resolve } from 'node:path';
+import { addHostReport } from '../../../cluster/host-report.js';
 import { LoadMeter } from '../../../cluster/measure-load.js';
 import { prepareLoad } from '../../../cluster/prepare-load.js';
 import {
@@ -159,7 +160,7 @@ function createPorts(services: Services): MaintenancePorts {
   const { environment } = services;
   return {
     client: services.client,
-    collect: () => collectPlanEvidence(services),
+    collect: async () => addHostReport(await collectPlanEvidence(services), undefined, services.readHost),
     audit: openAuditLog(findAuditLog(services), machineFiles),
     actor: machineActor(environment),
     nowMs: () => services.nowMs(),
