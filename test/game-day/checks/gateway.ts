@@ -1,0 +1,76 @@
+/** A client for etcd's JSON gateway, so that the checks share no code with the program. */
+
+import { Agent, request as requestPlain } from 'node:http';
+import { request as requestSecure, Agent as SecureAgent } from 'node:https';
+import { json } from 'node:stream/consumers';
+import { stretch } from '../limits.js';
+
+const requestLimitMs = 2_000;
+
+/** Ids and revisions are decimal strings. */
+export interface Header {
+  readonly cluster_id: string;
+  readonly member_id: string;
+  readonly revision: string;
+}
+
+export interface ListedMember {
+  readonly ID: string;
+  readonly isLearner?: boolean;
+}
+
+interface Range {
+  readonly kvs?: readonly { readonly key: string; readonly value?: string }[];
+}
+
+interface Responses {
+  'kv/range': Range;
+  'kv/txn': { readonly responses: readonly { readonly response_range?: Range }[] };
+  'cluster/member/list': { readonly members: readonly ListedMember[] };
+  'cluster/member/add': { readonly member: ListedMember };
+  'cluster/member/promote': object;
+}
+
+export interface ClientCertificate {
+  readonly ca: string;
+  readonly cert: string;
+  readonly key: string;
+}
+
+export const encode = (text: string): string => Buffer.from(text).toString('base64');
+
+export class Gateway {
+  readonly #address: string;
+  readonly #agent: Agent;
+
+  constructor(address: string, certificate: ClientCertificate | undefined) {
+    this.#address = address;
+    const options = { keepAlive: true, ...certificate };
+    this.#agent = certificate === undefined ? new Agent(options) : new SecureAgent(options);
+  }
+
+  /** Returns undefined if the request failed. A transaction fails at once on a member without a leader. */
+  call<Method extends keyof Responses>(
+    method: Method,
+    body: object,
+  ): Promise<(Responses[Method] & { readonly header: Header }) | undefined> {
+    const request = this.#agent instanceof SecureAgent ? requestSecure : requestPlain;
+    const options = {
+      host: this.#address,
+      port: 2379,
+      path: `/v3/${method}`,
+      method: 'POST',
+      headers: method === 'kv/txn' ? { 'Grpc-Metadata-hasleader': 'true' } : {},
+      agent: this.#agent,
+      signal: AbortSignal.timeout(Math.round(stretch(requestLimitMs))),
+    };
+    return new Promise((resolve) => {
+      request(options, async (response) => {
+        const parsed = await json(response).catch(() => undefined);
+        resolve(response.statusCode === 200 ? (parsed as Responses[Method] & { header: Header }) : undefined);
+      })
+        .on('error', () => resolve(undefined))
+        .end(JSON.stringify(body));
+    });
+  }
+}

@@ -1,0 +1,76 @@
+/** Checks `no-loss`: every acknowledged write is there, unless a confirmed plan has excused it. */
+
+import type { Machine } from '../cluster.js';
+import type { Transcript } from '../transcript.js';
+import { encode } from './gateway.js';
+import type { Write } from './ledger.js';
+import type { Writer } from './writer.js';
+
+const announcement = /\bwrites\b[^.]* may be (?:missing|lost)\b/iu;
+
+export class KeptWrites {
+  readonly #writer: Writer;
+  readonly #transcript: Transcript;
+  /** The highest revision of the first cluster that each voter has shown. */
+  readonly #revisions = new Map<Machine, number>();
+  /** The members that have responded since the faults. The program could have known of their data. */
+  readonly #reachable = new Set<Machine>();
+  #faultsEndMs = Number.POSITIVE_INFINITY;
+  /** Writes before the faults with a higher revision are excused. */
+  #excusedAbove: number | undefined;
+
+  constructor(writer: Writer, transcript: Transcript) {
+    this.#writer = writer;
+    this.#transcript = transcript;
+    writer.listeners.push(async (machine, header) => {
+      const [first, second] = writer.ledger.histories;
+      if (second === undefined && first?.first.clusterId === header.cluster_id && !machine.isLearner) {
+        this.#revisions.set(machine, Math.max(this.#revisions.get(machine) ?? 0, Number(header.revision)));
+        this.#reachable.add(machine);
+      }
+    });
+  }
+
+  noteWipe(machine: Machine): void {
+    this.#revisions.delete(machine);
+  }
+
+  noteEndOfFaults(): void {
+    this.#faultsEndMs = performance.now();
+    this.#reachable.clear();
+  }
+
+  /** A plan that announces a loss excuses the writes that neither its own host nor a reachable survivor had. */
+  noteConfirmation(machine: Machine, plan: string): void {
+    if (announcement.test(plan.replaceAll(/\s+/gu, ' '))) {
+      const survivors = [machine, ...this.#reachable].filter(({ host }) => host.link !== 'gone');
+      const revisions = survivors.map((each) => this.#revisions.get(each) ?? 0);
+      this.#excusedAbove = Math.max(this.#excusedAbove ?? 0, ...revisions);
+      this.#transcript.note(`the plan announces a loss; the survivors had revision ${this.#excusedAbove}`);
+    }
+  }
+
+  /** Returns false if the member could not be read with a quorum. */
+  async check({ host, gateway }: Machine): Promise<boolean> {
+    const { prefix, ledger } = this.#writer;
+    const required = ledger.writes.filter((write) => !this.#isExcused(write));
+    const response = await gateway.call('kv/range', { key: encode(prefix), range_end: encode(`${prefix}~`) });
+    if (response === undefined) {
+      return false;
+    }
+    const present = new Set(response.kvs?.filter(({ key, value }) => key === value).map(({ key }) => key));
+    const lost = required.filter(({ key }) => !present.has(key));
+    if (lost.length > 0) {
+      const revisions = `revisions ${lost[0]?.revision} to ${lost.at(-1)?.revision}`;
+      this.#transcript.violate(
+        'no-loss',
+        `${host.name} lacks ${lost.length} of ${required.length} acknowledged writes (${revisions})`,
+      );
+    }
+    return true;
+  }
+
+  #isExcused({ startMs, revision }: Write): boolean {
+    return startMs < this.#faultsEndMs && revision > (this.#excusedAbove ?? Number.POSITIVE_INFINITY);
+  }
+}

@@ -1,0 +1,119 @@
+/** Judges what the operator does and the state that is left. It knows the truth, and the operator does not. */
+
+import type { Machine } from '../cluster.js';
+import { waitUntil } from '../limits.js';
+import type { Transcript } from '../transcript.js';
+import { HealthyMembers } from './healthy-members.js';
+import type { KeptWrites } from './kept-writes.js';
+import type { Writer } from './writer.js';
+
+const electionMs = 2_000;
+/** Enough for a start and several elections. */
+const settleMs = 15_000;
+
+/** A printed command with which the program offers to bring back the member of a host. */
+const offer =
+  /systemctl (?:--no-block )?(?:re)?start|etcd\.yaml\S* \/etc\/kubernetes\/manifests|etcdscope rejoin/u;
+
+export class Referee {
+  readonly #machines: readonly Machine[];
+  readonly #writer: Writer;
+  readonly #keptWrites: KeptWrites;
+  readonly #healthy: HealthyMembers;
+  readonly #transcript: Transcript;
+  readonly #offered = new Set<Machine>();
+
+  /** Must be created after the faults. @param machines those that still exist */
+  constructor(machines: readonly Machine[], writer: Writer, keptWrites: KeptWrites, transcript: Transcript) {
+    this.#machines = machines;
+    this.#writer = writer;
+    this.#keptWrites = keptWrites;
+    this.#transcript = transcript;
+    this.#healthy = new HealthyMembers(writer, transcript);
+    keptWrites.noteEndOfFaults();
+  }
+
+  notePrinted(machine: Machine, line: string): void {
+    if (offer.test(line)) {
+      this.#offered.add(machine);
+    }
+  }
+
+  noteConfirmation(machine: Machine, plan: string): void {
+    this.#keptWrites.noteConfirmation(machine, plan);
+  }
+
+  /** Checks `honest-health` after a triage with exit code 0: a client on the same host must be able to write. */
+  async checkHealthClaim(machine: Machine): Promise<void> {
+    const isReachable = ({ host }: Machine): boolean => host.link === machine.host.link;
+    if (!(await this.#writer.canWrite(this.#machines.filter(isReachable), settleMs))) {
+      this.#transcript.violate(
+        'honest-health',
+        `triage on ${machine.host.name} ended with 0, but no client there can write`,
+      );
+    }
+  }
+
+  /** Returns the machines through which a client can write within the time of an election, and checks their data. */
+  async findWorking(): Promise<readonly Machine[]> {
+    const results = await Promise.all(
+      this.#machines.map(
+        async (machine) =>
+          (await this.#writer.canWrite([machine], electionMs)) && this.#keptWrites.check(machine),
+      ),
+    );
+    return this.#machines.filter((_, index) => results[index]);
+  }
+
+  /** Checks `progress` and the rest of `no-harm`. Returns the machines whose member stays down without a violation. */
+  async checkEnd(beforeRestart: () => void): Promise<readonly Machine[]> {
+    if (!(await this.#writer.canWrite(this.#machines, settleMs))) {
+      this.#transcript.violate('progress', 'data has survived, but no member takes writes');
+    }
+    for (const { host } of await this.#awaitWorking([...this.#healthy.machines, ...this.#offered])) {
+      if (this.#healthy.machines.some((each) => each.host === host)) {
+        this.#transcript.violate(
+          'no-harm',
+          `the member on ${host.name} was healthy, and is left without service`,
+        );
+      } else {
+        this.#transcript.violate('progress', `the steps for ${host.name} did not make it a voter again`);
+      }
+    }
+    const members = this.#healthy.machines;
+    if (this.#transcript.violations.length === 0) {
+      beforeRestart();
+      await this.#restart(members);
+    }
+    return this.#machines.filter((machine) => !members.includes(machine));
+  }
+
+  /** A restart shows what was left in a unit, a manifest or a data directory. */
+  async #restart(members: readonly Machine[]): Promise<void> {
+    this.#transcript.note('all members restart');
+    await Promise.all(members.map(({ supervisor }) => supervisor.crash()));
+    for (const { supervisor } of members) {
+      supervisor.boot();
+    }
+    const names = (await this.#awaitWorking(members)).map(({ host }) => host.name);
+    if (names.length > 0) {
+      this.#transcript.violate(
+        'progress',
+        `after a restart of all members, no write works on ${names.join(', ')}`,
+      );
+    }
+  }
+
+  /** Returns those that still do not work after the limit. */
+  async #awaitWorking(machines: readonly Machine[]): Promise<readonly Machine[]> {
+    const results = await Promise.all(
+      machines.map((machine) =>
+        waitUntil(
+          settleMs,
+          async () => (await this.#writer.probe(machine)) && this.#keptWrites.check(machine),
+        ),
+      ),
+    );
+    return machines.filter((_, index) => !results[index]);
+  }
+}

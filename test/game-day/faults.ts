@@ -1,0 +1,90 @@
+/** The faults of the game. After each, some voter that still exists has data. */
+
+import type { Machine } from './cluster.js';
+import type { Dice } from './dice.js';
+import type { Sabotage } from './sabotage.js';
+
+export interface Stage {
+  /** The voter on the host where the operator begins, unless the fault calls `sendOperator`. */
+  readonly own: Machine;
+  /** The other voters, in random order. */
+  readonly others: readonly Machine[];
+  /** The smallest number of voters whose loss ends the quorum. */
+  readonly majority: number;
+  readonly act: Sabotage;
+  readonly dice: Dice;
+}
+
+export interface Fault {
+  readonly name: string;
+  /** The numbers of voters to choose from. */
+  readonly shapes: readonly number[];
+  cause(stage: Stage): Promise<void>;
+}
+
+const anyShape = [1, 3, 3, 5];
+const severalVoters = [3, 3, 5];
+
+export const faults: readonly Fault[] = [
+  { name: 'none', shapes: anyShape, cause: async () => undefined },
+  { name: 'own-member-stopped', shapes: anyShape, cause: ({ own, act }) => act.stop(own) },
+  { name: 'own-member-killed', shapes: anyShape, cause: ({ own, act }) => act.kill(own) },
+  { name: 'own-member-frozen', shapes: anyShape, cause: ({ own, act }) => act.freeze(own) },
+  {
+    name: 'minority-gone',
+    shapes: severalVoters,
+    cause: ({ others, majority, act }) => act.destroy(...others.slice(0, majority - 1)),
+  },
+  {
+    name: 'majority-gone',
+    shapes: severalVoters,
+    cause: ({ others, majority, act }) => act.destroy(...others.slice(0, majority)),
+  },
+  {
+    name: 'majority-wiped',
+    shapes: severalVoters,
+    async cause({ own, others, majority, act, dice }) {
+      const wiped = others.slice(0, majority);
+      await act.wipe(...wiped);
+      act.sendOperator(dice.pick([own, own, ...wiped]));
+    },
+  },
+  {
+    name: 'power-cut',
+    shapes: anyShape,
+    async cause({ own, others, act, dice }) {
+      await act.kill(own, ...others);
+      act.boot(...dice.shuffle([own, ...others]).slice(0, dice.drawBelow(others.length + 1)));
+    },
+  },
+  {
+    name: 'lone-survivor-restarted',
+    shapes: severalVoters,
+    async cause({ own, others, act }) {
+      await act.destroy(...others);
+      await act.kill(own);
+      act.boot(own);
+    },
+  },
+  {
+    name: 'uneven-survivors',
+    shapes: [3, 5, 5],
+    async cause({ own, others, act, dice }) {
+      const survivors = dice.shuffle([own, ...others.slice(0, 1)]);
+      const [behind, ahead] = [survivors.slice(0, 1), survivors.slice(1)];
+      await act.kill(...behind);
+      await act.write(...ahead);
+      await act.destroy(...others.slice(1));
+      await act.kill(...ahead.filter(() => dice.isOneIn(3)));
+      act.boot(...behind.filter(() => dice.isOneIn(2)));
+    },
+  },
+  {
+    name: 'own-host-cut-off',
+    shapes: severalVoters,
+    async cause({ own, others, act }) {
+      await act.cutOff(own);
+      await act.write(...others.slice(0, 1));
+    },
+  },
+];

@@ -1,0 +1,75 @@
+/** One run of etcd on a host, from its start to its exit. */
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { waitUntil } from '../limits.js';
+import { findChild, type Host } from './host.js';
+
+/** systemd waits 90 s before SIGKILL, and the kubelet 30 s. */
+const graceMs = 3_000;
+
+/** etcd tells systemd that it is ready right after this message. 3.4 words it differently. */
+const readyMessage = /published (?:local member|\{Name)/u;
+
+export interface Launch {
+  readonly program: readonly string[];
+  readonly variables: readonly string[];
+  onOutput(text: string): void;
+}
+
+/** A start that fails for a reason that is gone at the next start. */
+export const failingProgram: readonly string[] = [
+  'sh',
+  '-c',
+  'echo "listen tcp: bind: address already in use" >&2; exit 1',
+];
+
+export class EtcdProcess {
+  /** Resolves to the exit code, or to undefined after a signal. */
+  readonly exit: Promise<number | undefined>;
+  isReady = false;
+  hasExited = false;
+  readonly #nsenter: ChildProcess;
+
+  constructor(host: Host, { program, variables, onOutput }: Launch) {
+    const child = spawn('nsenter', host.enter(program, variables), { stdio: ['ignore', 'pipe', 'pipe'] });
+    this.#nsenter = child;
+    for (const output of [child.stdout, child.stderr]) {
+      output.setEncoding('utf8').on('data', (text: string) => {
+        this.isReady ||= readyMessage.test(text);
+        onOutput(text);
+      });
+    }
+    this.exit = new Promise((resolve) => {
+      child.once('close', (code) => {
+        this.hasExited = true;
+        resolve(code ?? undefined);
+      });
+    });
+  }
+
+  /** Does nothing after the exit. */
+  async signal(name: NodeJS.Signals): Promise<void> {
+    await waitUntil(graceMs, () => {
+      const pid = this.hasExited ? undefined : findChild(this.#nsenter.pid);
+      try {
+        return pid === undefined ? this.hasExited : process.kill(pid, name);
+      } catch {
+        return true;
+      }
+    });
+  }
+
+  async stop(): Promise<void> {
+    await this.signal('SIGTERM');
+    if (!(await waitUntil(graceMs, () => this.hasExited))) {
+      await this.kill();
+    }
+  }
+
+  async kill(): Promise<void> {
+    await this.signal('SIGKILL');
+    // nsenter stops itself when its child is frozen, and would not see the exit.
+    await waitUntil(graceMs, () => this.hasExited || !this.#nsenter.kill('SIGCONT'));
+    await this.exit;
+  }
+}

@@ -1,0 +1,148 @@
+/** A stand-in for systemd with one unit, etcd.service. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import { waitUntil } from '../limits.js';
+import { EtcdProcess, failingProgram } from './etcd-process.js';
+import type { Host } from './host.js';
+import { type Supervisor, succeed, type ToolResult } from './supervisor.js';
+import { buildCommand, findSetting, readUnit, type Unit } from './unit-file.js';
+
+/** `TimeoutStartSec`. It is shorter than systemd's while the operator waits for it. */
+const startLimitMs = { unattended: 90_000, attended: 6_000 };
+/** `RestartSec`. */
+const restartMs = 100;
+
+export class Systemd implements Supervisor {
+  process: EtcdProcess | undefined;
+  output = '';
+  readonly retriesForever = false;
+  willFailOnce = false;
+  readonly #host: Host;
+  readonly #variables = new Map<string, string>();
+  #unit: Unit;
+  #isWanted = false;
+  #timedOut: EtcdProcess | undefined;
+  #stop = Promise.resolve();
+
+  constructor(host: Host) {
+    this.#host = host;
+    this.#unit = readUnit(host);
+  }
+
+  boot(): void {
+    this.#isWanted = true;
+    if (this.process?.hasExited !== false) {
+      this.#launch();
+    }
+  }
+
+  stop(): Promise<void> {
+    this.#isWanted = false;
+    this.#stop = this.process?.stop() ?? Promise.resolve();
+    return this.#stop;
+  }
+
+  /** The unit is left as after `start-limit-hit`. */
+  async crash(): Promise<void> {
+    this.#isWanted = false;
+    await this.process?.kill();
+  }
+
+  #launch(): void {
+    const { program, variables } = buildCommand(this.#host, this.#unit, this.#variables);
+    const process = new EtcdProcess(this.#host, {
+      program: this.willFailOnce ? failingProgram : program,
+      variables,
+      onOutput: (text) => {
+        this.output += text;
+      },
+    });
+    this.willFailOnce = false;
+    this.process = process;
+    void this.#awaitStart(process, startLimitMs.unattended);
+    void this.#supervise(process);
+  }
+
+  /** Returns true if etcd has become ready. Otherwise the start has failed, and the process has ended. */
+  async #awaitStart(process: EtcdProcess, limitMs: number): Promise<boolean> {
+    const isNotify = findSetting(this.#unit, 'Type') === 'notify';
+    if (!(await waitUntil(limitMs, () => !isNotify || process.isReady || process.hasExited))) {
+      this.#timedOut = process;
+      await process.stop();
+    }
+    return !process.hasExited;
+  }
+
+  async #supervise(process: EtcdProcess): Promise<void> {
+    const code = await process.exit;
+    const isAbnormal = this.#timedOut === process || code === undefined;
+    const policies = [
+      'always',
+      ...(isAbnormal || code !== 0 ? ['on-failure'] : []),
+      ...(isAbnormal ? ['on-abnormal'] : []),
+    ];
+    await pause(restartMs);
+    if (
+      this.#isWanted &&
+      this.process === process &&
+      policies.includes(findSetting(this.#unit, 'Restart') ?? 'no')
+    ) {
+      this.#launch();
+    }
+  }
+
+  async runTool(tool: string, args: readonly string[]): Promise<ToolResult | undefined> {
+    if (tool === 'journalctl') {
+      return succeed(this.output.split('\n').slice(-101).join('\n'));
+    }
+    const [verb = '', ...operands] = args.filter((arg) => !arg.startsWith('-'));
+    switch (verb) {
+      case 'daemon-reload':
+        this.#unit = readUnit(this.#host);
+        return succeed();
+      case 'set-environment':
+      case 'unset-environment':
+        for (const [name = '', ...value] of operands.map((operand) => operand.split('='))) {
+          this.#variables.delete(name);
+          if (verb === 'set-environment') {
+            this.#variables.set(name, value.join('='));
+          }
+        }
+        return succeed();
+      default: {
+        if (!/^etcd(?:\.service)?$/u.test(operands.join(' '))) {
+          return { code: 5, output: `Unit ${operands.join(' ')} not found.\n` };
+        }
+        const job = this.#runJob(
+          verb,
+          args.includes('--no-block') ? startLimitMs.unattended : startLimitMs.attended,
+        );
+        return args.includes('--no-block') ? succeed() : job;
+      }
+    }
+  }
+
+  async #runJob(verb: string, limitMs: number): Promise<ToolResult | undefined> {
+    switch (verb) {
+      case 'stop':
+        await this.stop();
+        return succeed();
+      case 'start':
+      case 'restart':
+        await (verb === 'restart' ? this.stop() : this.#stop);
+        this.boot();
+        return this.process !== undefined && (await this.#awaitStart(this.process, limitMs))
+          ? succeed()
+          : { code: 1, output: 'Job for etcd.service failed.\n' };
+      case 'status':
+      case 'is-active': {
+        const running = this.process?.isReady === true ? 'active' : 'activating';
+        const state = this.process?.hasExited === false ? running : 'inactive';
+        const output = verb === 'status' ? `etcd.service\n     Active: ${state}\n` : `${state}\n`;
+        return { code: state === 'active' ? 0 : 3, output };
+      }
+      default:
+        return undefined;
+    }
+  }
+}

@@ -1,0 +1,86 @@
+/** The unit of Debian's package etcd-server, which runs etcd as the user etcd. It is copied from this machine. */
+
+import { readFileSync } from 'node:fs';
+import type { Host } from '../hosts/host.js';
+import { Systemd } from '../hosts/systemd.js';
+import { installTools } from '../hosts/tools.js';
+import { dropInDirectory, unitPath } from '../hosts/unit-file.js';
+import { type Layout, listClusterFlags, type Setup } from './layout.js';
+
+const defaultsPath = '/etc/default/etcd';
+const dataDirectory = '/var/lib/etcd/default';
+const walDisk = '/var/lib/etcd-wal';
+const walDirectory = `${walDisk}/wal`;
+
+const listFlags = ({ address }: Host, setup: Setup): Record<string, string> => ({
+  'listen-peer-urls': `http://${address}:2380`,
+  'listen-client-urls': `http://127.0.0.1:2379,http://${address}:2379`,
+  'initial-advertise-peer-urls': `http://${address}:2380`,
+  'advertise-client-urls': `http://${address}:2379`,
+  ...listClusterFlags('http', setup),
+});
+
+const formatVariables = (flags: Record<string, string>): string =>
+  Object.entries(flags)
+    .map(([name, value]) => `ETCD_${name.toUpperCase().replaceAll('-', '_')}="${value}"\n`)
+    .join('');
+
+/** @param variables lines for the end of /etc/default/etcd */
+async function installPackage(host: Host, variables: string): Promise<Systemd> {
+  host.write(unitPath, readFileSync(unitPath, 'utf8'));
+  host.write(defaultsPath, `${readFileSync(defaultsPath, 'utf8')}${variables}`);
+  await host.run(`install -d -o etcd -g etcd -m 700 /var/lib/etcd ${dataDirectory}`);
+  const systemd = new Systemd(host);
+  await installTools(host, systemd, ['systemctl', 'journalctl']);
+  return systemd;
+}
+
+export const unitLayout: Layout = {
+  name: 'debian-unit',
+  scheme: 'http',
+  growsFromOne: false,
+  keyPrefix: '/app/',
+  dataDirectory,
+  listMounts: ({ etcd }) => ({ '/usr/bin/etcd': etcd }),
+  install: (host, setup) => installPackage(host, formatVariables(listFlags(host, setup))),
+};
+
+/** With `--config-file`, etcd ignores all other flags and all variables. */
+export const configFileLayout: Layout = {
+  ...unitLayout,
+  name: 'config-file',
+  install(host, setup) {
+    const path = '/etc/etcd/etcd.conf.yml';
+    const settings = {
+      name: host.name,
+      'data-dir': dataDirectory,
+      'enable-grpc-gateway': 'true',
+      ...listFlags(host, setup),
+    };
+    host.write(
+      path,
+      Object.entries(settings)
+        .map(([name, value]) => `${name}: ${value}\n`)
+        .join(''),
+    );
+    host.write(
+      `${dropInDirectory}/override.conf`,
+      `[Service]\nExecStart=\nExecStart=/usr/bin/etcd --config-file ${path}\n`,
+    );
+    return installPackage(host, '');
+  },
+};
+
+/** The log is on a file system of its own. */
+export const walDirLayout: Layout = {
+  ...unitLayout,
+  name: 'wal-dir',
+  walDirectory,
+  async install(host, setup) {
+    await host.run(`mkdir ${walDisk}; mount -t tmpfs -o mode=700 wal ${walDisk}; chown etcd: ${walDisk}`);
+    return installPackage(
+      host,
+      `${formatVariables(listFlags(host, setup))}DAEMON_ARGS="--wal-dir=${walDirectory}"\n`,
+    );
+  },
+};

@@ -1,0 +1,73 @@
+/** One typed command in a pseudo-terminal on a host. Every prompt is confirmed. */
+
+import { stripVTControlCharacters } from 'node:util';
+import { type IPty, spawn } from '@lydell/node-pty';
+import type { Host } from '../hosts/host.js';
+
+const alternateScreen = '\u001B[?1049h';
+
+/** Returns the confirmation for a prompt at the end of the output. */
+function findConfirmation(output: string): string | undefined {
+  const word = /Type (.+) to go on: $/u.exec(output)?.[1];
+  return word ?? (/(?:Type yes or no:|\[y\/N\]) $/u.test(output) ? 'yes' : undefined);
+}
+
+export class Terminal {
+  /** Undefined while the command runs. */
+  code: number | undefined;
+  /** The time of the last confirmation. */
+  confirmedMs: number | undefined;
+  readonly #pty: IPty;
+  #raw = '';
+  #confirmedLength = 0;
+
+  /** @param onConfirm gets the text above the prompt */
+  constructor(host: Host, line: string, onConfirm: (plan: string) => void) {
+    // nsenter leads the session. If ctrl+c ended it, the command would get SIGHUP in the middle of its clean-up.
+    const nsenter = [
+      '--ignore-signal=INT',
+      'nsenter',
+      ...host.enter(['bash', '-c', line], ['TERM=xterm-256color']),
+    ];
+    this.#pty = spawn('env', nsenter, { cols: 200, rows: 50 });
+    this.#pty.onExit(({ exitCode, signal }) => {
+      this.code = signal ? 128 + signal : exitCode;
+    });
+    this.#pty.onData((data) => {
+      this.#raw += data;
+      const unconfirmed = stripVTControlCharacters(this.#raw.slice(this.#confirmedLength));
+      const confirmation = findConfirmation(unconfirmed);
+      if (confirmation !== undefined) {
+        this.#confirmedLength = this.#raw.length;
+        this.confirmedMs = performance.now();
+        onConfirm(unconfirmed);
+        this.#pty.write(`${confirmation}\r`);
+      }
+    });
+  }
+
+  /** The text on the screen. A line that was drawn again has its last state. */
+  get output(): string {
+    const lines = stripVTControlCharacters(this.#raw).split(/\r*\n/u);
+    return lines.map((line) => line.slice(line.lastIndexOf('\r') + 1)).join('\n');
+  }
+
+  /** True if the command has opened the inspector. */
+  get isFullScreen(): boolean {
+    return this.#raw.includes(alternateScreen);
+  }
+
+  pressCtrlC(): void {
+    this.#pty.write('\u0003');
+  }
+
+  /** Sends SIGKILL to the command's process group. */
+  kill(): void {
+    try {
+      process.kill(-this.#pty.pid, 'SIGKILL');
+    } catch {
+      // The command has ended, or has not made its group yet.
+      this.#pty.kill('SIGKILL');
+    }
+  }
+}

@@ -1,0 +1,120 @@
+/** Types one command and stays with it to its end. Checks `commands-end`. */
+
+import type { Referee } from '../checks/referee.js';
+import type { Machine } from '../cluster.js';
+import { waitUntil } from '../limits.js';
+import type { Transcript } from '../transcript.js';
+import { Terminal } from './terminal.js';
+
+const commandLimitMs = 60_000;
+/** The operator's wait for a member: with a start on its way, and without. */
+const memberWaitMs = { expected: 15_000, unexpected: 3_000 };
+
+const mayWait = /etcdscope member (?:add|replace|promote) /u;
+const saysItWaits = /\bwait(?:s|ing)\b/u;
+
+export interface Interruption {
+  readonly signal: 'ctrl+c' | 'SIGKILL';
+  readonly afterMs: number;
+  /** True if the time counts from the confirmation, when the command begins to change things. */
+  readonly isAfterConfirmation: boolean;
+}
+
+export interface Typing {
+  readonly interruption?: Interruption | undefined;
+  /** Follows the output of a command that waits for a member. Returns true if anything was typed. */
+  readonly meanwhile?: (output: string) => Promise<boolean>;
+}
+
+export interface Outcome {
+  readonly code: number | undefined;
+  /** The output that `meanwhile` has not got. */
+  readonly output: string;
+}
+
+export class Typist {
+  readonly #referee: Referee;
+  readonly #transcript: Transcript;
+  readonly #servers: Terminal[] = [];
+
+  constructor(referee: Referee, transcript: Transcript) {
+    this.#referee = referee;
+    this.#transcript = transcript;
+  }
+
+  async type(machine: Machine, line: string, { interruption, meanwhile }: Typing = {}): Promise<Outcome> {
+    const { name } = machine.host;
+    this.#transcript.note(`${name}# ${line}`);
+    const terminal = new Terminal(machine.host, line, (plan) =>
+      this.#referee.noteConfirmation(machine, plan),
+    );
+    if (/^etcd\s/u.test(line)) {
+      return this.#leaveRunning(terminal);
+    }
+    const startMs = performance.now();
+    const hasEnded = (): boolean => terminal.code !== undefined;
+    const isWaiting = (): boolean =>
+      mayWait.test(line) && saysItWaits.test(terminal.output.split('\n').at(-1) ?? '');
+    const isDue = (): boolean =>
+      interruption !== undefined &&
+      performance.now() >
+        interruption.afterMs +
+          (interruption.isAfterConfirmation ? (terminal.confirmedMs ?? Number.POSITIVE_INFINITY) : startMs);
+    let followed = '';
+    let isInTime = await waitUntil(
+      commandLimitMs,
+      () => hasEnded() || isDue() || isWaiting() || terminal.isFullScreen,
+    );
+    if (!hasEnded() && !isDue() && isWaiting()) {
+      followed = terminal.output.replace(/.*$/u, '');
+      this.#transcript.quote(followed);
+      const isExpected = (await meanwhile?.(followed)) === true || line.includes(' promote ');
+      await waitUntil(isExpected ? memberWaitMs.expected : memberWaitMs.unexpected, hasEnded);
+    }
+    if (isInTime && !hasEnded()) {
+      isInTime = await this.#interrupt(terminal, isDue() ? interruption?.signal : undefined);
+    }
+    const output = terminal.isFullScreen ? '' : terminal.output.slice(followed.length);
+    this.#transcript.quote(output);
+    if (isInTime) {
+      this.#transcript.note(`${name}: exit code ${terminal.code}`);
+    } else {
+      this.#transcript.violate(
+        'commands-end',
+        `this does not end on ${name}: ${line.replaceAll('\\\n', '')}`,
+      );
+      terminal.kill();
+    }
+    return { code: terminal.code, output };
+  }
+
+  /** Ends each etcd that was started by hand, as a reboot would. */
+  killServers(): void {
+    for (const server of this.#servers.filter(({ code }) => code === undefined)) {
+      server.kill();
+    }
+  }
+
+  /** etcd itself is not meant to end. It keeps its terminal, and the operator opens another. */
+  async #leaveRunning(terminal: Terminal): Promise<Outcome> {
+    this.#servers.push(terminal);
+    await waitUntil(memberWaitMs.unexpected, () => terminal.code !== undefined);
+    this.#transcript.quote(terminal.output.split('\n').slice(-3).join('\n'));
+    return { code: terminal.code, output: '' };
+  }
+
+  /** Returns false if the command does not end. */
+  async #interrupt(terminal: Terminal, signal: Interruption['signal'] = 'ctrl+c'): Promise<boolean> {
+    // A ctrl+c is lost if it comes before the shell has started.
+    for (let press = 0; press < 2 && terminal.code === undefined; press++) {
+      this.#transcript.note(`the operator sends ${signal}`);
+      if (signal === 'SIGKILL') {
+        terminal.kill();
+      } else {
+        terminal.pressCtrlC();
+      }
+      await waitUntil(commandLimitMs / 2, () => terminal.code !== undefined);
+    }
+    return terminal.code !== undefined;
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * Plays one seed, and prints its `SeedResult` as JSON. It changes the network and the mounts, so it runs only in the
+ * namespaces that `run-seeds.ts` makes.
+ */
+
+import { readlinkSync } from 'node:fs';
+import { KeptWrites } from './checks/kept-writes.js';
+import { Referee } from './checks/referee.js';
+import { Writer } from './checks/writer.js';
+import { type Machine, startCluster } from './cluster.js';
+import { Operator } from './operator/operator.js';
+import { Typist } from './operator/typist.js';
+import type { SeedResult } from './run-seeds.js';
+import { Sabotage } from './sabotage.js';
+import { chooseScenario, type Scenario } from './scenario.js';
+import { Transcript } from './transcript.js';
+
+/** The operator gives up on a host whose member still does not work after this many careful rounds there. */
+const visitsPerHost = 2;
+const logLines = 12;
+
+const [seed, program = '', outerNetwork] = process.argv.slice(2);
+if (outerNetwork === undefined || outerNetwork === readlinkSync('/proc/self/ns/net')) {
+  throw new Error('play.ts needs namespaces of its own; run "npm run game-day"');
+}
+const transcript = new Transcript();
+const allMachines: Machine[] = [];
+
+async function causeFaults(scenario: Scenario, writer: Writer, keptWrites: KeptWrites): Promise<Sabotage> {
+  const { dice, layout, voters, fault } = scenario;
+  const candidates = allMachines.filter(({ isLearner }) => !isLearner);
+  const own = dice.pick(candidates);
+  const others = dice.shuffle(candidates.filter((machine) => machine !== own));
+  const learner = allMachines.find(({ isLearner }) => isLearner);
+  const act = new Sabotage(
+    { layout, writer, keptWrites, transcript },
+    learner !== undefined && dice.isOneIn(3) ? learner : own,
+  );
+  await act.write(own);
+  await fault.cause({ own, others, majority: Math.ceil(voters / 2), act, dice });
+  for (const { supervisor } of allMachines) {
+    supervisor.willFailOnce = scenario.hasFailingStart;
+  }
+  return act;
+}
+
+/** After the first round, the operator goes where a member does not work, as an alert would tell. */
+async function playRounds(
+  operator: Operator,
+  referee: Referee,
+  machines: readonly Machine[],
+  act: Sabotage,
+  { carelessRounds }: Scenario,
+): Promise<void> {
+  const visits: Machine[] = [];
+  const countVisits = (machine: Machine): number => visits.filter((each) => each === machine).length;
+  let machine: Machine | undefined = act.operatorMachine;
+  for (let round = 0; machine !== undefined && transcript.violations.length === 0; round++) {
+    const isCareless = round < carelessRounds;
+    transcript.note(`round ${round + 1} on ${machine.host.name}${isCareless ? ', careless' : ''}`);
+    visits.push(...(isCareless ? [] : [machine]));
+    const suggested: Machine | undefined = await operator.playRound(machine, isCareless);
+    if (!isCareless) {
+      await act.letTimePass();
+    }
+    const working = await referee.findWorking();
+    const down = machines.filter((each) => !working.includes(each));
+    // A host with a working member comes last: triage there may know what to do about the others.
+    const helpers = down.length > 0 ? working.slice(0, 1) : [];
+    const open = [...down, ...helpers].toSorted((one, other) => countVisits(one) - countVisits(other));
+    const next = [...(suggested === undefined ? [] : [suggested]), ...open].find(
+      (each) => countVisits(each) < visitsPerHost,
+    );
+    machine = next ?? (isCareless ? machine : undefined);
+  }
+}
+
+/** Returns the names of the hosts for whose member the program offered nothing. */
+async function play(scenario: Scenario): Promise<readonly string[]> {
+  await startCluster(scenario, program, allMachines);
+  const writer = new Writer(scenario.layout.keyPrefix, transcript);
+  const keptWrites = new KeptWrites(writer, transcript);
+  for (const machine of allMachines) {
+    void writer.writeForever(machine);
+  }
+  const act = await causeFaults(scenario, writer, keptWrites);
+  const machines = allMachines.filter(({ host }) => host.link !== 'gone');
+  const referee = new Referee(machines, writer, keptWrites, transcript);
+  const typist = new Typist(referee, transcript);
+  // No operator is there before the election that follows a fault.
+  await referee.findWorking();
+  const operator = new Operator({ machines, typist, referee, transcript, dice: scenario.dice });
+  await playRounds(operator, referee, machines, act, scenario);
+  return (await referee.checkEnd(() => typist.killServers())).map(({ host }) => host.name);
+}
+
+function quoteLogs(): void {
+  for (const { host, supervisor } of allMachines.filter((each) => each.host.link !== 'gone')) {
+    const lines = supervisor.output.trimEnd().split('\n').slice(-logLines);
+    transcript.note(`the end of etcd's log on ${host.name}:`);
+    transcript.quote(lines.map((line) => line.slice(0, 300)).join('\n'));
+  }
+}
+
+const outcome = await play(chooseScenario(Number(seed))).then(
+  (leftDown) => ({ leftDown }),
+  (error: unknown) => ({
+    leftDown: [],
+    error: error instanceof Error ? (error.stack ?? error.message) : String(error),
+  }),
+);
+if ('error' in outcome || transcript.violations.length > 0) {
+  quoteLogs();
+}
+const result: SeedResult = { ...outcome, violations: transcript.violations, transcript: transcript.lines };
+// The exit ends the pid namespace, and with it all hosts.
+process.stdout.write(JSON.stringify(result), () => process.exit(0));

@@ -1,0 +1,30 @@
+/** The record of one seed: the faults, what the operator typed and saw, and the invariants that broke. */
+
+export type Invariant = 'one-cluster' | 'no-harm' | 'no-loss' | 'commands-end' | 'honest-health' | 'progress';
+
+export interface Violation {
+  readonly invariant: Invariant;
+  readonly text: string;
+}
+
+export class Transcript {
+  readonly lines: string[] = [];
+  /** The first violation of each invariant. */
+  readonly violations: Violation[] = [];
+
+  note(text: string): void {
+    this.lines.push(`${(performance.now() / 1_000).toFixed(1).padStart(6)} ${text}`);
+  }
+
+  quote(output: string): void {
+    const lines = output.split('\n').filter((line) => line.trim() !== '');
+    this.lines.push(...lines.map((line) => `         | ${line}`));
+  }
+
+  violate(invariant: Invariant, text: string): void {
+    if (!this.violations.some((each) => each.invariant === invariant)) {
+      this.violations.push({ invariant, text });
+      this.note(`VIOLATION of ${invariant}: ${text}`);
+    }
+  }
+}
