@@ -122,6 +122,21 @@ const sharedLayers = {
     'installation',
   ],
   editing: ['bytes', 'client', 'tree', 'kube', 'history', 'cluster', 'triage', 'maintenance', 'presentation'],
+  rescue: [
+    'archive',
+    'client',
+    'cluster',
+    'connect',
+    'files',
+    'installation',
+    'kube',
+    'local',
+    'local-evidence',
+    'maintenance',
+    'objects',
+    'presentation',
+    'triage',
+  ],
   copying: [
     'bytes',
     'client',
@@ -203,7 +218,7 @@ module.exports = {
       to: {
         path: '^node-core/',
         pathNot:
-          '^node-core/((bbolt|checksum|schema|wal)/|ports/(duration|make-directory|shell-word|text-file)\\.ts$|membership/member-json\\.ts$|config/self-signed\\.ts$|offline/file-contents\\.ts$)',
+          '^node-core/((bbolt|checksum|schema|wal)/|ports/(duration|file-lock|lock|real-disk|real-lock|make-directory|shell-word|text-file)\\.ts$|membership/member-json\\.ts$|config/self-signed\\.ts$|offline/file-contents\\.ts$)',
       },
     },
     {

@@ -56,7 +56,7 @@ export async function renameDurably(path: string, newPath: string): Promise<void
   await syncDirectory(dirname(newPath));
 }
 
-async function syncDirectory(path: string): Promise<void> {
+export async function syncDirectory(path: string): Promise<void> {
   if (!namesNeedSync) {
     return;
   }

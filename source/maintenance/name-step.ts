@@ -19,6 +19,8 @@ export function nameStep(step: PlanStep): string {
       return `leadership to ${step.to.name}`;
     case 'copy-keys':
       return 'copy';
+    case 'replace-data':
+      return 'new data directory';
     case 'restore-keys':
       return `restore ${formatCount(step.keys.length, 'key')}`;
     case 'write':

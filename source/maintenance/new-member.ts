@@ -13,7 +13,7 @@ import {
   quorumSize,
 } from '../triage/answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../triage/evidence.js';
-import { findHostEtcd } from '../triage/host.js';
+import { findHostEtcd, findMemberOnHost } from '../triage/host.js';
 import { learnerProgress } from '../triage/rules/learner.js';
 import type { NewMember, PlanStep } from './plan.js';
 
@@ -80,6 +80,12 @@ export function describeStart(
   clientUrls: readonly string[],
   without?: bigint,
 ): readonly string[] {
+  const found = findNewMember(evidence, member);
+  if (found !== undefined && found.id !== without && hasDataOnHost(evidence, found)) {
+    return [
+      `# ${safeText(member.name)} has its data directory on this host. If it does not start, see why: etcdscope triage`,
+    ];
+  }
   const others = evidence.members.filter(
     ({ id, peerUrls }) => id !== without && !peerUrls.includes(member.peerUrl),
   );
@@ -98,6 +104,13 @@ export function describeStart(
     otherHost: hostOf(running?.member.peerUrls[0] ?? ''),
     version: running?.status.version,
   });
+}
+
+/** True for this host's member after a rejoin, which needs no flags. */
+function hasDataOnHost(evidence: ClusterEvidence, member: MemberEvidence): boolean {
+  const stored = evidence.host?.stored;
+  const isStored = stored?.known === true && stored.value?.memberId === member.id;
+  return member === findMemberOnHost(evidence) && (isStored || member.status.known);
 }
 
 /**

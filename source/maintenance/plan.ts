@@ -20,7 +20,9 @@ export interface MaintenancePlan {
     | 'put'
     | 'delete'
     | 'undelete'
-    | 'copy';
+    | 'copy'
+    | 'rescue'
+    | 'rejoin';
   /** A short text such as `Defragment 3 members`. */
   readonly title: string;
   /** The state of the cluster that makes the action useful, one text each. Missing when nothing is said. */
@@ -44,6 +46,10 @@ export interface MaintenancePlan {
    * the plan waits, or after it. Missing when nothing has to be started.
    */
   readonly start?: readonly string[];
+  /**
+   * The lines to type next, to be copied as they stand: after the plan is done, or in its place if a check fails.
+   */
+  readonly next?: readonly string[];
   /** The member that is replaced. The audit log keeps it, so that an interrupted replacement can go on. */
   readonly replacement?: Replacement;
   /** The change of a value. Missing when no value changes. */
@@ -119,6 +125,7 @@ export type PlanStep =
       readonly isAdded: boolean;
     }
   | CopyStep
+  | DataStep
   | LoadStep
   | RestoreKeysStep
   | WriteStep;
@@ -140,6 +147,18 @@ export interface CopyStep {
     readonly mayBeApplied?: boolean;
     readonly message: string;
   }>;
+}
+
+/**
+ * Replaces the data directory of this host's stopped member. The step makes its own checks, because there may be no
+ * cluster that responds.
+ */
+export interface DataStep {
+  readonly kind: 'replace-data';
+  /** For the audit log. Safe text. */
+  readonly details: Readonly<Record<string, string | number>>;
+  /** @param stop ends the step, unless the directories are being swapped */
+  readonly replace: CopyStep['copy'];
 }
 
 /** Writes keys at a constant rate for a while, measures that, and removes the keys. */

@@ -134,7 +134,12 @@ export async function runPlan(
   return endRun('done', plan.action === 'reclaim' ? freedText(steps) : `done: ${plan.title}`);
 }
 
-const stoppable: ReadonlySet<PlanStep['kind']> = new Set(['save-snapshot', 'load-test', 'await-member']);
+const stoppable: ReadonlySet<PlanStep['kind']> = new Set([
+  'save-snapshot',
+  'load-test',
+  'await-member',
+  'replace-data',
+]);
 
 /** True for a step that ends in the middle when the run is stopped, because that leaves nothing half done. */
 export const stopsAtOnce = ({ kind }: PlanStep): boolean => stoppable.has(kind);
@@ -207,6 +212,9 @@ async function waitUntilClear(
   stop: AbortSignal,
   reportObstacle: (obstacle?: string) => void,
 ): Promise<string | undefined> {
+  if (step.kind === 'replace-data') {
+    return undefined;
+  }
   const giveUpAtMs = ports.nowMs() + settleMaxMs;
   reportObstacle();
   for (;;) {
@@ -267,6 +275,7 @@ function checkStep(
     case 'update-member':
       return checkMembership(evidence, step);
     case 'await-member':
+    case 'replace-data':
       return [];
   }
 }
@@ -364,6 +373,7 @@ function memberOf(step: PlanStep): PlanMember | undefined {
     case 'load-test':
     case 'restore-keys':
     case 'copy-keys':
+    case 'replace-data':
       return undefined;
     case 'add-member':
     case 'await-member':
@@ -415,6 +425,7 @@ function stepDetails(
     case 'restore-keys':
       return describeRestoredKeys(step);
     case 'copy-keys':
+    case 'replace-data':
       return step.details;
     case 'write':
       return writeDetails(step, write);

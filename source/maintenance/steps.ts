@@ -99,6 +99,10 @@ export async function performStep(
       return measureStep(ports, () =>
         step.copy(stop, (inWords) => onProgress({ doneBytes: 0, ofBytes: 0, inWords })),
       );
+    case 'replace-data':
+      return measureStep(ports, () =>
+        step.replace(stop, (inWords) => onProgress({ doneBytes: 0, ofBytes: 0, inWords })),
+      );
     case 'restore-keys':
       return measureStep(ports, () => restoreKeys(step, ports.client));
     case 'compact':

@@ -3,7 +3,7 @@ import { memberLabel } from '../../triage/answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence.js';
 import { UsageError } from '../shared/command.js';
 
-/** Finds a member by its name or hexadecimal id. @throws UsageError that lists the members. */
+/** Finds a member by its name, hexadecimal id or peer URL. @throws UsageError that lists the members. */
 export function findMember(evidence: ClusterEvidence, word: string): MemberEvidence {
   const member = findMemberIfAny(evidence, word);
   if (member === undefined) {
@@ -16,7 +16,8 @@ export function findMember(evidence: ClusterEvidence, word: string): MemberEvide
 /** @throws UsageError when several members have the name */
 export function findMemberIfAny({ members }: ClusterEvidence, word: string): MemberEvidence | undefined {
   const found = members.filter(
-    ({ id, name }) => name === word || (id !== undefined && hexId(id) === word.toLowerCase()),
+    ({ id, name, peerUrls }) =>
+      name === word || peerUrls.includes(word) || (id !== undefined && hexId(id) === word.toLowerCase()),
   );
   if (found.length > 1) {
     const ids = found.map(({ id }) => hexId(id ?? 0n)).join(', ');

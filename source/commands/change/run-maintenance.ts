@@ -72,7 +72,7 @@ export interface RunFrame {
 export async function confirmAndRunPlan(
   client: EtcdClient,
   planned: PlanResult,
-  { commandFlags, readHost }: ConnectionTarget,
+  { commandFlags, readHost }: Pick<ConnectionTarget, 'commandFlags' | 'readHost'>,
   invocation: Invocation,
   frame?: RunFrame,
 ): Promise<number> {
@@ -90,13 +90,14 @@ export async function confirmAndRunPlan(
   const output = json ? io.stderr : io.stdout;
   await write(output, planText(plan, commandFlags, flags.has('show-secrets'), output.columns));
   if (!canRun(plan)) {
+    await write(output, linesText(plan.next));
     const obstacles = failedChecks(plan.checks).map(({ text }) => text.replace(/\.$/u, ''));
     throw new Error(
       `nothing was done: ${obstacles.join('; ')} (✖ above); fix this first, then run the command again`,
     );
   }
   if (flags.has('dry-run')) {
-    await write(io.stdout, json ? `${jsonText(planJson(plan, commandFlags))}\n` : startText(plan));
+    await write(io.stdout, json ? `${jsonText(planJson(plan, commandFlags))}\n` : linesText(plan.start));
     await write(io.stderr, json ? '' : 'dry run: nothing was done\n');
     return 0;
   }
@@ -119,7 +120,7 @@ export async function confirmAndRunPlan(
     io.stdout,
     json
       ? `${jsonText(resultJson(result, plan))}\n`
-      : `${resultText(result)}${isOpen ? startText(plan) : ''}`,
+      : `${resultText(result)}${isOpen ? linesText(plan.start ?? plan.next) : ''}`,
   );
   if (result.outcome !== 'done') {
     throw new Error(result.message);
@@ -130,8 +131,8 @@ export async function confirmAndRunPlan(
 const isAwaited = ({ steps }: MaintenancePlan): boolean => steps.some(({ kind }) => kind === 'await-member');
 
 /** The lines stand at the margin, so that they can be copied as they are. */
-function startText({ start }: MaintenancePlan): string {
-  return start === undefined ? '' : `\n${start.join('\n')}\n\n`;
+function linesText(lines: readonly string[] = []): string {
+  return lines.length === 0 ? '' : `\n${lines.join('\n')}\n\n`;
 }
 
 function needlessText(reason: string, json: boolean): string {
@@ -227,7 +228,7 @@ async function showProgress(
     case 'step-started':
       line.end();
       if (current?.kind === 'await-member') {
-        await write(io.stdout, startText(plan));
+        await write(io.stdout, linesText(plan.start));
       }
       return write(io.stderr, `${step}: ${current === undefined ? '' : nameStep(current)} …\n`);
     case 'step-ended':
@@ -253,7 +254,7 @@ function inUseText(before: number | undefined, after: number | undefined): strin
 }
 
 function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
-  const { action, title, found, happens, sameAs, checks, undo, backup, start } = plan;
+  const { action, title, found, happens, sameAs, checks, undo, backup, start, next } = plan;
   return {
     action,
     title,
@@ -266,18 +267,20 @@ function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
       ? {}
       : { backup: { text: backup.text, command: commandText(backup.command, flags) } }),
     ...(start === undefined ? {} : { start: start.join('\n') }),
+    ...(next === undefined ? {} : { next: next.join('\n') }),
   };
 }
 
 function resultJson(
   { outcome, message, steps, auditPath: path }: RunResult,
-  { start }: MaintenancePlan,
+  { start, next }: MaintenancePlan,
 ): Json {
   return {
     outcome,
     message,
     auditLog: path,
     ...(start === undefined ? {} : { start: start.join('\n') }),
+    ...(next === undefined || outcome !== 'done' ? {} : { next: next.join('\n') }),
     steps: steps.map((step) => ({
       outcome: step.outcome,
       message: step.message,

@@ -4,11 +4,9 @@ import { type FlagValues, UsageError } from '../shared/command.js';
 /** Parses etcdutl's flags. Their defaults are for a cluster of one member. @throws UsageError */
 export function parseRestoredMember(flags: FlagValues): RestoredMember {
   const name = parseTextFlag(flags, 'name') ?? 'default';
-  const advertised = parseTextFlag(flags, 'initial-advertise-peer-urls');
   const cluster = parseTextFlag(flags, 'initial-cluster');
   const clusterToken = parseTextFlag(flags, 'initial-cluster-token') ?? 'etcd-cluster';
-  const own = advertised === undefined ? undefined : splitList(advertised);
-  requirePeerUrls('--initial-advertise-peer-urls', own ?? []);
+  const own = parsePeerUrlsFlag(flags);
   if (cluster === undefined) {
     return { name, peerUrls: new Map([[name, own ?? ['http://localhost:2380']]]), clusterToken };
   }
@@ -27,6 +25,14 @@ export function parseRestoredMember(flags: FlagValues): RestoredMember {
     );
   }
   return { name, peerUrls, clusterToken };
+}
+
+/** @throws UsageError */
+export function parsePeerUrlsFlag(flags: FlagValues): readonly string[] | undefined {
+  const advertised = parseTextFlag(flags, 'initial-advertise-peer-urls');
+  const urls = advertised === undefined ? undefined : splitList(advertised);
+  requirePeerUrls('--initial-advertise-peer-urls', urls ?? []);
+  return urls;
 }
 
 /** `a=http://10.0.0.1:2380,b=http://10.0.0.2:2380`; a member with several URLs comes several times. */

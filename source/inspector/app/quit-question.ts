@@ -41,6 +41,7 @@ function stepWorker(step: PlanStep): string | undefined {
       return 'the cluster';
     case 'await-member':
     case 'load-test':
+    case 'replace-data':
       return undefined;
   }
 }
@@ -61,6 +62,9 @@ function findCurrentWorker(actions: ActionsState): string | undefined {
 function quitQuestion(actions: ActionsState): string {
   if (findCurrentStep(actions)?.kind === 'load-test') {
     return 'A load test is running. If you leave now, it ends, and etcd removes its keys by itself within minutes.';
+  }
+  if (findCurrentStep(actions)?.kind === 'replace-data') {
+    return 'A rescue is running. If you leave now, it ends, and the member keeps its old data, unless the swap has begun.';
   }
   const doer = findCurrentWorker(actions);
   return doer === undefined

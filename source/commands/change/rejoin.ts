@@ -1,0 +1,65 @@
+import { findClusterToJoin, prepareRejoin } from '../../rescue/prepare-rejoin.js';
+import type { Command, FlagSpec, Invocation } from '../shared/command.js';
+import { openClient } from '../shared/connection.js';
+import { withProgress } from '../shared/progress.js';
+import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
+import {
+  createRescuePorts,
+  memberFlags,
+  parseMemberFlags,
+  repeatArguments,
+  withMemberClient,
+} from './stopped-member.js';
+
+const ownFlags: readonly FlagSpec[] = [
+  ...memberFlags,
+  {
+    name: 'accept-loss',
+    type: 'boolean',
+    description: 'join although this member has a higher revision or far more keys than the cluster',
+  },
+];
+
+export const rejoinCommand: Command = {
+  name: 'rejoin',
+  summary:
+    "have this host's stopped member join the cluster that the others run, as after a rescue; shows a plan and asks first",
+  operands: '',
+  minOperands: 0,
+  maxOperands: 0,
+  connects: true,
+  flags: [...ownFlags, ...gateFlags],
+  examples: [
+    { line: 'etcdscope rejoin --dry-run', does: 'show which cluster it would join, and what each side has' },
+    {
+      line: 'etcdscope rejoin',
+      does: 'add it as a learner, and give it a data directory with which its unchanged unit or manifest joins; keep the old data',
+    },
+  ],
+  run: runRejoin,
+};
+
+function runRejoin(invocation: Invocation): Promise<number> {
+  const { flags, io } = invocation;
+  const request = {
+    ...parseMemberFlags(invocation),
+    acceptsLoss: flags.has('accept-loss'),
+    isDryRun: flags.has('dry-run'),
+    again: repeatArguments('rejoin', ownFlags, invocation),
+  };
+  return withMemberClient(invocation, async (anyClient, connection) => {
+    const { situation, endpoints } = await withProgress(io, (task) =>
+      findClusterToJoin(request, createRescuePorts(anyClient, connection, invocation, task)),
+    );
+    // The first client may have chosen this member's old cluster.
+    const client = await openClient({ ...connection.options, endpoints, otherMembers: undefined });
+    try {
+      const planned = await withProgress(io, (task) =>
+        prepareRejoin(situation, request, createRescuePorts(client, connection, invocation, task)),
+      );
+      return await confirmAndRunPlan(client, planned, connection, invocation);
+    } finally {
+      client.close();
+    }
+  });
+}

@@ -1,0 +1,76 @@
+import { findEtcdProgram } from '../../local/trial-restore.js';
+import { prepareRescue } from '../../rescue/prepare-rescue.js';
+import type { Command, FlagSpec, Invocation } from '../shared/command.js';
+import { parseCountFlag } from '../shared/numbers.js';
+import { withProgress } from '../shared/progress.js';
+import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
+import {
+  createRescuePorts,
+  memberFlags,
+  parseMemberFlags,
+  repeatArguments,
+  withMemberClient,
+} from './stopped-member.js';
+
+const ownFlags: readonly FlagSpec[] = [
+  ...memberFlags,
+  {
+    name: 'bump-revision',
+    type: 'string',
+    placeholder: 'N',
+    description:
+      'raise the revision by N and drop the history; 0: do not (default: 1000000000 for Kubernetes if writes may be missing)',
+  },
+  {
+    name: 'skip-hash-check',
+    type: 'boolean',
+    description: 'accept a SNAPSHOT that was copied from a data directory, because it has no SHA-256',
+  },
+  {
+    name: 'etcd',
+    type: 'boolean',
+    description: 'prove the new data with the etcd in PATH, instead of the bundled server',
+  },
+];
+
+export const rescueCommand: Command = {
+  name: 'rescue',
+  summary:
+    "when the quorum is lost permanently: make this host's stopped member a new cluster; shows a plan and asks first",
+  operands: '[SNAPSHOT]',
+  minOperands: 0,
+  maxOperands: 1,
+  connects: true,
+  flags: [...ownFlags, ...gateFlags],
+  examples: [
+    {
+      line: 'etcdscope rescue --dry-run',
+      does: 'ask all members, and show what a rescue would do; fails while a quorum is possible',
+    },
+    {
+      line: 'etcdscope rescue',
+      does: "build a cluster of one from this member's data, prove it, swap it in, and keep the old data",
+    },
+    { line: 'etcdscope rescue backup.db', does: 'the same from a snapshot' },
+  ],
+  run: runRescue,
+};
+
+async function runRescue(invocation: Invocation): Promise<number> {
+  const { flags, operands, io } = invocation;
+  const request = {
+    ...parseMemberFlags(invocation),
+    snapshot: operands[0],
+    skipsHashCheck: flags.has('skip-hash-check'),
+    bumpRevision: flags.has('bump-revision') ? parseCountFlag(flags, 'bump-revision', 0) : undefined,
+    etcd: flags.has('etcd') ? await findEtcdProgram(io.env['PATH']) : undefined,
+    isDryRun: flags.has('dry-run'),
+    again: repeatArguments('rescue', ownFlags, invocation),
+  };
+  return withMemberClient(invocation, async (client, connection) => {
+    const planned = await withProgress(io, (task) =>
+      prepareRescue(request, createRescuePorts(client, connection, invocation, task)),
+    );
+    return confirmAndRunPlan(client, planned, connection, invocation);
+  });
+}

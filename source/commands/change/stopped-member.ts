@@ -1,0 +1,107 @@
+/** The flags and the connection that `rescue` and `rejoin` share. */
+
+import type { EtcdClient } from '../../client/api.js';
+import { ConnectionError } from '../../connect/connection-error.js';
+import { localConnection } from '../../connect/options.js';
+import type { MemberOptions } from '../../rescue/local-member.js';
+import { locateMember, type RescuePorts } from '../../rescue/situation.js';
+import { noCommandFlags } from '../../triage/typed-command.js';
+import type { FlagSpec, Invocation } from '../shared/command.js';
+import { type ConnectionTarget, findCluster, openClient } from '../shared/connection.js';
+import { parsePeerUrlsFlag, parseTextFlag } from '../snapshot/initial-cluster.js';
+
+export const memberFlags: readonly FlagSpec[] = [
+  {
+    name: 'data-dir',
+    type: 'string',
+    placeholder: 'DIR',
+    description: "the member's data directory (default: that of this host's etcd)",
+  },
+  {
+    name: 'wal-dir',
+    type: 'string',
+    placeholder: 'DIR',
+    description: "the directory of its log (default: that of this host's etcd)",
+  },
+  {
+    name: 'name',
+    type: 'string',
+    placeholder: 'NAME',
+    description: "its name (default: from this host's files, or its data)",
+  },
+  {
+    name: 'initial-advertise-peer-urls',
+    type: 'string',
+    placeholder: 'URLS',
+    description: "its peer URLs (default: from this host's files, or its data)",
+  },
+];
+
+export const parseMemberFlags = ({ flags }: Invocation): MemberOptions => ({
+  dataDirectory: parseTextFlag(flags, 'data-dir'),
+  walDirectory: parseTextFlag(flags, 'wal-dir'),
+  name: parseTextFlag(flags, 'name'),
+  peerUrls: parsePeerUrlsFlag(flags),
+});
+
+/** Returns the arguments that run the command again. Those that skip its confirmation are left out. */
+export function repeatArguments(
+  name: string,
+  specs: readonly FlagSpec[],
+  { operands, flags }: Invocation,
+): readonly string[] {
+  const given = specs.flatMap(({ name: flag }) => {
+    const value = flags.get(flag);
+    return value === undefined || value === false
+      ? []
+      : [value === true ? `--${flag}` : `--${flag}=${value}`];
+  });
+  return [name, ...operands, ...given];
+}
+
+export type MemberConnection = Pick<ConnectionTarget, 'options' | 'commandFlags' | 'readHost'>;
+
+/**
+ * Connects as other commands do. Where this host offers no connection, as when its client certificates have expired, the
+ * members in the data are asked without one.
+ */
+export async function withMemberClient<T>(
+  invocation: Invocation,
+  use: (client: EtcdClient, connection: MemberConnection) => Promise<T>,
+): Promise<T> {
+  const connection = await findCluster(invocation).catch(
+    async (error: unknown): Promise<MemberConnection> => {
+      const isNamed = invocation.flags.has('endpoints') || invocation.flags.has('context');
+      if (!(error instanceof ConnectionError) || isNamed) {
+        throw error;
+      }
+      const { etcd, stored } = await locateMember(
+        { environment: invocation.io.env },
+        parseMemberFlags(invocation),
+      );
+      const urls = etcd?.clientUrls ?? stored?.members.flatMap(({ clientUrls }) => clientUrls) ?? [];
+      return { options: localConnection(urls[0] ?? 'http://127.0.0.1:2379'), commandFlags: noCommandFlags };
+    },
+  );
+  const client = await openClient(connection.options);
+  try {
+    return await use(client, connection);
+  } finally {
+    client.close();
+  }
+}
+
+export const createRescuePorts = (
+  client: EtcdClient,
+  { readHost, commandFlags }: MemberConnection,
+  { io }: Invocation,
+  { signal, onProgress }: Pick<RescuePorts, 'signal' | 'onProgress'>,
+): RescuePorts => ({
+  client,
+  readHost,
+  commandFlags,
+  environment: io.env,
+  nowMs: io.now,
+  signal,
+  onProgress,
+});

@@ -1,0 +1,165 @@
+/** Finds the cluster that a rejoin leads into, reads what its plan needs, and gives the plan its step. */
+
+import { join } from 'node:path';
+import { realDisk } from '../../node-core/ports/real-disk.js';
+import { createWal } from '../../node-core/wal/open.js';
+import { Metadata } from '../../proto/generated/etcdserverpb.js';
+import type { EtcdClient } from '../client/api.js';
+import { errorMessage } from '../client/error-message.js';
+import { collectEvidence } from '../cluster/evidence.js';
+import { countKeys } from '../local/served-data.js';
+import type { DataStep, PlanResult } from '../maintenance/plan.js';
+import { hexId } from '../presentation/quantities.js';
+import { safeText } from '../presentation/safe-text.js';
+import { isUnstarted } from '../triage/answering-members.js';
+import { newestRevision } from '../triage/rules/same-cluster.js';
+import { fingerprintData } from './data-in-use.js';
+import { RescueError } from './errors.js';
+import { checkDisk } from './host-checks.js';
+import { planInterruptedSwap } from './interrupted-plan.js';
+import type { MemberOptions } from './local-member.js';
+import { isRunning } from './probe-members.js';
+import { findListed, planRejoin, type RejoinFacts } from './rejoin-plan.js';
+import { rememberCluster } from './remember-cluster.js';
+import { createDataStep, nameKeptDirectory } from './replace-data.js';
+import { namesOf } from './rescue-checks.js';
+import { describeKept } from './rescue-plan.js';
+import {
+  listKnownMembers,
+  locateStoppedMember,
+  probeSituation,
+  type RescuePorts,
+  type Situation,
+} from './situation.js';
+import { readDataFacts, wholeLogOf } from './source-data.js';
+import { type DataDirectories, isSwapInterrupted } from './swap.js';
+
+export interface RejoinRequest extends MemberOptions {
+  readonly acceptsLoss: boolean;
+  readonly isDryRun: boolean;
+  /** The arguments that make this request again, for the lines that are printed. */
+  readonly again: readonly string[];
+}
+
+/**
+ * Finds the members that have a leader, apart from this host's.
+ * @throws RescueError if there are none, or if they belong to several clusters
+ */
+export async function findClusterToJoin(
+  request: MemberOptions,
+  ports: RescuePorts,
+): Promise<{ readonly situation: Situation; readonly endpoints: readonly string[] }> {
+  const member = await locateStoppedMember(ports, request);
+  const situation = await probeSituation(member, await listKnownMembers(member, ports), ports);
+  const led = situation.others.filter(({ hasLeader }) => hasLeader);
+  const unasked = situation.others.filter((each) => isRunning(each) && each.endpoint === undefined);
+  if (led.length === 0) {
+    throw new RescueError(
+      unasked.length === 0
+        ? 'no other member has a leader, so there is no cluster to join: start the rescued member first, name one with --endpoints, or run etcdscope recover'
+        : `${namesOf(unasked)}: etcd runs there, but does not serve this client: run etcdscope triage`,
+    );
+  }
+  if (new Set(led.map(({ clusterId }) => clusterId)).size > 1) {
+    const clusters = led.map(({ label, clusterId }) => `${label} in ${hexId(clusterId ?? 0n)}`).join(', ');
+    throw new RescueError(
+      `the other members run several clusters (${clusters}): stop those of the wrong one first`,
+    );
+  }
+  return { situation, endpoints: led.flatMap(({ endpoint }) => endpoint ?? []) };
+}
+
+/** @param ports has a client of the cluster to join */
+export async function prepareRejoin(
+  situation: Situation,
+  request: RejoinRequest,
+  ports: RescuePorts,
+): Promise<PlanResult> {
+  const { client, nowMs, signal } = ports;
+  const { member } = situation;
+  if (await isSwapInterrupted(member.directories)) {
+    return planInterruptedSwap('rejoin', member, undefined);
+  }
+  const fingerprint = fingerprintData(member.directories);
+  const ownData = await readOwnData(situation, ports);
+  const evidence = await collectEvidence(client, undefined, nowMs, signal);
+  // A user without the right to read all keys may still change members.
+  const counted = await countKeys(client, 0, signal).catch(() => undefined);
+  signal.throwIfAborted();
+  const facts: RejoinFacts = {
+    ...request,
+    ...ownData,
+    situation,
+    evidence,
+    clusterData: counted ?? { revision: newestRevision(evidence) },
+    keptName: nameKeptDirectory('rejoin', nowMs()),
+    diskChecks: await checkDisk(member, 0),
+    commandFlags: ports.commandFlags,
+  };
+  return { kind: 'plan', plan: planRejoin(facts, createRejoinStep(facts, fingerprint, client, ports)) };
+}
+
+async function readOwnData(
+  { member, own, isInUse }: Situation,
+  ports: RescuePorts,
+): Promise<Pick<RejoinFacts, 'ownData' | 'damage'>> {
+  const { directories, stored, damage } = member;
+  // A learner that has not started yet has a log, but no members and no database.
+  if (isInUse || stored === undefined || stored.members.length === 0) {
+    return { ownData: own.revision === undefined ? undefined : { revision: own.revision }, damage };
+  }
+  try {
+    return {
+      ownData: await readDataFacts(directories.data, wholeLogOf(directories), ports),
+      damage: undefined,
+    };
+  } catch (error) {
+    ports.signal.throwIfAborted();
+    return { ownData: undefined, damage: safeText(errorMessage(error)) };
+  }
+}
+
+function createRejoinStep(
+  facts: RejoinFacts,
+  fingerprint: string,
+  client: EtcdClient,
+  ports: RescuePorts,
+): DataStep {
+  const { situation, keptName, evidence, clusterData } = facts;
+  const { member } = situation;
+  const clusterId = evidence.clusterId ?? 0n;
+  const peerUrls = [...evidence.members.flatMap((each) => each.peerUrls), ...member.peerUrls];
+  return createDataStep({
+    member,
+    keptName,
+    fingerprint,
+    details: { data_dir: safeText(member.directories.data), kept: describeKept(member, keptName) },
+    build: async (staged, { signal }) => {
+      const now = await collectEvidence(client, undefined, ports.nowMs, signal);
+      const listed = findListed(now, member);
+      if (now.clusterId !== clusterId || listed?.id === undefined || !isUnstarted(listed)) {
+        throw new RescueError('the member list has changed meanwhile: run the command again');
+      }
+      await writeEmptyLog(staged, listed.id, clusterId);
+      return `${safeText(member.name)} is ready to start as member ${hexId(listed.id)} of cluster ${hexId(clusterId)}`;
+    },
+    afterSwap: () => rememberCluster({ clusterId, revision: clusterData.revision }, peerUrls, ports),
+  });
+}
+
+/**
+ * Writes what a new member has right after it has joined: a log with the two ids. etcd ignores its `--initial-*`
+ * flags once there is a log, and the leader sends all the rest.
+ */
+async function writeEmptyLog(
+  { data, wal }: DataDirectories,
+  nodeID: bigint,
+  clusterID: bigint,
+): Promise<void> {
+  const member = join(data, 'member');
+  await realDisk.makeDirectory(join(member, 'snap'));
+  await (
+    await createWal(realDisk, wal ?? join(member, 'wal'), Metadata.encode({ nodeID, clusterID }))
+  ).close();
+  await realDisk.syncDirectory(member);
+}

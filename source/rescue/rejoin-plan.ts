@@ -1,0 +1,221 @@
+/** The plan of a rejoin: this host's member begins again, empty, in the cluster that the others run. */
+
+import type { ProcedureStep } from '../installation/distributions/procedure.js';
+import { checkMembership, findSilentVoter } from '../maintenance/membership-checks.js';
+import {
+  type DataStep,
+  failedChecks,
+  type MaintenancePlan,
+  type PlanCheck,
+  type PlanStep,
+} from '../maintenance/plan.js';
+import { cautionCheck, checkQuorum, failCheck, passCheck } from '../maintenance/plan-checks.js';
+import { formatSteps, runWhileStopped, startLines } from '../maintenance/recovery-steps.js';
+import { formatNumber, hexId } from '../presentation/quantities.js';
+import { safeText } from '../presentation/safe-text.js';
+import { findVoters, formatList, isUnstarted, memberLabel } from '../triage/answering-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../triage/evidence.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../triage/typed-command.js';
+import { checkStopped, forcesNewCluster } from './host-checks.js';
+import type { LocalMember } from './local-member.js';
+import { sharesUrl } from './probe-members.js';
+import { describeKept, describeSettings } from './rescue-plan.js';
+import type { Situation } from './situation.js';
+import { describeData } from './source-data.js';
+
+interface Amount {
+  readonly revision: number;
+  /** Undefined when only the revision is known. */
+  readonly keys?: number | undefined;
+}
+
+export interface RejoinFacts {
+  readonly situation: Situation;
+  /** The cluster to join. */
+  readonly evidence: ClusterEvidence;
+  readonly clusterData: Amount;
+  /** Undefined when the member has no data, or none that can be read now. */
+  readonly ownData: Amount | undefined;
+  /** The reason why the member's data cannot be used. Safe text. */
+  readonly damage: string | undefined;
+  readonly acceptsLoss: boolean;
+  readonly keptName: string;
+  readonly diskChecks: readonly PlanCheck[];
+  readonly isDryRun: boolean;
+  /** The arguments that run this rejoin again. */
+  readonly again: readonly string[];
+  readonly commandFlags: CommandFlags;
+}
+
+/** Finds the place of this host's member in the member list. It may be that of its old data, or of an earlier run. */
+export const findListed = (
+  { members }: ClusterEvidence,
+  { peerUrls }: LocalMember,
+): MemberEvidence | undefined => members.find((each) => sharesUrl(each.peerUrls, peerUrls));
+
+export function planRejoin(facts: RejoinFacts, step: DataStep): MaintenancePlan {
+  const { situation, evidence, keptName } = facts;
+  const { member, own } = situation;
+  const listed = findListed(evidence, member);
+  const isMember = isListedWithItsData(facts);
+  const changes = isMember ? [] : listChanges(listed, member);
+  const checks = isMember
+    ? [failCheck(`${own.label} is a member of this cluster with the data that it has, so it needs no rejoin`)]
+    : [
+        checkStopped(situation, facts.isDryRun),
+        ...checkCluster(facts, changes),
+        ...checkData(facts),
+        ...facts.diskChecks,
+      ];
+  const voters = formatList(
+    findVoters(evidence)
+      .filter((each) => each !== listed)
+      .map(memberLabel),
+  );
+  return {
+    action: 'rejoin',
+    title: `Join ${own.label} to the cluster of ${voters}`,
+    found: [
+      `Cluster ${hexId(evidence.clusterId ?? 0n)} has ${describeAmount(facts.clusterData)}.`,
+      `${safeText(member.directories.data)} ${describeOwnData(facts)}.`,
+    ],
+    happens: [
+      ...changes.map(({ kind }) =>
+        kind === 'remove-member'
+          ? `Removes ${own.label} (${hexId(listed?.id ?? 0n)}), which cannot continue without its data.`
+          : `Adds ${own.label} as a learner, which has no vote yet.`,
+      ),
+      `Writes an empty data directory ${describeSettings(member)}. etcd joins with it, whatever its --initial-cluster says.`,
+      ...(hasData(facts)
+        ? [
+            `The old data stays in ${describeKept(member, keptName)}. Writes that only it has are not in the cluster.`,
+          ]
+        : []),
+    ],
+    sameAs: [],
+    checks,
+    undo: 'Stop etcd here, and remove the learner with etcdscope member remove.',
+    confirmation: own.label,
+    clusterId: evidence.clusterId ?? 0n,
+    steps: [...changes, step],
+    next: formatSteps(describeNext(facts, isMember, failedChecks(checks).length)),
+  };
+}
+
+const hasData = ({ situation, damage }: RejoinFacts): boolean =>
+  situation.member.stored !== undefined || damage !== undefined;
+
+const describeAmount = ({ revision, keys }: Amount): string =>
+  keys === undefined ? `revision ${formatNumber(revision)}` : describeData({ revision, keys });
+
+function describeOwnData(facts: RejoinFacts): string {
+  const { ownData, damage, situation } = facts;
+  if (damage !== undefined || !hasData(facts)) {
+    return damage === undefined ? 'has no data' : `cannot be read: ${damage.replace(/\.$/u, '')}`;
+  }
+  const cluster = hexId(situation.member.stored?.clusterId ?? 0n);
+  return `has ${ownData === undefined ? 'data' : describeAmount(ownData)} of cluster ${cluster}`;
+}
+
+function isListedWithItsData({ situation, evidence, damage }: RejoinFacts): boolean {
+  const { stored } = situation.member;
+  const listed = findListed(evidence, situation.member);
+  const isSame =
+    stored?.clusterId === evidence.clusterId && evidence.members.some(({ id }) => id === stored?.memberId);
+  return listed?.status.known === true || (isSame && damage === undefined);
+}
+
+type Change = Extract<PlanStep, { readonly kind: 'remove-member' | 'add-member' }>;
+
+/** A member that has started has a log in the leader's memory. Only one that never did can begin empty. */
+function listChanges(
+  listed: MemberEvidence | undefined,
+  { name, peerUrls: [peerUrl = ''] }: LocalMember,
+): readonly Change[] {
+  const addition = { kind: 'add-member', member: { name, peerUrl } } as const;
+  if (listed === undefined) {
+    return [addition];
+  }
+  const member = { id: listed.id ?? 0n, name: safeText(name), endpoint: '' };
+  return isUnstarted(listed) ? [] : [{ kind: 'remove-member', member }, addition];
+}
+
+function checkCluster(
+  { evidence, situation }: RejoinFacts,
+  changes: readonly Change[],
+): readonly PlanCheck[] {
+  const listed = findListed(evidence, situation.member);
+  const without = { ...evidence, members: evidence.members.filter((each) => each !== listed) };
+  const silent = changes.length === 0 ? undefined : findSilentVoter(without);
+  const all = [
+    ...checkQuorum(evidence),
+    ...changes.flatMap((change) =>
+      checkMembership(change.kind === 'add-member' ? without : evidence, change).slice(
+        checkQuorum(evidence).length,
+      ),
+    ),
+  ];
+  return silent === undefined
+    ? all
+    : [
+        ...all,
+        failCheck(`etcd adds no member while ${memberLabel(silent)} is down: start or remove that one first`),
+      ];
+}
+
+/** A cluster that was begun by accident is healthy, too. It must not take the place of the only real data. */
+function checkData(facts: RejoinFacts): readonly PlanCheck[] {
+  const { ownData, clusterData, acceptsLoss, situation, evidence } = facts;
+  const forced = forcesNewCluster(situation.member)
+    ? [
+        failCheck(
+          'force-new-cluster is set for this member, so it would begin a cluster of its own: remove that setting',
+        ),
+      ]
+    : [];
+  if (!hasData(facts)) {
+    return [
+      ...forced,
+      cautionCheck('the data directory is empty: if only its disk is not mounted, mount that instead'),
+    ];
+  }
+  // The log of a cluster has all that its former members had.
+  if (ownData === undefined || situation.member.stored?.clusterId === evidence.clusterId) {
+    return forced;
+  }
+  const hasMore =
+    ownData.revision > clusterData.revision ||
+    (ownData.keys ?? 0) > 2 * (clusterData.keys ?? Number.POSITIVE_INFINITY);
+  const more = `this member has ${describeAmount(ownData)}, more than the cluster`;
+  if (!hasMore) {
+    return [...forced, passCheck('the cluster has a revision at least as high as this member')];
+  }
+  return [
+    ...forced,
+    acceptsLoss
+      ? cautionCheck(more)
+      : failCheck(
+          `${more}: if that cluster was begun by accident, stop it and rescue this member; if it is the right one, add --accept-loss`,
+        ),
+  ];
+}
+
+function describeNext(facts: RejoinFacts, isMember: boolean, failures: number): readonly ProcedureStep[] {
+  const { situation, again, commandFlags, isDryRun } = facts;
+  const { etcd, peerUrls } = situation.member;
+  const format = (...words: readonly string[]): string =>
+    commandText(etcdscopeCommand(...words), commandFlags);
+  const promotion = format('member', 'promote', peerUrls[0] ?? '', '--wait');
+  if (isMember) {
+    return [{ text: 'Here: see what it needs', lines: [format('triage')] }];
+  }
+  if (failures === 0) {
+    return [
+      { text: 'Here: start etcd, and promote it once it has caught up', lines: startLines(etcd, promotion) },
+    ];
+  }
+  const run = { command: format(...again), isGuarded: true, afterStart: promotion };
+  return situation.isInUse && !isDryRun && failures === 1
+    ? [{ text: 'Here: stop etcd, rejoin, start it, and promote it', lines: runWhileStopped(etcd, run) }]
+    : [];
+}

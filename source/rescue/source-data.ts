@@ -1,0 +1,39 @@
+/** Reads what a data directory or a snapshot holds. */
+
+import type { LogOptions } from '../../node-core/offline/file-contents.js';
+import type { Task } from '../archive/restore-snapshot.js';
+import type { KnownMember } from '../installation/known-members.js';
+import { likelyRoots } from '../kube/resources.js';
+import { countKeys, withServedData } from '../local/served-data.js';
+import { findObjectsRoot } from '../objects/find-root.js';
+import { formatCount, formatNumber } from '../presentation/quantities.js';
+import type { DataDirectories } from './swap.js';
+
+export interface DataFacts {
+  readonly revision: number;
+  readonly keys: number;
+  readonly isOfKubernetes: boolean;
+  /** Wall time in milliseconds. A copy may have the time of the copying. */
+  readonly writtenMs: number;
+  readonly members: readonly KnownMember[];
+}
+
+/** All of the log counts: an entry that was not known to be committed here may have been acknowledged by the leader. */
+export const wholeLogOf = ({ wal }: DataDirectories): LogOptions => ({
+  directory: wal,
+  includesUncertain: true,
+});
+
+/** @throws Error with a sentence that says why the data cannot be read */
+export function readDataFacts(path: string, log: LogOptions, task: Task): Promise<DataFacts> {
+  return withServedData(path, log, task, async (client, { revision, writtenMs, members }) => ({
+    revision,
+    keys: (await countKeys(client, 0, task.signal)).keys,
+    isOfKubernetes: (await findObjectsRoot(client, likelyRoots(undefined), task.signal)) !== undefined,
+    writtenMs,
+    members: members.map((member) => ({ ...member, id: undefined, clientUrls: [], isLearner: false })),
+  }));
+}
+
+export const describeData = ({ keys, revision }: Pick<DataFacts, 'keys' | 'revision'>): string =>
+  `${formatCount(keys, 'key')} at revision ${formatNumber(revision)}`;
