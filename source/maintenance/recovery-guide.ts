@@ -1,33 +1,22 @@
-/**
- * A guide for a cluster that has lost its quorum for good. It says what is left, and writes out each command.
- * It changes nothing.
- */
+/** The guide for a cluster that has lost its quorum. It says what is left and what to type, and changes nothing. */
 
-import { shellWord } from '../../node-core/ports/shell-word.js';
-import type { MemberAddress } from '../installation/etcd-settings.js';
-import {
-  describeRejoin,
-  describeReset,
-  describeRestore,
-  describeStop,
-  findDataDirectory,
-  ownRecovery,
-} from '../installation/recovery.js';
+import { isManagedByDistribution, type ProcedureStep } from '../installation/distributions/procedure.js';
 import { formatCount, formatNumber } from '../presentation/quantities.js';
-import { safeText } from '../presentation/safe-text.js';
 import {
   type AnsweringMember,
   describeMissingAnswer,
   findAnsweringMembers,
+  findVoters,
   formatList,
+  mayBeWell,
   memberLabel,
 } from '../triage/answering-members.js';
-import type { ClusterEvidence, MemberEvidence } from '../triage/evidence.js';
-import { commandsOf, findHostEtcd, findMemberOnHost } from '../triage/host.js';
+import type { ClusterEvidence } from '../triage/evidence.js';
+import { commandsOf, findHostEtcd } from '../triage/host.js';
 import { isQuorumLost, measureMargin } from '../triage/rules/quorum.js';
-import { nameSnapshot } from '../triage/rules/repair-commands.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../triage/typed-command.js';
-import { findQuotaFlag, guessClientUrls, hostOf } from './new-member.js';
+import { formatSteps } from './recovery-steps.js';
+import { describeWays, describeWayToRejoin, type RecoveryWay } from './recovery-ways.js';
 
 export interface RecoveryGuide {
   /** `unknown` when members answer but do not agree, or when none answers. */
@@ -40,20 +29,8 @@ export interface RecoveryGuide {
   readonly best: string | undefined;
   /** Things to try before anything is given up, one sentence each. Empty when nothing is lost. */
   readonly first: readonly string[];
+  /** At most one. */
   readonly ways: readonly RecoveryWay[];
-}
-
-/** One way to bring the cluster back. */
-export interface RecoveryWay {
-  readonly title: string;
-  readonly steps: readonly RecoveryStep[];
-}
-
-export interface RecoveryStep {
-  /** The host to type the commands on, and their purpose. */
-  readonly text: string;
-  /** Commands and comments, to be copied as they stand. */
-  readonly lines: readonly string[];
 }
 
 export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags): RecoveryGuide {
@@ -61,24 +38,107 @@ export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags)
   const answers = `${margin.answer} of ${formatCount(margin.voters, 'voting member')} ${margin.answer === 1 ? 'answers' : 'answer'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
   const best = findNewestMember(evidence);
   const common = { members: describeMembers(evidence, best), best: best && memberLabel(best.member) };
+  const without = findClusterWithoutHost(evidence);
+  const rejoin = without === undefined ? [] : [describeWayToRejoin(without, flags)];
   if (evidence.quorumRead.known) {
     const title = `nothing has to be recovered: a quorum works together (${answers})`;
-    return { ...common, quorum: 'held', title, first: [], ways: [] };
+    const triage = `To bring back a member that is down: ${commandText(etcdscopeCommand('triage'), flags)}`;
+    const first = rejoin.length === 0 && margin.answer < margin.voters ? [triage] : [];
+    return { ...common, quorum: 'held', title, first, ways: rejoin };
   }
-  if (best !== undefined && !isQuorumLost(evidence)) {
-    const title = `enough members answer (${answers}), but they do not agree on a leader`;
-    const first = [
-      `Do not recover anything yet. Read the log on their hosts: ${commandsOf(evidence).log}`,
-      'Check that the members reach each other on the peer port, usually 2380.',
-    ];
-    return { ...common, quorum: 'unknown', title, first, ways: [] };
+  const doubt = findDoubt(evidence, best, answers);
+  if (doubt !== undefined) {
+    return { ...common, quorum: 'unknown', ...doubt, ways: rejoin };
   }
   return {
     ...common,
     quorum: best === undefined ? 'unknown' : 'lost',
     title: best === undefined ? 'no member answers' : `the quorum is lost: ${answers}`,
-    first: describeFirstSteps(evidence, best),
-    ways: describeWays(evidence, best, flags),
+    first: describeFirstSteps(evidence),
+    ways: describeWays(evidence, best?.member, flags),
+  };
+}
+
+/** Returns the members of a cluster that responds, and that this host's data is no part of. */
+function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | undefined {
+  const { host, otherClusters, clusterId, members, membership } = evidence;
+  if (
+    host?.etcd === undefined ||
+    host.stored?.known !== true ||
+    isManagedByDistribution(host.etcd.installation)
+  ) {
+    return undefined;
+  }
+  const stored = host.stored.value;
+  const isListed = stored?.clusterId === clusterId && members.some(({ id }) => id === stored?.memberId);
+  const isKnown = stored === undefined || stored.clusterId !== undefined;
+  if (membership.known && !isListed && isKnown && (evidence.quorumRead.known || evidence.isUndecided)) {
+    return findAnsweringMembers(evidence).map(({ member }) => member.name);
+  }
+  return evidence.quorumRead.known
+    ? undefined
+    : otherClusters.find((other) => other.clusterId !== stored?.clusterId)?.memberNames;
+}
+
+/** Returns the reason why a quorum may exist although no read has shown one. No new cluster is offered then. */
+function findDoubt(
+  evidence: ClusterEvidence,
+  best: AnsweringMember | undefined,
+  answers: string,
+): Pick<RecoveryGuide, 'title' | 'first'> | undefined {
+  const wait = 'Do not recover anything yet.';
+  if (evidence.isUndecided || evidence.otherClusters.length > 0) {
+    return {
+      title: 'some members run another cluster than the others',
+      first: [
+        `${wait} After a rescue, the others join the new cluster. If it was begun by accident, stop its members.`,
+      ],
+    };
+  }
+  if (best?.status.leader !== undefined) {
+    return {
+      title: `${memberLabel(best.member)} has a leader, but no read was answered (${answers})`,
+      first: [
+        `${wait} Run this again in a few seconds. If that stays so, the cluster works: run etcdscope triage on another host.`,
+      ],
+    };
+  }
+  const unasked = findVoters(evidence).filter(({ status }) => !status.known && mayBeWell(status.why));
+  const { spare } = measureMargin(evidence);
+  if (unasked.length > 0 && spare + unasked.length >= 0) {
+    return {
+      title: `${formatList(unasked.map(memberLabel))} could not be asked, and may have a quorum`,
+      first: [`${wait} Fix the connection first: etcdscope triage says how.`],
+    };
+  }
+  if (best !== undefined && !isQuorumLost(evidence)) {
+    return {
+      title: `enough members answer (${answers}), but they do not agree on a leader`,
+      first: [
+        `${wait} Read the log on their hosts: ${commandsOf(evidence).log}`,
+        'Check that the members reach each other on the peer port, usually 2380.',
+      ],
+    };
+  }
+  return areMembersKnown(evidence) ? undefined : describeUnknownMembers(evidence);
+}
+
+/** The configuration of kubeadm's first master names no other member, so only a list or the data is complete. */
+const areMembersKnown = ({ knownFrom, members }: ClusterEvidence): boolean =>
+  knownFrom.includes('cluster') || knownFrom.includes('data') || members.some(({ status }) => status.known);
+
+function describeUnknownMembers(evidence: ClusterEvidence): Pick<RecoveryGuide, 'title' | 'first'> {
+  const installation = findHostEtcd(evidence)?.installation;
+  const backup =
+    installation !== undefined && isManagedByDistribution(installation)
+      ? `restore a backup as the manual of ${installation.kind} says`
+      : 'continue from a backup on one host: etcdscope rescue BACKUP';
+  return {
+    title: 'no member answers, and this host has no data that names the members',
+    first: [
+      'Other members may have a quorum. Run etcdscope triage as root on each other host of the cluster, or name them with --endpoints.',
+      `Only if no host has data, ${backup}`,
+    ],
   };
 }
 
@@ -109,227 +169,27 @@ function describeMembers({ members }: ClusterEvidence, best: AnsweringMember | u
   });
 }
 
-function describeFirstSteps(evidence: ClusterEvidence, best: AnsweringMember | undefined): readonly string[] {
-  const silent = evidence.members.filter(({ status, isLearner }) => !status.known && !isLearner);
+function describeFirstSteps(evidence: ClusterEvidence): readonly string[] {
+  const silent = findVoters(evidence).filter(({ status }) => !status.known);
   const names = formatList(silent.map(memberLabel));
-  const seesLeader = best?.status.leader !== undefined;
-  return [
-    seesLeader
-      ? `${memberLabel(best.member)} still sees a leader. If that stays so for more than a few seconds, the cluster works, and it is this host that is cut off: run etcdscope triage on another one.`
-      : `Perhaps it is this host that is cut off. Run etcdscope triage on ${best === undefined ? 'another host of the cluster' : `the host of ${names}`} before you go on.`,
-    `If ${silent.length > 1 ? `one of ${names}` : names} can be started again, start it. Nothing is lost then, and nothing below is needed: ${commandsOf(evidence).status}`,
-    'The steps below are for members whose hosts or disks are gone for good. Writes of the last moment before the failure may be missing.',
-  ];
-}
-
-/** A voting member of the cluster that is brought back. */
-interface KnownMember {
-  readonly address: MemberAddress;
-  /** True when its host still has etcd: the member answers, or it is the one on this host. */
-  readonly isLeft: boolean;
-}
-
-function describeWays(
-  evidence: ClusterEvidence,
-  best: AnsweringMember | undefined,
-  flags: CommandFlags,
-): readonly RecoveryWay[] {
-  const etcd = findHostEtcd(evidence) ?? evidence.host?.etcd;
-  const members = listKnownMembers(evidence);
-  const own = findMemberOnHost(evidence);
-  const chosen =
-    members.find(({ address }) => address.name === (best?.member ?? own)?.name) ??
-    members.find(({ address }) => address.name === etcd?.name);
-  if (chosen === undefined) {
-    return [];
-  }
-  const snapshot = describeSnapshot(evidence, best, chosen.address, flags);
-  const tool = etcd === undefined ? undefined : ownRecovery(etcd);
-  if (tool !== undefined) {
-    return [
-      {
-        title: `Save the data of ${safeText(chosen.address.name)}, then follow the tool that manages etcd`,
-        steps: [snapshot.step, { text: 'Then:', lines: tool }],
-      },
-    ];
-  }
-  const alone = describeWayAlone(evidence, chosen, members, snapshot, flags);
-  const isRestorable = etcd === undefined || ['service', 'static-pod'].includes(etcd.installation.kind);
-  return isRestorable ? [alone, describeWayOfRestore(evidence, members, snapshot)] : [alone];
-}
-
-interface Snapshot {
-  readonly path: string;
-  readonly step: RecoveryStep;
-}
-
-/** The data of the best member: a snapshot of it, or of its data directory. */
-function describeSnapshot(
-  evidence: ClusterEvidence,
-  best: AnsweringMember | undefined,
-  { name }: MemberAddress,
-  flags: CommandFlags,
-): Snapshot {
-  const path = nameSnapshot(evidence);
-  if (best !== undefined) {
-    const command = formatFor(evidence, [best.member.endpoint ?? ''], flags)('snapshot', 'save', path);
-    return {
-      path,
-      step: { text: `Here: save the data of ${safeText(name)}`, lines: [command] },
-    };
-  }
-  const directory = findDataDirectory(findHostEtcd(evidence), { name, peerUrls: [], clientUrls: [] });
-  const data = shellWord(safeText(directory ?? '/PATH/TO/data'));
-  return {
-    path,
-    step: {
-      text: 'On each host that still has a data directory: save its data. Go on with the highest revision',
-      lines: [`etcdscope snapshot save ${path} --file ${data}`, `etcdscope snapshot status ${path}`],
-    },
-  };
-}
-
-/**
- * Formats commands of etcdscope for one member. If it is the one that etcdscope finds on this host by itself,
- * no flags are needed.
- */
-function formatFor(
-  evidence: ClusterEvidence,
-  endpoints: readonly string[],
-  flags: CommandFlags,
-): (...words: readonly string[]) => string {
-  const own = evidence.host?.isSource === true ? findMemberOnHost(evidence) : undefined;
-  const isHere = own?.clientUrls.some((url) => endpoints.includes(url)) === true;
-  return (...words) =>
-    commandText(isHere ? etcdscopeCommand(...words) : { ...etcdscopeCommand(...words), endpoints }, flags);
-}
-
-/** One member goes on alone with all its data, and the others join it again. */
-function describeWayAlone(
-  evidence: ClusterEvidence,
-  chosen: KnownMember,
-  members: readonly KnownMember[],
-  snapshot: Snapshot,
-  flags: CommandFlags,
-): RecoveryWay {
-  const etcd = findHostEtcd(evidence);
-  const name = safeText(chosen.address.name);
-  const typed = formatFor(evidence, chosen.address.clientUrls.slice(0, 1), flags);
-  const others = members.filter((each) => each !== chosen);
-  const rejoin =
-    etcd === undefined ? undefined : describeRejoin(etcd, hostOf(chosen.address.peerUrls[0] ?? ''));
-  return {
-    title: `Go on with ${name} alone, then add the others`,
-    steps: [
-      snapshot.step,
-      ...others
-        .filter(({ isLeft }) => isLeft)
-        .map(({ address }) => ({
-          text: `On the host of ${safeText(address.name)}, which still runs: stop it`,
-          lines: describeStop(etcd, address),
-        })),
-      {
-        text: `On the host of ${name}: make it a cluster of its own, with all its data`,
-        // `etcdscope health` would also wait for the end of an alarm, which outlasts the reset.
-        lines: describeReset(etcd, {
-          member: chosen.address,
-          healthCommand: typed('get', 'health', '--keys-only', '--consistency=l'),
-        }),
-      },
-      ...others.map(({ address }): RecoveryStep => {
-        const other = safeText(address.name);
-        return rejoin !== undefined
-          ? {
-              text: `On the host of ${other}: have it join again. On a new host, join it as any other`,
-              lines: rejoin,
-            }
-          : {
-              text: `Here: add ${other} again. This shows what to start on its host, and waits for it`,
-              lines: [typed('member', 'add', address.name, address.peerUrls[0] ?? '', '--wait')],
-            };
-      }),
-    ],
-  };
-}
-
-function describeWayOfRestore(
-  evidence: ClusterEvidence,
-  members: readonly KnownMember[],
-  { path, step }: Snapshot,
-): RecoveryWay {
-  const etcd = findHostEtcd(evidence);
-  const cluster = members.flatMap(({ address: { name, peerUrls } }) =>
-    peerUrls.map((url) => `${name}=${url}`),
-  );
-  const token = path.replace(/\.db$/u, '');
-  return {
-    title: 'Restore the snapshot for all members',
-    steps: [
-      step,
-      ...members.map(({ address, isLeft }) => ({
-        text: `On the host of ${safeText(address.name)}, with a copy of ${path}`,
-        lines: describeRestore(etcd, {
-          member: address,
-          cluster,
-          snapshot: path,
-          token,
-          isInstalled: isLeft,
-        }),
-      })),
-    ],
-  };
-}
-
-/** Without an answer there is no member list. Then the settings of this host may have one. */
-function listKnownMembers(evidence: ClusterEvidence): readonly KnownMember[] {
-  const own = findMemberOnHost(evidence);
-  const listed = evidence.members.filter(({ isLearner, peerUrls }) => !isLearner && peerUrls.length > 0);
-  if (listed.length > 0) {
-    return listed.map((member) => ({
-      address: toAddress(evidence, member),
-      isLeft: member.status.known || member === own,
-    }));
-  }
-  const etcd = evidence.host?.etcd;
-  const configured = (etcd?.settings?.get('initial-cluster') ?? '').split(',').flatMap((part) => {
-    const [, name, url] = /^([^=]+)=(.+)$/u.exec(part.trim()) ?? [];
-    return name === undefined || url === undefined ? [] : [{ name, url }];
-  });
-  const advertised = etcd?.settings?.get('advertise-client-urls')?.split(',');
-  return configured.map(({ name, url }) => ({
-    address: {
-      name,
-      peerUrls: [url],
-      clientUrls: (name === etcd?.name ? advertised : undefined) ?? guessClientUrls(evidence, url),
-    },
-    isLeft: name === etcd?.name,
-  }));
-}
-
-function toAddress(evidence: ClusterEvidence, { name, peerUrls, clientUrls }: MemberEvidence): MemberAddress {
-  const [url = ''] = peerUrls;
-  return {
-    name,
-    peerUrls,
-    clientUrls: clientUrls.length > 0 ? clientUrls : guessClientUrls(evidence, url),
-    quotaBytes: findQuotaFlag(evidence),
-  };
+  const start = `If ${names} can be started on the old data, do that: nothing is lost then. To see why one is down: ${commandsOf(evidence).log}`;
+  return evidence.members.length === 1
+    ? [start]
+    : [
+        'Perhaps it is this host that is cut off. Run etcdscope triage on the other hosts before you make a new cluster.',
+        start,
+        'A new cluster is for members whose hosts or disks are lost permanently. Writes of the last moment before the failure may be missing.',
+      ];
 }
 
 /** A step and its place in the guide. */
-export interface PlacedStep extends RecoveryStep {
-  /** Such as `step 2`, or `step 2 of way 1`. */
+export interface PlacedStep extends ProcedureStep {
+  /** Such as `step 2`. */
   readonly name: string;
 }
 
-/** All steps in the order of the guide. Those of the second way do not follow the first. */
 export const listRecoverySteps = ({ ways }: RecoveryGuide): readonly PlacedStep[] =>
-  ways.flatMap(({ steps }, way) =>
-    steps.map((step, at) => ({
-      ...step,
-      name: `step ${at + 1}${ways.length === 1 ? '' : ` of way ${way + 1}`}`,
-    })),
-  );
+  ways.flatMap(({ steps }) => steps).map((step, at) => ({ ...step, name: `step ${at + 1}` }));
 
 /** The whole guide as lines. Commands stand at the margin, so that they can be copied as they are. */
 export function recoveryLines({ title, members, first, ways }: RecoveryGuide): readonly string[] {
@@ -339,10 +199,6 @@ export function recoveryLines({ title, members, first, ways }: RecoveryGuide): r
     `# ${title}`,
     ...members.map((line) => `#   ${line}`),
     ...section('First', first),
-    ...ways.flatMap((way, index) => [
-      '',
-      `# ${ways.length === 1 ? 'Then' : `Way ${index + 1} of ${ways.length}`}: ${way.title}`,
-      ...way.steps.flatMap(({ text, lines }, at) => ['', `# ${at + 1}. ${text}:`, ...lines]),
-    ]),
+    ...ways.flatMap((way) => ['', `# Then: ${way.title}`, '', ...formatSteps(way.steps)]),
   ];
 }

@@ -12,7 +12,8 @@ import { write } from '../shared/output/write.js';
 
 export const recoverCommand: Command = {
   name: 'recover',
-  summary: 'when a majority of members is lost for good: say what is left, and write out each command',
+  summary:
+    'when the quorum is lost: ask all members, say what is left, and print each command of the recovery',
   operands: '',
   minOperands: 0,
   maxOperands: 0,

@@ -17,9 +17,9 @@ export function recoveryView(
   const done = copied === 0 ? 0 : ((copied - 1) % all.length) + 1;
   const next = all[done % Math.max(1, all.length)];
   const doneSteps = new Set(all.slice(0, done).map(({ lines }) => lines));
-  const steps = ways.flatMap((way, index) => [
+  const steps = ways.flatMap((way) => [
     [],
-    ...paragraph(`${ways.length === 1 ? 'Then' : `Way ${index + 1}`}: ${way.title}`, width, 'accent'),
+    ...paragraph(`Then: ${way.title}`, width, 'accent'),
     ...way.steps.flatMap(({ text, lines }, at) => [
       ...paragraph(`${doneSteps.has(lines) ? '✔ ' : ''}${at + 1}. ${text}:`, width),
       ...commandRows(lines, width),
