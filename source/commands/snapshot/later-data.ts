@@ -2,8 +2,6 @@
 
 import { readdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { readSnapshotFacts } from '../../archive/snapshot-facts.js';
-import type { SnapshotFile } from '../../archive/snapshot-file.js';
 import { machineHostFiles } from '../../connect/discovery/host-files.js';
 import { duration, formatNumber } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
@@ -15,15 +13,15 @@ import { write } from '../shared/output/write.js';
 /**
  * Says so when this host has data with later revisions than the snapshot, because the new cluster will lack them. On a
  * terminal, it asks whether to go on. Scripts go on.
+ * @param revision that of the snapshot
  * @throws Error when the answer is no
  */
 export async function confirmOverLaterData(
-  file: SnapshotFile,
+  revision: number,
   dataDirectory: string,
   { io, flags }: Invocation,
 ): Promise<void> {
   const path = resolve(dataDirectory);
-  const { revision } = await readSnapshotFacts(file);
   // A restore refuses a directory that is not empty, so there is nothing to ask.
   const later = (await isEmpty(path)) ? await findLaterData(path, revision, io.env) : [];
   if (later.length === 0) {

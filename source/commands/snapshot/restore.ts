@@ -2,6 +2,7 @@
 
 import { shellWord } from '../../../node-core/ports/shell-word.js';
 import { type Restored, type RestoreTarget, restoreSnapshot } from '../../archive/restore-snapshot.js';
+import { readSnapshotFacts } from '../../archive/snapshot-facts.js';
 import { formatCount, formatNumber, hexId } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
@@ -10,6 +11,7 @@ import { parseOutputFormat } from '../shared/output/format.js';
 import { type Json, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
+import { fitToHost } from './host-settings.js';
 import { parseRestoredMember, parseTextFlag } from './initial-cluster.js';
 import { confirmOverLaterData } from './later-data.js';
 import { withSnapshot } from './open-snapshot.js';
@@ -18,16 +20,21 @@ import { withSnapshot } from './open-snapshot.js';
 export async function runRestore(invocation: Invocation, path: string): Promise<number> {
   const { io, flags } = invocation;
   const member = parseRestoredMember(flags);
-  const target: RestoreTarget = {
+  const given: RestoreTarget = {
     member,
     bumpRevision: parseBumpFlag(flags),
     dataDirectory: parseTextFlag(flags, 'data-dir') ?? `${member.name}.etcd`,
     walDirectory: parseTextFlag(flags, 'wal-dir'),
     skipsHashCheck: flags.has('skip-hash-check'),
   };
-  const restored = await withSnapshot(path, io, async (file) => {
-    await confirmOverLaterData(file, target.dataDirectory, invocation);
-    return withProgress(io, (task) => restoreSnapshot(file, target, task));
+  const { restored, target } = await withSnapshot(path, io, async (file) => {
+    const { revision, peerUrls } = await readSnapshotFacts(file);
+    const fitted = await fitToHost(given, peerUrls, invocation);
+    await write(io.stderr, fitted.notes.map((note) => `${note}\n`).join(''));
+    await confirmOverLaterData(revision, given.dataDirectory, invocation);
+    const result = await withProgress(io, (task) => restoreSnapshot(file, fitted.target, task));
+    await fitted.finish();
+    return { restored: result, target: fitted.target };
   });
   const text =
     parseOutputFormat(flags, 'simple') === 'json'

@@ -31,7 +31,8 @@ export const snapshotCommand: Command = {
       type: 'string',
       placeholder: 'DIR',
       actions: ['restore'],
-      description: 'data directory to create (default NAME.etcd); must be empty if it exists',
+      description:
+        "data directory to create (default NAME.etcd); must be empty if it exists. That of this host's etcd gets its name, peer URLs, --wal-dir and owner",
     },
     {
       name: 'wal-dir',
