@@ -86,6 +86,8 @@ export function chooseAction(state: ActionsState): ActionsStep {
       return step({ ...state, dialog: suggestTarget(state.evidence) });
     case 'check-perf':
       return step({ ...state, dialog: { kind: 'load', text: usualLoad, problem: undefined } });
+    case 'rescue':
+      return beginPlanning(state, 'rescue', { type: 'plan-rescue', commandFlags: state.commandFlags });
     case 'defragment':
       return beginPlanning(state, 'defragment', { type: 'plan-defragment', contextName: state.contextName });
     case 'disarm':

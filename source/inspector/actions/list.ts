@@ -1,7 +1,15 @@
 /** The actions of the Actions pane. */
 
 export type ActionId =
-  'reclaim' | 'compact' | 'defragment' | 'disarm' | 'members' | 'recover' | 'check-perf' | 'report';
+  | 'reclaim'
+  | 'compact'
+  | 'defragment'
+  | 'disarm'
+  | 'members'
+  | 'recover'
+  | 'rescue'
+  | 'check-perf'
+  | 'report';
 
 export interface ActionItem {
   readonly id: ActionId;
@@ -57,9 +65,16 @@ export const actionItems: readonly ActionItem[] = [
   {
     id: 'recover',
     name: 'Lost quorum',
-    purpose: 'how to go on when most members are gone for good',
+    purpose: 'how to go on when most members are lost',
     commands: ['recover'],
     isChange: false,
+  },
+  {
+    id: 'rescue',
+    name: 'Rescue',
+    purpose: "make this host's stopped member a new cluster of one",
+    commands: ['rescue'],
+    isChange: true,
   },
   {
     id: 'check-perf',

@@ -97,8 +97,10 @@ function copyCommands(state: ActionsState): ActionsStep {
     case 'recovery':
       return copyNextStep(state, dialog);
     case 'running':
-    case 'ended':
       return copyLines(state, dialog.plan.start ?? []);
+    case 'confirm':
+    case 'ended':
+      return copyLines(state, dialog.plan.next ?? dialog.plan.start ?? []);
     default:
       return step(state);
   }

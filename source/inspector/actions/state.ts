@@ -76,6 +76,7 @@ export type ActionsEffect =
       readonly contextName: string;
     }
   | { readonly type: 'plan-defragment'; readonly contextName: string }
+  | { readonly type: 'plan-rescue'; readonly commandFlags: CommandFlags }
   | { readonly type: 'plan-disarm'; readonly alarm: AlarmKind; readonly contextName: string }
   | {
       readonly type: 'plan-member-change';

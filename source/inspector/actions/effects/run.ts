@@ -27,6 +27,7 @@ import {
 import { type MemberChange, planMemberChange } from '../../../maintenance/member-change.js';
 import type { MaintenancePlan, PlanResult } from '../../../maintenance/plan.js';
 import { type MaintenancePorts, type RunEvent, runPlan } from '../../../maintenance/run.js';
+import type { CommandFlags } from '../../../triage/typed-command.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
@@ -46,6 +47,7 @@ export const actionsSlots: EffectSlots<ActionsEffect> = {
   'plan-disarm': 'plan',
   'plan-member-change': 'plan',
   'plan-load': 'plan',
+  'plan-rescue': 'plan',
 };
 
 export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> = (
@@ -82,6 +84,10 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
       return;
     case 'plan-load':
       void reportPlan('check-perf', prepareLoad(services, effect.wish, effect.contextName), dispatch);
+      return;
+    case 'plan-rescue':
+      // The end of the inspector rejects it.
+      reportPlan('rescue', planRescue(services, effect.commandFlags), dispatch).catch(() => undefined);
       return;
     case 'write-report':
       void import('./report.js').then(({ writeReport }) => writeReport(effect, services, dispatch));
@@ -126,6 +132,13 @@ async function prepareMemberChange(
     readAuditLog: () => readAuditLog(findAuditLog(services)),
   };
   return planMemberChange(await collectMembershipFacts(ports, contextName), change);
+}
+
+async function planRescue(services: Services, commandFlags: CommandFlags): Promise<PlanResult> {
+  const { prepareRescue } = await import('../../../rescue/prepare-rescue.js');
+  const { client, signal, readHost, environment } = services;
+  const ports = { client, signal, readHost, environment, commandFlags, nowMs: () => services.nowMs() };
+  return prepareRescue({ again: ['rescue'] }, { ...ports, onProgress: () => undefined });
 }
 
 function findAuditLog({ environment }: Services): string {

@@ -1,3 +1,4 @@
+import type { MaintenancePlan } from '../../../maintenance/plan.js';
 import type { Row } from '../../../presentation/row.js';
 import { span } from '../../../presentation/rows.js';
 import { wrapCommand } from '../../../presentation/wrap-command.js';
@@ -8,3 +9,7 @@ export const commandRows = (lines: readonly string[], width: number): readonly R
     const tone = line.startsWith('#') ? 'dim' : 'accent';
     return wrapCommand(line, width).map((part) => [span(part, tone)]);
   });
+
+/** Draws the lines to type after a plan, or in its place, and a blank row below them. */
+export const nextRows = ({ next = [] }: MaintenancePlan, width: number): readonly Row[] =>
+  next.length === 0 ? [] : [...commandRows(next, width), []];

@@ -11,7 +11,8 @@ import type { Binding } from '../../keymap/binding.js';
 import type { ActionsDialog } from '../dialog.js';
 import { type ActionId, actionItems } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
-import { cancel, close, createEnterBinding } from './bindings.js';
+import { cancel, close, copy, createEnterBinding } from './bindings.js';
+import { nextRows } from './command-rows.js';
 import { loadView, memberView, reportFileView, snapshotView, targetView } from './fields.js';
 import { recoveryView } from './recovery.js';
 import { endedView, runningView } from './run.js';
@@ -123,7 +124,7 @@ function confirmView(
   const may = canRun(plan);
   const name = safeText(plan.confirmation);
   const label = isMistyped === true ? `Not started: this is not ${name}:` : `Type ${name} to go on:`;
-  const refusal = may ? [] : [...obstacleRows(plan, width), []];
+  const refusal = may ? [] : [...obstacleRows(plan, width), [], ...nextRows(plan, width)];
   return {
     title: [span(plan.title, 'plain', true)],
     tone: may ? 'warning' : 'critical',
@@ -135,6 +136,6 @@ function confirmView(
           ...(plan.preview?.isSecret === true ? [reveal] : []),
           cancel,
         ]
-      : [close],
+      : [...((plan.next ?? []).length > 0 ? [copy] : []), close],
   };
 }

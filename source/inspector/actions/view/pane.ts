@@ -128,6 +128,7 @@ function factsOf(action: ActionId, evidence: ClusterEvidence): readonly string[]
   switch (action) {
     case 'reclaim':
     case 'recover':
+    case 'rescue':
     case 'check-perf':
     case 'report':
       return [];

@@ -16,7 +16,7 @@ import { columnWidth } from '../../components/table.js';
 import type { ActionsDialog, RunningDialog, StepProgress } from '../dialog.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { close, copy, createLeaveBinding } from './bindings.js';
-import { commandRows } from './command-rows.js';
+import { commandRows, nextRows } from './command-rows.js';
 import { loadRows } from './load.js';
 
 type RunView = Dialog<ActionsState, ActionsEvent>;
@@ -70,6 +70,9 @@ function describeEnding(plan: MaintenancePlan, current: PlanStep | undefined, is
       ? 'Removing the keys of the test.'
       : 'The keys are removed at the end, also when you stop.';
   }
+  if (plan.action === 'rescue') {
+    return 'The old data stays in its place until the new data is proven.';
+  }
   if (isStopping) {
     return current !== undefined && stopsAtOnce(current) ? 'Stopping.' : 'Stopping after the current step.';
   }
@@ -107,10 +110,12 @@ function progressRow(step: PlanStep, progress: StepProgress, nowMs: number): Row
       }
       if (report !== undefined) {
         const { doneBytes, ofBytes, inWords } = report;
-        return [
-          ...progressBar(doneBytes / Math.max(1, ofBytes), barWidth),
-          span(`  ${inWords ?? `${byteSize(doneBytes)} of ${byteSize(ofBytes)}`}`),
-        ];
+        return ofBytes === 0 && inWords !== undefined
+          ? [span(inWords)]
+          : [
+              ...progressBar(doneBytes / Math.max(1, ofBytes), barWidth),
+              span(`  ${inWords ?? `${byteSize(doneBytes)} of ${byteSize(ofBytes)}`}`),
+            ];
       }
       if (step.kind !== 'defragment') {
         return [span(`working, ${duration(elapsedMs)}`)];
@@ -155,6 +160,7 @@ export function endedView(
 ): RunView {
   const { title, tone, text } = outcomes[result.outcome];
   const sizes = joinSizes(result.steps).map(sizeText);
+  const next = result.outcome === 'done' ? nextRows(plan, width) : [];
   const lastLine = result.steps.at(-1)?.auditLine;
   return {
     title: [span(plan.title, 'plain', true), span(` ─ ${title}`, text)],
@@ -163,12 +169,13 @@ export function endedView(
       ...(load === undefined ? [] : [...loadRows(load, width), []]),
       ...resultRows(result, width),
       [],
+      ...next,
       ...(canResume(plan) ? resumeRows(plan, result, width) : []),
       ...(sizes.length === 0 ? [] : labelledRows('Sizes', sizes, width)),
       ...(plan.action === 'compact' ? labelledRows('', [freedLater], width, 'dim') : []),
       ...labelledRows('Audit log', [safeText(result.auditPath)], width),
       ...(lastLine === undefined ? [] : wrap(safeText(lastLine), width).map((line) => [span(line, 'dim')])),
     ],
-    bindings: [{ ...close, keys: ['escape', 'return'] }],
+    bindings: [...(next.length === 0 ? [] : [copy]), { ...close, keys: ['escape', 'return'] }],
   };
 }
