@@ -1,4 +1,4 @@
-import type { HostEtcd } from '../../source/installation/installation.js';
+import type { StoredCluster } from '../../source/installation/known-members.js';
 import type {
   ClusterEvidence,
   MemberEvidence,
@@ -11,6 +11,7 @@ import {
   clusterId,
   clusterOf,
   dayMs,
+  hostOf,
   lookedAtMs,
   memberId,
   memberOf,
@@ -45,6 +46,10 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
       },
     ),
   ],
+  'host-configuration': [
+    clusterOf(membersOf(3), { host: hostOf({ forceNewClusterIn: ['/etc/default/etcd'] }) }),
+    clusterOf([memberOf(1, { peerUrls: ['http://localhost:2380'] })], { host: hostOf() }),
+  ],
   quorum: [
     clusterOf([memberOf(1), silentMember(2), silentMember(3)], { quorumRead: noAnswer() }),
     clusterOf(membersOf(3), { quorumRead: noAnswer() }),
@@ -65,6 +70,16 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
       { quorumRead: noAnswer() },
     ),
     clusterOf([memberOf(1), memberOf(2), silentMember(3)]),
+    withDownMember({ clusterId, memberId: memberId(1), members: [] }),
+    withDownMember(undefined),
+    withDownMember({ clusterId: clusterId - 1n, memberId: memberId(1), members: [] }),
+    withDownMember({ clusterId, memberId: memberId(9), members: [] }),
+    {
+      ...withDownMember(undefined),
+      members: [silentMember(1)],
+      knownFrom: ['configuration'],
+      quorumRead: noAnswer(),
+    },
     clusterOf([...membersOf(3), { ...silentMember(4), isLearner: true }]),
     clusterOf([...membersOf(3), unstartedMember(4)]),
     clusterOf(
@@ -179,16 +194,13 @@ function withFailedWrites(ordinal: number): MemberEvidence {
 
 function withLittleMemory(): ClusterEvidence {
   const member = withMetrics(1, { values: { process_resident_memory_bytes: 13.5e9 } });
-  const etcd: HostEtcd = {
-    installation: { kind: 'service', unit: 'etcd' },
-    name: 'm1',
-    peerUrls: member.peerUrls,
-    clientUrls: member.clientUrls,
-    metricsUrls: [],
-    quotaBytes: undefined,
-  };
-  const host = { etcd, isSource: true, memoryBytes: 16e9, readAtMs: lookedAtMs };
-  return clusterOf([member, withMetrics(2), withMetrics(3)], { host });
+  return clusterOf([member, withMetrics(2), withMetrics(3)], { host: { ...hostOf(), memoryBytes: 16e9 } });
+}
+
+function withDownMember(value: StoredCluster | undefined): ClusterEvidence {
+  return clusterOf([silentMember(1), memberOf(2), memberOf(3)], {
+    host: { ...hostOf(), stored: { known: true, value } },
+  });
 }
 
 function withFreeDisk(diskFreeBytes: number): ClusterEvidence {

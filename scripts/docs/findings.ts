@@ -15,7 +15,12 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'same-cluster': {
     title: 'A cluster that was set up anew',
     about:
-      'An etcd that starts empty is healthy by all other checks. So etcdscope remembers the id and the newest revision of each cluster that you look at, by its endpoints and the peer URLs of its members, in `~/.local/state/etcdscope/clusters/`. Members with loopback peer URLs are not remembered. As root on the host of a member, it also looks for older data directories: in the trash of kops’ etcd-manager, in kubeadm’s copies, next to those of k3s and RKE2, and in `/var/lib/etcd*`. If you never looked at the cluster before, such a directory alone gives the finding: it must have the same members, be more than 1,000 revisions ahead, and have been written within a week.',
+      'An etcd that starts empty is healthy by all other checks. So etcdscope remembers the id and the newest revision of each cluster that you look at, by its endpoints and the peer URLs of its members, in `~/.local/state/etcdscope/clusters/`. Members with loopback peer URLs are remembered only if this host’s files give them another one. As root on the host of a member, it also looks for older data directories: in the trash of kops’ etcd-manager, in kubeadm’s copies, next to those of k3s and RKE2, and in `/var/lib/etcd*`. If you never looked at the cluster before, such a directory alone gives the finding: it must have the same members, be more than 1,000 revisions ahead, and have been written within a week.',
+  },
+  'host-configuration': {
+    title: 'Settings of this host',
+    about:
+      'From the files that start etcd on this host: manifest, unit, drop-ins, environment files, `--config-file`, `etcd-arg` of k3s and RKE2. A variable that was set with `systemctl set-environment` is in no file: see `systemctl show-environment`. While `force-new-cluster` is set, no finding prints a command that starts etcd.',
   },
   quorum: {
     title: 'Quorum',
@@ -32,7 +37,11 @@ const topics: Readonly<Record<RuleId, Topic>> = {
     about:
       'Revisions that cannot come from the same log are always reported. `etcdscope triage --data`, or `d` in the Triage pane, also compares a hash of all data. If no majority of members has the same data, stop all writers, save a snapshot of each member, and restore all members from the correct one.',
   },
-  'member-answers': { title: 'Members that do not answer', about: 'Each member is asked for its status.' },
+  'member-answers': {
+    title: 'Members that do not answer',
+    about:
+      'Each member is asked for its status. When the member of this host does not serve, its data directory decides the advice: it is started only on its own data, and joins again if the others have a quorum and do not accept its data. [Connecting](connecting.md#when-this-hosts-member-does-not-serve) says how the other members are found.',
+  },
   endpoints: {
     title: 'Endpoints',
     about:

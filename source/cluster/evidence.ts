@@ -11,6 +11,7 @@ import type {
   DeadEndpoint,
   MemberEvidence,
   MemberStatus,
+  QuorumRead,
   Stranger,
 } from '../triage/evidence.js';
 import { extendHistory } from '../triage/history.js';
@@ -89,15 +90,15 @@ const healthKey = new TextEncoder().encode('health');
  * Makes the read that `etcdctl endpoint health` makes. If etcd refuses the key, the read still counts,
  * because etcd checks permissions after the quorum has confirmed the read.
  */
-async function readWithQuorum(look: Look, at = {}): Promise<{ readonly latencyMs: number }> {
+async function readWithQuorum(look: Look, at = {}): Promise<QuorumRead> {
   const { client, nowMs } = look;
   const askedMs = nowMs();
   const options = { ...callOptions(look), unexplained: true, ...at };
-  await client.kv.range({ key: healthKey, countOnly: true }, options).catch(ignoreRefusal);
-  return { latencyMs: nowMs() - askedMs };
+  const response = await client.kv.range({ key: healthKey, countOnly: true }, options).catch(ignoreRefusal);
+  return { latencyMs: nowMs() - askedMs, revision: response?.header?.revision };
 }
 
-function ignoreRefusal(error: unknown): void {
+function ignoreRefusal(error: unknown): undefined {
   if (!(error instanceof EtcdError) || error.kind !== 'permission-denied') {
     throw error;
   }

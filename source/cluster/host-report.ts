@@ -1,7 +1,6 @@
 import { totalmem } from 'node:os';
 import type { HostEtcd } from '../installation/installation.js';
-import type { StoredCluster } from '../installation/known-members.js';
-import type { Answer, CertificateFilesEvidence, ClusterEvidence } from '../triage/evidence.js';
+import type { CertificateFilesEvidence, ClusterEvidence, HostEvidence } from '../triage/evidence.js';
 import { addHostQuota, findMemberOnHost } from '../triage/host.js';
 
 /** The etcd and the certificates that this host's files describe. */
@@ -9,8 +8,8 @@ export interface HostReport {
   /** Undefined when this host's files did not provide the connection. */
   readonly certificateFiles: CertificateFilesEvidence | undefined;
   readonly etcd: HostEtcd | undefined;
-  /** Reads the cluster in the member's data directory. Never rejects. */
-  readonly readStored?: (etcd: HostEtcd) => Promise<Answer<StoredCluster | undefined>>;
+  /** Reads the member's data directory, and checks its port. Never rejects. */
+  readonly examine?: (etcd: HostEtcd) => Promise<Pick<HostEvidence, 'stored' | 'isListening'>>;
   /** Reads the free bytes on the file system of a directory. Never rejects. */
   readonly readDiskFree?: (directory: string) => Promise<number | undefined>;
 }
@@ -45,16 +44,16 @@ export async function addHostReport(
     return addHostQuota({ ...evidence, host: before, certificateFiles: previous?.certificateFiles });
   }
   try {
-    const { certificateFiles, etcd, readStored, readDiskFree } = await read();
+    const { certificateFiles, etcd, examine, readDiskFree } = await read();
     const readAtMs = evidence.lookedAtMs;
     const host = { etcd, isSource: certificateFiles !== undefined, memoryBytes: totalmem(), readAtMs };
-    const stored =
-      etcd !== undefined && needsData({ ...evidence, host }) ? await readStored?.(etcd) : undefined;
+    const examined =
+      etcd !== undefined && needsData({ ...evidence, host }) ? await examine?.(etcd) : undefined;
     const diskFreeBytes =
       etcd?.dataDirectory === undefined ? undefined : await readDiskFree?.(etcd.dataDirectory);
     return addHostQuota({
       ...evidence,
-      host: { ...host, stored, diskFreeBytes },
+      host: { ...host, ...examined, diskFreeBytes },
       certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
     });
   } catch {

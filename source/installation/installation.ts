@@ -54,6 +54,8 @@ export interface HostEtcd {
   readonly user?: string | undefined;
   /** The present path of a static pod's manifest that was moved away to stop it. `installation` has its proper path. */
   readonly parkedManifest?: string | undefined;
+  /** The files that set `force-new-cluster`; undefined when it is not set. */
+  readonly forceNewClusterIn?: readonly string[];
   /** The flags that its files set, by name and without secrets. Missing when its files do not have them. */
   readonly settings?: ReadonlyMap<string, string>;
 }

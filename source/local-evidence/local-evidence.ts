@@ -5,7 +5,7 @@ import { stateDirectory } from '../files/state-directory.js';
 import { userHome } from '../files/user-home.js';
 import { isLoopback } from '../triage/answering-members.js';
 import type { BackupDirectory, ClusterEvidence, OlderData, SeenCluster } from '../triage/evidence.js';
-import { findHostEtcd, plainUrl } from '../triage/host.js';
+import { findHostEtcd, findMemberOnHost, plainUrl } from '../triage/host.js';
 import { findReplacement, isFarBelow, newestRevision } from '../triage/rules/same-cluster.js';
 import { type KnownCluster, KnownClusters } from './known-clusters.js';
 import { waitAtMost } from './wait-at-most.js';
@@ -126,7 +126,10 @@ export class LocalEvidence {
       ? this.#findInData(evidence, now)
       : this.#findInMemory(evidence, now, before));
     if (earlier === undefined) {
-      await this.#clusters.remember({ ...now, revision: Math.max(now.revision, before?.revision ?? 0) });
+      const isOlder = before !== undefined && before.revision > now.revision;
+      await this.#clusters.remember(
+        isOlder ? { ...now, revision: before.revision, seenAtMs: before.seenAtMs } : now,
+      );
       this.#olderData = undefined;
     }
     return earlier;
@@ -172,13 +175,27 @@ export class LocalEvidence {
 
   /** undefined when no member answers, or when peer URLs are loopback ones, which many clusters have. */
   #describe(evidence: ClusterEvidence): KnownCluster | undefined {
-    const { clusterId, isUndecided, membership, members, lookedAtMs } = evidence;
-    const urls = members.flatMap(({ peerUrls }) => peerUrls);
+    const { clusterId, isUndecided, membership, members, lookedAtMs, durationMs } = evidence;
+    // A restored member may be listed with localhost. The peer URL in its host's files still identifies it.
+    const own = findMemberOnHost(evidence);
+    const urls = members.flatMap((member) =>
+      member === own && member.peerUrls.every(isLoopback)
+        ? (evidence.host?.etcd?.peerUrls ?? [])
+        : member.peerUrls,
+    );
     const peers = urls.filter((url) => /^https?:/iu.test(url) && !isLoopback(url)).map(plainUrl);
     const endpoints = this.#options.endpoints.map(plainUrl);
     const revision = newestRevision(evidence);
     return clusterId === undefined || isUndecided || !membership.known || peers.length === 0 || revision === 0
       ? undefined
-      : { peers, members, endpoints, clusterId, revision, seenAtMs: lookedAtMs, backups: undefined };
+      : {
+          peers,
+          members,
+          endpoints,
+          clusterId,
+          revision,
+          seenAtMs: lookedAtMs + durationMs,
+          backups: undefined,
+        };
   }
 }

@@ -37,7 +37,7 @@ export interface ClusterEvidence {
    */
   readonly cutOff?: string | undefined;
   /** The result of a linearizable read. Only a leader with a quorum can serve one. */
-  readonly quorumRead: Answer<{ readonly latencyMs: number }>;
+  readonly quorumRead: Answer<QuorumRead>;
   /** Ids of members whose revisions cannot come from the same log. Empty when there is no conflict. */
   readonly revisionConflict: readonly bigint[];
   /**
@@ -54,6 +54,12 @@ export interface ClusterEvidence {
   readonly backups?: readonly BackupDirectory[] | undefined;
   /** The certificate files of this host. Undefined unless its files provided the connection. */
   readonly certificateFiles?: (CertificateFilesEvidence & { readonly readAtMs: number }) | undefined;
+}
+
+export interface QuorumRead {
+  readonly latencyMs: number;
+  /** No member had a later revision when the read began. Undefined when this user may not read the key. */
+  readonly revision?: number | undefined;
 }
 
 /** A cluster as it was seen last, or as its data on this host shows it. */
@@ -106,6 +112,8 @@ export interface HostEvidence {
    * member does not serve.
    */
   readonly stored?: Answer<StoredCluster | undefined> | undefined;
+  /** True when the member's client port accepts connections. Checked when `stored` is read. */
+  readonly isListening?: boolean | undefined;
   /** The free bytes on the file system of the member's data directory. Undefined when they could not be read. */
   readonly diskFreeBytes?: number | undefined;
   /** The memory of this host in bytes. */

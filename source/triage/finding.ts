@@ -6,6 +6,7 @@ export type Severity = 'critical' | 'warning' | 'unknown' | 'ok';
 
 export type RuleId =
   | 'same-cluster'
+  | 'host-configuration'
   | 'leader'
   | 'leader-stability'
   | 'quorum'

@@ -18,8 +18,10 @@ export function findMemberOnHost({ host, members }: ClusterEvidence): MemberEvid
   }
   const sharesUrl = (urls: readonly string[], others: readonly string[]): boolean =>
     urls.some((url) => others.map(plainUrl).includes(plainUrl(url)));
+  const stored = host?.stored?.known === true ? host.stored.value : undefined;
   const candidates = [
     members.filter(({ peerUrls }) => sharesUrl(peerUrls, etcd.peerUrls)),
+    members.filter(({ id }) => id !== undefined && id === stored?.memberId && host?.isSource === true),
     // Without an answer there is no member list. The evidence then has only the endpoints that were asked.
     members.filter(({ id, clientUrls }) => id === undefined && sharesUrl(clientUrls, etcd.clientUrls)),
     members.filter(({ name }) => name !== '' && name === etcd.name),

@@ -10,6 +10,7 @@ import { judgeCertificates } from './rules/certificates.js';
 import { judgeData } from './rules/data.js';
 import { judgeDiskSpace } from './rules/disk-space.js';
 import { judgeDiskSpeed } from './rules/disk-speed.js';
+import { judgeHostConfiguration } from './rules/host-configuration.js';
 import { judgeApplyLag, judgeRaftLag } from './rules/lag.js';
 import { judgeLeader, judgeLeaderStability } from './rules/leader.js';
 import { judgeLearner } from './rules/learner.js';
@@ -34,6 +35,7 @@ type Rule = (evidence: ClusterEvidence) => readonly Verdict[];
 /** All rules. Within one severity, findings appear in this order, the most urgent first. */
 const rules: Readonly<Record<RuleId, Rule>> = {
   'same-cluster': judgeSameCluster,
+  'host-configuration': judgeHostConfiguration,
   quorum: judgeQuorum,
   leader: judgeLeader,
   'disk-space': judgeDiskSpace,

@@ -210,9 +210,11 @@ test('when there is nothing, everything that was tried is told, and what to do',
       'RKE1',
       'Talos',
       'service',
+      'stopped pod',
       'MicroK8s',
       'Canonical K8s',
       'API server',
+      'plain service',
     ];
     assert.deepEqual(
       lines.slice(1, -1).map((line) => line.trim().split('  ')[0]),

@@ -1,8 +1,10 @@
+import type { HostEtcd } from '../../source/installation/installation.js';
 import { readMetricsPage } from '../../source/metrics/reading.js';
 import { summarizeReadings } from '../../source/metrics/summarize-readings.js';
 import type {
   ClusterEvidence,
   ClusterHistory,
+  HostEvidence,
   MemberEvidence,
   MemberStatus,
   UnansweredReason,
@@ -152,5 +154,17 @@ export function clusterOf(
     quorumRead: { known: true, value: { latencyMs: 3 } },
     history: calmHistory(members),
     ...change,
+  };
+}
+
+/** The host of m1, where etcd is a service whose files provide the connection. */
+export function hostOf(change: Partial<HostEtcd> = {}): HostEvidence {
+  const { name, peerUrls, clientUrls } = memberOf(1);
+  const installation = { kind: 'service', unit: 'etcd' } as const;
+  const etcd = { installation, name, peerUrls, clientUrls, metricsUrls: [], quotaBytes: undefined };
+  return {
+    etcd: { ...etcd, dataDirectory: '/var/lib/etcd', ...change },
+    isSource: true,
+    readAtMs: lookedAtMs,
   };
 }

@@ -8,6 +8,7 @@ import type { HostEtcd } from '../../installation/installation.js';
 import type { KnownMembers } from '../../installation/known-members.js';
 import { readDiskFree } from '../../local-evidence/data-disk.js';
 import type { CommandIo } from './command.js';
+import { acceptsConnections } from './reachability.js';
 
 type HostIo = Pick<CommandIo, 'env' | 'now'>;
 
@@ -21,7 +22,10 @@ export function addHostKnowledge(
     readHost: async () => ({
       ...(await readHost()),
       readDiskFree: (directory) => readDiskFree(openHost(io), directory),
-      readStored: async (etcd) => (await loadHostKnowledge()).readHostData(openHost(io), etcd),
+      examine: async (etcd) => ({
+        stored: await (await loadHostKnowledge()).readHostData(openHost(io), etcd),
+        isListening: etcd.clientUrls[0] !== undefined && (await acceptsConnections(etcd.clientUrls[0])),
+      }),
     }),
   };
 }

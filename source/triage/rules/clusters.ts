@@ -3,6 +3,7 @@ import { safeText } from '../../presentation/safe-text.js';
 import { findAnsweringMembers, formatList, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, MemberEvidence, OtherCluster } from '../evidence.js';
 import { type Verdict, wholeCluster } from '../finding.js';
+import { findHostEtcd } from '../host.js';
 import { etcdscopeCommand, type TypedCommand } from '../typed-command.js';
 import { measureMargin } from './quorum.js';
 import { suggestReplacement } from './replace-member.js';
@@ -11,13 +12,20 @@ import { suggestReplacement } from './replace-member.js';
 export function judgeClusters(evidence: ClusterEvidence): readonly Verdict[] {
   const { otherClusters, isUndecided } = evidence;
   if (isUndecided) {
-    return [otherClusters.length === 0 ? judgeLonely(evidence) : judgeUndecided(evidence)];
+    const verdict = otherClusters.length === 0 ? judgeLonely(evidence) : judgeUndecided(evidence);
+    const isOnMember = evidence.host?.isSource === true && findHostEtcd(evidence) !== undefined;
+    return [isOnMember ? { ...verdict, ...suggestDecision } : verdict];
   }
   return otherClusters.map((other) => {
     const strays = findStrays(evidence, other);
     return strays.length === 0 ? judgeForeign(evidence, other) : judgeStrays(evidence, other, strays);
   });
 }
+
+const suggestDecision: Pick<Verdict, 'next' | 'commands'> = {
+  next: 'if nobody has recovered the cluster on another host, start the members that are down. Otherwise this shows how to go on with the member of this host',
+  commands: [etcdscopeCommand('recover')],
+};
 
 /** The members of this cluster that answer for the other one. */
 function findStrays({ members }: ClusterEvidence, { answers }: OtherCluster): readonly MemberEvidence[] {

@@ -5,20 +5,35 @@ import { safeText } from '../../presentation/safe-text.js';
 import { findAnsweringMembers, formatList, isInconclusive, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, DeadEndpoint, MemberEvidence, Stranger, Unanswered } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
-import { commandsOf } from '../host.js';
+import { commandsOf, findHostEtcd } from '../host.js';
+import { findDownMember } from '../host-member.js';
 import { judgeAdvertised } from './advertised.js';
 import { judgeClusters } from './clusters.js';
+import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from './host-member.js';
+import { hasQuorum, isQuorumLost, measureMargin } from './quorum.js';
 import { hasBadDates, judgeSilentMembers, messagesOf, namesOf } from './silent-members.js';
 
 export function judgeMembersAnswer(evidence: ClusterEvidence): readonly Verdict[] {
   const { members, lookedAtMs } = evidence;
   if (members.every(isUnreached)) {
     const isExplained = members.length > 0 && members.every((member) => hasBadDates(member, lookedAtMs));
-    return isExplained ? [] : [reportNoAnswers(evidence)];
+    return isExplained ? [] : reportNoAnswers(evidence);
   }
-  const silent = members.filter(({ status }) => !status.known && !isOfOtherCluster(status.why));
-  return silent.length > 0
-    ? judgeSilentMembers(evidence, silent)
+  const down = findDownMember(evidence);
+  const silent = members.filter(
+    (member) => !member.status.known && !isOfOtherCluster(member.status.why) && member !== down?.member,
+  );
+  // The findings about a lost quorum and about several clusters say what to do on this host.
+  const isReported =
+    isQuorumLost(evidence) ||
+    evidence.isUndecided ||
+    (down?.member?.status.known === false && isOfOtherCluster(down.member.status.why));
+  const margin = { hasQuorum: hasQuorum(evidence), isLast: measureMargin(evidence).spare === 0 };
+  return silent.length > 0 || down !== undefined
+    ? [
+        ...(down === undefined || isReported ? [] : [judgeDownMember(evidence, down, margin)]),
+        ...judgeSilentMembers(evidence, silent),
+      ]
     : [reportOk(`${formatCount(findAnsweringMembers(evidence).length, 'member')} answering`)];
 }
 
@@ -30,21 +45,26 @@ function isUnreached({ status }: MemberEvidence): boolean {
 }
 
 /** The title does not say that the cluster is down, because a broken network looks the same from here. */
-function reportNoAnswers(evidence: ClusterEvidence): Verdict {
+function reportNoAnswers(evidence: ClusterEvidence): readonly Verdict[] {
   const { members } = evidence;
   const commands = commandsOf(evidence);
   const isTls = members.every(({ status }) => !status.known && status.why.reason === 'tls');
   if (isTls && members.length > 0) {
-    return reportNoTls(members);
+    return [reportNoTls(members)];
   }
-  return {
+  const own = findDownMember(evidence)?.member;
+  const check = `on ${own === undefined ? 'a member’s host' : 'the other hosts'}, check etcd: ${commands.status}; read its log: ${commands.log}; then check the network to ${own === undefined ? 'it' : 'them'}`;
+  const verdict: Verdict = {
     severity: 'critical',
     subject: wholeCluster,
     title: 'no member answers',
     why: 'nothing can be read or written from here',
     evidence: messagesOf(members) || 'no member is known',
-    next: `on a member’s host, check etcd: ${commands.status}; read its log: ${commands.log}; then check the network to it`,
+    ...(findHostEtcd(evidence) === undefined
+      ? { next: check }
+      : suggestWithoutQuorum(evidence, members.every((member) => member === own) ? '' : check)),
   };
+  return [...judgeUnknownMembers(evidence), verdict];
 }
 
 /** The members run. The problem is a certificate, or an address that the certificate does not have. */
@@ -85,7 +105,10 @@ export function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict[]
 export function judgeEndpoints(evidence: ClusterEvidence): readonly Verdict[] {
   const clusters = judgeClusters(evidence);
   const strange = evidence.strangers.map((stranger) => judgeStranger(stranger, evidence.clusterId));
-  const dead = evidence.deadEndpoints.map(judgeDeadEndpoint);
+  const ownUrls = findDownMember(evidence)?.etcd.clientUrls ?? [];
+  const dead = evidence.deadEndpoints
+    .filter(({ endpoint }) => !ownUrls.includes(endpoint))
+    .map(judgeDeadEndpoint);
   const cutOff = evidence.cutOff === undefined ? [] : [judgeCutOff(evidence, evidence.cutOff)];
   const bad = [...clusters, ...cutOff, ...strange, ...dead, ...judgeAdvertised(evidence)];
   if (bad.length > 0) {

@@ -15,7 +15,8 @@ import {
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf } from '../host.js';
-import { etcdscopeCommand } from '../typed-command.js';
+import { findDownMember } from '../host-member.js';
+import { suggestWithoutQuorum } from './host-member.js';
 import { learnerProgress } from './learner.js';
 import { promotionCommand } from './repair-commands.js';
 
@@ -76,6 +77,15 @@ export function isQuorumLost(evidence: ClusterEvidence): boolean {
   return spare < 0 && !quorumRead.known && (cannotServe.has(quorumRead.why.reason) || spare + unasked < 0);
 }
 
+/** True when a linearizable read was answered, or when enough members answer and this user may not read. */
+export function hasQuorum(evidence: ClusterEvidence): boolean {
+  const { quorumRead, membership } = evidence;
+  return (
+    quorumRead.known ||
+    (quorumRead.why.reason === 'not-permitted' && membership.known && measureMargin(evidence).spare >= 0)
+  );
+}
+
 function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: string): Verdict {
   // A member that runs as another cluster is left out: another rule reports it, and starting it again would
   // not help.
@@ -85,6 +95,9 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
   const names = formatList(silent.map(memberLabel));
   const isLost = margin.spare < 0 && silent.length > 0;
   const { status, log } = commandsOf(evidence);
+  const own = findDownMember(evidence)?.member;
+  const others = silent.filter((member) => member !== own).map(memberLabel);
+  const start = `start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}. On the host, check etcd: ${status}; read its log: ${log}. Do not remove a member while the quorum is lost`;
   return {
     severity: 'critical',
     subject: wholeCluster,
@@ -93,10 +106,9 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
       : 'linearizable reads are not answered',
     why: 'every write and every linearizable read needs a quorum, and fails',
     evidence: `${describeAnswers(margin)}; ${message}`,
-    next: isLost
-      ? `start ${names}${silent.length === 1 ? '' : ', one after the other'}. On the host, check etcd: ${status}; read its log: ${log}. Do not remove a member while the quorum is lost. If too many hosts are gone for good, this shows how to bring the cluster back`
-      : `find out why the members do not agree on a leader. Read the log on their hosts: ${log}`,
-    ...(isLost ? { commands: [etcdscopeCommand('recover')] } : {}),
+    ...(isLost
+      ? suggestWithoutQuorum(evidence, others.length === 0 ? '' : start)
+      : { next: `find out why the members do not agree on a leader. Read the log on their hosts: ${log}` }),
   };
 }
 

@@ -1,6 +1,8 @@
 import { findAnsweringMembers, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import type { Verdict } from '../finding.js';
+import { findMemberOnHost } from '../host.js';
+import { etcdscopeCommand } from '../typed-command.js';
 import { replacementCommand } from './repair-commands.js';
 
 /**
@@ -16,6 +18,12 @@ export function suggestReplacement(
   if (member?.id === undefined || endpoint === undefined || !evidence.quorumRead.known) {
     return {
       next: 'first start the members of this cluster that are down. Do not remove a member until writes work again',
+    };
+  }
+  if (member === findMemberOnHost(evidence) && !member.status.known && evidence.host?.isSource === true) {
+    return {
+      next: `join ${memberLabel(member)} on this host to the cluster again. Its present data is kept aside`,
+      commands: [etcdscopeCommand('rejoin')],
     };
   }
   return {

@@ -19,7 +19,7 @@ export const isFarBelow = (revision: number, seen: number): boolean => revision 
  */
 export function findReplacement(
   evidence: ClusterEvidence,
-  seen: Pick<SeenCluster, 'clusterId' | 'revision'>,
+  seen: Pick<SeenCluster, 'clusterId' | 'revision'> & Partial<Pick<SeenCluster, 'seenAtMs'>>,
 ): 'anew' | 'older' | undefined {
   const { clusterId, isUndecided, quorumRead } = evidence;
   if (clusterId === undefined || isUndecided) {
@@ -29,7 +29,16 @@ export function findReplacement(
     return 'anew';
   }
   // Without a quorum, the members with the newest data may be silent.
-  const isBehind = quorumRead.known && isFarBelow(newestRevision(evidence), seen.revision);
+  if (!quorumRead.known) {
+    return undefined;
+  }
+  // A linearizable read is never behind a revision that was seen before it began.
+  const wasSeenBefore = seen.seenAtMs !== undefined && seen.seenAtMs < evidence.lookedAtMs;
+  const { revision } = quorumRead.value;
+  const isBehind =
+    wasSeenBefore && revision !== undefined
+      ? Math.max(revision, newestRevision(evidence)) < seen.revision
+      : isFarBelow(newestRevision(evidence), seen.revision);
   return isBehind ? 'older' : undefined;
 }
 

@@ -341,9 +341,11 @@ test('on an empty host every place is named with what it looked at', async (t) =
       'RKE1',
       'Talos',
       'service',
+      'stopped pod',
       'MicroK8s',
       'Canonical K8s',
       'API server',
+      'plain service',
     ].map((source) => [source, false]),
   );
   assert.match(attempts[0]?.problems[0] ?? '', /nothing at \/etc\/kubernetes\/manifests\/etcd\.yaml/u);

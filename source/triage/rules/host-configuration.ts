@@ -1,0 +1,65 @@
+/** Findings about settings of this host's member that do harm later. */
+
+import { hexId } from '../../presentation/quantities.js';
+import { safeText } from '../../presentation/safe-text.js';
+import { formatList, isLoopback, memberLabel } from '../answering-members.js';
+import type { ClusterEvidence } from '../evidence.js';
+import { type Verdict, wholeCluster } from '../finding.js';
+import { findHostEtcd, findMemberOnHost } from '../host.js';
+
+export function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict[] {
+  return [...judgeForcedCluster(evidence), ...judgeLoopbackPeer(evidence)];
+}
+
+function judgeForcedCluster(evidence: ClusterEvidence): readonly Verdict[] {
+  const etcd = findHostEtcd(evidence);
+  if (etcd?.forceNewClusterIn === undefined) {
+    return [];
+  }
+  const member = findMemberOnHost(evidence);
+  const files = formatList(etcd.forceNewClusterIn.map((path) => safeText(path))) || 'its configuration';
+  const isAlone = evidence.membership.known && evidence.members.every((each) => each === member);
+  const isInUnit = etcd.forceNewClusterIn.some((path) => path.includes('/systemd/'));
+  return [
+    {
+      severity: isAlone ? 'warning' : 'critical',
+      subject: member === undefined ? wholeCluster : memberLabel(member),
+      title: 'force-new-cluster is set for the etcd of this host',
+      why: `each start with it removes all other members from this member’s cluster${isAlone ? ', also those that are added later' : ': they stop, or go on as a second cluster'}`,
+      evidence: `it is set in ${files}`,
+      next: `remove it from ${files} before etcd starts again${isInUnit ? ', then reload the units: systemctl daemon-reload' : ''}`,
+    },
+  ];
+}
+
+/** A restore without `--initial-advertise-peer-urls` leaves this, and etcd then ignores the flag of its unit. */
+function judgeLoopbackPeer(evidence: ClusterEvidence): readonly Verdict[] {
+  const member = findMemberOnHost(evidence);
+  const configured = findHostEtcd(evidence)?.peerUrls.filter((url) => !isLoopback(url)) ?? [];
+  if (
+    member?.id === undefined ||
+    configured.length === 0 ||
+    member.peerUrls.length === 0 ||
+    !member.peerUrls.every(isLoopback)
+  ) {
+    return [];
+  }
+  const name = memberLabel(member);
+  const listed = safeText(member.peerUrls.join());
+  return [
+    {
+      severity: 'warning',
+      subject: name,
+      title: `${name} has the peer URL ${listed}, which other hosts cannot reach`,
+      why: 'a member that is added cannot join, and one that votes at once stops the cluster',
+      evidence: `the member list has ${listed}, and this host’s files have ${safeText(configured.join())}`,
+      next: 'give the member the peer URL of this host. It needs no restart',
+      commands: [
+        {
+          program: 'etcdctl',
+          words: ['member', 'update', hexId(member.id), `--peer-urls=${configured.join()}`],
+        },
+      ],
+    },
+  ];
+}
