@@ -7,6 +7,7 @@ import { mayBeSlow } from '../triage/rules/slow-members.js';
 import { collectEvidence } from './evidence.js';
 import { addHostReport, type ReadHost } from './host-report.js';
 import { MetricsReader } from './metrics-reader.js';
+import { answerTimeoutMs } from './status.js';
 
 interface LookPorts {
   readonly client: EtcdClient;
@@ -46,7 +47,8 @@ export async function collectEvidenceRepeatedly(ports: LookPorts): Promise<Clust
   // Not during a look: a member that collects its metrics answers more slowly.
   await metrics.addMetrics(evidence);
   const isQuick = () =>
-    evidence.members.every(({ status }) => status.known || status.why.reason !== 'timeout');
+    evidence.members.every(({ status }) => status.known || status.why.reason !== 'timeout') &&
+    (evidence.clusterId !== undefined || evidence.durationMs < answerTimeoutMs(ports.client));
   const chooseLookCount = () => (mayBeSlow(evidence) ? looksWhenSlow : looksAlways);
   while (!ports.signal.aborted && isQuick() && evidence.history.looks < chooseLookCount()) {
     await ports.pause(pauseMs);

@@ -163,6 +163,7 @@ function recognizeCluster(
   }
   const knownRevision = stored?.revision ?? remembered?.revision;
   const listsMajority = 2 * members.filter(isListed).length > members.length;
-  const lacksData = knownRevision !== undefined && isFarBelow(revision, knownRevision);
+  const lacksData =
+    knownRevision !== undefined && (isFarBelow(revision, knownRevision) || 2 * revision < knownRevision);
   return peerUrls.length > 0 && !listsMajority && lacksData ? 'breakaway' : 'own';
 }

@@ -156,6 +156,13 @@ function describeStart(evidence: ClusterEvidence, down: DownMember): string {
  * @param forOthers the advice about the members on other hosts
  */
 export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: string): Advice {
+  // If that cluster is the result of a recovery, a quorum of the old members would be a second one that takes writes.
+  if (evidence.host?.isSource === true && evidence.otherClusters.length > 0) {
+    return {
+      next: 'another cluster answers in place of a member: start no member before you know which cluster goes on. This shows both',
+      commands: [etcdscopeCommand('recover')],
+    };
+  }
   const down = findDownMember(evidence);
   const voters = findVoters(evidence);
   const canComplete = voters.filter(({ status }) => status.known).length + 1 >= quorumSize(voters.length);
