@@ -19,7 +19,7 @@ export function rangeOf({ prefix }: Pick<CopySide, 'prefix'>): {
 }
 
 /** Reads the cluster's newest revision, with a quorum. */
-export async function readRevision(side: CopySide): Promise<number> {
+export async function readRevision(side: Omit<CopySide, 'reads'>): Promise<number> {
   const { key } = rangeOf(side);
   const { header } = await side.client.kv.range({ key, keysOnly: true });
   return header?.revision ?? 0;

@@ -13,14 +13,14 @@ export interface SourcePosition {
 }
 
 /** @throws EtcdError */
-export async function readPosition(source: CopySide): Promise<SourcePosition> {
+export async function readPosition(source: Omit<CopySide, 'reads'>): Promise<SourcePosition> {
   const first = await readStatus(source);
   const revision = await readRevision(source);
   const second = first && (await readStatus(source));
   return { revision, index: first && second && { before: first.raftAppliedIndex, after: second.raftIndex } };
 }
 
-async function readStatus({ client }: CopySide) {
+async function readStatus({ client }: Pick<CopySide, 'client'>) {
   try {
     const status = await client.maintenance.status();
     // Servers that only imitate etcd have no Raft.

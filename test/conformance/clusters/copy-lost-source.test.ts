@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
+import { canFollow, readPosition } from '../../../source/copying/source-position.js';
 import { connect } from '../../client/connect.js';
 import { runProgram, startProgram } from '../../e2e/run-program.js';
 import { temporaryDirectory } from '../../node-core/backend/temporary-backend.js';
@@ -111,7 +112,7 @@ test('a running copy follows deletions that were compacted while it was paused',
   }
   const copy = await startCopy(t);
   copy.running.signal('SIGSTOP');
-  await copy.source.terminate();
+  await copy.source.kill();
   await copy.source.restart();
   await copy.source.etcdctl('del', '/app/late', '--prefix');
   await copy.write('/other', 2);
@@ -121,4 +122,26 @@ test('a running copy follows deletions that were compacted while it was paused',
   copy.running.signal('SIGINT');
   assert.equal((await copy.running.finished).code, 0);
   assert.equal(await copy.countOnTarget(), 15);
+});
+
+test('a busy cluster of three is never taken for a restored one', async (t) => {
+  if (!haveEtcd(t, '3.4')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.4', members: 3 });
+  t.after(etcd.stop);
+  const source = { client: connect(t, { endpoints: etcd.endpoints }), prefix: '/app/' };
+  const writing = etcd.endpoints.map(async (endpoint) => {
+    const { kv } = connect(t, { endpoints: [endpoint] });
+    for (let at = 0; at < 200; at += 1) {
+      await kv.put({ key: Buffer.from('/app/key') });
+    }
+  });
+  let earlier = await readPosition(source);
+  while (earlier.revision <= 600) {
+    const later = await readPosition(source);
+    assert.ok(later.index !== undefined && canFollow(earlier, later), JSON.stringify({ earlier, later }));
+    earlier = later;
+  }
+  await Promise.all(writing);
 });
