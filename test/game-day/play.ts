@@ -8,6 +8,7 @@ import { KeptWrites } from './checks/kept-writes.js';
 import { Referee } from './checks/referee.js';
 import { Writer } from './checks/writer.js';
 import { type Machine, startCluster } from './cluster.js';
+import { waitUntil } from './limits.js';
 import { Operator } from './operator/operator.js';
 import { Typist } from './operator/typist.js';
 import type { SeedResult } from './run-seeds.js';
@@ -17,6 +18,7 @@ import { Transcript } from './transcript.js';
 
 /** The operator gives up on a host whose member still does not work after this many careful rounds there. */
 const visitsPerHost = 2;
+const seedLimitMs = 480_000;
 const logLines = 12;
 
 const [seed, program = '', outerNetwork] = process.argv.slice(2);
@@ -102,7 +104,12 @@ function quoteLogs(): void {
   }
 }
 
-const outcome = await play(chooseScenario(Number(seed))).then(
+async function failLate(): Promise<never> {
+  await waitUntil(seedLimitMs, () => false);
+  throw new Error('the seed did not end');
+}
+
+const outcome = await Promise.race([play(chooseScenario(Number(seed))), failLate()]).then(
   (leftDown) => ({ leftDown }),
   (error: unknown) => ({
     leftDown: [],

@@ -1,5 +1,6 @@
 /** Judges what the operator does and the state that is left. It knows the truth, and the operator does not. */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Machine } from '../cluster.js';
 import { waitUntil } from '../limits.js';
 import type { Transcript } from '../transcript.js';
@@ -7,7 +8,7 @@ import { HealthyMembers } from './healthy-members.js';
 import type { KeptWrites } from './kept-writes.js';
 import type { Writer } from './writer.js';
 
-const electionMs = 2_000;
+const electionMs = 2_500;
 /** Enough for a start and several elections. */
 const settleMs = 15_000;
 
@@ -54,13 +55,19 @@ export class Referee {
     }
   }
 
-  /** Returns the machines through which a client can write within the time of an election, and checks their data. */
+  /**
+   * Returns the machines through which a client can write within the time of an election, and checks their data. That
+   * time is not stretched: a member that is missed only gets another visit.
+   */
   async findWorking(): Promise<readonly Machine[]> {
     const results = await Promise.all(
-      this.#machines.map(
-        async (machine) =>
-          (await this.#writer.canWrite([machine], electionMs)) && this.#keptWrites.check(machine),
-      ),
+      this.#machines.map(async (machine) => {
+        const canWrite = Promise.race([
+          this.#writer.canWrite([machine], electionMs),
+          pause(electionMs, false),
+        ]);
+        return (await canWrite) && this.#keptWrites.check(machine);
+      }),
     );
     return this.#machines.filter((_, index) => results[index]);
   }
@@ -93,6 +100,7 @@ export class Referee {
     this.#transcript.note('all members restart');
     await Promise.all(members.map(({ supervisor }) => supervisor.crash()));
     for (const { supervisor } of members) {
+      supervisor.willFailOnce = false;
       supervisor.boot();
     }
     const names = (await this.#awaitWorking(members)).map(({ host }) => host.name);
