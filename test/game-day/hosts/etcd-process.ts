@@ -59,6 +59,11 @@ export class EtcdProcess {
     });
   }
 
+  /** nsenter stops itself when its child is frozen. When it is woken, it wakes the child. */
+  thaw(): void {
+    this.#nsenter.kill('SIGCONT');
+  }
+
   async stop(): Promise<void> {
     await this.signal('SIGTERM');
     if (!(await waitUntil(graceMs, () => this.hasExited))) {
@@ -68,8 +73,10 @@ export class EtcdProcess {
 
   async kill(): Promise<void> {
     await this.signal('SIGKILL');
-    // nsenter stops itself when its child is frozen, and would not see the exit.
-    await waitUntil(graceMs, () => this.hasExited || !this.#nsenter.kill('SIGCONT'));
+    await waitUntil(graceMs, () => {
+      this.thaw();
+      return this.hasExited;
+    });
     await this.exit;
   }
 }

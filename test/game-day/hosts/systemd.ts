@@ -39,6 +39,8 @@ export class Systemd implements Supervisor {
   stop(): Promise<void> {
     this.#isWanted = false;
     this.#stop = this.process?.stop() ?? Promise.resolve();
+    // systemd sends SIGCONT with the SIGTERM.
+    this.process?.thaw();
     return this.#stop;
   }
 
