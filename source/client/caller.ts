@@ -268,7 +268,7 @@ export class Caller {
   ): Promise<boolean> {
     switch (failed.failure.remedy) {
       case 'none':
-        this.#leaveIfSilent(at, failed.failure);
+        this.#leaveIfSilent(at, failed.failure, state.deadlineMs - sentMs >= state.timeoutMs / 2);
         return false;
       case 'renew-token':
         return this.#renewToken(at, failed.token, state);
@@ -305,9 +305,12 @@ export class Caller {
     return state.policy.repeatable && tookMs < repeatWithinMs && state.breaks <= repeatsMax;
   }
 
-  /** Sends the next calls to another member when this one did not answer. */
-  #leaveIfSilent(at: ReadyEndpoint, failure: CallFailure): void {
-    if (failure.error.kind === 'timeout') {
+  /**
+   * Sends the next calls to another member when this one did not answer.
+   * @param hadTime false when the call spent most of its time waiting for a connection
+   */
+  #leaveIfSilent(at: ReadyEndpoint, failure: CallFailure, hadTime: boolean): void {
+    if (failure.error.kind === 'timeout' && hadTime) {
       this.#parts.pool.leaveSilent(at.endpoint);
     }
   }

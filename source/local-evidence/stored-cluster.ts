@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { findSegments } from '../../node-core/wal/segment-name.js';
 import { errorCode } from '../files/error-code.js';
 import type { StoredCluster, StoredMember } from '../installation/known-members.js';
-import { applyChanges, listAddedIds, readLog, type StoredLog } from './stored/log.js';
+import { applyChanges, readLog } from './stored/log.js';
 import { type Membership, readDatabase, readRaftSnapshot } from './stored/membership.js';
 
 /**
@@ -26,12 +26,14 @@ export async function readStoredCluster(
   const problems: unknown[] = [];
   const noteProblem = (error: unknown): undefined => void problems.push(error);
   const database = names.includes('db') ? await readDatabase(join(snap, 'db')).catch(noteProblem) : undefined;
-  const base = database !== undefined && database.index >= snapshot.index ? database : snapshot;
-  // After a restore by etcd 3.4 the database still lists the old cluster. Only the log tells those from added members.
-  const hasExtraMembers = base.members.some(({ id }) => !isListed(snapshot, id));
-  const from = hasExtraMembers ? snapshot.index : base.index;
-  const log = segments.length === 0 ? undefined : await readLog(wal, segments, from).catch(noteProblem);
-  const members = log === undefined ? base.members : updateMembers(base, snapshot, log);
+  const newer = database !== undefined && database.index > snapshot.index ? database : snapshot;
+  // After a restore by etcd 3.4 the database lists the old cluster. So it counts only where the snapshot agrees.
+  const start = haveSameIds(newer, snapshot) ? newer : snapshot;
+  const log =
+    segments.length === 0 ? undefined : await readLog(wal, segments, start.index).catch(noteProblem);
+  const base = log?.isComplete === true ? start : newer;
+  const listed = log === undefined ? base.members : applyChanges(base, log, database);
+  const members = listed.map((member) => addPublished(member, database, newer === database));
   if (members.length === 0 && (problems.length > 0 || log?.isComplete === false)) {
     throw describeUnreadable(dataDirectory, problems[0] ?? 'its log is incomplete');
   }
@@ -41,12 +43,27 @@ export async function readStoredCluster(
     : { clusterId: log?.clusterId, memberId: log?.memberId, members, revision: database?.revision };
 }
 
-const isListed = ({ members }: Membership, id: bigint): boolean => members.some((each) => each.id === id);
+const haveSameIds = (one: Membership, other: Membership): boolean =>
+  one.members.length === other.members.length &&
+  one.members.every(({ id }) => other.members.some((each) => each.id === id));
 
-function updateMembers(base: Membership, snapshot: Membership, log: StoredLog): readonly StoredMember[] {
-  const added = listAddedIds(log);
-  const current = base.members.filter(({ id }) => !log.isComplete || isListed(snapshot, id) || added.has(id));
-  return applyChanges(current, log, base.index);
+/** A member publishes its name and client URLs at each start, in entries that are not read from the log. */
+function addPublished(
+  member: StoredMember,
+  database: Membership | undefined,
+  isNewer: boolean,
+): StoredMember {
+  const stored = database?.members.find(({ id }) => id === member.id);
+  if (stored === undefined) {
+    return member;
+  }
+  const { name, clientUrls } = isNewer || member.clientUrls.length === 0 ? stored : member;
+  return {
+    ...member,
+    name,
+    clientUrls,
+    peerUrls: member.peerUrls.length > 0 ? member.peerUrls : stored.peerUrls,
+  };
 }
 
 async function listFiles(directory: string): Promise<readonly string[]> {

@@ -11,7 +11,11 @@ import type { ClusterEvidence, MemberEvidence, QuotaEvidence } from './evidence.
  * The member of this cluster that runs on this host. Undefined when there is none, or when this host's files
  * do not show which one it is.
  */
-export function findMemberOnHost({ host, members }: ClusterEvidence): MemberEvidence | undefined {
+export function findMemberOnHost({
+  host,
+  members,
+  deadEndpoints,
+}: ClusterEvidence): MemberEvidence | undefined {
   const etcd = host?.etcd;
   if (etcd === undefined) {
     return undefined;
@@ -19,19 +23,19 @@ export function findMemberOnHost({ host, members }: ClusterEvidence): MemberEvid
   const sharesUrl = (urls: readonly string[], others: readonly string[]): boolean =>
     urls.some((url) => others.map(plainUrl).includes(plainUrl(url)));
   const stored = host?.stored?.known === true ? host.stored.value : undefined;
+  // The only member of a cluster is on another host if it answers while this host's endpoint does not.
+  const isOwnDead = deadEndpoints.some(({ endpoint }) => sharesUrl([endpoint], etcd.clientUrls));
+  const mayBeOwn = ({ route, clientUrls }: MemberEvidence): boolean =>
+    route === 'configured' ||
+    sharesUrl(clientUrls, etcd.clientUrls) ||
+    (etcd.peerUrls.length === 0 && !isOwnDead);
   const candidates = [
     members.filter(({ peerUrls }) => sharesUrl(peerUrls, etcd.peerUrls)),
     members.filter(({ id }) => id !== undefined && id === stored?.memberId && host?.isSource === true),
     // Without an answer there is no member list. The evidence then has only the endpoints that were asked.
     members.filter(({ id, clientUrls }) => id === undefined && sharesUrl(clientUrls, etcd.clientUrls)),
     members.filter(({ name }) => name !== '' && name === etcd.name),
-    // The only member of a cluster is on another host if this host's files have other peer URLs.
-    host?.isSource === true &&
-    (etcd.peerUrls.length === 0 ||
-      members[0]?.route === 'configured' ||
-      members.some(({ clientUrls }) => sharesUrl(clientUrls, etcd.clientUrls)))
-      ? members
-      : [],
+    host?.isSource === true ? members.filter((member) => members.length === 1 && mayBeOwn(member)) : [],
   ];
   return candidates.find(({ length }) => length === 1)?.[0];
 }

@@ -9,6 +9,7 @@ import { Metadata } from '../../../proto/generated/etcdserverpb.js';
 import { ConfChange, ConfChangeType, Entry, EntryType, HardState } from '../../../proto/generated/raftpb.js';
 import type * as walpb from '../../../proto/generated/walpb.js';
 import type { StoredMember } from '../../installation/known-members.js';
+import type { Membership } from './membership.js';
 import { withFile } from './read-file.js';
 
 export interface StoredLog {
@@ -93,22 +94,30 @@ class LogScan {
 const isAddition = ({ type }: Change): boolean =>
   type === ConfChangeType.ConfChangeAddNode || type === ConfChangeType.ConfChangeAddLearnerNode;
 
-export function listAddedIds({ changes }: StoredLog): ReadonlySet<bigint> {
-  return new Set(changes.filter(isAddition).map(({ nodeId }) => nodeId));
-}
-
 /**
- * Applies the changes after an index. Of those that may not be committed only additions count, so that no
- * member that may exist is left out.
+ * Applies the changes after `base`. Of those that may not be committed only additions count, so that no member
+ * that may exist is left out.
+ * @param database shows which changes etcd has applied
  */
 export function applyChanges(
-  members: readonly StoredMember[],
-  { changes, commitIndex }: StoredLog,
-  afterIndex: number,
+  base: Membership,
+  log: StoredLog,
+  database: Membership | undefined,
 ): readonly StoredMember[] {
-  return changes
-    .filter((change) => change.index > afterIndex && (change.index <= commitIndex || isAddition(change)))
-    .reduce(applyChange, members);
+  const commitIndex = Math.max(log.commitIndex, database?.index ?? 0);
+  const changes = log.changes.filter(
+    (change) => change.index > base.index && (change.index <= commitIndex || isAddition(change)),
+  );
+  // etcd refuses a second learner, unless --max-learners allows it. Then the database or a later change has it.
+  const isRefused = (members: readonly StoredMember[], { type, nodeId, index }: Change): boolean =>
+    type === ConfChangeType.ConfChangeAddLearnerNode &&
+    members.some(({ isLearner }) => isLearner) &&
+    !database?.members.some(({ id }) => id === nodeId) &&
+    !changes.some((later) => later.nodeId === nodeId && later.index > index);
+  return changes.reduce(
+    (members, change) => (isRefused(members, change) ? members : applyChange(members, change)),
+    base.members,
+  );
 }
 
 /** The log also has the changes that etcd refused when it applied them (etcd: ValidateConfigurationChange). */
