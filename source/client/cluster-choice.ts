@@ -54,6 +54,8 @@ export class ClusterChoice {
   #clusterId: bigint | undefined;
   /** The member list that was read last, and its cluster. */
   #listing: { readonly clusterId: bigint; readonly members: readonly ListedMember[] } | undefined;
+  /** The clusters of the last survey, when this host's member did not serve. Their lists lead to other members. */
+  #surveyed: readonly SurveyedCluster[] = [];
   /** The members that this host knows. They are read once its own member is found not to serve. */
   #known: KnownMembers | undefined;
   #reading: Promise<void> | undefined;
@@ -148,7 +150,8 @@ export class ClusterChoice {
 
   /** The members of the chosen cluster; empty until they were read. */
   get #members(): readonly ListedMember[] {
-    return this.#listing?.clusterId === this.#clusterId ? (this.#listing?.members ?? []) : [];
+    const listings = [this.#listing, ...this.#surveyed];
+    return listings.find((each) => each?.clusterId === this.#clusterId)?.members ?? [];
   }
 
   /** Returns true when calls without a fixed endpoint may go to this member. */
@@ -300,6 +303,7 @@ export class ClusterChoice {
       this.#parts.onChange();
       return;
     }
+    this.#surveyed = this.#known === undefined ? [] : clusters;
     this.#judge(clusters);
     this.#parts.onChange();
     if (this.#problem !== undefined) {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { readStoredCluster } from '../../../source/local-evidence/stored-cluster.js';
 import { bytes, connect } from '../../client/connect.js';
 import { tree } from '../../connect/discovery/searching.js';
 import { runProgram } from '../../e2e/run-program.js';
@@ -26,6 +27,7 @@ async function createHost(
   const run = (...words: readonly string[]) => runProgram(words, { env });
   return {
     run,
+    dataDirectory: join(root, 'data'),
     copyData: (etcd: RunningEtcd) => cp(join(etcd.directory, 'm1'), join(root, 'data'), { recursive: true }),
     /** Returns the commands of the findings about members and the quorum. */
     async triage() {
@@ -151,9 +153,10 @@ test('a learner on this host is promoted through a voter', async (t) => {
   t.after(etcd.stop);
   const [own = '', peer = ''] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
   const added = await etcd.etcdctl('member', 'add', 'new', '--learner', `--peer-urls=${peer}`);
+  const host = await createHost(t, own, '--name=new');
   const learner = await spawnEtcd(findEtcd('3.6')?.etcd ?? '', [
     '--name=new',
-    `--data-dir=${join(etcd.directory, 'new')}`,
+    `--data-dir=${host.dataDirectory}`,
     `--listen-client-urls=${own}`,
     `--advertise-client-urls=${own}`,
     `--listen-peer-urls=${peer}`,
@@ -162,7 +165,10 @@ test('a learner on this host is promoted through a voter', async (t) => {
     '--initial-cluster-state=existing',
   ]);
   t.after(() => learner.end('SIGKILL'));
-  const host = await createHost(t, own, '--name=new');
+  await eventually('the learner has stored the members', async () => {
+    const stored = await readStoredCluster(host.dataDirectory, undefined);
+    return stored?.members.filter(({ clientUrls }) => clientUrls.length > 0).length === 2;
+  });
   const promoted = await host.run('member', 'promote', 'new', '--wait', '--yes');
   assert.equal(promoted.code, 0, promoted.stderr);
   assert.doesNotMatch(await etcd.etcdctl('member', 'list'), /true$/mu);
