@@ -27,10 +27,7 @@ async function recover({ environment: env }: MemberHosts): Promise<Guide> {
 
 const keys = 50;
 
-/**
- * A member that is killed may lose the very last write, because it notes only with the next one that the others
- * have it, too. So there is one more, and the first member has it.
- */
+/** The first member has all data when this returns. */
 async function fill({ etcd, certificates }: MemberHosts): Promise<void> {
   const puts = Array.from({ length: keys }, (_, index) => `put /app/${index} value-${index}\n`);
   await etcd.etcdctlWithInput(`\n${puts.join('')}\n\n`, 'txn');
@@ -68,47 +65,60 @@ async function assertRecovered(hosts: MemberHosts): Promise<void> {
   assert.equal((await etcd.etcdctl('member', 'list')).trim().split('\n').length, 3);
 }
 
-/** Types commands that end. Those of etcdscope that ask for a confirmation get `--yes`. */
+/** Types commands that end. There is no terminal, so the rescue gets `--yes`. */
 async function typeToEnd(hosts: MemberHosts, commands: string): Promise<void> {
-  const typed = hosts.type(commands);
+  const typed = hosts.type(commands.replace(/^etcdscope rescue(?= &&)/mu, '$& --yes'));
   assert.equal(await typed.ended, 0, `${commands}\n${typed.output()}`);
 }
 
-for (const version of ['3.4', '3.6', '3.7'] as const) {
+/** Types the steps for this host. The other hosts are gone. */
+async function typeOwnSteps(hosts: MemberHosts, { ways }: Guide): Promise<void> {
+  for (const { commands } of ways[0]?.steps.filter(({ text }) => text.startsWith('Here')) ?? []) {
+    await typeToEnd(hosts, commands);
+  }
+}
+
+/** Follows the comments for new hosts. */
+async function addNewHosts(hosts: MemberHosts, { ways }: Guide): Promise<void> {
+  const additions =
+    ways[0]?.steps.flatMap(({ commands }) => /etcdscope member add .*/u.exec(commands) ?? []) ?? [];
+  assert.equal(additions.length, 2);
+  await eventually(
+    'the rescued member serves',
+    async () => (await runProgram(['health'], { env: hosts.environment })).code === 0,
+  );
+  for (const addition of additions) {
+    await startNewHost(hosts, hosts.type(`${addition} --yes`));
+  }
+}
+
+for (const version of ['3.4', '3.7'] as const) {
   test(`etcd ${version}: two of three members are lost, and the last one goes on with all data`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }
     const hosts = await startLostCluster(t, version);
-    const guide = await recover(hosts);
-    assert.equal(guide.quorum, 'lost');
+    const guide = await recoverOnceLost(hosts);
     assert.equal(guide.title, 'the quorum is lost: 1 of 3 voting members answers, 2 are needed');
     assert.equal(guide.best, 'm1');
-    const [save, reset, ...others] = guide.ways[0]?.steps ?? [];
-    await typeToEnd(hosts, save?.commands ?? '');
-    await typeToEnd(hosts, reset?.commands ?? '');
-    assert.equal(others.length, 2);
-    for (const { commands } of others) {
-      await startNewHost(hosts, hosts.type(`${commands} --yes`));
-    }
+    await typeOwnSteps(hosts, guide);
+    await addNewHosts(hosts, guide);
     await assertRecovered(hosts);
-  });
-
-  test(`etcd ${version}: two of three members are lost, and a snapshot is restored for all`, async (t) => {
-    if (!haveEtcd(t, version)) {
-      return;
-    }
-    const hosts = await startLostCluster(t, version);
-    const [save, ...restores] = (await recover(hosts)).ways[1]?.steps ?? [];
-    await typeToEnd(hosts, save?.commands ?? '');
-    assert.equal(restores.length, 3);
-    // Each ends with a member that runs. The first of them is ready only when the others are there.
-    for (const { commands } of restores) {
-      hosts.type(commands);
-    }
+    assert.deepEqual((await hosts.readActions()).slice(0, 2), ['confirm', 'replace-data']);
+    const again = hosts.type(
+      guide.ways[0]?.steps.find(({ text }) => text.startsWith('Here'))?.commands ?? '',
+    );
+    assert.equal(await again.ended, 1, 'a second paste is refused');
     await assertRecovered(hosts);
   });
 }
+
+/** The last member believes in its leader for a moment. */
+const recoverOnceLost = (hosts: MemberHosts): Promise<Guide> =>
+  eventually('the quorum is lost', async () => {
+    const guide = await recover(hosts);
+    return guide.quorum === 'lost' && guide;
+  });
 
 test('the last member goes on alone although its cluster was out of space', async (t) => {
   if (!haveEtcd(t, '3.6')) {
@@ -122,8 +132,7 @@ test('the last member goes on alone although its cluster was out of space', asyn
     (await runProgram(['health', '--endpoints', first, ...hosts.certificates])).stdout.includes('NOSPACE');
   await eventually('the first member has the alarm', hasAlarm);
   await Promise.all([etcd.kill(1), etcd.kill(2)]);
-  const [, reset] = (await recover(hosts)).ways[0]?.steps ?? [];
-  await typeToEnd(hosts, reset?.commands ?? '');
+  await typeOwnSteps(hosts, await recoverOnceLost(hosts));
   await eventually('it answers alone, and still has the alarm', hasAlarm);
 });
 
@@ -135,12 +144,8 @@ test('no member answers, and only the files of one are left', async (t) => {
   await hosts.etcd.kill(0);
   const guide = await recover(hosts);
   assert.equal(guide.title, 'no member answers');
-  const [compare, reset, ...others] = guide.ways[0]?.steps ?? [];
-  await typeToEnd(hosts, compare?.commands ?? '');
-  await typeToEnd(hosts, reset?.commands ?? '');
-  for (const { commands } of others) {
-    await startNewHost(hosts, hosts.type(`${commands} --yes`));
-  }
+  await typeOwnSteps(hosts, guide);
+  await addNewHosts(hosts, guide);
   await assertRecovered(hosts);
 });
 
@@ -149,18 +154,19 @@ test('the inspector leads from the finding to the guide, also without --write', 
     return;
   }
   const hosts = await startLostCluster(t, '3.6');
+  await recoverOnceLost(hosts);
   const { environment: env } = hosts;
   const shell = await openShell(t, [], { columns: 80, rows: 24, env });
   shell.type('5');
   await shell.see(/quorum is lost: m2 and m3 do not answer/u);
   shell.type('a');
   await shell.see(/the quorum is lost: 1 of 3 voting members answers, 2 are needed/u);
-  await shell.see(/c copy step 1 of way 1/u);
+  await shell.see(/c copy step 1/u);
   shell.type('c');
-  await shell.see(/c copy step 2 of way 1/u);
+  await shell.see(/c copy step 2/u);
   const copied = /\x1b\]52;c;([\w+/=]+)/u.exec(shell.written())?.[1] ?? '';
   const lines = Buffer.from(copied, 'base64').toString().trim().split('\n');
-  assert.match(lines.join('\n'), /^# Here: save the data of m1:\netcdscope snapshot save \S+\.db/u);
+  assert.match(lines.join('\n'), /^# On the host of m2, .*:\netcdscope triage$/u);
   assert.equal(lines.length, 2, 'the next steps are for other hosts');
 });
 

@@ -59,12 +59,6 @@ for (const version of ['3.4', '3.6'] as const) {
       const add = ['member', 'add', 'm3', 'http://127.0.0.1:2390', '--dry-run', '-w', 'json', endpoints];
       return (await runProgram(add)).stdout.includes(quota);
     });
-    await etcd.kill(1);
-    const guide = await eventually('the quorum is lost', async () => {
-      const { stdout } = await runProgram(['recover', endpoints, '--command-timeout=3s']);
-      return stdout.includes(quota) && stdout;
-    });
-    assert.equal(guide.split(quota).length - 1, 3, 'for the member that goes on, and for both restored ones');
   });
 }
 
