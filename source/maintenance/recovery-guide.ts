@@ -95,9 +95,13 @@ function findDoubt(
       ],
     };
   }
-  if (best?.status.leader !== undefined) {
+  // A learner begins no election, so it names its last leader for ever.
+  const led = findAnsweringMembers(evidence).find(
+    ({ member, status }) => status.leader !== undefined && !member.isLearner,
+  );
+  if (led !== undefined) {
     return {
-      title: `${memberLabel(best.member)} has a leader, but no read was answered (${answers})`,
+      title: `${memberLabel(led.member)} has a leader, but no read was answered (${answers})`,
       first: [
         `${wait} Run this again in a few seconds. If that stays so, the cluster works: run etcdscope triage on another host.`,
       ],

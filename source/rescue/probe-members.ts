@@ -20,6 +20,7 @@ export interface ProbedMember {
   readonly port: PortState;
   /** The client URL at which it has responded. */
   readonly endpoint?: string | undefined;
+  /** Always false for a learner, which begins no election, and so names its last leader for ever. */
   readonly hasLeader: boolean;
   readonly clusterId?: bigint | undefined;
   readonly revision?: number | undefined;
@@ -87,8 +88,16 @@ export async function probeMember(
   signal.throwIfAborted();
   for (const { endpoint, status } of responses) {
     if (status.known) {
-      const { clusterId, revision, leader } = status.value;
-      return { label, member, port, endpoint, clusterId, revision, hasLeader: leader !== undefined };
+      const { clusterId, revision, leader, isLearner } = status.value;
+      return {
+        label,
+        member,
+        port,
+        endpoint,
+        clusterId,
+        revision,
+        hasLeader: leader !== undefined && !isLearner,
+      };
     }
   }
   const peerUrl = peerUrls.find(isOpen)?.replace(/\/$/u, '');

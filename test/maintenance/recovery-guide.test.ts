@@ -121,7 +121,7 @@ test('in any state, only etcdscope and the service are run, and no rescue while 
     const works = random.chance(20);
     const host = hostOf(random.pick([service, kubeadm]), {
       known: true,
-      value: random.pick([ownData, undefined]),
+      value: random.chance(50) ? ownData : undefined,
     });
     const commands = commandsOf(clusterOf(members, { host, ...(works ? {} : { quorumRead }) }));
     const what = `TEST_SEED=${seed}, ${states}:\n${commands.join('\n')}`;

@@ -33,8 +33,8 @@ test('a rescue is allowed exactly when no leader, no other cluster, no possible 
       const running = {
         port: 'open',
         hasLeader: random.chance(10),
-        clusterId: random.pick([ownCluster, ownCluster, ownCluster, undefined, 2n]),
-        revision: random.pick([undefined, 90, 100, 101]),
+        clusterId: random.chance(20) ? undefined : random.pick([ownCluster, ownCluster, ownCluster, 2n]),
+        revision: random.chance(25) ? undefined : random.pick([90, 100, 101]),
       } as const;
       const state = random.chance(35) ? running : { port: random.pick(['closed', 'unreachable'] as const) };
       return probed(index + 2, state, random.chance(10));
