@@ -314,6 +314,9 @@ export class Pool {
     for (const link of added) {
       link.start();
     }
+    if (added.length > 0) {
+      this.#choice.follow(this.#links);
+    }
   }
 
   /** Connects to any member; undefined when that fails. */
