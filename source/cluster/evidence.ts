@@ -25,6 +25,7 @@ import {
 import { buildOtherClusterAnswer, findFirstCluster, findOtherClusters, keepToCluster } from './clusters.js';
 import { findRevisionConflict } from './compare-data.js';
 import { listMembers, recallMembers } from './member-list.js';
+import { addPeerContact } from './peer-contact.js';
 import { answerTimeoutMs, askStatus, buildNoAnswer, captureAnswer } from './status.js';
 
 /**
@@ -50,7 +51,10 @@ export async function collectEvidence(
   const knownId = list.known ? list.value.clusterId : previous?.clusterId;
   const { asked, answers } = await askEveryone(look, listed, knownId);
   const clusterId = knownId ?? findFirstCluster(asked);
-  const members = asked.map(({ member }) => keepToCluster(member, clusterId));
+  const members = await addPeerContact(
+    look,
+    asked.map(({ member }) => keepToCluster(member, clusterId)),
+  );
   const answering = members.filter(({ status }) => status.known);
   return {
     lookedAtMs,

@@ -119,19 +119,21 @@ function planSteps(evidence: ClusterEvidence, chosen: readonly AnsweringMember[]
     const successor = answer.status === leader?.status ? findSuccessor(evidence, answer) : undefined;
     return successor === undefined
       ? [defragment]
-      : [{ kind: 'move-leader', from: member, to: toPlanMember(successor) }, defragment];
+      : [{ kind: 'move-leader', from: member, to: successor }, defragment];
   });
 }
 
-/** The follower with the most complete log. */
-export function findSuccessor(
-  evidence: ClusterEvidence,
-  leader: AnsweringMember,
-): AnsweringMember | undefined {
+/** The follower with the most complete log, else one that is connected and cannot be asked from this host. */
+export function findSuccessor(evidence: ClusterEvidence, leader: AnsweringMember): PlanMember | undefined {
   const voterIds = new Set(findVoters(evidence).map(({ id }) => id));
-  return findAnsweringMembers(evidence)
+  const [best] = findAnsweringMembers(evidence)
     .filter(({ member, status }) => status !== leader.status && voterIds.has(member.id))
-    .toSorted((a, b) => b.status.raftIndex - a.status.raftIndex)[0];
+    .toSorted((a, b) => b.status.raftIndex - a.status.raftIndex);
+  if (best !== undefined) {
+    return toPlanMember(best);
+  }
+  const connected = findVoters(evidence).find(({ contact }) => contact?.isConnected === true);
+  return connected && { id: connected.id ?? 0n, name: memberLabel(connected), endpoint: '' };
 }
 
 function toPlanMember({ member, status }: AnsweringMember): PlanMember {

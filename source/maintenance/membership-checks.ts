@@ -7,6 +7,7 @@ import {
   findCutOffVoters,
   findVoters,
   formatList,
+  isRunning,
   isUnstarted,
   mayBeWell,
   memberLabel,
@@ -65,7 +66,7 @@ function measureRemoval(evidence: ClusterEvidence, id: bigint): Removal {
 /** Counts those that answer, and that have contact with the leader: only they form a quorum. */
 function countSupporters(evidence: ClusterEvidence, members: readonly MemberEvidence[]): number {
   const cutOff = findCutOffVoters(evidence);
-  return members.filter((member) => member.status.known && !cutOff.includes(member)).length;
+  return members.filter((member) => isRunning(member) && !cutOff.includes(member)).length;
 }
 
 /** Says what a removal does to the quorum, as `2 of 3 voters answer; removing m3 leaves 2 of 2; …`. */
@@ -112,6 +113,9 @@ function checkIsLost(evidence: ClusterEvidence, member: MemberEvidence): readonl
 
 /** Says that a silent member runs, because others hear from it. Undefined when nothing shows that. */
 export function describeContact(evidence: ClusterEvidence, member: MemberEvidence): string | undefined {
+  if (member.contact?.isConnected === true) {
+    return `${memberLabel(member)} runs: it has a peer connection. Only this host cannot ask it`;
+  }
   const names = findMembersInContact(evidence, member.id);
   return names.length === 0
     ? undefined
@@ -185,7 +189,7 @@ function checkUpdate(evidence: ClusterEvidence, { id, name }: PlanMember): PlanC
     evidence,
     voters.filter((each) => each !== member),
   );
-  if (member?.isLearner === true || member?.status.known !== true || voters.length === 1) {
+  if (member?.isLearner === true || member === undefined || !isRunning(member) || voters.length === 1) {
     return passCheck(`no quorum depends on ${name}`);
   }
   const text = `${others} of ${voters.length} voters answer without ${name}, ${needed} are needed while it restarts`;
@@ -196,7 +200,7 @@ function checkUpdate(evidence: ClusterEvidence, { id, name }: PlanMember): PlanC
 export function checkLeaderMove(evidence: ClusterEvidence, to: PlanMember): readonly PlanCheck[] {
   const member = evidence.members.find(({ id }) => id === to.id);
   const common = checkQuorum(evidence);
-  if (member === undefined || !member.status.known) {
+  if (member === undefined || !isRunning(member)) {
     return [...common, failCheck(`${to.name} does not answer`)];
   }
   if (member.isLearner) {
@@ -204,6 +208,9 @@ export function checkLeaderMove(evidence: ClusterEvidence, to: PlanMember): read
   }
   if (findCutOffVoters(evidence).includes(member)) {
     return [...common, failCheck(`${to.name} has no contact with the leader`)];
+  }
+  if (!member.status.known) {
+    return [...common, cautionCheck(`${to.name} is connected, but its lag cannot be read from this host`)];
   }
   const entries = raftLag(evidence, member.status.value) ?? 0;
   return [

@@ -41,7 +41,8 @@ export interface MembershipFacts {
 export function planRemoval(facts: MembershipFacts, member: MemberEvidence): PlanResult {
   const { evidence } = facts;
   const move = planHandOver(evidence, member);
-  const through = move?.to ?? findOtherLeader(evidence, member);
+  // A successor that cannot be asked from this host has no endpoint.
+  const through = move?.to.endpoint === '' ? undefined : (move?.to ?? findOtherLeader(evidence, member));
   const step = { kind: 'remove-member', member: toPlanMember(member), through } as const;
   const left = findVoters(evidence).filter((each) => each !== member).length;
   const survived = left - quorumSize(left);
@@ -74,7 +75,7 @@ function planHandOver(evidence: ClusterEvidence, member: MemberEvidence): Leader
     leader?.member === member && leader !== undefined ? findSuccessor(evidence, leader) : undefined;
   return successor === undefined
     ? undefined
-    : { kind: 'move-leader', from: toPlanMember(member), to: toPlanMember(successor.member) };
+    : { kind: 'move-leader', from: toPlanMember(member), to: successor };
 }
 
 /** @param waits true to wait until the learner has caught up, instead of refusing to promote it */

@@ -8,6 +8,7 @@ import {
   describeMissingAnswer,
   findAnsweringMembers,
   findVoters,
+  isRunning,
   isUnstarted,
   memberLabel,
   quorumSize,
@@ -163,6 +164,14 @@ export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdd
   }
   if (isUnstarted(found)) {
     return wait(`${name} has not started yet`);
+  }
+  if (!found.status.known && isRunning(found)) {
+    // Its progress cannot be read from this host. k0s promotes its learners itself.
+    return found.isLearner
+      ? wait(
+          `${memberLabel(found)} runs as a learner, and cannot be asked from this host: waiting for its promotion`,
+        )
+      : { kind: 'ready', text: `${memberLabel(found)} is connected and votes` };
   }
   if (!found.status.known) {
     return wait(

@@ -49,7 +49,7 @@ export function checkWrite(evidence: ClusterEvidence, isDeletion: boolean): read
 export function checkDefragment(evidence: ClusterEvidence): readonly PlanCheck[] {
   return [
     ...checkCluster(evidence),
-    checkAnswers(evidence),
+    ...checkRunning(evidence),
     checkLeader(evidence),
     checkQuorumRead(evidence),
     checkQuorumMargin(evidence),
@@ -76,6 +76,22 @@ export function checkDiskRoom(evidence: ClusterEvidence, steps: readonly PlanSte
           `${name} needs ${byteSize(disk.defragmentBytes)} for a copy of its database, and ${safeText(disk.directory)} has ${byteSize(disk.freeBytes)} free: make room there, or shrink the copy with etcdscope compact`,
         ),
   ];
+}
+
+/** The other voters must run. For one that cannot be asked from this host, its peer connection shows that. */
+function checkRunning(evidence: ClusterEvidence): readonly PlanCheck[] {
+  const connected = findVoters(evidence).filter(({ contact }) => contact?.isConnected === true);
+  const others = checkAnswers({
+    ...evidence,
+    members: evidence.members.filter((each) => !connected.includes(each)),
+  });
+  return connected.length === 0 || others.result === 'failed'
+    ? [others]
+    : [
+        cautionCheck(
+          `${formatList(connected.map(memberLabel))}: connected, but only etcdscope on a member's own host can see its lag and defragment it`,
+        ),
+      ];
 }
 
 /** Fails while it is not clear which of several clusters is the real one. */
@@ -150,7 +166,10 @@ function checkQuorumMargin(evidence: ClusterEvidence): PlanCheck {
 
 function checkLag(evidence: ClusterEvidence): PlanCheck {
   const voting = { ...evidence, members: findVoters(evidence) };
-  const verdicts = [...judgeRaftLag(voting), ...judgeApplyLag(voting)];
+  const leader = findLeader(findAnsweringMembers(voting).map(({ status }) => status));
+  // `checkRunning` has a caution for a leader that cannot be asked from this host.
+  const isLeaderUnasked = voting.members.some(({ id, contact }) => id === leader?.id && contact?.isConnected);
+  const verdicts = [...(isLeaderUnasked ? [] : judgeRaftLag(voting)), ...judgeApplyLag(voting)];
   const bad = verdicts.find(({ severity }) => severity !== 'ok');
   return bad === undefined ? passCheck('no lag') : failCheck(bad.title);
 }

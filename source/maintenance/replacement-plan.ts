@@ -6,7 +6,7 @@
 
 import { hexId } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
-import { describeMissingAnswer, isUnstarted, memberLabel } from '../triage/answering-members.js';
+import { describeMissingAnswer, isRunning, isUnstarted, memberLabel } from '../triage/answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../triage/evidence.js';
 import {
   checkMembership,
@@ -58,7 +58,7 @@ export function planReplacement(
       `${name} has never started, so its name is not known: remove it, then add the new member`,
     );
   }
-  if (!lost.status.known) {
+  if (!isRunning(lost)) {
     return planFromStart(facts, lost, describeReplacement(facts.evidence, lost, member));
   }
   return member.peerUrl === peerUrl
@@ -145,7 +145,7 @@ function resumeReplacement(facts: MembershipFacts, replacement: Replacement): Pl
   const found = findNewMember(evidence, member);
   const name = safeText(member.name);
   if (found !== undefined && !found.isLearner && !isUnstarted(found)) {
-    return found.status.known
+    return isRunning(found)
       ? { kind: 'needless', reason: `${memberLabel(found)} answers and votes: the replacement is finished` }
       : refusePlan(
           `${memberLabel(found)} votes, but does not answer: ${describeMissingAnswer(found.status)}`,

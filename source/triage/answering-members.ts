@@ -16,6 +16,10 @@ export function findAnsweringMembers(evidence: ClusterEvidence): readonly Answer
   );
 }
 
+/** True when the member responds, or cannot be asked but is connected to one that responds. */
+export const isRunning = ({ status, contact }: MemberEvidence): boolean =>
+  status.known || contact?.isConnected === true;
+
 export function findVoters(evidence: ClusterEvidence): readonly MemberEvidence[] {
   return evidence.members.filter((member) => !member.isLearner);
 }

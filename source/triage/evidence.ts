@@ -166,6 +166,8 @@ export interface MemberEvidence {
    */
   readonly route: 'advertised' | 'configured' | 'none';
   readonly status: Answer<MemberStatus>;
+  /** For a member that cannot be asked from this host: whether a member that responds is connected to it. */
+  readonly contact?: { readonly isConnected: boolean; readonly atMs: number } | undefined;
   /** The certificate from the TLS handshake. The value is undefined on a connection without TLS. */
   readonly certificate: Answer<CertificateEvidence | undefined>;
   /** Wall time of that handshake. Undefined when there was none yet. */

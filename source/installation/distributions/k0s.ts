@@ -84,7 +84,7 @@ const createToken = (k0s: K0s, { name }: MemberAddress): readonly string[] => [
   `k0s token create ${formatDirectoryFlag(k0s)} --role=controller --expiry=1h`,
 ];
 
-/** The token is renamed, so that the step does nothing when it is typed again, or on another host. */
+/** The copied token is removed, so that the step does nothing when it is typed again, or on another host. */
 function join(k0s: K0s): readonly string[] {
   const { unitFlags = [] } = k0s;
   return [
@@ -93,12 +93,13 @@ function join(k0s: K0s): readonly string[] {
     ...chain(
       `test -s ${tokenFile}.new`,
       `{ ! systemctl cat k0scontroller >/dev/null 2>&1 || ${stop}; }`,
+      `install -m 600 ${tokenFile}.new ${tokenFile}`,
       continueLines('k0s install controller --force', [
         `--token-file=${tokenFile}`,
         ...formatFlags(unitFlags),
       ]),
-      `mv ${tokenFile}.new ${tokenFile}`,
       moveData(k0s),
+      `rm ${tokenFile}.new`,
       'k0s start',
     ),
   ];

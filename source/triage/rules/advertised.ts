@@ -2,13 +2,14 @@ import { safeText } from '../../presentation/safe-text.js';
 import { advertisesLoopback, formatList, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, type Verdict } from '../finding.js';
-import { commandsOf } from '../host.js';
+import { commandsOf, findHostEtcd } from '../host.js';
 
 /** Reports members that advertise a loopback URL: it leads every client to the client's own host. */
 export function judgeAdvertised(evidence: ClusterEvidence): readonly Verdict[] {
   const { members } = evidence;
   const wrong = members.filter((member) => advertisesLoopback(member, members));
-  if (wrong.length === 0) {
+  // k0s keeps etcd's client port to each controller by design.
+  if (wrong.length === 0 || findHostEtcd(evidence)?.installation.kind === 'k0s') {
     return [];
   }
   const names = wrong.map(memberLabel);

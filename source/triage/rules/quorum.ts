@@ -8,6 +8,7 @@ import {
   findVoters,
   formatList,
   isLoopback,
+  isRunning,
   mayBeWell,
   memberLabel,
   quorumSize,
@@ -34,9 +35,11 @@ interface Margin {
 
 export function measureMargin(evidence: ClusterEvidence): Margin {
   const all = findVoters(evidence);
-  const answer = all.filter((member) => member.status.known).length - findCutOffVoters(evidence).length;
+  const answer = all.filter(isRunning).length - findCutOffVoters(evidence).length;
   const needed = quorumSize(all.length);
-  const unasked = all.filter(({ status }) => !status.known && mayBeWell(status.why)).length;
+  const unasked = all.filter(
+    ({ status, contact }) => !status.known && mayBeWell(status.why) && contact === undefined,
+  ).length;
   return { voters: all.length, answer, needed, spare: answer - needed, unasked };
 }
 
@@ -90,7 +93,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
   // A member that runs as another cluster is left out: another rule reports it, and starting it again would
   // not help.
   const silent = findVoters(evidence).filter(
-    ({ status }) => !status.known && status.why.reason !== 'other-cluster',
+    ({ status, contact }) => !status.known && status.why.reason !== 'other-cluster' && !contact?.isConnected,
   );
   const names = formatList(silent.map(memberLabel));
   const isLost = margin.spare < 0 && silent.length > 0;

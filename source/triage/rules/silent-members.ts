@@ -192,7 +192,9 @@ function judgeUnasked(members: readonly MemberEvidence[]): Verdict {
   return reportUnknown(
     `${names}: status`,
     messagesOf(members),
-    (reason && adviceByReason[reason]) ?? '',
+    members.every(({ contact }) => contact?.isConnected)
+      ? 'connected to its peers; for its status, run etcdscope triage on its own host'
+      : ((reason && adviceByReason[reason]) ?? ''),
     names,
   );
 }
