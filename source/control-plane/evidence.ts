@@ -207,6 +207,26 @@ export interface HostEvidence {
   readonly forbidden: readonly string[];
   /** The keys that the API server of this host has; undefined when that is not known. */
   readonly encryption: HostEncryption | undefined;
+  /** Missing unless kubeadm has set up this host. */
+  readonly node?: KubeadmNode | undefined;
+}
+
+export interface ApiEndpoint {
+  /** An IP address, without brackets. */
+  readonly address: string;
+  readonly port: number;
+}
+
+/** The facts about a node that kubeadm would guess. Each is undefined when no file has it. */
+export interface KubeadmNode {
+  /** The node's name in the kubelet's certificate. */
+  readonly name: string | undefined;
+  /** The endpoint of the API server on this host. */
+  readonly apiEndpoint: ApiEndpoint | undefined;
+  /** The URL at which the kubelet reaches the API. */
+  readonly kubeletServer: string | undefined;
+  /** True when this host can sign certificates. */
+  readonly hasAuthorityKey: boolean;
 }
 
 export interface HostEncryption {

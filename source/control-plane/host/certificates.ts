@@ -36,6 +36,8 @@ export interface HostCertificates {
   readonly certificates: readonly HostCertificate[];
   /** Fingerprints of the authorities that sign for the API server. They show which cluster this host belongs to. */
   readonly authorities: readonly string[];
+  /** The name of this node, from the kubelet's certificate. */
+  readonly nodeName: string | undefined;
 }
 
 /** Reads the certificates of the control plane and the kubelet. Those of etcd are judged by etcd's own triage. */
@@ -60,6 +62,9 @@ export async function readHostCertificates(
       validToMs: Date.parse(certificate.validTo),
     })),
     authorities: found.flatMap(({ certificate }) => (certificate.ca ? [certificate.fingerprint256] : [])),
+    nodeName: found
+      .filter(({ path }) => path === kubeletCertificates || path.endsWith('/kubelet.conf'))
+      .flatMap(({ certificate }) => /^CN=system:node:(.+)$/mu.exec(certificate.subject)?.[1] ?? [])[0],
   };
 }
 

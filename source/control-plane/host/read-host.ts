@@ -5,6 +5,7 @@ import type { HostEvidence, HostKind } from '../evidence.js';
 import { readHostCertificates } from './certificates.js';
 import { readEncryptionKeys } from './encryption.js';
 import { HostReader } from './host-reader.js';
+import { readKubeadmNode } from './kubeadm-node.js';
 import { readStaticPods } from './static-pods.js';
 
 /** Files that only one kind of installation has, the most particular first. */
@@ -48,8 +49,9 @@ export async function readKubernetesHost(files: HostFiles): Promise<ReadHost | u
   const host = new HostReader(files);
   const isMaster = (await Promise.all(masterTraces[kind].map((path) => files.exists(path)))).some(Boolean);
   const { pods, apiServer } = await readStaticPods(host, kind);
-  const { certificates, authorities } = await readHostCertificates(host, kind, apiServer);
+  const { certificates, authorities, nodeName } = await readHostCertificates(host, kind, apiServer);
   const encryption = await readEncryptionKeys(host, apiServer);
+  const node = kind === 'kubeadm' ? await readKubeadmNode(host, apiServer, nodeName) : undefined;
   return {
     evidence: {
       kind,
@@ -58,6 +60,7 @@ export async function readKubernetesHost(files: HostFiles): Promise<ReadHost | u
       certificates,
       forbidden: [...host.forbidden].toSorted(),
       encryption,
+      node,
     },
     authorities,
   };

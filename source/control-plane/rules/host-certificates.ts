@@ -7,6 +7,7 @@ import { reportOk, reportUnknown, type Verdict } from '../../triage/finding.js';
 import { judgeValidity, suggestRenewal } from '../../triage/rules/validity.js';
 import type { HostCertificate, HostEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames, thisHost } from '../finding.js';
+import { renewKubelet } from '../kubeadm-commands.js';
 
 /** Certificates that live for days only are renewed by themselves shortly before their end. */
 const lastPart = 0.1;
@@ -66,11 +67,13 @@ function judgeGroup(
           : `${group.length} certificates of Kubernetes ${plural}`,
       why: `outside its dates a certificate is refused, and this stops working: ${formatNames(users)}`,
       evidence: `${formatNames(group.map(describe))}; by this machine’s clock`,
-      ...suggestRenewal(
-        findRenewal(role, host),
-        group.length,
-        role === 'usual' ? 'one master at a time: ' : '',
-      ),
+      ...(role === 'kubelet' && host.kind === 'kubeadm'
+        ? renewKubelet(host.node)
+        : suggestRenewal(
+            findRenewal(role, host),
+            group.length,
+            role === 'usual' ? 'one master at a time: ' : '',
+          )),
     },
   ];
 }
@@ -85,15 +88,10 @@ function findRenewal(role: Role, host: HostEvidence): Renewal {
         text: 'an authority is not renewed but replaced, and then everything that it signed: plan it with the documentation of your installation',
       };
     case 'kubelet':
-      return host.kind === 'kubeadm'
-        ? {
-            text: 'the kubelet renews it while the API server and the controller manager work. If it is too late: on a master print a new file with the node’s NAME, put it in place of /etc/kubernetes/kubelet.conf here, and restart the kubelet',
-            command: 'kubeadm kubeconfig user --org system:nodes --client-name system:node:NAME',
-          }
-        : {
-            text: 'the kubelet renews it while the API server and the controller manager work: see why it did not in its log',
-            command: 'journalctl -u kubelet -n 100',
-          };
+      return {
+        text: 'the kubelet renews it while the API server and the controller manager work: see why it did not in its log',
+        command: 'journalctl -u kubelet -n 100',
+      };
     case 'usual':
       return findUsualRenewal(host);
   }

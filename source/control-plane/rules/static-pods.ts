@@ -1,9 +1,10 @@
 import { safeText } from '../../presentation/safe-text.js';
 import { reportOk, type Verdict } from '../../triage/finding.js';
-import { etcdscopeCommand, hostCommand } from '../../triage/typed-command.js';
+import { hostCommand } from '../../triage/typed-command.js';
 import { findClusterTime } from '../cluster-time.js';
-import type { KubernetesEvidence, MissingFile, StaticPodEvidence } from '../evidence.js';
+import type { KubeadmNode, KubernetesEvidence, MissingFile, StaticPodEvidence } from '../evidence.js';
 import { formatNames, thisHost } from '../finding.js';
+import { rewriteKubeconfig, rewriteManifest } from '../kubeadm-commands.js';
 import { isControllerSilent } from './controllers.js';
 
 /** Judges the manifests of the control plane on this host. */
@@ -42,7 +43,7 @@ function judgePod(pod: StaticPodEvidence, evidence: KubernetesEvidence): readonl
         },
       ];
     case 'lacks-files':
-      return [{ ...common, ...describeLackedFiles(program, path, state.files) }];
+      return [{ ...common, ...describeLackedFiles(program, path, state.files, evidence.host?.node) }];
   }
 }
 
@@ -75,15 +76,7 @@ function describeMissing(
     ? {
         title,
         evidence: `${path} does not exist, although other files of ${program} do`,
-        next: 'save the lines below ClusterConfiguration, without their indentation, as cluster.yaml; then let kubeadm write the manifest again',
-        commands: [
-          etcdscopeCommand('kube', 'get', 'cm', 'kubeadm-config', '-n', 'kube-system', '-o', 'yaml'),
-          hostCommand(
-            ...['kubeadm', 'init', 'phase', 'control-plane'],
-            program.replace('kube-', ''),
-            '--config=cluster.yaml',
-          ),
-        ],
+        ...rewriteManifest(program.replace('kube-', ''), host.node),
       }
     : {
         title,
@@ -95,7 +88,12 @@ function describeMissing(
 /** Nothing that was signed or encrypted with these can be replaced by new ones. */
 const authority = /(?:^|\/)(?:[\w-]*ca|sa)\.(?:crt|key|pub|pem)$/u;
 
-function describeLackedFiles(program: string, path: string, files: readonly MissingFile[]): Description {
+function describeLackedFiles(
+  program: string,
+  path: string,
+  files: readonly MissingFile[],
+  node: KubeadmNode | undefined,
+): Description {
   const [first] = files;
   const names = files.map((file) => safeText(file.path));
   const isKubeconfig =
@@ -103,15 +101,12 @@ function describeLackedFiles(program: string, path: string, files: readonly Miss
   return {
     title: `${program} cannot start: ${formatNames(names)} ${files.length === 1 ? 'does' : 'do'} not exist`,
     evidence: `named in ${path} by ${formatNames(files.map(({ namedBy }) => safeText(namedBy)))}`,
-    next: isKubeconfig
-      ? 'let kubeadm write it again'
-      : files.some((file) => authority.test(file.path))
-        ? 'copy it from another master or a backup. Do not make a new authority or key: nothing in the cluster would trust it'
-        : 'copy it from a backup, or make it again with the tool that set up this host',
     ...(isKubeconfig
-      ? {
-          commands: [hostCommand('kubeadm', 'init', 'phase', 'kubeconfig', program.replace('kube-', ''))],
-        }
-      : {}),
+      ? rewriteKubeconfig(program.replace('kube-', ''), node)
+      : {
+          next: files.some((file) => authority.test(file.path))
+            ? 'copy it from another master or a backup. Do not make a new authority or key: nothing in the cluster would trust it'
+            : 'copy it from a backup, or make it again with the tool that set up this host',
+        }),
   };
 }
