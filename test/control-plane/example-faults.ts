@@ -34,7 +34,7 @@ const manifests = '/etc/kubernetes/manifests';
 export const masterFiles = {
   '/var/lib/kubelet/kubeadm-flags.env': '',
   '/etc/kubernetes/controller-manager.conf': '',
-  '/etc/kubernetes/scheduler.conf': '',
+  '/etc/kubernetes/scheduler.conf': 'clusters: [{cluster: {server: "https://10.0.0.1:6443"}}]',
   '/etc/kubernetes/pki/apiserver.crt': '',
   '/etc/kubernetes/pki/ca.crt': '',
   [`${manifests}/kube-apiserver.yaml`]: manifest(

@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { parse } from 'yaml';
+import {
+  findRecoveryProcedure,
+  isManagedByDistribution,
+} from '../../source/installation/distributions/procedure.js';
 import type { HostEtcd, Installation } from '../../source/installation/installation.js';
 import { describeNewHost } from '../../source/installation/new-member.js';
-import { describeRejoin, describeReset, describeRestore } from '../../source/installation/recovery.js';
-import { kubeadmManifest } from '../connect/discovery/host-tree.js';
+import { search, tree } from '../connect/discovery/searching.js';
 
 const run = promisify(execFile);
 
@@ -17,6 +16,7 @@ const manifest = '/etc/kubernetes/manifests/etcd.yaml';
 
 const installations: readonly Installation[] = [
   { kind: 'kubeadm', manifest },
+  { kind: 'kubeadm', manifest, isExternal: true },
   { kind: 'static-pod', manifest },
   { kind: 'k3s' },
   { kind: 'rke2', dataDirectory: '/mnt/my disk' },
@@ -34,6 +34,8 @@ const settings = new Map([
   ['cert-file', '/etc/ssl/etcd/member-m1.pem'],
   ['initial-cluster-state', 'new'],
   ['listen-client-urls', 'https://10.0.0.1:2379'],
+  ['listen-metrics-urls', 'http://10.0.0.1:2381'],
+  ['listen-client-http-urls', 'https://10.0.0.1:2382'],
   ['quota-backend-bytes', '8589934592'],
   ['peer-cert-allowed-cn', "it's m10"],
 ]);
@@ -51,24 +53,41 @@ const etcdOf = (installation: Installation): HostEtcd => ({
 const member = { name: 'm3', peerUrls: ['https://10.0.0.3:2380'], clientUrls: ['https://10.0.0.3:2379'] };
 const cluster = [1, 2, 3].map((each) => `m${each}=https://10.0.0.${each}:2380`);
 const newHost = { member, cluster, otherHost: '10.0.0.1', version: '3.6.16' };
-const restored = { member, cluster, snapshot: 'a b.db', token: 't', isInstalled: true };
 
-test('every line for a host can be pasted into a shell', async () => {
+/** All that is printed about this member, as a new one, as the survivor and as one of the others. */
+function listTexts(like: HostEtcd | undefined, about = member): readonly (readonly string[])[] {
+  const procedures = [true, false].map(
+    (isSurvivorHere) =>
+      like && findRecoveryProcedure(like, { survivor: about, isSurvivorHere, others: [about] }),
+  );
+  return [
+    describeNewHost(like, { ...newHost, member: about, otherHost: about.name }),
+    ...procedures.flatMap(
+      (each) => each?.steps.map(({ text, lines }) => [`# ${each.title}`, `# ${text}`, ...lines]) ?? [],
+    ),
+  ];
+}
+
+test('every line for a host can be pasted into a shell, and none edits a file, loops or removes a directory', async () => {
   for (const like of [undefined, ...installations.map(etcdOf)]) {
-    const texts = [
-      describeNewHost(like, newHost),
-      describeReset(like, { member, healthCommand: 'etcdscope health' }),
-      describeRestore(like, restored),
-      describeRestore(like, { ...restored, isInstalled: false }),
-      ...(like === undefined ? [] : [describeRejoin(like, '10.0.0.1') ?? []]),
-    ];
-    for (const lines of texts) {
-      await run('/bin/sh', ['-n', '-c', lines.join('\n')]);
-      assert.ok(
-        lines.every((line) => line.length <= 100),
-        lines.join('\n'),
-      );
-    }
+    const text = listTexts(like).flat().join('\n');
+    await run('/bin/sh', ['-n', '-c', text]);
+    assert.doesNotMatch(text, /force-new-cluster|\bsed |>> |; do |rm -r|kubeadm reset/u);
+  }
+});
+
+test('a distribution that manages etcd has a procedure with its manual, and no other installation has one', () => {
+  for (const installation of installations) {
+    const procedure = findRecoveryProcedure(etcdOf(installation), {
+      survivor: member,
+      isSurvivorHere: true,
+      others: [],
+    });
+    assert.equal(
+      /https:/u.test(procedure?.manual ?? ''),
+      isManagedByDistribution(installation),
+      installation.kind,
+    );
   }
 });
 
@@ -109,60 +128,51 @@ test('a member with a name in its URL listens on all addresses, because etcd wan
   assert.ok(words.includes('--advertise-client-urls=https://m3.example:2379'));
 });
 
-test('on a kubeadm master, etcd starts once with --force-new-cluster and all its other flags', async (t) => {
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-manifest-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
-  const before = kubeadmManifest(['--name=m1']);
-  await writeFile(path.join(directory, 'etcd.yaml'), before);
-  const lines = describeReset(etcdOf({ kind: 'kubeadm', manifest }), { member, healthCommand: 'true' });
-  const at = lines.findIndex((line) => line.startsWith('sed '));
-  const edit = lines
-    .slice(at, at + 2)
-    .join('\n')
-    .replace('/root/', `${directory}/`)
-    .replace(manifest, `${directory}/once.yaml`)
-    .replace(/ && \\$/u, '');
-  await run('/bin/sh', ['-c', edit]);
-  const commandIn = (text: string): readonly string[] => parse(text).spec.containers[0].command;
-  const [program, ...flags] = commandIn(before);
-  assert.deepEqual(commandIn(await readFile(path.join(directory, 'once.yaml'), 'utf8')), [
-    program,
-    '--force-new-cluster',
-    ...flags,
-  ]);
-});
-
-test('etcd does not start after a restore that failed', async (t) => {
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-restore-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
-  const service = etcdOf({ kind: 'service', unit: 'etcd.service' });
-  for (const [etcd, isInstalled] of [
-    [service, true],
-    [undefined, true],
-    [undefined, false],
+test('the command for a new member starts no etcd on old data or an old log', async (t) => {
+  for (const [file, output] of [
+    ['/data/lost+found/x', 'started'],
+    ['/data/member/snap/db', ''],
+    ['/log/0-0.wal', ''],
   ] as const) {
-    for (const code of [0, 1]) {
-      const programs = `etcdscope() { return ${code}; }\netcd() { echo started; }\nsystemctl() { [ "$1" = stop ] || etcd; }\nmv() { :; }\nchown() { :; }\n`;
-      const lines = describeRestore(etcd, { ...restored, isInstalled });
-      const { stdout } = await run('bash', ['-c', `${programs}${lines.join('\n')}\ntrue`], {
-        cwd: directory,
-      });
-      assert.equal(stdout, code === 0 ? 'started\n' : '');
-    }
+    const { root } = await tree(t, { [file]: '' });
+    const own = new Map([
+      ['data-dir', `${root}/data`],
+      ['wal-dir', `${root}/log`],
+    ]);
+    const lines = describeNewHost({ ...etcdOf({ kind: 'service', unit: 'etcd' }), settings: own }, newHost);
+    const { stdout } = await run('/bin/sh', ['-c', `etcd() { echo started; }\n${lines.join('\n')}`]);
+    assert.equal(stdout.includes('started'), output === 'started', file);
   }
 });
 
-test('names from a cluster cannot act on a terminal or a shell', async () => {
-  const evil = 'm\u001b[2J\u202e$(touch /tmp/pwned)';
+test('the etcd of kubeadm is external unless the API server of its host uses it as its local one', async (t) => {
+  const apiServer = (servers: string) => ({
+    '/etc/kubernetes/controller-manager.conf': '',
+    '/etc/kubernetes/manifests/kube-apiserver.yaml': `spec: {containers: [{command: [kube-apiserver, "--etcd-servers=${servers}"]}]}`,
+  });
+  for (const [files, isExternal] of [
+    [{}, true],
+    [apiServer('https://10.0.0.1:2379,https://10.0.0.2:2379'), true],
+    [apiServer('https://127.0.0.1:2379'), undefined],
+    [{ '/etc/kubernetes/controller-manager.conf': '' }, undefined],
+  ] as const) {
+    const host = await tree(t, { ...files, [manifest]: 'spec: {containers: [{command: [etcd]}]}' });
+    const installation = (await search(host)).etcd?.installation;
+    assert.ok(installation?.kind === 'kubeadm');
+    assert.equal(installation.isExternal, isExternal, JSON.stringify(files));
+  }
+});
+
+test('names from a cluster cannot act on a terminal or a shell', async (t) => {
+  const { root } = await tree(t);
+  const evil = `m\u001b[2J\u202e\n$(touch ${root}/pwned)'$(touch ${root}/pwned)`;
   for (const like of [undefined, ...installations.map(etcdOf)]) {
-    const lines = [
-      ...describeNewHost(like, { ...newHost, member: { ...member, name: evil }, otherHost: evil }),
-      ...describeRestore(like, { ...restored, member: { ...member, name: evil } }),
-    ];
-    const text = lines.join('\n');
-    assert.doesNotMatch(text, /[\u001b\u202e]/u);
-    for (const line of lines.filter((each) => each.includes('$(touch') && !each.startsWith('#'))) {
-      assert.match(line, /'[^']*\$\(touch[^']*'/u, line);
-    }
+    const about = { name: evil, peerUrls: ['https://$(touch pwned):2380'], clientUrls: [evil] };
+    const lines = listTexts(like, about).flat();
+    assert.doesNotMatch(lines.join(''), /[\u001b\u202e\n]/u);
+    // No program is found, and each counts as a success, so that the shell expands every command of a chain.
+    const programs = `PATH=/nonexistent\ncommand_not_found_handle() { :; }\ntest() { :; }\ntouch() { echo pwned >&3; }\nexec 3>&1 >/dev/null`;
+    const { stdout } = await run('bash', ['-c', `${programs}\n${lines.join('\n')}\ntrue`], { cwd: root });
+    assert.equal(stdout, '', like?.installation.kind);
   }
 });

@@ -52,8 +52,9 @@ export function describeK0sRecovery(k0s: K0s, lost: LostQuorum): Procedure {
         ],
       },
       ...lost.others.map((other) => ({
-        text: `${onHostOf(other)}, if it still runs: stop it`,
-        lines: [stop],
+        text: `${onHostOf(other)}, if it still runs: stop it. If this prints "ok", it has a quorum: do not continue`,
+        // No other host can ask this member.
+        lines: chain(`! k0s kubectl ${directory} --request-timeout=10s get --raw /readyz/etcd`, stop),
       })),
       {
         text: `${onSurvivor(lost)}: keep the old data aside, restore the backup, and start k0s`,
