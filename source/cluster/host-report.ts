@@ -2,6 +2,7 @@ import { totalmem } from 'node:os';
 import type { HostEtcd } from '../installation/installation.js';
 import type { CertificateFilesEvidence, ClusterEvidence, HostEvidence } from '../triage/evidence.js';
 import { addHostQuota, findMemberOnHost } from '../triage/host.js';
+import { addOwnFailure } from './peer-contact.js';
 
 /** The etcd and the certificates that this host's files describe. */
 export interface HostReport {
@@ -41,7 +42,7 @@ export async function addHostReport(
     isTroubled === (before.stored !== undefined) &&
     evidence.lookedAtMs - before.readAtMs < maxMs;
   if (isCurrent) {
-    return addHostQuota({ ...evidence, host: before, certificateFiles: previous?.certificateFiles });
+    return complete({ ...evidence, host: before, certificateFiles: previous?.certificateFiles });
   }
   try {
     const { certificateFiles, etcd, examine, readDiskFree } = await read();
@@ -51,7 +52,7 @@ export async function addHostReport(
       etcd !== undefined && needsData({ ...evidence, host }) ? await examine?.(etcd) : undefined;
     const diskFreeBytes =
       etcd?.dataDirectory === undefined ? undefined : await readDiskFree?.(etcd.dataDirectory);
-    return addHostQuota({
+    return complete({
       ...evidence,
       host: { ...host, ...examined, diskFreeBytes },
       certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
@@ -61,6 +62,8 @@ export async function addHostReport(
     return evidence;
   }
 }
+
+const complete = (evidence: ClusterEvidence): ClusterEvidence => addOwnFailure(addHostQuota(evidence));
 
 /** True when this host's member belongs to the cluster, or did, and does not follow its leader. */
 function needsData(evidence: ClusterEvidence): boolean {

@@ -5,7 +5,8 @@
 
 import { type MetricsReading, readMetricsPage } from '../metrics/reading.js';
 import { advertisesLoopback } from '../triage/answering-members.js';
-import type { MemberEvidence } from '../triage/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../triage/evidence.js';
+import { findMemberOnHost } from '../triage/host.js';
 import { callOptions, type Look } from './asked-members.js';
 import { buildNoAnswer, captureAnswer } from './status.js';
 
@@ -71,4 +72,17 @@ function judgeContact(
   return isConnected === undefined && atMs - startedAtMs < startingMs
     ? undefined
     : { isConnected: isConnected === true, atMs };
+}
+
+/** A loopback URL does lead to this host's member. So the failed request for the member list is its failure. */
+export function addOwnFailure(evidence: ClusterEvidence): ClusterEvidence {
+  const { membership, members, host } = evidence;
+  const own = host?.isSource === true ? findMemberOnHost(evidence) : undefined;
+  if (membership.known || own === undefined || own.route !== 'none' || !advertisesLoopback(own, members)) {
+    return evidence;
+  }
+  return {
+    ...evidence,
+    members: members.map((each) => (each === own ? { ...own, status: membership } : each)),
+  };
 }

@@ -76,8 +76,13 @@ const cannotServe: ReadonlySet<string> = new Set(['no-leader', 'timeout', 'unrea
  */
 export function isQuorumLost(evidence: ClusterEvidence): boolean {
   const { quorumRead } = evidence;
-  const { spare, unasked } = measureMargin(evidence);
-  return spare < 0 && !quorumRead.known && (cannotServe.has(quorumRead.why.reason) || spare + unasked < 0);
+  const { answer, spare, unasked } = measureMargin(evidence);
+  // A failed read says nothing about members that were not asked, unless a member that runs has failed it.
+  return (
+    spare < 0 &&
+    !quorumRead.known &&
+    ((answer > 0 && cannotServe.has(quorumRead.why.reason)) || spare + unasked < 0)
+  );
 }
 
 /** True when a linearizable read was answered, or when enough members answer and this user may not read. */

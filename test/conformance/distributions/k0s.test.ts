@@ -71,4 +71,10 @@ test('k0s: triage, defrag and member replace work on a controller that can ask o
   await eventually('c3 is promoted', () => succeeds(`${etcdctl} member promote ${id}`));
   assert.equal((await replacing.ended).code, 0, replacing.output());
   await here.run('etcdscope triage');
+
+  await members[0]?.kill();
+  const { code, output } = await type('etcdscope triage');
+  assert.match(output, /^[✖▲] .*\bc1\b/mu);
+  assert.doesNotMatch(output, /quorum is lost/u);
+  assert.notEqual(code, 0);
 });

@@ -19,6 +19,7 @@ import { haveEtcd } from '../../support/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
 import { createHosts, type NamespaceHost, type Typed } from './namespace-hosts.js';
 
+const pki = '/etc/kubernetes/pki/etcd';
 const api = 'apiVersion: kubeadm.k8s.io/v1beta4';
 const clusterConfiguration = `${api}\nkind: ClusterConfiguration\nkubernetesVersion: v1.34.3\n`;
 
@@ -86,7 +87,9 @@ test('a lost member of an external etcd is replaced by a new host, and its old h
   await startPod(spare);
   assert.equal((await replacing.ended).code, 0, replacing.output());
   assert.match(
-    await spare.run('etcdscope members'),
+    await spare.run(
+      `etcdctl --cacert=${pki}/ca.crt --cert=${pki}/peer.crt --key=${pki}/peer.key --endpoints=https://127.0.0.1:2379 member list`,
+    ),
     /, started, m4, https:\/\/10\.9\.0\.4:2380, .*, false$/mu,
   );
   assert.match(await spare.run('etcdscope get kept'), /^yes$/mu);
