@@ -38,7 +38,7 @@ export function describeNewHost(like: HostEtcd | undefined, host: NewHost): read
   switch (installation?.kind) {
     case 'kubeadm':
       return [
-        ...mentionRejoin(host, 'manifest'),
+        mentionRejoin(host, 'manifest'),
         ...(installation.isExternal === true
           ? [
               ...mentionHidden(like),
@@ -61,17 +61,14 @@ export function describeNewHost(like: HostEtcd | undefined, host: NewHost): read
         `# Create the control plane machine of ${safeText(host.member.name)} again. Its own operator adds the member to etcd.`,
       ];
     case 'static-pod':
-      return [...mentionRejoin(host, 'manifest'), ...describeEtcd(like, host)];
     case undefined:
     case 'service':
-      return [...mentionRejoin(host, 'unit'), ...describeEtcd(like, host)];
+      return describeEtcd(like, host);
   }
 }
 
-const mentionRejoin = ({ member }: NewHost, file: 'unit' | 'manifest'): readonly string[] => [
-  `# If the host of ${safeText(member.name)} still has the ${file} of etcd, "etcdscope rejoin" there replaces the rest.`,
-  '# It keeps the old data aside.',
-];
+const mentionRejoin = ({ member }: NewHost, file: 'unit' | 'manifest'): string =>
+  `# If the host of ${safeText(member.name)} still has etcd's ${file}, run "etcdscope rejoin" there instead.`;
 
 function mentionHidden(like: HostEtcd | undefined): readonly string[] {
   const hidden = listHiddenSettings(like).map((flag) => `--${safeText(flag)}`);
@@ -105,6 +102,7 @@ function describeEtcd(like: HostEtcd | undefined, host: NewHost): readonly strin
   const etcd = host.version === undefined ? 'etcd' : `etcd ${safeText(host.version)}`;
   return [
     `# ${onHostOf(host.member)}: start ${etcd} with an empty data directory.`,
+    mentionRejoin(host, like?.installation.kind === 'static-pod' ? 'manifest' : 'unit'),
     ...(isIncomplete
       ? [`# Write the paths of its certificates in place of ${placeholder}, as on the other members.`]
       : []),
