@@ -78,9 +78,13 @@ async function collectAndPlan(request: RescueRequest, ports: RescuePorts): Promi
   }
   const fingerprint = fingerprintData(directories);
   const isSnapshot = snapshot !== undefined;
-  const isReadable =
-    !situation.isInUse && findObstacle(situation, { isSnapshot, revision: undefined }) === undefined;
-  const ownData = isReadable ? await readOwnData(member, isSnapshot, ports) : undefined;
+  const isPossible = findObstacle(situation, { isSnapshot, revision: undefined }) === undefined;
+  if (isPossible && !isSnapshot && member.stored === undefined && member.damage === undefined) {
+    throw new RescueError(
+      `${directories.data} has no data: check that its disk is mounted, run etcdscope recover on a host that has data, or ${backupAdvice}`,
+    );
+  }
+  const ownData = isPossible && !situation.isInUse ? await readOwnData(member, isSnapshot, ports) : undefined;
   const source = snapshot?.facts ?? ownData;
   const databaseBytes = snapshot?.bytes ?? measureDatabase(directories);
   const lack = await findLackOfRoom(databaseBytes);
@@ -126,30 +130,23 @@ async function readSnapshot(given: string, { skipsHashCheck = false }: RescueReq
   }
 }
 
+const backupAdvice = 'name a backup: etcdscope rescue SNAPSHOT';
+
 /** @param isOptional true if a snapshot is the source. Data that cannot be read is then undefined */
-async function readOwnData(
-  { directories, stored, damage }: LocalMember,
-  isOptional: boolean,
-  task: Task,
-): Promise<DataFacts | undefined> {
-  const backup = 'name a backup: etcdscope rescue SNAPSHOT';
+async function readOwnData({ directories }: LocalMember, isOptional: boolean, task: Task): Promise<DataFacts | undefined> {
   try {
-    if (stored === undefined && damage === undefined) {
-      throw new RescueError(
-        `${directories.data} has no data: check that its disk is mounted, run etcdscope recover on a host that has data, or ${backup}`,
-      );
-    }
     return await readDataFacts(directories.data, wholeLogOf(directories), task);
   } catch (error) {
+    task.signal.throwIfAborted();
     if (isOptional) {
       return undefined;
     }
+    // The reader's own advice is for looking into the data.
+    const [damage] = errorMessage(error).split('; ');
     const database = shellWord(join(directories.data, 'member', 'snap', 'db'));
-    throw error instanceof RescueError
-      ? error
-      : new RescueError(
-          `${errorMessage(error).replace(/\.$/u, '')}. If only the log is damaged, continue with the database: etcdscope rescue ${database} --skip-hash-check. Otherwise ${backup}`,
-        );
+    throw new RescueError(
+      `${damage}. If only the log is damaged, continue with the database: etcdscope rescue ${database} --skip-hash-check. Otherwise ${backupAdvice}`,
+    );
   }
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import { mkdirSync, renameSync, symlinkSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -44,11 +45,8 @@ cd '${directory}'
 case "$1" in
   stop) kill "$(cat pid)" 2>/dev/null
     while kill -0 "$(cat pid)" 2>/dev/null; do sleep 0.05; done ;;
-  start) (set -a; . '${settings}'; [ ! -e variables ] || . ./variables; exec etcd --logger=zap >>log 2>&1 </dev/null) &
+  start) (set -a; . '${settings}'; exec etcd --logger=zap >>log 2>&1 </dev/null) &
     echo $! >pid ;;
-  restart) "$0" stop; "$0" start ;;
-  set-environment) echo "$2" >variables ;;
-  unset-environment) rm variables ;;
   *) exit 1 ;;
 esac
 `;
@@ -95,6 +93,7 @@ export async function startMemberHosts(
     [server.certificateFile]: server.certificate,
     [server.keyFile]: server.key,
   });
+  showOnHost(path.join(etcd.directory, 'm1'), host.root);
   await mkdir(tools);
   const manager = path.join(tools, 'systemctl');
   await writeFile(manager, serviceManager(tools, path.join(host.root, 'etc/default/etcd')));
@@ -125,6 +124,14 @@ export async function startMemberHosts(
       return [...log.matchAll(/"action":"([^"]+)"/gu)].map(([, action = '']) => action);
     },
   };
+}
+
+/** Moves a directory below the host's root. A link leads there, so that etcd and typed lines keep their path. */
+function showOnHost(directory: string, root: string): void {
+  const moved = path.join(root, directory);
+  mkdirSync(path.dirname(moved), { recursive: true });
+  renameSync(directory, moved);
+  symlinkSync(moved, directory);
 }
 
 /**
