@@ -112,7 +112,7 @@ function findDoubt(
   if (unasked.length > 0 && spare + unasked.length >= 0) {
     return {
       title: `${formatList(unasked.map(memberLabel))} could not be asked, and may have a quorum`,
-      first: [`${wait} Fix the connection first: etcdscope triage says how.`],
+      first: [`${wait} Run etcdscope triage: here it says why, and on their hosts how they are.`],
     };
   }
   if (best !== undefined && !isQuorumLost(evidence)) {

@@ -133,7 +133,11 @@ async function readSnapshot(given: string, { skipsHashCheck = false }: RescueReq
 const backupAdvice = 'name a backup: etcdscope rescue SNAPSHOT';
 
 /** @param isOptional true if a snapshot is the source. Data that cannot be read is then undefined */
-async function readOwnData({ directories }: LocalMember, isOptional: boolean, task: Task): Promise<DataFacts | undefined> {
+async function readOwnData(
+  { directories }: LocalMember,
+  isOptional: boolean,
+  task: Task,
+): Promise<DataFacts | undefined> {
   try {
     return await readDataFacts(directories.data, wholeLogOf(directories), task);
   } catch (error) {

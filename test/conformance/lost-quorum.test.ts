@@ -61,7 +61,7 @@ async function assertRecovered(hosts: MemberHosts): Promise<void> {
     const { stdout } = await runProgram(args);
     assert.equal((JSON.parse(stdout) as { kvs: unknown[] }).kvs.length, keys, endpoint);
   }
-  await etcd.etcdctl('put', '/app/new', 'v');
+  await etcd.etcdctl('put', '/new', 'v');
   assert.equal((await etcd.etcdctl('member', 'list')).trim().split('\n').length, 3);
 }
 

@@ -3,7 +3,10 @@
 import { collectEvidence } from '../../cluster/evidence.js';
 import { addHostReport } from '../../cluster/host-report.js';
 import { MetricsReader } from '../../cluster/metrics-reader.js';
+import { answerTimeoutMs, buildNoAnswer } from '../../cluster/status.js';
 import { describeRecovery, type RecoveryGuide, recoveryLines } from '../../maintenance/recovery-guide.js';
+import { probePort } from '../../rescue/peer-port.js';
+import type { ClusterEvidence } from '../../triage/evidence.js';
 import type { Command } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
@@ -31,7 +34,7 @@ export const recoverCommand: Command = {
       const look = await collectEvidence(client, undefined, io.now, io.signal);
       const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
       const evidence = await metrics.addMetrics(await addHostReport(look, undefined, readHost));
-      const guide = describeRecovery(evidence, commandFlags);
+      const guide = describeRecovery(await addPeerPorts(evidence, answerTimeoutMs(client)), commandFlags);
       const isJson = parseOutputFormat(flags, 'simple') === 'json';
       await write(
         io.stdout,
@@ -40,6 +43,32 @@ export const recoverCommand: Command = {
       return 0;
     }),
 };
+
+/**
+ * A member whose client URL does not lead to its host cannot be asked, as on k0s. It is down if its peer port accepts no
+ * connection.
+ */
+async function addPeerPorts(evidence: ClusterEvidence, timeoutMs: number): Promise<ClusterEvidence> {
+  const members = evidence.members.map(async (member) => {
+    const { status, peerUrls } = member;
+    if (
+      evidence.quorumRead.known ||
+      status.known ||
+      status.why.reason !== 'not-asked' ||
+      peerUrls.length === 0
+    ) {
+      return member;
+    }
+    const states = await Promise.all(peerUrls.map((url) => probePort(url, timeoutMs)));
+    return states.includes('open')
+      ? member
+      : {
+          ...member,
+          status: buildNoAnswer('unreachable', `its peer URL ${peerUrls.join()} accepts no connections`),
+        };
+  });
+  return { ...evidence, members: await Promise.all(members) };
+}
 
 const guideJson = ({ ways, ...guide }: RecoveryGuide): Json => ({
   ...guide,

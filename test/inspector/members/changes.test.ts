@@ -66,6 +66,10 @@ for (const size of sizes) {
     const client = new FakeClient(demoCluster).up();
     silence(client, 'm1');
     silence(client, 'm3');
+    const { status } = client.maintenance;
+    Object.assign(client.maintenance, {
+      status: async (options?: Parameters<typeof status>[0]) => ({ ...(await status(options)), leader: 0n }),
+    });
     const { range } = client.kv;
     Object.assign(client.kv, {
       range: (request: etcd.RangeRequest, options?: Parameters<typeof range>[1]) =>
