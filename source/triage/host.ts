@@ -35,6 +35,9 @@ export function findMemberOnHost({
     // Without an answer there is no member list. The evidence then has only the endpoints that were asked.
     members.filter(({ id, clientUrls }) => id === undefined && sharesUrl(clientUrls, etcd.clientUrls)),
     members.filter(({ name }) => name !== '' && name === etcd.name),
+    host?.isSource === true && etcd.peerUrls.length === 0
+      ? members.filter(({ clientUrls }) => sharesUrl(clientUrls, etcd.clientUrls))
+      : [],
     host?.isSource === true ? members.filter((member) => members.length === 1 && mayBeOwn(member)) : [],
   ];
   return candidates.find(({ length }) => length === 1)?.[0];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { chmod, mkdtemp, rm } from 'node:fs/promises';
+import { chmod, cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
@@ -135,7 +135,8 @@ test('this host’s member dies while the inspector runs: it continues with anot
   const etcd = await startEtcd({ version: '3.4', members: 3, tls: tls() });
   t.after(etcd.stop);
   await etcd.etcdctl('put', '/first', 'x');
-  const { env } = await master(t, etcd);
+  const { host, env } = await master(t, etcd);
+  await cp(path.join(etcd.directory, 'm1'), path.join(host.root, 'var/lib/etcd'), { recursive: true });
   const terminal = openTerminal([], { env, columns: 120, rows: 40 });
   t.after(() => terminal.kill());
   await terminal.see('/first');
