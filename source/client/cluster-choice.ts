@@ -34,6 +34,7 @@ interface Answer {
 
 interface SurveyedCluster extends AnsweringCluster {
   readonly revision: number;
+  readonly hasLeader: boolean;
 }
 
 type KnownMembers = Awaited<ReturnType<NonNullable<ConnectOptions['readKnownMembers']>>>;
@@ -438,6 +439,7 @@ export class ClusterChoice {
     answers,
     members,
     revision,
+    hasLeader,
   }: SurveyedCluster): ReturnType<KnownMembers['recognize']> {
     const endpoints = answers.map(({ endpoint }) => endpoint);
     if (
@@ -452,6 +454,7 @@ export class ClusterChoice {
       endpoint: endpoints[0] ?? '',
       clusterId,
       revision,
+      hasLeader,
       peerUrls,
     });
     // Certificates vouch for the members that this host's files name.
@@ -469,12 +472,15 @@ export class ClusterChoice {
         return {
           clusterId,
           revision: Math.max(...own.map(({ identity }) => identity.revision)),
+          hasLeader: own.some(({ identity }) => identity.isServing),
           members: first === undefined ? [] : await this.#parts.listMembers(first.at),
           answers: own.map(({ at, identity }) => ({ endpoint: at.endpoint, memberId: identity.memberId })),
         };
       }),
     );
-    const unrelated = clusters.filter((cluster) => this.#recognize(cluster) === 'unrelated');
+    const unrelated = clusters.filter((cluster) =>
+      ['unrelated', 'superseded'].includes(this.#recognize(cluster)),
+    );
     for (const { clusterId } of unrelated) {
       this.#unrelated.add(clusterId);
     }

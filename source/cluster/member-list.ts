@@ -50,7 +50,9 @@ async function listDirectly(look: Look, reason: UnansweredReason): Promise<Answe
         known === undefined || look.client.endpoints.includes(endpoint)
           ? 'own'
           : await recognize(look, known, endpoint, answer.value);
-      return recognition === 'unrelated' ? [] : [listingOf(answer.value, recognition === 'breakaway')];
+      return recognition === 'unrelated' || recognition === 'superseded'
+        ? []
+        : [listingOf(answer.value, recognition === 'breakaway')];
     },
   );
   const lists = (await Promise.all(asking)).flat();
@@ -70,7 +72,11 @@ async function recognize(
   // The header of a member list has no revision.
   const status = await askStatus(look.client, endpoint, look.nowMs, look.signal);
   const peerUrls = members.flatMap(({ peerURLs }) => peerURLs);
-  return status.known ? known.recognize({ ...status.value, endpoint, peerUrls }) : 'unrelated';
+  if (!status.known) {
+    return 'unrelated';
+  }
+  const hasLeader = status.value.leader !== undefined && !status.value.isLearner;
+  return known.recognize({ ...status.value, endpoint, peerUrls, hasLeader });
 }
 
 function toListedMember(member: etcd.Member): Listed {

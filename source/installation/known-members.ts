@@ -45,9 +45,13 @@ export interface RespondingCluster {
   readonly endpoint: string;
   readonly clusterId: bigint;
   readonly revision: number;
+  readonly hasLeader: boolean;
   /** The peer URLs in its member list. */
   readonly peerUrls: readonly string[];
 }
 
-/** `breakaway`: a few of the known members run a new cluster that lacks the data of the old one. */
-export type Recognition = 'own' | 'breakaway' | 'unrelated';
+/**
+ * `breakaway`: a few of the known members run a new cluster that lacks the data of the old one. `superseded`: members
+ * without a leader still run the cluster that this host has left, as after a rescue.
+ */
+export type Recognition = 'own' | 'breakaway' | 'superseded' | 'unrelated';

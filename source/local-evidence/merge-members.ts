@@ -145,7 +145,7 @@ function addClientUrls(
 
 /** A guessed URL may lead to another etcd on a member's host, such as one for Kubernetes' events. */
 function recognizeCluster(
-  { endpoint, clusterId, revision, peerUrls }: RespondingCluster,
+  { endpoint, clusterId, revision, hasLeader, peerUrls }: RespondingCluster,
   members: readonly KnownMember[],
   all: readonly KnownMember[],
   sources: MemberSources,
@@ -160,6 +160,11 @@ function recognizeCluster(
     listApiServerMembers(sources).some(({ clientUrls }) => sharesUrl(clientUrls, [endpoint]));
   if (!isRelated) {
     return 'unrelated';
+  }
+  // A member that has lost its data may have begun a cluster by accident. Nobody has accepted that one.
+  const isChosen = stored?.members.length === 0 || stored?.clusterId === remembered?.clusterId;
+  if (!hasLeader && isChosen && (stored?.clusterId ?? clusterId) !== clusterId) {
+    return 'superseded';
   }
   const knownRevision = stored?.revision ?? remembered?.revision;
   const listsMajority = 2 * members.filter(isListed).length > members.length;

@@ -133,6 +133,7 @@ const areMembersKnown = ({ knownFrom, members }: ClusterEvidence): boolean =>
 
 function describeUnknownMembers(evidence: ClusterEvidence): Pick<RecoveryGuide, 'title' | 'first'> {
   const installation = findHostEtcd(evidence)?.installation;
+  const unreadable = evidence.host?.stored && describeMissingAnswer(evidence.host.stored);
   const backup =
     installation !== undefined && isManagedByDistribution(installation)
       ? `restore a backup as the manual of ${installation.kind} says`
@@ -140,6 +141,7 @@ function describeUnknownMembers(evidence: ClusterEvidence): Pick<RecoveryGuide, 
   return {
     title: 'no member answers, and this host has no data that names the members',
     first: [
+      ...(unreadable === undefined ? [] : [`On this host, ${unreadable}`]),
       'Other members may have a quorum. Run etcdscope triage as root on each other host of the cluster, or name them with --endpoints.',
       `Only if no host has data, ${backup}`,
     ],

@@ -7,15 +7,10 @@ import { safeText } from '../presentation/safe-text.js';
 import { findVoters, formatList, memberLabel } from '../triage/answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../triage/evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../triage/host.js';
+import { findDownMember, listStartCommands } from '../triage/host-member.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../triage/typed-command.js';
 import { findQuotaFlag, guessClientUrls } from './new-member.js';
-import {
-  commandElsewhere,
-  describeRejoining,
-  isStartedByKubelet,
-  runWhileStopped,
-  startLines,
-} from './recovery-steps.js';
+import { commandElsewhere, describeRejoining, runWhileStopped } from './recovery-steps.js';
 
 /** One way to bring the cluster back. */
 export interface RecoveryWay {
@@ -47,11 +42,15 @@ export function describeWays(
       text: `On the host of ${memberLabel(member)}, if it still exists: see whether it can be started. If a quorum works then, stop here`,
       lines: [commandElsewhere('triage')],
     }));
-  const isOwnDown = own?.status.known === false && own.status.why.reason === 'unreachable';
+  const down = findDownMember(evidence);
+  const starting =
+    down === undefined || down.isRunning
+      ? []
+      : listStartCommands(down).map((each) => commandText(each, flags));
   const start =
-    isOwnDown && mayHaveData(evidence) && !isStartedByKubelet(etcd)
-      ? [{ text: `Here: start ${memberLabel(own)} on its data`, lines: startLines(etcd) }]
-      : [];
+    starting.length === 0
+      ? []
+      : [{ text: 'Here: start the member of this host on its data', lines: starting }];
   if (survivor === undefined || evidence.members.length === 1) {
     return [
       { title: 'Start what is left', steps: [...start, ...checks, describeLastResort(evidence, flags)] },

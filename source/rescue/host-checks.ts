@@ -58,5 +58,4 @@ async function checkRoom(directory: string, bytes: number): Promise<PlanCheck> {
 }
 
 /** True when each start of this member throws all others out of its cluster. */
-export const forcesNewCluster = ({ etcd }: LocalMember): boolean =>
-  /^(?:true|t|1)$/iu.test(etcd?.settings?.get('force-new-cluster') ?? '');
+export const forcesNewCluster = ({ etcd }: LocalMember): boolean => etcd?.forceNewClusterIn !== undefined;

@@ -10,7 +10,7 @@ import { readStoredCluster } from '../local-evidence/stored-cluster.js';
 import { safeText } from '../presentation/safe-text.js';
 import { RescueError } from './errors.js';
 import { findOwnership, type Ownership } from './ownership.js';
-import type { DataDirectories } from './swap.js';
+import { type DataDirectories, isSwapInterrupted } from './swap.js';
 
 /** Settings that the operator gives in place of those in this host's files. */
 export interface MemberOptions {
@@ -60,6 +60,11 @@ export async function findConfiguredMember(
   }
   const wal = etcd.walDirectory === undefined ? undefined : await locate(etcd.walDirectory);
   return { etcd, directories: { data, wal: wal === join(data, 'member', 'wal') ? undefined : wal } };
+}
+
+export async function isHostSwapInterrupted(host: HostFiles, etcd: HostEtcd): Promise<boolean> {
+  const configured = await findConfiguredMember(host, etcd, undefined);
+  return configured !== undefined && isSwapInterrupted(configured.directories);
 }
 
 /** @throws RescueError if the member is not known, or its directories cannot be swapped */

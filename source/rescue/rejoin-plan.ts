@@ -163,9 +163,12 @@ function checkCluster(
       ];
 }
 
-/** A cluster that was begun by accident is healthy, too. It must not take the place of the only real data. */
+/**
+ * A cluster that was begun by accident is healthy, too, and with the same flags it even has the same id. It must not take
+ * the place of the only real data.
+ */
 function checkData(facts: RejoinFacts): readonly PlanCheck[] {
-  const { ownData, clusterData, acceptsLoss, situation, evidence } = facts;
+  const { ownData, clusterData, acceptsLoss, situation } = facts;
   const forced = forcesNewCluster(situation.member)
     ? [
         failCheck(
@@ -179,8 +182,7 @@ function checkData(facts: RejoinFacts): readonly PlanCheck[] {
       cautionCheck('the data directory is empty: if only its disk is not mounted, mount that instead'),
     ];
   }
-  // The log of a cluster has all that its former members had.
-  if (ownData === undefined || situation.member.stored?.clusterId === evidence.clusterId) {
+  if (ownData === undefined) {
     return forced;
   }
   const hasMore =

@@ -45,7 +45,7 @@ export function findObstacle(situation: Situation, source: RescueSource): Obstac
   }
   const led = [own, ...others].filter(({ hasLeader }) => hasLeader);
   if (led.length > 0) {
-    return { text: describeWorking(led, source), command: 'triage' };
+    return { text: describeWorking(led, source, member.stored?.revision ?? 0), command: 'triage' };
   }
   const [first] = running;
   if (source.isSnapshot && first !== undefined) {
@@ -61,9 +61,16 @@ export function findObstacle(situation: Situation, source: RescueSource): Obstac
 const atRevision = ({ revision }: ProbedMember): string =>
   revision === undefined ? '' : ` at revision ${formatNumber(revision)}`;
 
-function describeWorking(led: readonly ProbedMember[], { isSnapshot }: RescueSource): string {
+function describeWorking(
+  led: readonly ProbedMember[],
+  { isSnapshot }: RescueSource,
+  ownRevision: number,
+): string {
   const newest = led.toSorted((one, other) => (other.revision ?? 0) - (one.revision ?? 0))[0];
   const works = `the cluster works: ${namesOf(led)} ${led.length === 1 ? 'has' : 'have'} a leader${newest === undefined ? '' : atRevision(newest)}`;
+  if (!isSnapshot && (newest?.revision ?? 0) < ownRevision) {
+    return `${works}, but this member has revision ${formatNumber(ownRevision)}. If they have lost their data and begun again, stop etcd there first`;
+  }
   return isSnapshot
     ? `${works}. To go back to the snapshot on purpose, stop etcd on all hosts first`
     : `${works}, so nothing has to be rescued`;

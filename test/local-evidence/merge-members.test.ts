@@ -75,7 +75,7 @@ test('a cluster that the first release remembered names the other members', asyn
 
 test('a cluster is recognized by its id or its members, and a minority without the data is a breakaway', () => {
   const recognize = (clusterId: bigint, peerUrls: readonly string[], revision: number) =>
-    merge({ stored }).recognize({ endpoint: client(2), clusterId, peerUrls, revision });
+    merge({ stored }).recognize({ endpoint: client(2), clusterId, peerUrls, revision, hasLeader: true });
   assert.equal(recognize(7n, [2, 8, 9].map(peer), 6_000), 'own');
   assert.equal(recognize(8n, [peer(2)], 4_990), 'own');
   assert.equal(recognize(8n, [2, 3].map(peer), 1), 'own');
@@ -83,4 +83,13 @@ test('a cluster is recognized by its id or its members, and a minority without t
   // A member that starts empty and alone with its first flags computes the same cluster id.
   assert.equal(recognize(7n, [peer(2)], 1), 'breakaway');
   assert.equal(recognize(8n, ['https://192.0.2.2:2382'], 6_000), 'unrelated');
+});
+
+test('a member that has just rejoined does not take the leaderless rest of its old cluster for its own', () => {
+  const old = { endpoint: client(3), clusterId: 6n, peerUrls: [1, 2, 3].map(peer), revision: 4_000 };
+  const recognize = (members: typeof stored.members, hasLeader: boolean) =>
+    merge({ stored: { ...stored, members } }).recognize({ ...old, hasLeader });
+  assert.equal(recognize([], false), 'superseded');
+  assert.equal(recognize([], true), 'own');
+  assert.equal(recognize(stored.members.slice(0, 1), false), 'own', 'its own cluster may be an accident');
 });

@@ -7,6 +7,8 @@ import type { Resolved } from '../../connect/resolve-connection.js';
 import type { HostEtcd } from '../../installation/installation.js';
 import type { KnownMembers } from '../../installation/known-members.js';
 import { readDiskFree } from '../../local-evidence/data-disk.js';
+import { waitAtMost } from '../../local-evidence/wait-at-most.js';
+import type { Answer } from '../../triage/evidence.js';
 import type { CommandIo } from './command.js';
 import { acceptsConnections } from './reachability.js';
 
@@ -23,7 +25,9 @@ export function addHostKnowledge(
       ...(await readHost()),
       readDiskFree: (directory) => readDiskFree(openHost(io), directory),
       examine: async (etcd) => ({
-        stored: await (await loadHostKnowledge()).readHostData(openHost(io), etcd),
+        stored:
+          (await findInterruptedSwap(io, etcd)) ??
+          (await (await loadHostKnowledge()).readHostData(openHost(io), etcd)),
         isListening: etcd.clientUrls[0] !== undefined && (await acceptsConnections(etcd.clientUrls[0])),
       }),
     }),
@@ -34,6 +38,15 @@ export const openHost = ({ env }: HostIo) => machineHostFiles(env['ETCDSCOPE_ROO
 
 /** The readers of etcd's files are loaded only when this host's member does not serve. */
 const loadHostKnowledge = () => import('../../local-evidence/known-members.js');
+
+/** The files are then a mix of the old data and the new, and must not be taken for either. */
+async function findInterruptedSwap(io: HostIo, etcd: HostEtcd): Promise<Answer<never> | undefined> {
+  const { isHostSwapInterrupted } = await import('../../rescue/local-member.js');
+  const message = `a swap of ${etcd.dataDirectory} was interrupted: finish it with the same command, etcdscope rescue or rejoin`;
+  return (await waitAtMost(isHostSwapInterrupted(openHost(io), etcd), false))
+    ? { known: false, why: { reason: 'failed', message } }
+    : undefined;
+}
 
 const knownMembersAgeMaxMs = 60_000;
 
