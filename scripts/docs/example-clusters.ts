@@ -47,6 +47,9 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
     ),
   ],
   'host-configuration': [
+    clusterOf([memberOf(1)], {
+      host: { ...hostOf(), formerMembers: [{ name: 'm2', clusterId: clusterId - 1n, voters: 1 }] },
+    }),
     clusterOf(membersOf(3), { host: hostOf({ forceNewClusterIn: ['/etc/default/etcd'] }) }),
     clusterOf([memberOf(1, { peerUrls: ['http://localhost:2380'] })], { host: hostOf() }),
   ],

@@ -20,7 +20,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'host-configuration': {
     title: 'Settings of this host',
     about:
-      'From the files that start etcd on this host: manifest, unit, drop-ins, environment files, `--config-file`, `etcd-arg` of k3s and RKE2. A variable that was set with `systemctl set-environment` is in no file: see `systemctl show-environment`. While `force-new-cluster` is set, no finding prints a command that starts etcd.',
+      'From the files that start etcd on this host: manifest, unit, drop-ins, environment files, `--config-file`, `etcd-arg` of k3s and RKE2. A variable that was set with `systemctl set-environment` is in no file: see `systemctl show-environment`. While `force-new-cluster` is set, no finding prints a command that starts etcd. Members of `--initial-cluster` that the member list lacks are asked on their peer port, for at most a second.',
   },
   quorum: {
     title: 'Quorum',

@@ -13,6 +13,8 @@ export interface RestoredMember {
 
 export interface RestoreTarget {
   readonly member: RestoredMember;
+  /** Without it, the id follows from the members, as in etcd. */
+  readonly clusterId?: bigint;
   readonly bumpRevision: number;
   readonly dataDirectory: string;
   readonly walDirectory: string | undefined;
@@ -43,7 +45,8 @@ export async function restoreSnapshot(
     import('../../node-core/ports/real-disk.js'),
   ]);
   const { name, peerUrls, clusterToken } = target.member;
-  const cluster = foundingCluster(peerUrls, clusterToken);
+  const founded = foundingCluster(peerUrls, clusterToken);
+  const cluster = { ...founded, id: target.clusterId ?? founded.id };
   const memberId = cluster.members.find((member) => member.name === name)?.id ?? 0n;
   const restored = await restoreDataDirectory({
     ...target,

@@ -224,7 +224,7 @@ function isSecure(url: string): boolean {
   return /^https:/i.test(url);
 }
 
-function buildNotAskedAnswer({ name, clientUrls: [url] }: Listed, isMisleading: boolean): Answer<never> {
+function buildNotAskedAnswer({ id, name, clientUrls: [url] }: Listed, isMisleading: boolean): Answer<never> {
   if (isMisleading) {
     return buildNoAnswer('not-asked', `it only advertises ${url}, which does not lead to its host`);
   }
@@ -233,6 +233,9 @@ function buildNotAskedAnswer({ name, clientUrls: [url] }: Listed, isMisleading: 
       'not-asked',
       `it advertises ${url}, which is not asked because this connection uses TLS`,
     );
+  }
+  if (id === undefined) {
+    return buildNoAnswer('not-asked', 'its client URL is not known on this host: name it with --endpoints');
   }
   return name === ''
     ? buildNoAnswer('not-started', 'it has no name and no client URL')

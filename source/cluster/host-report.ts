@@ -1,7 +1,7 @@
 import { totalmem } from 'node:os';
 import type { HostEtcd } from '../installation/installation.js';
 import type { CertificateFilesEvidence, ClusterEvidence, HostEvidence } from '../triage/evidence.js';
-import { addHostQuota, findMemberOnHost } from '../triage/host.js';
+import { addHostQuota, findMemberOnHost, plainUrl } from '../triage/host.js';
 import { addOwnFailure } from './peer-contact.js';
 
 /** The etcd and the certificates that this host's files describe. */
@@ -11,6 +11,11 @@ export interface HostReport {
   readonly etcd: HostEtcd | undefined;
   /** Reads the member's data directory, and checks its port. Never rejects. */
   readonly examine?: (etcd: HostEtcd) => Promise<Pick<HostEvidence, 'stored' | 'isListening'>>;
+  /** Asks the configured members that are not at these peer URLs. Never rejects. */
+  readonly findFormerMembers?: (
+    etcd: HostEtcd,
+    listedUrls: readonly string[],
+  ) => Promise<HostEvidence['formerMembers']>;
   /** Reads the free bytes on the file system of a directory. Never rejects. */
   readonly readDiskFree?: (directory: string) => Promise<number | undefined>;
 }
@@ -36,7 +41,10 @@ export async function addHostReport(
   // The operator is probably at work on a member that does not serve, and moves its manifest or its data.
   const isTroubled = before?.etcd !== undefined && needsData({ ...evidence, host: before });
   const isDiskLow = (before?.diskFreeBytes ?? lowDiskBytes) < lowDiskBytes;
-  const maxMs = isTroubled || isDiskLow || before?.stored !== undefined ? troubledAgeMaxMs : ageMaxMs;
+  const maxMs =
+    isTroubled || isDiskLow || before?.stored !== undefined || (before?.formerMembers ?? []).length > 0
+      ? troubledAgeMaxMs
+      : ageMaxMs;
   const isCurrent =
     before !== undefined &&
     isTroubled === (before.stored !== undefined) &&
@@ -45,22 +53,32 @@ export async function addHostReport(
     return complete({ ...evidence, host: before, certificateFiles: previous?.certificateFiles });
   }
   try {
-    const { certificateFiles, etcd, examine, readDiskFree } = await read();
+    const { certificateFiles, etcd, examine, readDiskFree, findFormerMembers } = await read();
     const readAtMs = evidence.lookedAtMs;
     const host = { etcd, isSource: certificateFiles !== undefined, memoryBytes: totalmem(), readAtMs };
     const examined =
       etcd !== undefined && needsData({ ...evidence, host }) ? await examine?.(etcd) : undefined;
     const diskFreeBytes =
       etcd?.dataDirectory === undefined ? undefined : await readDiskFree?.(etcd.dataDirectory);
+    const listedUrls = evidence.members.flatMap(({ peerUrls }) => peerUrls);
+    const mayHaveFormer = etcd !== undefined && examined === undefined && namesOtherMembers(etcd, listedUrls);
+    const formerMembers = mayHaveFormer ? await findFormerMembers?.(etcd, listedUrls) : undefined;
     return complete({
       ...evidence,
-      host: { ...host, ...examined, diskFreeBytes },
+      host: { ...host, ...examined, diskFreeBytes, formerMembers },
       certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
     });
   } catch {
     // The search for this host's files has already reported the ones that cannot be read.
     return evidence;
   }
+}
+
+/** True when this host's member is listed, and its `--initial-cluster` has a peer URL that is not. */
+function namesOtherMembers({ peerUrls, settings }: HostEtcd, listedUrls: readonly string[]): boolean {
+  const isListed = (url: string): boolean => listedUrls.map(plainUrl).includes(plainUrl(url));
+  const configured = settings?.get('initial-cluster')?.match(/https?:[^,\s]+/gu) ?? [];
+  return peerUrls.some(isListed) && !configured.every(isListed);
 }
 
 const complete = (evidence: ClusterEvidence): ClusterEvidence => addOwnFailure(addHostQuota(evidence));

@@ -46,7 +46,7 @@ export function mergeMembers(sources: MemberSources): KnownMembers {
   };
 }
 
-const sharesUrl = (urls: readonly string[], others: readonly string[]): boolean =>
+export const sharesUrl = (urls: readonly string[], others: readonly string[]): boolean =>
   urls.some((url) => others.map(plainUrl).includes(plainUrl(url)));
 
 const createMember = (fields: Partial<KnownMember>): KnownMember => ({
@@ -59,7 +59,12 @@ const createMember = (fields: Partial<KnownMember>): KnownMember => ({
 });
 
 /** Lists this host's member and those of `--initial-cluster`, where a name is repeated for each of its URLs. */
-function listConfigured({ name = '', peerUrls, clientUrls, settings }: HostEtcd): readonly KnownMember[] {
+export function listConfigured({
+  name = '',
+  peerUrls,
+  clientUrls,
+  settings,
+}: HostEtcd): readonly KnownMember[] {
   const urlsByName = new Map<string, readonly string[]>();
   for (const pair of (settings?.get('initial-cluster') ?? '').split(',')) {
     const [, member, url] = /^\s*([^=]+)=(\S+)\s*$/u.exec(pair) ?? [];

@@ -9,7 +9,7 @@ import { formatProgress } from '../presentation/quantities.js';
 import { startFileServer } from './file-server.js';
 
 /** Reading or hashing a whole database takes minutes on a slow disk. */
-const commandTimeoutMs = 30 * 60_000;
+export const wholeReadTimeoutMs = 30 * 60_000;
 
 export async function connectToSocket(socketPath: string): Promise<EtcdClient> {
   const { createEtcdClient } = await import('../client/client.js');
@@ -54,7 +54,7 @@ export interface Digest {
 export const isSameDigest = (one: Digest, other: Digest): boolean =>
   one.revision === other.revision && one.keys === other.keys && one.hash === other.hash;
 
-const everyKey = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+export const everyKey = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 
 /** @param revision 0 for the newest */
 export async function countKeys(
@@ -62,13 +62,13 @@ export async function countKeys(
   revision: number,
   signal: AbortSignal,
 ): Promise<Omit<Digest, 'hash'>> {
-  const options = { signal, timeoutMs: commandTimeoutMs };
+  const options = { signal, timeoutMs: wholeReadTimeoutMs };
   const { count, header } = await kv.range({ ...everyKey, revision, countOnly: true }, options);
   return { revision: header?.revision ?? 0, keys: count };
 }
 
 export async function readDigest(client: EtcdClient, revision: number, signal: AbortSignal): Promise<Digest> {
-  const options = { signal, timeoutMs: commandTimeoutMs };
+  const options = { signal, timeoutMs: wholeReadTimeoutMs };
   const counted = await countKeys(client, revision, signal);
   // etcd before 3.6 refuses the revision of the last compaction, unless it is asked for the newest one.
   const newest = await client.maintenance.hashKv(0, options);

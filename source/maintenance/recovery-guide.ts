@@ -8,11 +8,13 @@ import {
   findAnsweringMembers,
   findVoters,
   formatList,
+  isUnstarted,
   mayBeWell,
   memberLabel,
 } from '../triage/answering-members.js';
 import type { ClusterEvidence } from '../triage/evidence.js';
-import { commandsOf, findHostEtcd } from '../triage/host.js';
+import { commandsOf, findHostEtcd, findMemberOnHost } from '../triage/host.js';
+import { accidentAdvice, mayBeAccident } from '../triage/host-member.js';
 import { isQuorumLost, measureMargin } from '../triage/rules/quorum.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../triage/typed-command.js';
 import { formatSteps } from './recovery-steps.js';
@@ -42,8 +44,11 @@ export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags)
   const rejoin = without === undefined ? [] : [describeWayToRejoin(without, flags)];
   if (evidence.quorumRead.known) {
     const title = `nothing has to be recovered: a quorum works together (${answers})`;
-    const triage = `To bring back a member that is down: ${commandText(etcdscopeCommand('triage'), flags)}`;
-    const first = rejoin.length === 0 && margin.answer < margin.voters ? [triage] : [];
+    const needsTriage =
+      rejoin.length === 0 &&
+      (margin.answer < margin.voters || (evidence.host?.formerMembers ?? []).length > 0);
+    const triage = `Not every member is part of it: ${commandText(etcdscopeCommand('triage'), flags)}`;
+    const first = [...(mayBeAccident(evidence) ? [accidentAdvice] : []), ...(needsTriage ? [triage] : [])];
     return { ...common, quorum: 'held', title, first, ways: rejoin };
   }
   const doubt = findDoubt(evidence, best, answers);
@@ -162,12 +167,17 @@ function findNewestMember(evidence: ClusterEvidence): AnsweringMember | undefine
   )[0];
 }
 
-function describeMembers({ members }: ClusterEvidence, best: AnsweringMember | undefined): readonly string[] {
-  return members.map((member) => {
+function describeMembers(evidence: ClusterEvidence, best: AnsweringMember | undefined): readonly string[] {
+  const stored = evidence.host?.stored?.known === true ? evidence.host.stored.value?.revision : undefined;
+  return evidence.members.map((member) => {
     const { status } = member;
     const name = `${memberLabel(member)}${member.isLearner ? ', a learner' : ''}`;
     if (!status.known) {
-      return `${name}: ${describeMissingAnswer(status)}`;
+      const isOwn = stored !== undefined && member === findMemberOnHost(evidence);
+      const reason = isUnstarted(member)
+        ? 'it was added, and has never started'
+        : describeMissingAnswer(status);
+      return `${name}: ${reason}${isOwn ? ` Its database here has revision ${formatNumber(stored)}.` : ''}`;
     }
     const { revision, raftIndex, term } = status.value;
     const data = `revision ${formatNumber(revision)}, raft index ${formatNumber(raftIndex)}, term ${formatNumber(term)}`;
@@ -176,15 +186,18 @@ function describeMembers({ members }: ClusterEvidence, best: AnsweringMember | u
 }
 
 function describeFirstSteps(evidence: ClusterEvidence): readonly string[] {
-  const silent = findVoters(evidence).filter(({ status }) => !status.known);
+  const silent = findVoters(evidence).filter((member) => !member.status.known && !isUnstarted(member));
   const names = formatList(silent.map(memberLabel));
-  const start = `If ${names} can be started on the old data, do that: nothing is lost then. To see why one is down: ${commandsOf(evidence).log}`;
+  const start =
+    silent.length === 0
+      ? 'If the member that was added can be started, with --initial-cluster-state=existing, do that: nothing is lost then.'
+      : `If ${names} can be started on the old data, do that: nothing is lost then. To see why one is down: ${commandsOf(evidence).log}`;
   return evidence.members.length === 1
     ? [start]
     : [
         'Perhaps it is this host that is cut off. Run etcdscope triage on the other hosts before you make a new cluster.',
         start,
-        'A new cluster is for members whose hosts or disks are lost permanently. Writes of the last moment before the failure may be missing.',
+        'A new cluster is for members whose hosts or disks are lost permanently. Make it on the host with the highest revision. Writes of the last moment before the failure may be missing.',
       ];
 }
 

@@ -1,5 +1,6 @@
 /** Builds the data directory of a rescue, and proves it. */
 
+import { randomInt, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { makeDirectory } from '../../node-core/ports/make-directory.js';
 import { type Restored, restoreSnapshot, type Task } from '../archive/restore-snapshot.js';
@@ -8,6 +9,7 @@ import { openUnpacked } from '../archive/unpack.js';
 import { countKeys, type Digest, isSameDigest, readDigest, withServedData } from '../local/served-data.js';
 import { tryRestore } from '../local/trial-restore.js';
 import { byteSize, formatProgress } from '../presentation/quantities.js';
+import { createRescuedClusterId } from '../triage/rescued-cluster.js';
 import { RescueError } from './errors.js';
 import type { LocalMember } from './local-member.js';
 import { describeData, wholeLogOf } from './source-data.js';
@@ -18,7 +20,6 @@ export interface RescuedData {
   /** Undefined for the member's own data. */
   readonly snapshot: string | undefined;
   readonly skipsHashCheck: boolean;
-  readonly clusterToken: string;
   readonly bumpRevision: number;
   /** The `etcd` to prove the data with. Undefined: the bundled server. */
   readonly etcd: string | undefined;
@@ -34,14 +35,19 @@ export async function buildRescuedData(
   staged: DataDirectories,
   task: Task,
 ): Promise<Restored & { readonly server: string }> {
-  const { member, skipsHashCheck, clusterToken, bumpRevision, etcd } = rescued;
+  const { member, skipsHashCheck, bumpRevision, etcd } = rescued;
   const { path, expected } = await readSource(rescued, task);
   const file = await openUnpacked(path, task.signal, (share) =>
     task.onProgress(`unpacking, ${formatProgress(share)}`),
   );
   try {
     const target = {
-      member: { name: member.name, peerUrls: new Map([[member.name, member.peerUrls]]), clusterToken },
+      member: {
+        name: member.name,
+        peerUrls: new Map([[member.name, member.peerUrls]]),
+        clusterToken: randomUUID(),
+      },
+      clusterId: chooseClusterId(expected.revision, member.stored?.clusterId),
       bumpRevision,
       dataDirectory: staged.data,
       walDirectory: staged.wal,
@@ -59,6 +65,12 @@ export async function buildRescuedData(
   } finally {
     await file.close();
   }
+}
+
+/** The old cluster may come from a rescue at the same revision. */
+function chooseClusterId(revision: number, oldId: bigint | undefined): bigint {
+  const id = createRescuedClusterId(revision, randomInt(256));
+  return id === oldId ? chooseClusterId(revision, oldId) : id;
 }
 
 const describeDigest = (digest: Digest): string => `${describeData(digest)} with HashKV ${digest.hash}`;

@@ -31,7 +31,7 @@ import {
   type RescuePorts,
   type Situation,
 } from './situation.js';
-import { readDataFacts, wholeLogOf } from './source-data.js';
+import { type DataFacts, readDataFacts, wholeLogOf } from './source-data.js';
 import { type DataDirectories, isSwapInterrupted } from './swap.js';
 
 export interface RejoinRequest extends MemberOptions {
@@ -81,14 +81,16 @@ export async function prepareRejoin(
     return planInterruptedSwap('rejoin', member, undefined);
   }
   const fingerprint = fingerprintData(member.directories);
-  const ownData = await readOwnData(situation, ports);
+  const { ownData, damage, sample = [] } = await readOwnData(situation, ports);
   const evidence = await collectEvidence(client, undefined, nowMs, signal);
   // A user without the right to read all keys may still change members.
   const counted = await countKeys(client, 0, signal).catch(() => undefined);
   signal.throwIfAborted();
   const facts: RejoinFacts = {
     ...request,
-    ...ownData,
+    ownData,
+    damage,
+    sharesKeys: await sharesAnyKey(client, sample, signal).catch(() => undefined),
     situation,
     evidence,
     clusterData: counted ?? { revision: newestRevision(evidence) },
@@ -102,21 +104,34 @@ export async function prepareRejoin(
 async function readOwnData(
   { member, own, isInUse }: Situation,
   ports: RescuePorts,
-): Promise<Pick<RejoinFacts, 'ownData' | 'damage'>> {
+): Promise<Pick<RejoinFacts, 'ownData' | 'damage'> & Partial<Pick<DataFacts, 'sample'>>> {
   const { directories, stored, damage } = member;
   // A learner that has not started yet has a log, but no members and no database.
   if (isInUse || stored === undefined || stored.members.length === 0) {
     return { ownData: own.revision === undefined ? undefined : { revision: own.revision }, damage };
   }
   try {
-    return {
-      ownData: await readDataFacts(directories.data, wholeLogOf(directories), ports),
-      damage: undefined,
-    };
+    const data = await readDataFacts(directories.data, wholeLogOf(directories), ports);
+    return { ownData: data, damage: undefined, sample: data.sample };
   } catch (error) {
     ports.signal.throwIfAborted();
     return { ownData: undefined, damage: safeText(errorMessage(error)) };
   }
+}
+
+/** True if the cluster has one of these keys from the same write. Undefined without any key. */
+async function sharesAnyKey(
+  { kv }: EtcdClient,
+  sample: DataFacts['sample'],
+  signal: AbortSignal,
+): Promise<boolean | undefined> {
+  for (const { key, modRevision, value } of sample) {
+    const [found] = (await kv.range({ key }, { signal })).kvs;
+    if (found?.modRevision === modRevision && Buffer.compare(found.value, value) === 0) {
+      return true;
+    }
+  }
+  return sample.length === 0 ? undefined : false;
 }
 
 function createRejoinStep(

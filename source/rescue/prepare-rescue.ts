@@ -1,6 +1,5 @@
 /** Reads what the plan of a rescue needs, and gives the plan its step. */
 
-import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { shellWord } from '../../node-core/ports/shell-word.js';
 import type { Task } from '../archive/restore-snapshot.js';
@@ -18,12 +17,13 @@ import { RescueError } from './errors.js';
 import { checkDisk } from './host-checks.js';
 import { planInterruptedSwap } from './interrupted-plan.js';
 import type { LocalMember, MemberOptions } from './local-member.js';
-import { isRunning, joinMembers, sharesUrl } from './probe-members.js';
+import { isRunning } from './probe-members.js';
 import { rememberCluster } from './remember-cluster.js';
 import { createDataStep, nameKeptDirectory } from './replace-data.js';
 import { findObstacle } from './rescue-checks.js';
 import { describeKept, mayLackWrites, planRescue, type RescueFacts } from './rescue-plan.js';
 import {
+  addSnapshotMembers,
   listKnownMembers,
   locateStoppedMember,
   probeSituation,
@@ -61,11 +61,10 @@ async function collectAndPlan(request: RescueRequest, ports: RescuePorts): Promi
   const { directories } = member;
   const snapshot =
     request.snapshot === undefined ? undefined : await readSnapshot(request.snapshot, request, ports);
-  const isOfSnapshot =
-    snapshot?.facts.members.some(({ peerUrls }) => sharesUrl(peerUrls, member.peerUrls)) === true;
-  const known = joinMembers(
+  const known = addSnapshotMembers(
     await listKnownMembers(member, ports),
-    isOfSnapshot ? (snapshot?.facts.members ?? []) : [],
+    snapshot?.facts.members ?? [],
+    member,
   );
   const situation = await probeSituation(member, known, ports);
   if (await isSwapInterrupted(directories)) {
@@ -148,8 +147,9 @@ async function readOwnData(
     // The reader's own advice is for looking into the data.
     const [damage] = errorMessage(error).split('; ');
     const database = shellWord(join(directories.data, 'member', 'snap', 'db'));
+    const alone = `If only the log is damaged, continue with the database: etcdscope rescue ${database} --skip-hash-check. `;
     throw new RescueError(
-      `${damage}. If only the log is damaged, continue with the database: etcdscope rescue ${database} --skip-hash-check. Otherwise ${backupAdvice}`,
+      `${damage}. ${measureDatabase(directories) === 0 ? '' : alone}Use the data of another member, or ${backupAdvice}`,
     );
   }
 }
@@ -192,7 +192,7 @@ function createRescueStep(
       kept: describeKept(member, keptName),
     },
     build: async (staged, task) => {
-      const rescued = { member, snapshot, skipsHashCheck, clusterToken: randomUUID(), bumpRevision, etcd };
+      const rescued = { member, snapshot, skipsHashCheck, bumpRevision, etcd };
       const built = await buildRescuedData(rescued, staged, task);
       task.onProgress('asking the other members once more');
       const now = await probeSituation(member, known, { ...ports, ...task });

@@ -7,10 +7,16 @@ import type { EtcdClient } from '../client/api.js';
 import { answerTimeoutMs, askStatus } from '../cluster/status.js';
 import { isLoopbackUrl } from '../connect/endpoint.js';
 import type { KnownMember } from '../installation/known-members.js';
+import { sharesUrl } from '../local-evidence/merge-members.js';
+import {
+  type PeerTls,
+  type PortState,
+  probePort,
+  readPeerCluster,
+  readPeerRevision,
+} from '../local-evidence/peer-port.js';
 import { compareNaturally } from '../presentation/natural-order.js';
 import { safeText } from '../presentation/safe-text.js';
-import { plainUrl } from '../triage/host.js';
-import { type PeerTls, type PortState, probePort, readPeerClusterId, readPeerRevision } from './peer-port.js';
 
 export interface ProbedMember {
   /** Safe text. */
@@ -27,9 +33,6 @@ export interface ProbedMember {
 }
 
 export const isRunning = ({ port }: ProbedMember): boolean => port === 'open';
-
-export const sharesUrl = (one: readonly string[], other: readonly string[]): boolean =>
-  one.some((url) => other.map(plainUrl).includes(plainUrl(url)));
 
 /** Loopback client URLs say nothing, because all members may advertise the same. */
 export function isSameMember(one: KnownMember, other: KnownMember): boolean {
@@ -71,42 +74,46 @@ export async function probeMember(
   const isOnThisHost = isLocal || peerUrls.every(isLoopbackUrl);
   // A password must not be sent without TLS if the operator has asked for TLS.
   const needsTls = client.endpoints.some((url) => url.startsWith('https:'));
-  const clientUrls = member.clientUrls.filter(
-    (url) => (isOnThisHost || !isLoopbackUrl(url)) && (!needsTls || url.startsWith('https:')),
-  );
-  const timeoutMs = answerTimeoutMs(client);
+  const canAsk = (url: string): boolean =>
+    (isOnThisHost || !isLoopbackUrl(url)) && (!needsTls || url.startsWith('https:'));
+  const clientUrls = member.clientUrls.filter(canAsk);
+  const options = { tls: ports.peerTls, timeoutMs: answerTimeoutMs(client), signal };
   const urls = [...peerUrls, ...clientUrls];
-  const states = await Promise.all(urls.map((url) => probePort(url, timeoutMs)));
-  const port = (['open', 'closed'] as const).find((state) => states.includes(state)) ?? 'unreachable';
+  const states = await Promise.all(urls.map((url) => probePort(url, options.timeoutMs)));
   const isOpen = (url: string): boolean => states[urls.indexOf(url)] === 'open';
-  const responses = await Promise.all(
-    clientUrls.filter(isOpen).map(async (endpoint) => ({
-      endpoint,
-      status: await askStatus(client, endpoint, ports.nowMs, signal),
-    })),
-  );
+  const port = (['open', 'closed'] as const).find((state) => states.includes(state)) ?? 'unreachable';
+  const silent = { label, member, port, hasLeader: false } as const;
+  const served = await askAny(clientUrls.filter(isOpen), ports);
+  const peerUrl = peerUrls.find(isOpen);
+  const cluster =
+    served === undefined && peerUrl !== undefined ? await readPeerCluster(peerUrl, options) : undefined;
   signal.throwIfAborted();
-  for (const { endpoint, status } of responses) {
-    if (status.known) {
-      const { clusterId, revision, leader, isLearner } = status.value;
-      return {
-        label,
-        member,
-        port,
-        endpoint,
-        clusterId,
-        revision,
-        hasLeader: leader !== undefined && !isLearner,
-      };
-    }
+  if (cluster === undefined || peerUrl === undefined) {
+    return { ...silent, ...served };
   }
-  const peerUrl = peerUrls.find(isOpen)?.replace(/\/$/u, '');
-  const options = { tls: ports.peerTls, timeoutMs, signal };
-  const clusterId = peerUrl === undefined ? undefined : await readPeerClusterId(peerUrl, options);
-  const revision =
-    peerUrl === undefined || clusterId === undefined
-      ? undefined
-      : await readPeerRevision(peerUrl, { ...options, timeoutMs: hashTimeoutMs });
+  // This host may know no client URL of the member, or an old one.
+  const advertised = cluster.members.find((each) => sharesUrl(each.peerUrls, peerUrls))?.clientUrls ?? [];
+  const elsewhere = await askAny(
+    advertised.filter((url) => canAsk(url) && !clientUrls.includes(url)),
+    ports,
+  );
+  if (elsewhere?.clusterId === cluster.clusterId) {
+    return { ...silent, ...elsewhere };
+  }
+  const revision = await readPeerRevision(peerUrl, { ...options, timeoutMs: hashTimeoutMs });
   signal.throwIfAborted();
-  return { label, member, port, clusterId, revision, hasLeader: false };
+  return { ...silent, clusterId: cluster.clusterId, revision };
+}
+
+/** Returns the status at the first of these client URLs that responds. */
+async function askAny(endpoints: readonly string[], { client, nowMs, signal }: ProbePorts) {
+  const responses = endpoints.map(async (endpoint) => {
+    const status = await askStatus(client, endpoint, nowMs, signal);
+    if (!status.known) {
+      return [];
+    }
+    const { clusterId, revision, leader, isLearner } = status.value;
+    return [{ endpoint, clusterId, revision, hasLeader: leader !== undefined && !isLearner }];
+  });
+  return (await Promise.all(responses)).flat().at(0);
 }

@@ -1,6 +1,7 @@
 /** The plan of a rejoin: this host's member begins again, empty, in the cluster that the others run. */
 
 import type { ProcedureStep } from '../installation/distributions/procedure.js';
+import { sharesUrl } from '../local-evidence/merge-members.js';
 import { checkMembership, findSilentVoter } from '../maintenance/membership-checks.js';
 import {
   type DataStep,
@@ -15,10 +16,10 @@ import { formatNumber, hexId } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
 import { findVoters, formatList, isUnstarted, memberLabel } from '../triage/answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../triage/evidence.js';
+import { findRescuedRevision } from '../triage/rescued-cluster.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../triage/typed-command.js';
 import { checkStopped, forcesNewCluster } from './host-checks.js';
 import type { LocalMember } from './local-member.js';
-import { sharesUrl } from './probe-members.js';
 import { describeKept, describeSettings } from './rescue-plan.js';
 import type { Situation } from './situation.js';
 import { describeData } from './source-data.js';
@@ -38,6 +39,8 @@ export interface RejoinFacts {
   readonly ownData: Amount | undefined;
   /** The reason why the member's data cannot be used. Safe text. */
   readonly damage: string | undefined;
+  /** Whether the cluster has any of the member's first keys unchanged. Undefined when that was not checked. */
+  readonly sharesKeys: boolean | undefined;
   readonly acceptsLoss: boolean;
   readonly keptName: string;
   readonly diskChecks: readonly PlanCheck[];
@@ -117,12 +120,17 @@ function describeOwnData(facts: RejoinFacts): string {
   return `has ${ownData === undefined ? 'data' : describeAmount(ownData)} of cluster ${cluster}`;
 }
 
-function isListedWithItsData({ situation, evidence, damage }: RejoinFacts): boolean {
+/** The operator may know better than the ids that a stopped member's data has diverged. */
+function isListedWithItsData(facts: RejoinFacts): boolean {
+  const { situation, evidence, damage, acceptsLoss, ownData, clusterData } = facts;
   const { stored } = situation.member;
-  const listed = findListed(evidence, situation.member);
   const isSame =
     stored?.clusterId === evidence.clusterId && evidence.members.some(({ id }) => id === stored?.memberId);
-  return listed?.status.known === true || (isSame && damage === undefined);
+  const isAhead = !situation.isInUse && (ownData?.revision ?? 0) > clusterData.revision;
+  return (
+    findListed(evidence, situation.member)?.status.known === true ||
+    (isSame && damage === undefined && !isAhead && !acceptsLoss)
+  );
 }
 
 type Change = Extract<PlanStep, { readonly kind: 'remove-member' | 'add-member' }>;
@@ -168,7 +176,7 @@ function checkCluster(
  * the place of the only real data.
  */
 function checkData(facts: RejoinFacts): readonly PlanCheck[] {
-  const { ownData, clusterData, acceptsLoss, situation } = facts;
+  const { ownData, acceptsLoss, situation } = facts;
   const forced = forcesNewCluster(situation.member)
     ? [
         failCheck(
@@ -185,21 +193,34 @@ function checkData(facts: RejoinFacts): readonly PlanCheck[] {
   if (ownData === undefined) {
     return forced;
   }
-  const hasMore =
-    ownData.revision > clusterData.revision ||
-    (ownData.keys ?? 0) > 2 * (clusterData.keys ?? Number.POSITIVE_INFINITY);
-  const more = `this member has ${describeAmount(ownData)}, more than the cluster`;
-  if (!hasMore) {
-    return [...forced, passCheck('the cluster has a revision at least as high as this member')];
+  const loss = describeLoss(facts, ownData);
+  if (loss === undefined) {
+    return [...forced, passCheck('nothing shows writes that only this member has')];
   }
-  return [
-    ...forced,
-    acceptsLoss
-      ? cautionCheck(more)
-      : failCheck(
-          `${more}: if that cluster was begun by accident, stop it and rescue this member; if it is the right one, add --accept-loss`,
-        ),
-  ];
+  const advice =
+    'To keep this data, stop that cluster, then start or rescue this member. To give it up, add --accept-loss';
+  return [...forced, acceptsLoss ? cautionCheck(loss) : failCheck(`${loss}. ${advice}`)];
+}
+
+function describeLoss(
+  { clusterData, evidence, sharesKeys, situation }: RejoinFacts,
+  own: Amount,
+): string | undefined {
+  const isOther = situation.member.stored?.clusterId !== evidence.clusterId;
+  const rescued = isOther ? findRescuedRevision(evidence.clusterId) : undefined;
+  if (rescued !== undefined) {
+    return own.revision > rescued
+      ? `the cluster was rescued from data up to revision ${formatNumber(rescued)}, and this member has later writes, up to ${formatNumber(own.revision)}`
+      : undefined;
+  }
+  const accident = 'so that cluster may have been begun by accident';
+  if (
+    own.revision > clusterData.revision ||
+    (own.keys ?? 0) > 2 * (clusterData.keys ?? Number.POSITIVE_INFINITY)
+  ) {
+    return `this member has ${describeAmount(own)}, more than the cluster, ${accident}`;
+  }
+  return sharesKeys === false ? `the cluster has none of this member's first keys, ${accident}` : undefined;
 }
 
 function describeNext(facts: RejoinFacts, isMember: boolean, failures: number): readonly ProcedureStep[] {

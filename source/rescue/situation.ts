@@ -9,19 +9,13 @@ import { findMember } from '../connect/discovery/discover.js';
 import { machineHostFiles } from '../connect/discovery/host-files.js';
 import { isManagedByDistribution } from '../installation/distributions/procedure.js';
 import type { KnownMember } from '../installation/known-members.js';
+import { sharesUrl } from '../local-evidence/merge-members.js';
+import { readPeerTls } from '../local-evidence/peer-port.js';
 import type { CommandFlags } from '../triage/typed-command.js';
 import { isDatabaseLocked } from './data-in-use.js';
 import { RescueError } from './errors.js';
 import { findLocalMember, type LocalMember, type MemberOptions } from './local-member.js';
-import { readPeerTls } from './peer-port.js';
-import {
-  isRunning,
-  isSameMember,
-  joinMembers,
-  type ProbedMember,
-  probeMember,
-  sharesUrl,
-} from './probe-members.js';
+import { isRunning, isSameMember, joinMembers, type ProbedMember, probeMember } from './probe-members.js';
 
 export interface RescuePorts extends Task {
   readonly client: EtcdClient;
@@ -102,6 +96,14 @@ export async function listKnownMembers(
     members.some((each) => stored.some((known) => isSameMember(each, known)));
   return joinMembers(stored, isRelated ? members : []);
 }
+
+/** Adds the members of a snapshot, if it is of this member's cluster. Without data, nothing else may name them. */
+export const addSnapshotMembers = (
+  known: readonly KnownMember[],
+  listed: readonly KnownMember[],
+  { peerUrls }: LocalMember,
+): readonly KnownMember[] =>
+  listed.some((each) => sharesUrl(each.peerUrls, peerUrls)) ? joinMembers(known, listed) : known;
 
 /** Probes this host's member and all others at the same time. */
 export async function probeSituation(

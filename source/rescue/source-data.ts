@@ -1,10 +1,11 @@
 /** Reads what a data directory or a snapshot holds. */
 
 import type { LogOptions } from '../../node-core/offline/file-contents.js';
+import type { KeyValue } from '../../proto/generated/mvccpb.js';
 import type { Task } from '../archive/restore-snapshot.js';
 import type { KnownMember } from '../installation/known-members.js';
 import { likelyRoots } from '../kube/resources.js';
-import { countKeys, withServedData } from '../local/served-data.js';
+import { countKeys, everyKey, wholeReadTimeoutMs, withServedData } from '../local/served-data.js';
 import { findObjectsRoot } from '../objects/find-root.js';
 import { formatCount, formatNumber } from '../presentation/quantities.js';
 import type { DataDirectories } from './swap.js';
@@ -16,7 +17,11 @@ export interface DataFacts {
   /** Wall time in milliseconds. A copy may have the time of the copying. */
   readonly writtenMs: number;
   readonly members: readonly KnownMember[];
+  /** The first keys with their values. */
+  readonly sample: readonly KeyValue[];
 }
+
+const sampleSize = 50;
 
 /** All of the log counts: an entry that was not known to be committed here may have been acknowledged by the leader. */
 export const wholeLogOf = ({ wal }: DataDirectories): LogOptions => ({
@@ -31,6 +36,12 @@ export function readDataFacts(path: string, log: LogOptions, task: Task): Promis
     keys: (await countKeys(client, 0, task.signal)).keys,
     isOfKubernetes: (await findObjectsRoot(client, likelyRoots(undefined), task.signal)) !== undefined,
     writtenMs,
+    sample: (
+      await client.kv.range(
+        { ...everyKey, limit: sampleSize },
+        { signal: task.signal, timeoutMs: wholeReadTimeoutMs },
+      )
+    ).kvs,
     members: members.map((member) => ({ ...member, id: undefined, clientUrls: [], isLearner: false })),
   }));
 }

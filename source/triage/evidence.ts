@@ -102,6 +102,13 @@ export interface OlderData {
   readonly writtenAtMs: number;
 }
 
+export interface FormerMember {
+  readonly name: string;
+  readonly clusterId: bigint;
+  /** The number of voters in its own member list. */
+  readonly voters: number;
+}
+
 export interface HostEvidence {
   /** The member that runs on this host. It may belong to another cluster: `findMemberOnHost` checks that. */
   readonly etcd: HostEtcd | undefined;
@@ -114,6 +121,8 @@ export interface HostEvidence {
   readonly stored?: Answer<StoredCluster | undefined> | undefined;
   /** True when the member's client port accepts connections. Checked when `stored` is read. */
   readonly isListening?: boolean | undefined;
+  /** Members of this host's `--initial-cluster` that the member list lacks, and that run. */
+  readonly formerMembers?: readonly FormerMember[] | undefined;
   /** The free bytes on the file system of the member's data directory. Undefined when they could not be read. */
   readonly diskFreeBytes?: number | undefined;
   /** The memory of this host in bytes. */

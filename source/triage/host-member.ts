@@ -5,6 +5,8 @@ import { serviceControl } from '../installation/service-control.js';
 import { mayBeWell } from './answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { findHostEtcd, findMemberOnHost } from './host.js';
+import { findRescuedRevision } from './rescued-cluster.js';
+import { newestRevision } from './rules/same-cluster.js';
 import { shellCommand, type TypedCommand } from './typed-command.js';
 
 export interface DownMember {
@@ -13,9 +15,9 @@ export interface DownMember {
   readonly member: MemberEvidence | undefined;
   /**
    * The content of its data directory. `other-cluster` and `unlisted` are data that the cluster which answers does
-   * not accept.
+   * not accept. `ahead` has revisions that the cluster never had.
    */
-  readonly data: 'intact' | 'empty' | 'unreadable' | 'other-cluster' | 'unlisted';
+  readonly data: 'intact' | 'empty' | 'unreadable' | 'other-cluster' | 'unlisted' | 'ahead';
   /** True when its client port accepts connections: the process runs, or is frozen. */
   readonly isRunning: boolean;
 }
@@ -52,7 +54,15 @@ function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefi
     return 'other-cluster';
   }
   const memberId = stored.memberId ?? member?.id;
-  return members.some(({ id }) => id === memberId) ? 'intact' : 'unlisted';
+  if (!members.some(({ id }) => id === memberId)) {
+    return 'unlisted';
+  }
+  // A member that runs may have applied more since the others were asked.
+  const isAhead =
+    evidence.quorumRead.known &&
+    host.isListening === false &&
+    (stored.revision ?? 0) > newestRevision(evidence);
+  return isAhead ? 'ahead' : 'intact';
 }
 
 /**
@@ -68,3 +78,12 @@ export function listStartCommands({ etcd, data, isRunning }: DownMember): readon
   const needsStop = 'manifest' in etcd.installation ? etcd.parkedManifest === undefined : isRunning;
   return [...(needsStop ? [control.stop] : []), control.start].map((line) => shellCommand(line));
 }
+
+/** True when this host has the data of another cluster than the one that responds, and no rescue explains that. */
+export function mayBeAccident({ host, clusterId }: ClusterEvidence): boolean {
+  const storedId = host?.stored?.known === true ? host.stored.value?.clusterId : undefined;
+  return storedId !== undefined && storedId !== clusterId && findRescuedRevision(clusterId) === undefined;
+}
+
+export const accidentAdvice =
+  'If nobody has restored that cluster on purpose, it was begun by accident: stop it, and start the member of this host.';

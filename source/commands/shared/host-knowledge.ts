@@ -24,6 +24,12 @@ export function addHostKnowledge(
     readHost: async () => ({
       ...(await readHost()),
       readDiskFree: (directory) => readDiskFree(openHost(io), directory),
+      findFormerMembers: async (etcd, listedUrls) =>
+        (await import('../../local-evidence/former-members.js')).findFormerMembers(
+          openHost(io),
+          etcd,
+          listedUrls,
+        ),
       examine: async (etcd) => ({
         stored:
           (await findInterruptedSwap(io, etcd)) ??

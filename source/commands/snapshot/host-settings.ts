@@ -4,18 +4,45 @@ import { randomUUID } from 'node:crypto';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
 import type { RestoreTarget } from '../../archive/restore-snapshot.js';
 import { findMember } from '../../connect/discovery/discover.js';
-import { machineHostFiles } from '../../connect/discovery/host-files.js';
+import type { HostFiles } from '../../connect/discovery/host-files.js';
 import { isLoopbackUrl } from '../../connect/endpoint.js';
 import type { HostEtcd } from '../../installation/installation.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { findConfiguredMember } from '../../rescue/local-member.js';
 import { applyOwnership, canGiveOwnership, claimForOwner, findOwnership } from '../../rescue/ownership.js';
+import { isRunning } from '../../rescue/probe-members.js';
 import { namesOf } from '../../rescue/rescue-checks.js';
-import { listKnownMembers, locateMember, probeSituation } from '../../rescue/situation.js';
+import {
+  addSnapshotMembers,
+  listKnownMembers,
+  locateMember,
+  probeSituation,
+} from '../../rescue/situation.js';
 import { listDirectories } from '../../rescue/swap.js';
 import { createRescuePorts, withMemberClient } from '../change/stopped-member.js';
 import type { Invocation } from '../shared/command.js';
+import { openHost } from '../shared/host-knowledge.js';
 import { withProgress } from '../shared/progress.js';
+import { parseTextFlag } from './initial-cluster.js';
+
+/** This host's etcd. */
+export interface RestoreHost {
+  readonly host: HostFiles;
+  readonly hostEtcd: HostEtcd | undefined;
+  /** Undefined unless the restore goes into its data directory. */
+  readonly configured: Awaited<ReturnType<typeof findConfiguredMember>>;
+}
+
+export async function findRestoreHost({ flags, io }: Invocation): Promise<RestoreHost> {
+  const host = openHost(io);
+  const hostEtcd = await findMember(host);
+  const directory = parseTextFlag(flags, 'data-dir');
+  return {
+    host,
+    hostEtcd,
+    configured: directory === undefined ? undefined : await findConfiguredMember(host, hostEtcd, directory),
+  };
+}
 
 export interface FittedRestore {
   readonly target: RestoreTarget;
@@ -26,19 +53,16 @@ export interface FittedRestore {
 }
 
 /**
- * A restore into the data directory of this host's member gets that member's settings, where no flag gives others.
+ * A restore into the data directory of this host's member gets that member's log directory and owner.
  * @param peerUrlsBefore the peer URLs of the members in the snapshot
- * @throws Error if it would begin a second cluster next to one that works
+ * @throws Error if it would begin a second cluster next to one that may work
  */
 export async function fitToHost(
   given: RestoreTarget,
+  { host, hostEtcd, configured }: RestoreHost,
   peerUrlsBefore: readonly string[],
   invocation: Invocation,
 ): Promise<FittedRestore> {
-  const { flags, io } = invocation;
-  const host = machineHostFiles(io.env['ETCDSCOPE_ROOT'] || '/');
-  const hostEtcd = await findMember(host);
-  const configured = await findConfiguredMember(host, hostEtcd, given.dataDirectory);
   if (configured === undefined) {
     return {
       target: given,
@@ -47,18 +71,14 @@ export async function fitToHost(
     };
   }
   const { etcd, directories } = configured;
-  const isAlone = !flags.has('initial-cluster');
+  const isAlone = given.member.peerUrls.size === 1;
   if (isAlone) {
-    await requireNoQuorum(invocation);
+    await requireNoQuorum(peerUrlsBefore, invocation);
   }
-  const name = isAlone && !flags.has('name') ? (etcd.name ?? given.member.name) : given.member.name;
-  const urls =
-    flags.has('initial-advertise-peer-urls') || etcd.peerUrls.length === 0
-      ? [...given.member.peerUrls.values()].flat()
-      : etcd.peerUrls;
   // With etcd's default token, a cluster that this member has founded would get its old id, and its old members.
-  const clusterToken = flags.has('initial-cluster-token') ? given.member.clusterToken : randomUUID();
-  const member = isAlone ? { name, peerUrls: new Map([[name, urls]]), clusterToken } : given.member;
+  const needsToken = isAlone && !invocation.flags.has('initial-cluster-token');
+  const member = needsToken ? { ...given.member, clusterToken: randomUUID() } : given.member;
+  const { name } = member;
   const wal = given.walDirectory ?? directories.wal;
   if (given.walDirectory === undefined && wal?.startsWith(`${directories.data}/`) === true) {
     throw new Error(
@@ -117,16 +137,27 @@ function warnOfOtherSettings(
   ].map(safeText);
 }
 
-function requireNoQuorum(invocation: Invocation): Promise<void> {
+/** A member that runs and does not say whether it has a leader may have one. */
+function requireNoQuorum(peerUrlsBefore: readonly string[], invocation: Invocation): Promise<void> {
+  const before = peerUrlsBefore.map((url) => ({
+    id: undefined,
+    name: '',
+    peerUrls: [url],
+    clientUrls: [],
+    isLearner: false,
+  }));
   return withMemberClient(invocation, (client, connection) =>
     withProgress(invocation.io, async (task) => {
       const ports = createRescuePorts(client, connection, invocation, task);
       const member = await locateMember(ports, {});
-      const { others } = await probeSituation(member, await listKnownMembers(member, ports), ports);
-      const led = others.filter(({ hasLeader }) => hasLeader);
-      if (led.length > 0) {
+      const known = addSnapshotMembers(await listKnownMembers(member, ports), before, member);
+      const { others } = await probeSituation(member, known, ports);
+      const working = others.filter(
+        (each) => each.hasLeader || (isRunning(each) && each.endpoint === undefined),
+      );
+      if (working.length > 0) {
         throw new Error(
-          `the cluster works (a leader is seen by ${namesOf(led)}), and this would begin a second one: have this member join with etcdscope rejoin, or stop the others first`,
+          `etcd runs at ${namesOf(working)}, and this would begin a second cluster: have this member join with etcdscope rejoin, or stop the others first`,
         );
       }
     }),

@@ -1,14 +1,21 @@
 import type { RestoredMember } from '../../archive/restore-snapshot.js';
+import type { HostEtcd } from '../../installation/installation.js';
 import { type FlagValues, UsageError } from '../shared/command.js';
 
-/** Parses etcdutl's flags. Their defaults are for a cluster of one member. @throws UsageError */
-export function parseRestoredMember(flags: FlagValues): RestoredMember {
-  const name = parseTextFlag(flags, 'name') ?? 'default';
+/**
+ * Parses etcdutl's flags. Their defaults are for a cluster of one member.
+ * @param etcd the member whose name and peer URLs are the defaults
+ * @throws UsageError
+ */
+export function parseRestoredMember(flags: FlagValues, etcd?: HostEtcd): RestoredMember {
+  const name = parseTextFlag(flags, 'name') ?? etcd?.name ?? 'default';
   const cluster = parseTextFlag(flags, 'initial-cluster');
   const clusterToken = parseTextFlag(flags, 'initial-cluster-token') ?? 'etcd-cluster';
   const own = parsePeerUrlsFlag(flags);
   if (cluster === undefined) {
-    return { name, peerUrls: new Map([[name, own ?? ['http://localhost:2380']]]), clusterToken };
+    const usual =
+      etcd === undefined || etcd.peerUrls.length === 0 ? ['http://localhost:2380'] : etcd.peerUrls;
+    return { name, peerUrls: new Map([[name, own ?? usual]]), clusterToken };
   }
   const peerUrls = parseInitialCluster(cluster);
   const named = peerUrls.get(name);

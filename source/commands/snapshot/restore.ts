@@ -11,7 +11,7 @@ import { parseOutputFormat } from '../shared/output/format.js';
 import { type Json, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
-import { fitToHost } from './host-settings.js';
+import { findRestoreHost, fitToHost } from './host-settings.js';
 import { parseRestoredMember, parseTextFlag } from './initial-cluster.js';
 import { confirmOverLaterData } from './later-data.js';
 import { withSnapshot } from './open-snapshot.js';
@@ -19,7 +19,8 @@ import { withSnapshot } from './open-snapshot.js';
 /** `snapshot restore FILE`: creates a data directory that etcd starts with. The flags are etcdutl's. */
 export async function runRestore(invocation: Invocation, path: string): Promise<number> {
   const { io, flags } = invocation;
-  const member = parseRestoredMember(flags);
+  const host = await findRestoreHost(invocation);
+  const member = parseRestoredMember(flags, host.configured?.etcd);
   const given: RestoreTarget = {
     member,
     bumpRevision: parseBumpFlag(flags),
@@ -29,7 +30,7 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
   };
   const { restored, target } = await withSnapshot(path, io, async (file) => {
     const { revision, peerUrls } = await readSnapshotFacts(file);
-    const fitted = await fitToHost(given, peerUrls, invocation);
+    const fitted = await fitToHost(given, host, peerUrls, invocation);
     await write(io.stderr, fitted.notes.map((note) => `${note}\n`).join(''));
     await confirmOverLaterData(revision, given.dataDirectory, invocation);
     const result = await withProgress(io, (task) => restoreSnapshot(file, fitted.target, task));

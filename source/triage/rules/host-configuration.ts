@@ -2,13 +2,38 @@
 
 import { hexId } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
-import { formatList, isLoopback, memberLabel } from '../answering-members.js';
+import { formatList, isLoopback, memberLabel, quorumSize } from '../answering-members.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { type Verdict, wholeCluster } from '../finding.js';
+import { buildSubject, type Verdict, wholeCluster } from '../finding.js';
 import { findHostEtcd, findMemberOnHost } from '../host.js';
 
 export function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict[] {
-  return [...judgeForcedCluster(evidence), ...judgeLoopbackPeer(evidence)];
+  return [...judgeFormerMembers(evidence), ...judgeForcedCluster(evidence), ...judgeLoopbackPeer(evidence)];
+}
+
+/** Each side of a split brain is healthy by all other rules. */
+function judgeFormerMembers({ host, clusterId = 0n }: ClusterEvidence): readonly Verdict[] {
+  // A removed member runs on for a moment with its old list. One that lists only itself is a cluster, whatever its id.
+  const strays = (host?.formerMembers ?? []).filter(
+    (each) => each.clusterId !== clusterId || each.voters === 1,
+  );
+  return [...Map.groupBy(strays, (each) => each.clusterId)].map(([otherId, members]) => {
+    const names = members.map(({ name }) => safeText(name));
+    const hasQuorum = members.length >= quorumSize(members[0]?.voters ?? 1);
+    const runs = `${formatList(names)} ${names.length === 1 ? 'runs' : 'run'}`;
+    return {
+      severity: hasQuorum ? 'critical' : 'warning',
+      ...buildSubject(names),
+      title: hasQuorum
+        ? `split brain: ${runs} as a second cluster`
+        : `${runs} in another cluster, without a quorum`,
+      why: hasQuorum
+        ? 'both clusters take writes, and clients see different data at different endpoints'
+        : 'with more of its members, it would be a second cluster that takes writes',
+      evidence: `this host’s --initial-cluster names ${formatList(names)}, of cluster ${hexId(otherId)} now; this is cluster ${hexId(clusterId)}`,
+      next: `${hasQuorum ? 'decide which cluster has the right data, and stop the other. ' : ''}On each host that leaves its cluster: etcdscope rejoin`,
+    };
+  });
 }
 
 function judgeForcedCluster(evidence: ClusterEvidence): readonly Verdict[] {

@@ -13,7 +13,13 @@ import {
 import type { ClusterEvidence } from '../evidence.js';
 import { type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf, findHostEtcd } from '../host.js';
-import { type DownMember, findDownMember, listStartCommands } from '../host-member.js';
+import {
+  accidentAdvice,
+  type DownMember,
+  findDownMember,
+  listStartCommands,
+  mayBeAccident,
+} from '../host-member.js';
 import { etcdscopeCommand } from '../typed-command.js';
 import { isFarBelow, newestRevision } from './same-cluster.js';
 
@@ -71,6 +77,8 @@ function describeState({ data }: DownMember): string {
       return 'has the data of another cluster';
     case 'unlisted':
       return 'has the data of a removed member';
+    case 'ahead':
+      return 'has later revisions than the cluster';
   }
 }
 
@@ -80,6 +88,8 @@ function describeData({ host, clusterId = 0n }: ClusterEvidence, down: DownMembe
   switch (down.data) {
     case 'intact':
       return `this host has its data in ${directory}`;
+    case 'ahead':
+      return `${directory} on this host has revision ${formatNumber(stored?.revision ?? 0)}, so its data and that of the cluster have diverged`;
     case 'unreadable':
       return (host?.stored && describeMissingAnswer(host.stored)) ?? '';
     case 'empty':
@@ -94,9 +104,11 @@ function describeData({ host, clusterId = 0n }: ClusterEvidence, down: DownMembe
 function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advice {
   const stored = evidence.host?.stored;
   const [own, theirs] = [(stored?.known === true && stored.value?.revision) || 0, newestRevision(evidence)];
-  const caution = isFarBelow(theirs, own)
-    ? `this host has revision ${formatNumber(own)} and the cluster only ${formatNumber(theirs)}, so first make sure that it has the data that you want. Then `
-    : '';
+  const doubt = mayBeAccident(evidence) ? `check whose data you want. ${accidentAdvice} Otherwise ` : '';
+  const caution =
+    isFarBelow(theirs, own) || down.data === 'ahead'
+      ? `this host has revision ${formatNumber(own)} and the cluster only ${formatNumber(theirs)}, so first make sure that it has the data that you want. Then `
+      : doubt;
   return {
     next:
       down.data === 'empty'
@@ -148,7 +160,12 @@ function describeStart(evidence: ClusterEvidence, down: DownMember): string {
   }
   const how =
     'manifest' in etcd.installation ? ': the kubelet does so when the manifest is moved away and back' : '';
-  return `start ${name} on this host${how}. If it stays down, ${check}`;
+  const revision = evidence.host?.stored?.known === true ? evidence.host.stored.value?.revision : undefined;
+  const has =
+    revision === undefined || evidence.quorumRead.known
+      ? ''
+      : `, whose database has revision ${formatNumber(revision)}`;
+  return `start ${name} on this host${has}${how}. If it stays down, ${check}`;
 }
 
 /**

@@ -159,6 +159,7 @@ test('nothing makes a new cluster while the others work, whatever this host has 
   assert.deepEqual(await readdir(data), ['member']);
   await rm(join(data, 'member'), { recursive: true });
   await assertRefused(/the cluster works|m2 still runs/u, 'rescue', backup, '--yes');
+  await assertRefused(/would begin a second cluster/u, 'snapshot', 'restore', backup, '--data-dir', data);
   assert.deepEqual(await readdir(data), []);
 });
 
@@ -256,8 +257,34 @@ test('a member with the only real data does not join a cluster that was begun by
   );
   const refused = await run('rejoin', '--yes');
   assert.equal(refused.code, 1);
-  assert.match(refused.stderr, /more than the cluster: if that cluster was begun by accident/u);
+  assert.match(refused.stderr, /more than the cluster, so that cluster may have been begun by accident/u);
   assert.deepEqual(await readdir(data), ['member']);
   assert.equal((await run('rejoin', '--yes', '--accept-loss')).code, 0);
   assert.equal((await listKept(data)).length, 1);
+});
+
+test('a raised revision hides no later writes from a rejoin, and triage names a second cluster', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { etcd, host, client, peerUrl, run, configure, powerOff, start } = await startHost(t, '3.6', 2);
+  const { members } = await client.cluster.memberList();
+  const backup = join(host.root, 'backup.db');
+  await run('snapshot', 'save', backup);
+  await writeLate(client);
+  await Promise.all([powerOff(), etcd.kill(1)]);
+  assert.equal((await run('rescue', backup, '--bump-revision=1000', '--yes')).code, 0);
+  await start();
+  const { stderr } = await run('rejoin', '--data-dir', join(etcd.directory, 'm2'), '--yes');
+  assert.match(stderr, /rescued from data up to revision 1, and this member has later writes/u);
+
+  await configure(
+    '',
+    `--initial-cluster=m1=${peerUrl},m2=${members.find(({ name }) => name === 'm2')?.peerURLs}`,
+  );
+  assert.equal((await run('triage')).code, 0, 'a host that is gone is no finding');
+  await etcd.secede(1);
+  const triage = await run('triage');
+  assert.equal(triage.code, 2);
+  assert.match(triage.stdout, /split brain: m2 runs as a second cluster/u);
 });

@@ -6,10 +6,12 @@
 import { request as requestPlain } from 'node:http';
 import { request as requestSecure } from 'node:https';
 import { connect } from 'node:net';
+import { decodeMemberJson } from '../../node-core/membership/member-json.js';
 import type { HostFiles } from '../connect/discovery/host-files.js';
 import { parseEndpointUrl } from '../connect/endpoint.js';
 import { errorCode } from '../files/error-code.js';
 import type { HostEtcd } from '../installation/installation.js';
+import type { KnownMember } from '../installation/known-members.js';
 
 /** `closed`: the host is up, and nothing listens. `unreachable`: nothing is known about the host. */
 export type PortState = 'open' | 'closed' | 'unreachable';
@@ -53,18 +55,35 @@ export async function readPeerTls(host: HostFiles, etcd: HostEtcd | undefined): 
 export interface PeerOptions {
   readonly tls: PeerTls;
   readonly timeoutMs: number;
-  readonly signal: AbortSignal;
+  readonly signal?: AbortSignal;
 }
 
-/** Undefined without a response. */
-export async function readPeerClusterId(url: string, options: PeerOptions): Promise<bigint | undefined> {
-  const id = (await get(`${url}/members`, '', options))?.clusterId ?? '';
-  return /^[0-9a-f]{1,16}$/u.test(id) ? BigInt(`0x${id}`) : undefined;
+export interface PeerCluster {
+  readonly clusterId: bigint;
+  readonly members: readonly KnownMember[];
+}
+
+/** Reads the member list that a member has. Undefined without a response. */
+export async function readPeerCluster(url: string, options: PeerOptions): Promise<PeerCluster | undefined> {
+  const response = await get(url, '/members', '', options);
+  if (response === undefined || !/^[0-9a-f]{1,16}$/u.test(response.clusterId)) {
+    return undefined;
+  }
+  // Each member is an object without nested ones. JSON.parse would round their ids.
+  const objects = response.body.match(/\{[^{}]*\}/gu) ?? [];
+  try {
+    return {
+      clusterId: BigInt(`0x${response.clusterId}`),
+      members: objects.map((text) => decodeMemberJson(text)),
+    };
+  } catch {
+    return undefined;
+  }
 }
 
 /** The member hashes its whole database for this, the only request there that has the revision. */
 export async function readPeerRevision(url: string, options: PeerOptions): Promise<number | undefined> {
-  const response = await get(`${url}/members/hashkv`, '{"revision":0}', options);
+  const response = await get(url, '/members/hashkv', '{"revision":0}', options);
   const revision = /"header":\{[^{}]*"revision":(\d{1,15})\b/u.exec(response?.body ?? '')?.[1];
   return revision === undefined ? undefined : Number(revision);
 }
@@ -73,6 +92,7 @@ const bodyLengthMax = 64 * 1024;
 
 function get(
   url: string,
+  path: string,
   body: string,
   { tls, timeoutMs, signal }: PeerOptions,
 ): Promise<{ readonly clusterId: string; readonly body: string } | undefined> {
@@ -81,22 +101,26 @@ function get(
       ...tls,
       agent: false,
       headers: { 'content-length': body.length },
-      signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
+      signal: AbortSignal.any([...(signal ? [signal] : []), AbortSignal.timeout(timeoutMs)]),
     };
-    const sent = (url.startsWith('https:') ? requestSecure : requestPlain)(url, options, (response) => {
-      let text = '';
-      response.setEncoding('latin1').on('data', (piece: string) => {
-        text = (text + piece).slice(0, bodyLengthMax);
-      });
-      response.once('error', () => resolve(undefined));
-      response.once('end', () =>
-        resolve(
-          response.statusCode === 200
-            ? { clusterId: String(response.headers['x-etcd-cluster-id']), body: text }
-            : undefined,
-        ),
-      );
-    });
+    const sent = (url.startsWith('https:') ? requestSecure : requestPlain)(
+      new URL(path, url),
+      options,
+      (response) => {
+        let text = '';
+        response.setEncoding('latin1').on('data', (piece: string) => {
+          text = (text + piece).slice(0, bodyLengthMax);
+        });
+        response.once('error', () => resolve(undefined));
+        response.once('end', () =>
+          resolve(
+            response.statusCode === 200
+              ? { clusterId: String(response.headers['x-etcd-cluster-id']), body: text }
+              : undefined,
+          ),
+        );
+      },
+    );
     sent.on('error', () => resolve(undefined)).end(body);
     // A key that does not fit its certificate is thrown at once.
   }).catch(() => undefined);
