@@ -47,9 +47,8 @@ export function startLines(etcd: HostEtcd | undefined, afterStart?: string): rea
   if (control === undefined) {
     return ['# Start etcd with the flags that it had.', ...chainCommands([afterStart])];
   }
-  return isStartedByKubelet(etcd)
-    ? ['# The kubelet starts etcd by its manifest, within five minutes.', ...chainCommands([afterStart])]
-    : chainCommands([control.start, afterStart]);
+  // After failed starts, the kubelet waits up to five minutes, unless the manifest leaves and comes back.
+  return chainCommands([isStartedByKubelet(etcd) ? control.stop : undefined, control.start, afterStart]);
 }
 
 /** True for a static pod whose manifest is in its place. */

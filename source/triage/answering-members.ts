@@ -53,11 +53,17 @@ export function formatList(parts: readonly string[]): string {
   return parts.length < 2 ? last : `${parts.slice(0, -1).join(', ')} and ${last}`;
 }
 
-/** The leader in the newest term for which a member reports one. Undefined when no member sees a leader. */
+/**
+ * The leader in the newest term for which a member reports one. Undefined when no member sees a leader. A learner counts
+ * only if no voter responds: it begins no election, so it names its last leader for ever.
+ */
 export function findLeader(
   statuses: readonly MemberStatus[],
 ): { readonly id: bigint; readonly term: number } | undefined {
-  const newest = statuses.toSorted((a, b) => b.term - a.term).find((status) => status.leader !== undefined);
+  const voters = statuses.filter(({ isLearner }) => !isLearner);
+  const newest = (voters.length > 0 ? voters : statuses)
+    .toSorted((a, b) => b.term - a.term)
+    .find((status) => status.leader !== undefined);
   return newest?.leader === undefined ? undefined : { id: newest.leader, term: newest.term };
 }
 

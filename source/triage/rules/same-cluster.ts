@@ -5,6 +5,7 @@ import { safeText } from '../../presentation/safe-text.js';
 import { findAnsweringMembers } from '../answering-members.js';
 import type { ClusterEvidence, OlderData, SeenCluster } from '../evidence.js';
 import { type Verdict, wholeCluster } from '../finding.js';
+import { findRescuedRevision } from '../rescued-cluster.js';
 import { etcdscopeCommand, hostCommand } from '../typed-command.js';
 import { findNewestBackup } from './backups.js';
 
@@ -26,7 +27,8 @@ export function findReplacement(
     return undefined;
   }
   if (seen.clusterId !== undefined && clusterId !== seen.clusterId) {
-    return 'anew';
+    // A rescue is no accident. It is reported only if it has left out revisions that were seen.
+    return (findRescuedRevision(clusterId) ?? -1) >= seen.revision ? undefined : 'anew';
   }
   // Without a quorum, the members with the newest data may be silent.
   if (!quorumRead.known) {
