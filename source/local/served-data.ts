@@ -9,11 +9,11 @@ import { formatProgress } from '../presentation/quantities.js';
 import { startFileServer } from './file-server.js';
 
 /** Reading or hashing a whole database takes minutes on a slow disk. */
-export const wholeReadTimeoutMs = 30 * 60_000;
+const wholeReadTimeoutMs = 30 * 60_000;
 
-export async function connectToSocket(socketPath: string): Promise<EtcdClient> {
+export async function connectToSocket(socketPath: string, commandTimeoutMs: number): Promise<EtcdClient> {
   const { createEtcdClient } = await import('../client/client.js');
-  return createEtcdClient({ ...localConnection('local'), socketPath }, systemEnvironment);
+  return createEtcdClient({ ...localConnection('local'), socketPath, commandTimeoutMs }, systemEnvironment);
 }
 
 /**
@@ -34,7 +34,7 @@ export async function withServedData<T>(
     onProgress: (step, share) => onProgress(`${step} the data: ${formatProgress(share)}`),
   });
   const contents = await server.contents;
-  const client = await connectToSocket(server.socketPath);
+  const client = await connectToSocket(server.socketPath, wholeReadTimeoutMs);
   try {
     return await use(client, contents);
   } finally {

@@ -94,9 +94,11 @@ export async function tryRestore(file: SnapshotFile, options: TrialOptions): Pro
   }
 }
 
+const statusTimeoutMs = 5_000;
+
 async function readMember(member: ThrowAwayMember, options: TrialOptions): Promise<Trial> {
   const { etcd, revision, signal, onProgress } = options;
-  const client = await connectToSocket(member.socketPath);
+  const client = await connectToSocket(member.socketPath, statusTimeoutMs);
   try {
     const version = await waitUntilReady(client, member, options);
     onProgress('comparing what it serves');

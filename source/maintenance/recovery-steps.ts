@@ -1,6 +1,7 @@
 /** The lines that `recover`, `rescue` and `rejoin` print. They only run etcdscope, and stop and start a service. */
 
 import type { ProcedureStep } from '../installation/distributions/procedure.js';
+import { chain } from '../installation/distributions/script.js';
 import type { HostEtcd } from '../installation/installation.js';
 import { serviceControl } from '../installation/service-control.js';
 import { safeText } from '../presentation/safe-text.js';
@@ -10,11 +11,9 @@ import { commandText, etcdscopeCommand, noCommandFlags } from '../triage/typed-c
 export const formatSteps = (steps: readonly ProcedureStep[]): readonly string[] =>
   steps.flatMap(({ text, lines }, at) => [...(at === 0 ? [] : ['']), `# ${at + 1}. ${text}:`, ...lines]);
 
-/** Each command runs only after those before it succeeded. A shell reads all of them before the first asks anything. */
-export const chainCommands = (commands: readonly (string | undefined)[]): readonly string[] =>
-  commands
-    .filter((command) => command !== undefined)
-    .map((command, index, { length }) => (index === length - 1 ? command : `${command} && \\`));
+/** A shell reads all commands of a chain before the first asks anything, so pasted lines confirm nothing. */
+const chainCommands = (commands: readonly (string | undefined)[]): readonly string[] =>
+  chain(...commands.filter((command) => command !== undefined));
 
 export interface StoppedRun {
   /** The etcdscope command that needs the member stopped. */

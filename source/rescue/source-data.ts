@@ -5,7 +5,7 @@ import type { KeyValue } from '../../proto/generated/mvccpb.js';
 import type { Task } from '../archive/restore-snapshot.js';
 import type { KnownMember } from '../installation/known-members.js';
 import { likelyRoots } from '../kube/resources.js';
-import { countKeys, everyKey, wholeReadTimeoutMs, withServedData } from '../local/served-data.js';
+import { countKeys, everyKey, withServedData } from '../local/served-data.js';
 import { findObjectsRoot } from '../objects/find-root.js';
 import { formatCount, formatNumber } from '../presentation/quantities.js';
 import type { DataDirectories } from './swap.js';
@@ -36,12 +36,7 @@ export function readDataFacts(path: string, log: LogOptions, task: Task): Promis
     keys: (await countKeys(client, 0, task.signal)).keys,
     isOfKubernetes: (await findObjectsRoot(client, likelyRoots(undefined), task.signal)) !== undefined,
     writtenMs,
-    sample: (
-      await client.kv.range(
-        { ...everyKey, limit: sampleSize },
-        { signal: task.signal, timeoutMs: wholeReadTimeoutMs },
-      )
-    ).kvs,
+    sample: (await client.kv.range({ ...everyKey, limit: sampleSize }, { signal: task.signal })).kvs,
     members: members.map((member) => ({ ...member, id: undefined, clientUrls: [], isLearner: false })),
   }));
 }
