@@ -65,13 +65,19 @@ export interface FormerMember {
   readonly peerUrls: readonly string[];
 }
 
-/** Returns the step that brings a member of the old cluster into the rescued one. */
-export function describeRejoining({ label, name, peerUrls: [peerUrl] }: FormerMember): ProcedureStep {
+/**
+ * Returns the step that brings a member of the old cluster into the rescued one.
+ * @param rescuedUrls the peer URLs of the rescued member, which a host without data may not know
+ */
+export function describeRejoining(
+  { label, name, peerUrls: [peerUrl] }: FormerMember,
+  rescuedUrls: readonly string[],
+): ProcedureStep {
   const addition = commandElsewhere('member', 'add', name || 'NAME', peerUrl ?? 'PEER_URL', '--wait');
   return {
     text: `On the host of ${label}, if it still exists: have it join the new cluster`,
     lines: [
-      commandElsewhere('rejoin'),
+      commandElsewhere('rejoin', ...rescuedUrls.slice(0, 1)),
       safeText(`# For a new host in its place, on a member that runs: ${addition}`),
     ],
   };

@@ -71,7 +71,9 @@ export function describeWays(
           text: `On the host of ${name}: make it a new cluster of one. This says how to stop it first`,
           lines: [commandElsewhere('rescue')],
         };
-  const rejoining = others.map((member) => describeRejoining({ ...member, label: memberLabel(member) }));
+  const rejoining = others.map((member) =>
+    describeRejoining({ ...member, label: memberLabel(member) }, survivor.peerUrls),
+  );
   return [
     {
       title: `Start what is left, or else continue with ${name} alone`,

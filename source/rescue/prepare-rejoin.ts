@@ -1,6 +1,7 @@
 /** Finds the cluster that a rejoin leads into, reads what its plan needs, and gives the plan its step. */
 
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { realDisk } from '../../node-core/ports/real-disk.js';
 import { createWal } from '../../node-core/wal/open.js';
 import { Metadata } from '../../proto/generated/etcdserverpb.js';
@@ -8,17 +9,19 @@ import type { EtcdClient } from '../client/api.js';
 import { errorMessage } from '../client/error-message.js';
 import { collectEvidence } from '../cluster/evidence.js';
 import { countKeys } from '../local/served-data.js';
+import { sharesUrl } from '../local-evidence/merge-members.js';
 import type { DataStep, PlanResult } from '../maintenance/plan.js';
 import { hexId } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
 import { isUnstarted } from '../triage/answering-members.js';
+import { findRescuedRevision } from '../triage/rescued-cluster.js';
 import { newestRevision } from '../triage/rules/same-cluster.js';
 import { fingerprintData } from './data-in-use.js';
 import { RescueError } from './errors.js';
 import { checkDisk } from './host-checks.js';
 import { planInterruptedSwap } from './interrupted-plan.js';
-import type { MemberOptions } from './local-member.js';
-import { isRunning } from './probe-members.js';
+import type { LocalMember, MemberOptions } from './local-member.js';
+import { isRunning, joinMembers, memberAt } from './probe-members.js';
 import { findListed, planRejoin, type RejoinFacts } from './rejoin-plan.js';
 import { rememberCluster } from './remember-cluster.js';
 import { createDataStep, nameKeptDirectory } from './replace-data.js';
@@ -35,6 +38,8 @@ import { type DataFacts, readDataFacts, wholeLogOf } from './source-data.js';
 import { type DataDirectories, isSwapInterrupted } from './swap.js';
 
 export interface RejoinRequest extends MemberOptions {
+  /** The peer URL of a member of the cluster to join. A host without data may know none. */
+  readonly peerUrl: string | undefined;
   readonly acceptsLoss: boolean;
   readonly isDryRun: boolean;
   /** The arguments that make this request again, for the lines that are printed. */
@@ -46,17 +51,17 @@ export interface RejoinRequest extends MemberOptions {
  * @throws RescueError if there are none, or if they belong to several clusters
  */
 export async function findClusterToJoin(
-  request: MemberOptions,
+  request: RejoinRequest,
   ports: RescuePorts,
 ): Promise<{ readonly situation: Situation; readonly endpoints: readonly string[] }> {
   const member = await locateStoppedMember(ports, request);
-  const situation = await probeSituation(member, await listKnownMembers(member, ports), ports);
+  const situation = await probeUntilLed(member, request.peerUrl, ports);
   const led = situation.others.filter(({ hasLeader }) => hasLeader);
   const unasked = situation.others.filter((each) => isRunning(each) && each.endpoint === undefined);
   if (led.length === 0) {
     throw new RescueError(
       unasked.length === 0
-        ? 'no other member has a leader, so there is no cluster to join: start the rescued member first, name one with --endpoints, or run etcdscope recover'
+        ? 'no other member has a leader, so there is no cluster to join: start the rescued member first, name a member of it (etcdscope rejoin PEER_URL), or run etcdscope recover'
         : `${namesOf(unasked)}: etcd runs there, but does not serve this client: run etcdscope triage`,
     );
   }
@@ -67,6 +72,37 @@ export async function findClusterToJoin(
     );
   }
   return { situation, endpoints: led.flatMap(({ endpoint }) => endpoint ?? []) };
+}
+
+/** The kubelet needs a while to start a member that was just rescued. */
+const startMs = 30_000;
+const retryMs = 500;
+
+/** Probes all members. If one is named, this waits for it while its host is up. */
+async function probeUntilLed(
+  member: LocalMember,
+  peerUrl: string | undefined,
+  ports: RescuePorts,
+): Promise<Situation> {
+  const known = joinMembers(
+    await listKnownMembers(member, ports),
+    peerUrl === undefined ? [] : [memberAt(peerUrl)],
+  );
+  const untilMs = performance.now() + startMs;
+  for (;;) {
+    const situation = await probeSituation(member, known, ports);
+    const named = situation.others.find((each) => sharesUrl(each.member.peerUrls, [peerUrl ?? '']));
+    // A member of the old cluster has not been rescued yet.
+    const isStarting =
+      named?.port === 'closed' ||
+      (named?.port === 'open' &&
+        (named.clusterId === undefined || findRescuedRevision(named.clusterId) !== undefined));
+    if (!isStarting || situation.others.some(({ hasLeader }) => hasLeader) || performance.now() > untilMs) {
+      return situation;
+    }
+    ports.onProgress(`waiting until ${named.label} has a leader`);
+    await pause(retryMs, undefined, { signal: ports.signal });
+  }
 }
 
 /** @param ports has a client of the cluster to join */
@@ -143,7 +179,7 @@ function createRejoinStep(
   const { situation, keptName, evidence, clusterData } = facts;
   const { member } = situation;
   const clusterId = evidence.clusterId ?? 0n;
-  const peerUrls = [...evidence.members.flatMap((each) => each.peerUrls), ...member.peerUrls];
+  const members = joinMembers(evidence.members, [situation.own.member]);
   return createDataStep({
     member,
     keptName,
@@ -158,7 +194,7 @@ function createRejoinStep(
       await writeEmptyLog(staged, listed.id, clusterId);
       return `${safeText(member.name)} is ready to start as member ${hexId(listed.id)} of cluster ${hexId(clusterId)}`;
     },
-    afterSwap: () => rememberCluster({ clusterId, revision: clusterData.revision }, peerUrls, ports),
+    afterSwap: () => rememberCluster({ clusterId, revision: clusterData.revision }, members, ports),
   });
 }
 

@@ -173,7 +173,7 @@ function chooseBump(
 }
 
 function createRescueStep(
-  { situation: { member }, snapshot, source, bumpRevision, keptName }: RescueFacts,
+  { situation: { member, own }, snapshot, source, bumpRevision, keptName }: RescueFacts,
   { skipsHashCheck = false, etcd }: RescueRequest,
   known: readonly KnownMember[],
   fingerprint: string,
@@ -205,6 +205,6 @@ function createRescueStep(
         built.alarms === 0 ? '' : '; an alarm is still raised, see etcdscope triage once etcd runs';
       return `${safeText(member.name)} has ${describeData(built)} as cluster ${hexId(built.clusterId)}, proven by ${built.server}${alarm}`;
     },
-    afterSwap: async () => result && rememberCluster(result, member.peerUrls, ports),
+    afterSwap: async () => result && rememberCluster(result, [{ ...own.member, isLearner: false }], ports),
   });
 }

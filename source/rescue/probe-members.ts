@@ -34,6 +34,15 @@ export interface ProbedMember {
 
 export const isRunning = ({ port }: ProbedMember): boolean => port === 'open';
 
+/** A member of which only this URL is known. Its peer port tells the rest. */
+export const memberAt = (peerUrl: string): KnownMember => ({
+  id: undefined,
+  name: '',
+  peerUrls: [peerUrl],
+  clientUrls: [],
+  isLearner: false,
+});
+
 /** Loopback client URLs say nothing, because all members may advertise the same. */
 export function isSameMember(one: KnownMember, other: KnownMember): boolean {
   return one.peerUrls.length > 0 && other.peerUrls.length > 0

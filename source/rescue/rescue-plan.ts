@@ -163,7 +163,7 @@ function checkSource({ situation, snapshot, source, ownData }: RescueFacts): rea
 function describeAfterwards({ member, others }: Situation): readonly ProcedureStep[] {
   return [
     { text: 'Here: start etcd, unless it runs by now', lines: startLines(member.etcd) },
-    ...others.map(({ label, member: other }) => describeRejoining({ ...other, label })),
+    ...others.map(({ label, member: other }) => describeRejoining({ ...other, label }, member.peerUrls)),
   ];
 }
 

@@ -53,7 +53,7 @@ test('two of five are left: the newer one is rescued, and all others join it', (
     [
       ...['m3', 'm4', 'm5'].map((name) => `${name}: etcdscope triage`),
       'm2: etcdscope rescue',
-      ...['m1', 'm3', 'm4', 'm5'].map((name) => `${name}: etcdscope rejoin`),
+      ...['m1', 'm3', 'm4', 'm5'].map((name) => `${name}: etcdscope rejoin https://10.0.0.242:2380`),
     ],
   );
   assert.match(guide.first[0] ?? '', /Perhaps it is this host that is cut off/u);

@@ -150,7 +150,7 @@ function parseNewMember(name: string, url: string | undefined): NewMember {
   return { name, peerUrl: readPeerUrl(url) };
 }
 
-function readPeerUrl(text = ''): string {
+export function readPeerUrl(text = ''): string {
   const url = parsePeerUrl(text);
   if (url === undefined) {
     throw new UsageError(

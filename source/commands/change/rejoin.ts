@@ -2,6 +2,7 @@ import { findClusterToJoin, prepareRejoin } from '../../rescue/prepare-rejoin.js
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { openClient } from '../shared/connection.js';
 import { withProgress } from '../shared/progress.js';
+import { readPeerUrl } from './member.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 import {
   createRescuePorts,
@@ -24,9 +25,9 @@ export const rejoinCommand: Command = {
   name: 'rejoin',
   summary:
     "have this host's stopped member join the cluster that the others run, as after a rescue; shows a plan and asks first",
-  operands: '',
+  operands: '[PEER_URL]',
   minOperands: 0,
-  maxOperands: 0,
+  maxOperands: 1,
   connects: true,
   flags: [...ownFlags, ...gateFlags],
   examples: [
@@ -35,14 +36,19 @@ export const rejoinCommand: Command = {
       line: 'etcdscope rejoin',
       does: 'add it as a learner, and give it a data directory with which its unchanged unit or manifest joins; keep the old data',
     },
+    {
+      line: 'etcdscope rejoin https://10.0.0.1:2380',
+      does: 'the same on a host that knows no member of that cluster',
+    },
   ],
   run: runRejoin,
 };
 
 function runRejoin(invocation: Invocation): Promise<number> {
-  const { flags, io } = invocation;
+  const { flags, operands, io } = invocation;
   const request = {
     ...parseMemberFlags(invocation),
+    peerUrl: operands[0] === undefined ? undefined : readPeerUrl(operands[0]),
     acceptsLoss: flags.has('accept-loss'),
     isDryRun: flags.has('dry-run'),
     again: repeatArguments('rejoin', ownFlags, invocation),

@@ -10,7 +10,7 @@ import type { HostEtcd } from '../../installation/installation.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { findConfiguredMember } from '../../rescue/local-member.js';
 import { applyOwnership, canGiveOwnership, claimForOwner, findOwnership } from '../../rescue/ownership.js';
-import { isRunning } from '../../rescue/probe-members.js';
+import { isRunning, memberAt } from '../../rescue/probe-members.js';
 import { namesOf } from '../../rescue/rescue-checks.js';
 import {
   addSnapshotMembers,
@@ -139,13 +139,7 @@ function warnOfOtherSettings(
 
 /** A member that runs and does not say whether it has a leader may have one. */
 function requireNoQuorum(peerUrlsBefore: readonly string[], invocation: Invocation): Promise<void> {
-  const before = peerUrlsBefore.map((url) => ({
-    id: undefined,
-    name: '',
-    peerUrls: [url],
-    clientUrls: [],
-    isLearner: false,
-  }));
+  const before = peerUrlsBefore.map(memberAt);
   return withMemberClient(invocation, (client, connection) =>
     withProgress(invocation.io, async (task) => {
       const ports = createRescuePorts(client, connection, invocation, task);

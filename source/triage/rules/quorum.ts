@@ -105,7 +105,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
   const { status, log } = commandsOf(evidence);
   const own = findDownMember(evidence)?.member;
   const others = silent.filter((member) => member !== own).map(memberLabel);
-  const start = `start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}. On the host, check etcd: ${status}; read its log: ${log}. Do not remove a member while the quorum is lost`;
+  const start = `start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}, but only on the old data. On the host, check etcd: ${status}; read its log: ${log}. Do not remove a member while the quorum is lost`;
   return {
     severity: 'critical',
     subject: wholeCluster,
