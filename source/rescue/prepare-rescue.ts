@@ -18,7 +18,7 @@ import { checkDisk } from './host-checks.js';
 import { planInterruptedSwap } from './interrupted-plan.js';
 import type { LocalMember, MemberOptions } from './local-member.js';
 import { isRunning } from './probe-members.js';
-import { rememberCluster } from './remember-cluster.js';
+import { recallRevision, rememberCluster } from './remember-cluster.js';
 import { createDataStep, nameKeptDirectory } from './replace-data.js';
 import { findObstacle } from './rescue-checks.js';
 import { describeKept, mayLackWrites, planRescue, type RescueFacts } from './rescue-plan.js';
@@ -86,6 +86,7 @@ async function collectAndPlan(request: RescueRequest, ports: RescuePorts): Promi
   const ownData = isPossible && !situation.isInUse ? await readOwnData(member, isSnapshot, ports) : undefined;
   const source = snapshot?.facts ?? ownData;
   const databaseBytes = snapshot?.bytes ?? measureDatabase(directories);
+  const seenRevision = Math.max(ownData?.revision ?? 0, await recallRevision(member.peerUrls, ports));
   const lack = await findLackOfRoom(databaseBytes);
   const facts: RescueFacts = {
     situation,
@@ -93,7 +94,7 @@ async function collectAndPlan(request: RescueRequest, ports: RescuePorts): Promi
     snapshot: snapshot?.path,
     source,
     ownData,
-    bumpRevision: request.bumpRevision ?? chooseBump(situation, source, ownData, isSnapshot),
+    bumpRevision: request.bumpRevision ?? chooseBump(situation, source, seenRevision, isSnapshot),
     keptName: nameKeptDirectory('rescue', ports.nowMs()),
     diskChecks: [
       // The member's own data is saved as a snapshot first.
@@ -160,7 +161,7 @@ const usualBump = 1_000_000_000;
 function chooseBump(
   situation: Situation,
   source: DataFacts | undefined,
-  ownData: DataFacts | undefined,
+  seenRevision: number,
   isSnapshot: boolean,
 ): number {
   const isOfKubernetes =
@@ -169,7 +170,7 @@ function chooseBump(
     return 0;
   }
   // An earlier restore may have raised the revision since the snapshot was saved.
-  return usualBump + Math.max(0, (ownData?.revision ?? 0) - (source?.revision ?? 0));
+  return usualBump + Math.max(0, seenRevision - (source?.revision ?? seenRevision));
 }
 
 function createRescueStep(

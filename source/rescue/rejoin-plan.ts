@@ -138,14 +138,16 @@ type Change = Extract<PlanStep, { readonly kind: 'remove-member' | 'add-member' 
 /** A member that has started has a log in the leader's memory. Only one that never did can begin empty. */
 function listChanges(
   listed: MemberEvidence | undefined,
-  { name, peerUrls: [peerUrl = ''] }: LocalMember,
+  { name, peerUrls: [peerUrl = ''], stored }: LocalMember,
 ): readonly Change[] {
   const addition = { kind: 'add-member', member: { name, peerUrl } } as const;
   if (listed === undefined) {
     return [addition];
   }
   const member = { id: listed.id ?? 0n, name: safeText(name), endpoint: '' };
-  return isUnstarted(listed) ? [] : [{ kind: 'remove-member', member }, addition];
+  return isUnstarted(listed) && stored?.memberId !== listed.id
+    ? []
+    : [{ kind: 'remove-member', member }, addition];
 }
 
 function checkCluster(

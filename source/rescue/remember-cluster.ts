@@ -6,17 +6,32 @@ import { isLoopback } from '../triage/answering-members.js';
 import { plainUrl } from '../triage/host.js';
 import type { RescuePorts } from './situation.js';
 
+const openMemory = ({ environment }: RescuePorts) =>
+  new KnownClusters(stateDirectory(environment, userHome()));
+
+/** Returns the newest revision that this user has seen of the cluster with these peer URLs, or 0. */
+export const recallRevision = async (peerUrls: readonly string[], ports: RescuePorts): Promise<number> =>
+  (await openMemory(ports).findByPeer(peerUrls.map(plainUrl)))?.revision ?? 0;
+
 /** Accepts the cluster that the operator has just chosen. Triage would otherwise report it as an accident. */
 export async function rememberCluster(
   { clusterId, revision }: { readonly clusterId: bigint; readonly revision: number },
   members: readonly KnownMember[],
-  { environment, client, nowMs }: RescuePorts,
+  ports: RescuePorts,
 ): Promise<void> {
   const peerUrls = members.flatMap((member) => member.peerUrls);
   const peers = [...new Set(peerUrls.filter((url) => !isLoopback(url)).map(plainUrl))];
   if (peers.length > 0) {
-    const endpoints = client.endpoints.map(plainUrl);
-    const cluster = { peers, members, endpoints, clusterId, revision, seenAtMs: nowMs(), backups: undefined };
-    await new KnownClusters(stateDirectory(environment, userHome())).remember(cluster);
+    const endpoints = ports.client.endpoints.map(plainUrl);
+    const cluster = {
+      peers,
+      members,
+      endpoints,
+      clusterId,
+      revision,
+      seenAtMs: ports.nowMs(),
+      backups: undefined,
+    };
+    await openMemory(ports).remember(cluster);
   }
 }

@@ -150,6 +150,13 @@ function checkSource({ situation, snapshot, source, ownData }: RescueFacts): rea
     ...(snapshot === undefined && others.length === 0
       ? [cautionCheck('a single member needs no quorum: unless etcd fails on this data, just start it')]
       : []),
+    ...(member.etcd?.settings?.get('enable-v2') === 'true'
+      ? [
+          cautionCheck(
+            'this etcd serves the v2 API, whose keys are not carried over: they stay only in the old data',
+          ),
+        ]
+      : []),
     ...(forcesNewCluster(member)
       ? [
           cautionCheck(
