@@ -3,7 +3,7 @@
 import type { EtcdClient } from '../client/api.js';
 import { normalizeUrl } from '../client/cluster-vote.js';
 import { EtcdError } from '../client/errors.js';
-import { advertisesLoopback, isInconclusive } from '../triage/answering-members.js';
+import { advertisesLoopback, isInconclusive, mayBeWell } from '../triage/answering-members.js';
 import type {
   Answer,
   CertificateEvidence,
@@ -73,12 +73,26 @@ export async function collectEvidence(
     strangers: list.known ? findStrangers(answers, listed, clusterId) : [],
     deadEndpoints: list.known ? findDeadEndpoints(answers, members) : [],
     cutOff: list.known && list.value.isUndecided ? undefined : describeCutOff(look, answering),
-    quorumRead: await askOthersIfNeeded(await reading, answering, ({ endpoint }) =>
-      readWithQuorum(look, { endpoint, anyCluster: true }),
+    quorumRead: preferVoterFailure(
+      await askOthersIfNeeded(await reading, answering, ({ endpoint }) =>
+        readWithQuorum(look, { endpoint, anyCluster: true }),
+      ),
+      members,
     ),
     revisionConflict: await findRevisionConflict(look, members),
     history: extendHistory(previous, { atMs: lookedAtMs, members }),
   };
+}
+
+/** A learner refuses the read whatever the state of its cluster is. If all voters are down, that is the reason. */
+function preferVoterFailure(
+  read: Answer<QuorumRead>,
+  members: readonly MemberEvidence[],
+): Answer<QuorumRead> {
+  const statuses = members.filter(({ isLearner }) => !isLearner).map(({ status }) => status);
+  const failures = statuses.flatMap((status) => (status.known || mayBeWell(status.why) ? [] : [status]));
+  const isRefusedByLearner = !read.known && read.why.reason === 'not-supported';
+  return (isRefusedByLearner && failures.length === statuses.length ? failures[0] : undefined) ?? read;
 }
 
 function describeCutOff(

@@ -31,7 +31,9 @@ export function describeWays(
 ): readonly RecoveryWay[] {
   const etcd = findHostEtcd(evidence);
   const own = findMemberOnHost(evidence);
-  const survivor = best ?? (mayHaveData(evidence) ? own : undefined);
+  const local = mayHaveData(evidence) ? own : undefined;
+  // A learner may be far behind.
+  const survivor = best === undefined || (best.isLearner && local !== undefined) ? local : best;
   const managed = etcd && describeManagedWay(evidence, etcd, survivor ?? own);
   if (managed !== undefined) {
     return [managed];
@@ -51,7 +53,7 @@ export function describeWays(
     starting.length === 0
       ? []
       : [{ text: 'Here: start the member of this host on its data', lines: starting }];
-  if (survivor === undefined || evidence.members.length === 1) {
+  if (survivor === undefined || findVoters(evidence).every((voter) => voter === survivor)) {
     return [
       { title: 'Start what is left', steps: [...start, ...checks, describeLastResort(evidence, flags)] },
     ];

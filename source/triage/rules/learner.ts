@@ -42,7 +42,9 @@ export function judgeLearner(evidence: ClusterEvidence): readonly Verdict[] {
 function judgeOnlyLearners(evidence: ClusterEvidence): Verdict | undefined {
   const all = findAnsweringMembers(evidence);
   const [first] = all;
-  if (first === undefined || !all.every(({ status }) => status.isLearner)) {
+  // Other rules report voters that this host knows.
+  const knowsVoters = evidence.members.some(({ isLearner, peerUrls }) => !isLearner && peerUrls.length > 0);
+  if (first === undefined || knowsVoters || !all.every(({ status }) => status.isLearner)) {
     return undefined;
   }
   const name = memberLabel(first.member);
