@@ -2,6 +2,7 @@ import { totalmem } from 'node:os';
 import type { HostEtcd } from '../installation/installation.js';
 import type { CertificateFilesEvidence, ClusterEvidence, HostEvidence } from '../triage/evidence.js';
 import { addHostQuota, findMemberOnHost, plainUrl } from '../triage/host.js';
+import { findRescuedRevision } from '../triage/rescued-cluster.js';
 import { addOwnFailure } from './peer-contact.js';
 
 /** The etcd and the certificates that this host's files describe. */
@@ -16,6 +17,8 @@ export interface HostReport {
     etcd: HostEtcd,
     listedUrls: readonly string[],
   ) => Promise<HostEvidence['formerMembers']>;
+  /** Never rejects. */
+  readonly readMembersBeforeRescue?: (etcd: HostEtcd) => Promise<HostEvidence['membersBeforeRescue']>;
   /** Reads the free bytes on the file system of a directory. Never rejects. */
   readonly readDiskFree?: (directory: string) => Promise<number | undefined>;
 }
@@ -53,7 +56,8 @@ export async function addHostReport(
     return complete({ ...evidence, host: before, certificateFiles: previous?.certificateFiles });
   }
   try {
-    const { certificateFiles, etcd, examine, readDiskFree, findFormerMembers } = await read();
+    const { certificateFiles, etcd, examine, readDiskFree, findFormerMembers, readMembersBeforeRescue } =
+      await read();
     const readAtMs = evidence.lookedAtMs;
     const host = { etcd, isSource: certificateFiles !== undefined, memoryBytes: totalmem(), readAtMs };
     const examined =
@@ -63,9 +67,11 @@ export async function addHostReport(
     const listedUrls = evidence.members.flatMap(({ peerUrls }) => peerUrls);
     const mayHaveFormer = etcd !== undefined && examined === undefined && namesOtherMembers(etcd, listedUrls);
     const formerMembers = mayHaveFormer ? await findFormerMembers?.(etcd, listedUrls) : undefined;
+    const isRescued = etcd !== undefined && findRescuedRevision(evidence.clusterId) !== undefined;
+    const membersBeforeRescue = isRescued ? await readMembersBeforeRescue?.(etcd) : undefined;
     return complete({
       ...evidence,
-      host: { ...host, ...examined, diskFreeBytes, formerMembers },
+      host: { ...host, ...examined, diskFreeBytes, formerMembers, membersBeforeRescue },
       certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
     });
   } catch {

@@ -1,9 +1,11 @@
-/** Looks for members that this host's configuration names, and that run in another cluster now. */
+/** Looks for members that this host's cluster had, and has no more. */
 
-import type { HostFiles } from '../connect/discovery/host-files.js';
+import { type HostFiles, listNames } from '../connect/discovery/host-files.js';
 import type { HostEtcd } from '../installation/installation.js';
+import type { KnownMember } from '../installation/known-members.js';
 import type { FormerMember } from '../triage/evidence.js';
 import { plainUrl } from '../triage/host.js';
+import { readHostData } from './known-members.js';
 import { listConfigured, sharesUrl } from './merge-members.js';
 import { readPeerCluster, readPeerTls } from './peer-port.js';
 
@@ -43,4 +45,23 @@ export async function findFormerMembers(
       : [];
   });
   return (await Promise.all(found)).flat();
+}
+
+/** Reads the members in the old data that the last rescue has kept. Empty once the operator has removed that data. */
+export async function readMembersBeforeRescue(
+  host: HostFiles,
+  etcd: HostEtcd,
+): Promise<readonly KnownMember[]> {
+  const { dataDirectory, walDirectory } = etcd;
+  const names = dataDirectory === undefined ? [] : await listNames(host, dataDirectory);
+  const kept = names.findLast((name) => name.startsWith('before-rescue-'));
+  if (kept === undefined) {
+    return [];
+  }
+  const stored = await readHostData(host, {
+    ...etcd,
+    dataDirectory: `${dataDirectory}/${kept}`,
+    walDirectory: walDirectory && `${walDirectory}/${kept}`,
+  });
+  return (stored.known ? stored.value?.members : undefined) ?? [];
 }

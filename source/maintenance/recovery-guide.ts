@@ -18,7 +18,7 @@ import { accidentAdvice, mayBeAccident } from '../triage/host-member.js';
 import { isQuorumLost, measureMargin } from '../triage/rules/quorum.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../triage/typed-command.js';
 import { formatSteps } from './recovery-steps.js';
-import { describeWays, describeWayToRejoin, type RecoveryWay } from './recovery-ways.js';
+import { describeWays, describeWaysBack, describeWayToRejoin, type RecoveryWay } from './recovery-ways.js';
 
 export interface RecoveryGuide {
   /** `unknown` when members answer but do not agree, or when none answers. */
@@ -49,7 +49,13 @@ export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags)
       (margin.answer < margin.voters || (evidence.host?.formerMembers ?? []).length > 0);
     const triage = `Not every member is part of it: ${commandText(etcdscopeCommand('triage'), flags)}`;
     const first = [...(mayBeAccident(evidence) ? [accidentAdvice] : []), ...(needsTriage ? [triage] : [])];
-    return { ...common, quorum: 'held', title, first, ways: rejoin };
+    return {
+      ...common,
+      quorum: 'held',
+      title,
+      first,
+      ways: rejoin.length > 0 ? rejoin : describeWaysBack(evidence),
+    };
   }
   const doubt = findDoubt(evidence, best, answers);
   if (doubt !== undefined) {

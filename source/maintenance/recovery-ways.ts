@@ -6,7 +6,7 @@ import type { HostEtcd } from '../installation/installation.js';
 import { safeText } from '../presentation/safe-text.js';
 import { findVoters, formatList, memberLabel } from '../triage/answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../triage/evidence.js';
-import { findHostEtcd, findMemberOnHost } from '../triage/host.js';
+import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../triage/host.js';
 import { findDownMember, listStartCommands } from '../triage/host-member.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../triage/typed-command.js';
 import { findQuotaFlag, guessClientUrls } from './new-member.js';
@@ -132,3 +132,12 @@ export const describeWayToRejoin = (memberNames: readonly string[], flags: Comma
     },
   ],
 });
+
+/** Returns the steps that are left after a rescue on this host. */
+export function describeWaysBack(evidence: ClusterEvidence): readonly RecoveryWay[] {
+  const rescuedUrls = findMemberOnHost(evidence)?.peerUrls ?? [];
+  const steps = listAbsentMembers(evidence).map((member) =>
+    describeRejoining({ ...member, label: safeText(member.name || member.peerUrls.join()) }, rescuedUrls),
+  );
+  return steps.length === 0 ? [] : [{ title: 'Bring back the members from before the rescue', steps }];
+}

@@ -1,5 +1,5 @@
 import type { HostEtcd } from '../installation/installation.js';
-import type { MemberSource, StoredCluster } from '../installation/known-members.js';
+import type { KnownMember, MemberSource, StoredCluster } from '../installation/known-members.js';
 import type { MemberMetrics } from '../metrics/member-metrics.js';
 
 /**
@@ -123,6 +123,8 @@ export interface HostEvidence {
   readonly isListening?: boolean | undefined;
   /** Members of this host's `--initial-cluster` that the member list lacks, and that run. */
   readonly formerMembers?: readonly FormerMember[] | undefined;
+  /** The members before the rescue on this host, as long as their data is kept here. */
+  readonly membersBeforeRescue?: readonly KnownMember[] | undefined;
   /** The free bytes on the file system of the member's data directory. Undefined when they could not be read. */
   readonly diskFreeBytes?: number | undefined;
   /** The memory of this host in bytes. */

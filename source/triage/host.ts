@@ -1,4 +1,5 @@
 import { type EtcdCommands, etcdCommands, type HostEtcd } from '../installation/installation.js';
+import type { KnownMember } from '../installation/known-members.js';
 import { safeText } from '../presentation/safe-text.js';
 import type { ClusterEvidence, MemberEvidence, QuotaEvidence } from './evidence.js';
 
@@ -104,4 +105,14 @@ export function plainUrl(url: string): string {
     .toLowerCase()
     .replace(/^https?:\/\//u, '')
     .replace(/\/+$/u, '');
+}
+
+/** Lists the members from before a rescue that have not joined again. Empty once others have taken their places. */
+export function listAbsentMembers(evidence: ClusterEvidence): readonly KnownMember[] {
+  const { host, members } = evidence;
+  const before = findMemberOnHost(evidence) === undefined ? [] : (host?.membersBeforeRescue ?? []);
+  const listed = members.flatMap(({ peerUrls }) => peerUrls.map(plainUrl));
+  return members.length >= before.length
+    ? []
+    : before.filter(({ peerUrls }) => !peerUrls.some((url) => listed.includes(plainUrl(url))));
 }

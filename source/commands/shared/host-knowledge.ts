@@ -25,11 +25,9 @@ export function addHostKnowledge(
       ...(await readHost()),
       readDiskFree: (directory) => readDiskFree(openHost(io), directory),
       findFormerMembers: async (etcd, listedUrls) =>
-        (await import('../../local-evidence/former-members.js')).findFormerMembers(
-          openHost(io),
-          etcd,
-          listedUrls,
-        ),
+        (await loadFormerMembers()).findFormerMembers(openHost(io), etcd, listedUrls),
+      readMembersBeforeRescue: async (etcd) =>
+        (await loadFormerMembers()).readMembersBeforeRescue(openHost(io), etcd),
       examine: async (etcd) => ({
         stored:
           (await findInterruptedSwap(io, etcd)) ??
@@ -44,6 +42,7 @@ export const openHost = ({ env }: HostIo) => machineHostFiles(env['ETCDSCOPE_ROO
 
 /** The readers of etcd's files are loaded only when this host's member does not serve. */
 const loadHostKnowledge = () => import('../../local-evidence/known-members.js');
+const loadFormerMembers = () => import('../../local-evidence/former-members.js');
 
 /** The files are then a mix of the old data and the new, and must not be taken for either. */
 async function findInterruptedSwap(io: HostIo, etcd: HostEtcd): Promise<Answer<never> | undefined> {

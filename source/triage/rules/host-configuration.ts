@@ -4,11 +4,17 @@ import { hexId } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
 import { formatList, isLoopback, memberLabel, quorumSize } from '../answering-members.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { buildSubject, type Verdict, wholeCluster } from '../finding.js';
-import { findHostEtcd, findMemberOnHost } from '../host.js';
+import { buildSubject, reportOk, type Verdict, wholeCluster } from '../finding.js';
+import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../host.js';
+import { etcdscopeCommand } from '../typed-command.js';
 
 export function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict[] {
-  return [...judgeFormerMembers(evidence), ...judgeForcedCluster(evidence), ...judgeLoopbackPeer(evidence)];
+  return [
+    ...judgeFormerMembers(evidence),
+    ...judgeForcedCluster(evidence),
+    ...judgeLoopbackPeer(evidence),
+    ...judgeAbsentMembers(evidence),
+  ];
 }
 
 /** Each side of a split brain is healthy by all other rules. */
@@ -34,6 +40,23 @@ function judgeFormerMembers({ host, clusterId = 0n }: ClusterEvidence): readonly
       next: `${hasQuorum ? 'decide which cluster has the right data, and stop the other. ' : ''}On each host that leaves its cluster: etcdscope rejoin`,
     };
   });
+}
+
+/** This is a remark and not a warning, because their hosts may be gone, and the cluster works. */
+function judgeAbsentMembers(evidence: ClusterEvidence): readonly Verdict[] {
+  const names = listAbsentMembers(evidence).map(({ name, peerUrls }) => safeText(name || peerUrls.join()));
+  return names.length === 0
+    ? []
+    : [
+        {
+          ...reportOk(
+            `${formatList(names)} ${names.length === 1 ? 'has' : 'have'} not joined since the rescue`,
+          ),
+          why: 'the cluster survives fewer failures than before, and old members that start together are a second cluster',
+          next: 'bring each one back, or replace it. This shows how',
+          commands: [etcdscopeCommand('recover')],
+        },
+      ];
 }
 
 function judgeForcedCluster(evidence: ClusterEvidence): readonly Verdict[] {

@@ -147,7 +147,7 @@ function judgeSpare({ voters: all, answer, spare, unasked }: Margin): Verdict {
 }
 
 function describeAnswers(margin: Margin): string {
-  return `${margin.answer} of ${formatCount(margin.voters, 'voting member')} answer, ${margin.needed} are needed`;
+  return `${margin.answer} of ${formatCount(margin.voters, 'voting member')} answer, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
 }
 
 export function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict[] {

@@ -108,6 +108,7 @@ for (const version of ['3.4', '3.5', '3.6', '3.7'] as const) {
     assert.deepEqual(after.kvs, before.kvs);
     assert.notEqual(after.header?.clusterId, before.header?.clusterId);
 
+    assert.match((await run('recover')).stdout, /On the host of m2, .*\netcdscope rejoin http:/u);
     const second = [
       '--data-dir',
       join(etcd.directory, 'm2'),
