@@ -38,13 +38,17 @@ export async function replaceCorruptMember(
   version: EtcdVersion,
   isFull: boolean,
 ): Promise<void> {
-  const etcd = await start(t, version, 3, comparisonFlag(version), ...(isFull ? [quotaFlag] : []));
+  const etcd = await start(t, version, 3, comparisonFlag(version));
   const { endpoints } = etcd;
   const directory = await makeDirectory(t);
   const type = (line: string | undefined, more?: string) =>
     typeAdvice(line ?? assert.fail('a command is missing'), version, directory, more);
   await etcd.etcdctl('put', 'account', 'balance 100');
   if (isFull) {
+    // The alarm names the member that reaches its quota first, and the files of members differ in size. Only m1
+    // gets the small quota, so the full member is not the one that is replaced.
+    await etcd.terminate(0);
+    await etcd.restart([comparisonFlag(version), quotaFlag]);
     await fill(etcd);
   }
   await alterValue(etcd, 2, 'balance 100', 'balance 900');
