@@ -171,7 +171,7 @@ function adaptExample(
 /** Examples that run until they are stopped, or that need another cluster, such as one of Kubernetes. */
 const isElsewhere = (line: string): boolean =>
   line.includes('| kubectl') ||
-  /^etcdscope (?:local|node|member|move-leader|context save|context use prod|kube serve|kube triage)\b|^etcdscope open (?!backup)|--file \/var\/lib|^etcdscope$|^etcdscope --/u.test(
+  /^etcdscope (?:local|node|member|rescue|rejoin|move-leader|context save|context use prod|kube serve|kube triage)\b|^etcdscope open (?!backup)|--file \/var\/lib|^etcdscope$|^etcdscope --/u.test(
     line,
   );
 
