@@ -316,7 +316,8 @@ function withLearner(raftIndex: number): ClusterEvidence {
 
 function onlyLearner(): ClusterEvidence {
   const why = { reason: 'not-supported', message: 'a learner does not list the members' } as const;
-  return clusterOf([withStatus(4, { isLearner: true })], { membership: { known: false, why } });
+  const learner = { ...withStatus(4, { isLearner: true }), isLearner: true, peerUrls: [] };
+  return clusterOf([learner], { membership: { known: false, why } });
 }
 
 function withDowngrade(storageVersion: string): ClusterEvidence {
