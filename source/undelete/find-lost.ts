@@ -123,7 +123,10 @@ async function findLastLife(key: ByteString, { reads, signal }: LostPorts): Prom
   if (last?.kind !== 'written') {
     const end = history.end === undefined ? '' : ` (${describeEnd(history.end)})`;
     const below = key.endsWith('/') ? '; for the keys below it, add --prefix' : '';
-    return refuse(`no earlier value of ${name} is left${end}${below}; ${snapshotAdvice}`);
+    const mayHide = history.end?.kind === 'created' && history.end.unseen > 0;
+    const verdict = mayHide ? 'was found' : 'is left';
+    const moment = mayHide ? '; if you know a revision at which it existed, add --rev N' : '';
+    return refuse(`no earlier value of ${name} ${verdict}${end}${below}${moment}; ${snapshotAdvice}`);
   }
   const { value, lease, createRevision, modRevision } = last.kv;
   const lost = [{ key, value, lease, createRevision, modRevision }];

@@ -79,6 +79,32 @@ test(`a deleted key that had existed for longer than it has been gone is found w
   assert.ok(expected > 0, `nothing was deleted, seed ${seed}`);
 });
 
+test('a short life that the search misses is not said to be gone, and is found at its revision', async () => {
+  const store = new FakeHistory();
+  const fill = (count: number) => Array.from({ length: count }, () => store.put('other', 'v'));
+  fill(700);
+  store.put('brief', 'kept');
+  const { revision } = store;
+  store.delete('brief');
+  fill(1_500);
+  const reads = batchPortsOf(store.range);
+  const client = { kv: { ...new FakeClient(demoCluster).kv, range: reads.range } };
+  const find = (past?: KeysAtRevision) =>
+    findLostKeys(
+      { scope: { kind: 'key', key: 'brief' }, past, isAgreed: false },
+      { client, reads, signal: new AbortController().signal },
+    );
+  const missed = await find();
+  assert.ok(missed.kind === 'refused');
+  assert.match(missed.reason, /^no earlier value of brief was found .* not checked.*--rev N/u);
+  const found = await find(new KeysAtRevision(revision, reads));
+  assert.ok(found.kind === 'found');
+  assert.deepEqual(
+    found.lost.map(({ value }) => Buffer.from(value).toString()),
+    ['kept'],
+  );
+});
+
 test('at a moment, everything that is gone since is found with the values of then', async () => {
   const store = new FakeHistory();
   store.put('p/1', 'one');
