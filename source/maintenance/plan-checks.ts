@@ -73,7 +73,7 @@ export function checkDiskRoom(evidence: ClusterEvidence, steps: readonly PlanSte
     disk.freeBytes >= disk.defragmentBytes
       ? passCheck(`room for the copy on the disk of ${name}`)
       : failCheck(
-          `${name} needs ${byteSize(disk.defragmentBytes)} for a copy of its database, and ${safeText(disk.directory)} has ${byteSize(disk.freeBytes)} free: make room there, or shrink the copy with etcdscope compact`,
+          `${name} needs ${byteSize(disk.defragmentBytes)} for a copy of its database, and ${safeText(disk.directory)} has ${byteSize(disk.freeBytes)} free: make room there`,
         ),
   ];
 }
