@@ -111,6 +111,12 @@ function checkIsLost(evidence: ClusterEvidence, member: MemberEvidence): readonl
     : [];
 }
 
+/** True when the member answers, or others hear from it. */
+export function isBack(evidence: ClusterEvidence, { id }: PlanMember): boolean {
+  const member = evidence.members.find((each) => each.id === id);
+  return member !== undefined && (isRunning(member) || describeContact(evidence, member) !== undefined);
+}
+
 /** Says that a silent member runs, because others hear from it. Undefined when nothing shows that. */
 export function describeContact(evidence: ClusterEvidence, member: MemberEvidence): string | undefined {
   if (member.contact?.isConnected === true) {

@@ -12,7 +12,7 @@ import type { ClusterEvidence } from '../triage/evidence.js';
 import { type Actor, type AuditEntry, AuditError, type AuditLog, auditLine } from './audit.js';
 import { checkDisarm } from './disarm-plan.js';
 import { checkLoad } from './load/load-plan.js';
-import { checkLeaderMove, checkMembership, findOtherLeader } from './membership-checks.js';
+import { checkLeaderMove, checkMembership, findOtherLeader, isBack } from './membership-checks.js';
 import { replacementDetails } from './new-member-log.js';
 import {
   canRun,
@@ -73,6 +73,8 @@ export interface RunResult {
 /** The time in which the cluster has to recover before the next step. */
 const settleMaxMs = 60_000;
 const settlePauseMs = 1_000;
+/** A member that restarts is silent, too. The kubelet waits 10 s before it starts a failed container again. */
+const absenceMinMs = 15_000;
 
 /**
  * Runs a confirmed plan step by step. Before each step it looks at the cluster again, and the plan's checks
@@ -159,8 +161,12 @@ function limitRate(
   };
 }
 
+const isBackText = 'runs again, so it is not lost and stays a member';
+
 function addRestartAdvice(message: string, plan: MaintenancePlan): string {
-  return canResume(plan) ? `${message}. ${restartAdvice}` : message;
+  return canResume(plan) && !message.endsWith(isBackText)
+    ? `${message.replace(/\.$/u, '')}. ${restartAdvice}`
+    : message;
 }
 
 /** True for a plan that has only the steps that are left, so that it can be made again after any end. */
@@ -203,7 +209,8 @@ function confirmationEntry(plan: MaintenancePlan, atMs: number): AuditEntry {
 }
 
 /**
- * Waits until the step may start. Returns undefined then, or the obstacle that is left after `settleMaxMs`.
+ * Waits until the step may start. Returns undefined then, or the obstacle that is left after `settleMaxMs`. A member
+ * that is removed because it is lost must still be away: for `absenceMinMs`, unless it was stopped for a rejoin.
  */
 async function waitUntilClear(
   plan: MaintenancePlan,
@@ -215,11 +222,22 @@ async function waitUntilClear(
   if (step.kind === 'replace-data') {
     return undefined;
   }
-  const giveUpAtMs = ports.nowMs() + settleMaxMs;
+  const startMs = ports.nowMs();
+  const lost = plan.action !== 'remove-member' && step.kind === 'remove-member' ? step.member : undefined;
   reportObstacle();
   for (;;) {
-    const obstacle = findObstacle(plan, step, await ports.collect());
-    const isOver = obstacle?.endsWith(stillFullAdvice) === true || ports.nowMs() >= giveUpAtMs;
+    const evidence = await ports.collect();
+    if (lost !== undefined && isBack(evidence, lost)) {
+      return `${lost.name} ${isBackText}`;
+    }
+    const waitedMs = ports.nowMs() - startMs;
+    const mayReturn = lost !== undefined && plan.action === 'replace-member' && waitedMs < absenceMinMs;
+    const obstacle =
+      findObstacle(plan, step, evidence) ??
+      (mayReturn
+        ? `${lost.name} may only be restarting, and has ${absenceMinMs / 1_000} s to come back`
+        : undefined);
+    const isOver = obstacle?.endsWith(stillFullAdvice) === true || waitedMs >= settleMaxMs;
     if (obstacle === undefined || stop.aborted || isOver) {
       return obstacle;
     }

@@ -5,6 +5,7 @@ import { AuditError } from '../../source/maintenance/audit.js';
 import { planCompact } from '../../source/maintenance/compact-plan.js';
 import { planDefragment } from '../../source/maintenance/defragment-plan.js';
 import type { MaintenancePlan, PlanResult } from '../../source/maintenance/plan.js';
+import { planReplacement } from '../../source/maintenance/replacement-plan.js';
 import { type RunEvent, runPlan } from '../../source/maintenance/run.js';
 import type { ClusterEvidence, MemberStatus } from '../../source/triage/evidence.js';
 import {
@@ -109,6 +110,34 @@ test('the space that a member freed is reported, and is in the audit log with us
     duration_ms: 0,
     message: 'm3 freed 252 MB',
   });
+});
+
+test('a member that comes back within 15 s of the confirmation is not replaced', async () => {
+  const lost = silentMember(3);
+  const away = clusterOf([memberOf(1), memberOf(2), lost]);
+  const plan = planIn(planReplacement({ evidence: away, contextName: 'c', remembered: [] }, lost, undefined));
+  for (let seconds = 0; seconds <= 16; seconds += 1) {
+    const [first = three(1), ...later] = [...Array.from({ length: seconds }, () => away), three(1)];
+    const { outcome, message, steps } = await runPlan(
+      plan,
+      fakePorts({ looks: [first, ...later] }),
+      never,
+      ignore,
+    );
+    assert.equal(outcome, 'failed');
+    // The script refuses the removal, so a step in the result is an attempt at it.
+    assert.equal(steps.length, seconds <= 15 ? 0 : 1, `back after ${seconds} s`);
+    assert.match(message, seconds <= 15 ? /m3 runs again, .* stays a member$/u : /this\. Start it again/u);
+  }
+});
+
+test('only a plain removal takes out a member that runs again', async () => {
+  const lost = silentMember(3);
+  const evidence = clusterOf([memberOf(1), memberOf(2), lost]);
+  const plan = planIn(planReplacement({ evidence, contextName: 'c', remembered: [] }, lost, undefined));
+  const countAttempts = async (action: MaintenancePlan['action']) =>
+    (await runPlan({ ...plan, action }, fakePorts({ looks: [three(1)] }), never, ignore)).steps.length;
+  assert.deepEqual([await countAttempts('rejoin'), await countAttempts('remove-member')], [0, 1]);
 });
 
 test('the next member waits until the last one is well again, and no longer than a minute', async () => {

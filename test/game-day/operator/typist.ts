@@ -11,7 +11,8 @@ const commandLimitMs = 60_000;
 const memberWaitMs = { expected: 15_000, unexpected: 3_000 };
 
 const mayWait = /etcdscope member (?:add|replace|promote) /u;
-const saysItWaits = /\bwait(?:s|ing)\b/u;
+/** The operator sits out a wait that says how long it takes. */
+const saysItWaits = /\bwait(?:s|ing)\b(?!.* s to come back)/u;
 
 export interface Interruption {
   readonly signal: 'ctrl+c' | 'SIGKILL';
