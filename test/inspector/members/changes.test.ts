@@ -52,6 +52,10 @@ for (const size of sizes) {
       await screen.press('pagedown', 'pagedown');
       await screen.type('prod-a');
       await screen.press('return');
+      await see('m3 may only be restarting');
+      for (let second = 0; second < 15; second += 1) {
+        await screen.advance(1_000);
+      }
       await see('Waits: m3');
       assertGolden(screen, `members-replace-waiting-${name}`);
       await screen.press('c');
