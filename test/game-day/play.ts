@@ -52,10 +52,13 @@ async function playRounds(
   referee: Referee,
   machines: readonly Machine[],
   act: Sabotage,
-  { carelessRounds }: Scenario,
+  { carelessRounds, hasFailingStart }: Scenario,
 ): Promise<void> {
   const visits: Machine[] = [];
   const countVisits = (machine: Machine): number => visits.filter((each) => each === machine).length;
+  // A start that fails is one more fault on its host, and may come after the last visit there.
+  const countAllowed = ({ supervisor }: Machine): number =>
+    visitsPerHost + (hasFailingStart && !supervisor.willFailOnce ? 1 : 0);
   let machine: Machine | undefined = act.operatorMachine;
   for (let round = 0; machine !== undefined && transcript.violations.length === 0; round++) {
     const isCareless = round < carelessRounds;
@@ -71,7 +74,7 @@ async function playRounds(
     const helpers = down.length > 0 ? working.slice(0, 1) : [];
     const open = [...down, ...helpers].toSorted((one, other) => countVisits(one) - countVisits(other));
     const next = [...(suggested === undefined ? [] : [suggested]), ...open].find(
-      (each) => countVisits(each) < visitsPerHost,
+      (each) => countVisits(each) < countAllowed(each),
     );
     machine = next ?? (isCareless ? machine : undefined);
   }
