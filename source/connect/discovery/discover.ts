@@ -7,7 +7,7 @@ import { formatDay } from '../pem-files.js';
 import { type ClientChoice, chooseClient, findPairProblems } from './choose-client-certificate.js';
 import { chooseServer, type ServerChoice } from './choose-server.js';
 import { type CertificateFiles, readDiskCertificates } from './disk-certificates.js';
-import { lookAt } from './forced-cluster.js';
+import { probePlace } from './forced-cluster.js';
 import type { HostFiles } from './host-files.js';
 import { ignoreUnreadable } from './optional-files.js';
 import { apiServer } from './places/api-server.js';
@@ -87,7 +87,7 @@ export async function discover(inputs: DiscoveryInputs): Promise<Discovery> {
   let etcd: HostEtcd | undefined;
   for (const place of places) {
     try {
-      const sighting = await lookAt(place, inputs.host);
+      const sighting = await probePlace(place, inputs.host);
       if (sighting === undefined) {
         attempts.push({ source: place.source, isThere: false, problems: [`nothing at ${place.looksAt}.`] });
         continue;
@@ -112,7 +112,7 @@ export async function discover(inputs: DiscoveryInputs): Promise<Discovery> {
 /** Finds the member on this host without reading its certificates. undefined when this user can see none. */
 export async function findMember(host: HostFiles): Promise<HostEtcd | undefined> {
   for (const place of places) {
-    const sighting = await ignoreUnreadable(lookAt(place, host));
+    const sighting = await ignoreUnreadable(probePlace(place, host));
     if (sighting?.etcd !== undefined) {
       return sighting.etcd;
     }

@@ -11,8 +11,8 @@ const flag = 'force-new-cluster';
 /** The flag or its variable, in a line that is no comment. */
 const mention = /^(?![ \t]*[#;]).*force[-_]new[-_]cluster(?![-_])/imu;
 
-/** Looks at a place, and adds to its member the files that set the flag. @throws ConnectionError */
-export async function lookAt(place: Place, host: HostFiles): Promise<Sighting | undefined> {
+/** Probes a place, and adds to its member the files that set the flag. @throws ConnectionError */
+export async function probePlace(place: Place, host: HostFiles): Promise<Sighting | undefined> {
   const paths = new Set<string>();
   const read: HostFiles['read'] = (path) => {
     paths.add(path);

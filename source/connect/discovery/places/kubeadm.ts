@@ -31,7 +31,7 @@ export const kubeadm: Place = { source, looksAt: manifestPath, look };
 export const parkedPod: Place = {
   source: 'stopped pod',
   looksAt: `${parking.directory}/etcd.yaml${parking.suffix}`,
-  look: lookForParked,
+  look: findParked,
 };
 
 async function look(host: HostFiles): Promise<Sighting | undefined> {
@@ -46,7 +46,7 @@ async function look(host: HostFiles): Promise<Sighting | undefined> {
 }
 
 /** A manifest that this program's commands have moved away, then those that people move by hand. */
-async function lookForParked(host: HostFiles): Promise<Sighting | undefined> {
+async function findParked(host: HostFiles): Promise<Sighting | undefined> {
   const names = (await listNames(host, parking.directory)).filter((name) => name.endsWith(parking.suffix));
   const stopped = names
     .toSorted((one, other) => one.length - other.length)
