@@ -3,6 +3,7 @@ import { type ExistingKeys, planLoad } from '../maintenance/load/load-plan.js';
 import type { LoadWish } from '../maintenance/load/load-wish.js';
 import { type PlanResult, refusePlan } from '../maintenance/plan.js';
 import { safeText } from '../presentation/safe-text.js';
+import { dropPeriod } from '../presentation/sentence.js';
 import { addHostReport } from './host-report.js';
 import { collectPlanEvidence, type PlanningPorts } from './prepare-plan.js';
 import { captureAnswer } from './status.js';
@@ -17,7 +18,7 @@ export async function prepareLoad(
   const existing = await captureAnswer(findExistingKeys(ports, wish.prefix));
   return existing.known
     ? planLoad({ evidence, contextName, existing: existing.value }, wish)
-    : refusePlan(safeText(existing.why.message).replace(/\.$/u, ''));
+    : refusePlan(dropPeriod(safeText(existing.why.message)));
 }
 
 /** Reads one key at most. */

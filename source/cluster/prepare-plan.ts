@@ -12,6 +12,7 @@ import { findRememberedMembers } from '../maintenance/new-member-log.js';
 import { type PlanResult, type RefusedPlan, refusePlan } from '../maintenance/plan.js';
 import { planReclaim, type SnapshotChoice } from '../maintenance/reclaim-plan.js';
 import { safeText } from '../presentation/safe-text.js';
+import { dropPeriod } from '../presentation/sentence.js';
 import { describeMissingMembers, findAnsweringMembers, findVoters } from '../triage/answering-members.js';
 import type { Answer, ClusterEvidence } from '../triage/evidence.js';
 import { revisionsToKeep } from '../triage/rules/repair-commands.js';
@@ -72,7 +73,7 @@ async function dateTarget(
   if (found.value.kind === 'moment') {
     return { kind: 'keep-since', ageMs, revision: found.value.moment.revision };
   }
-  const reason = safeText(found.value.reason).replace(/\.$/u, '');
+  const reason = dropPeriod(safeText(found.value.reason));
   return found.value.isCompacted
     ? { kind: 'needless', reason: `there is nothing to drop: ${reason}` }
     : refusePlan(reason);

@@ -8,6 +8,7 @@ import { collectPlanEvidence, type PlanningPorts } from '../cluster/prepare-plan
 import { registryKey } from '../kube/registry-key.js';
 import { type PlanResult, refusePlan } from '../maintenance/plan.js';
 import { keyText, safeText } from '../presentation/safe-text.js';
+import { dropPeriod } from '../presentation/sentence.js';
 import { sampleUsage, surveyUsage } from '../search/usage.js';
 import { defaultSeparator } from '../tree/separator.js';
 import { markName } from './copy-mark.js';
@@ -89,7 +90,7 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
         return { outcome: 'failed', message: error.message };
       }
       if (error instanceof EtcdError) {
-        const reason = safeText(error.message).replace(/\.$/u, '');
+        const reason = dropPeriod(safeText(error.message));
         return {
           outcome: 'failed',
           mayBeApplied: error instanceof UnknownOutcomeError,

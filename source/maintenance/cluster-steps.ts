@@ -9,6 +9,7 @@ import type { EtcdClient } from '../client/api.js';
 import { EtcdError } from '../client/errors.js';
 import { formatNumber, hexId, hexLease } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
+import { dropPeriod } from '../presentation/sentence.js';
 import { formatList } from '../triage/answering-members.js';
 import type { MembershipStep } from './membership-checks.js';
 import type { NewMember, PlanMember, PlanStep } from './plan.js';
@@ -126,7 +127,7 @@ export async function changeMembership(
 function explainRefusal({ kind }: MembershipStep, { message }: EtcdError): string {
   const advice =
     'a voting member is not connected to the others: bring it back, replace it or remove it first';
-  return kind === 'add-member' ? `${safeText(message).replace(/\.$/u, '')}: ${advice}` : safeText(message);
+  return kind === 'add-member' ? `${dropPeriod(safeText(message))}: ${advice}` : safeText(message);
 }
 
 async function changeOnce(step: MembershipStep, { cluster }: Pick<EtcdClient, 'cluster'>): Promise<Outcome> {

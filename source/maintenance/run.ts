@@ -7,6 +7,7 @@ import type { EtcdClient } from '../client/api.js';
 import { EtcdError, UnknownOutcomeError } from '../client/errors.js';
 import { byteSize, formatCount, hexId } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
+import { dropPeriod } from '../presentation/sentence.js';
 import { describeMissingMembers, findAnsweringLeader, findVoters } from '../triage/answering-members.js';
 import type { ClusterEvidence } from '../triage/evidence.js';
 import { type Actor, type AuditEntry, AuditError, type AuditLog, auditLine } from './audit.js';
@@ -165,7 +166,7 @@ const isBackText = 'runs again, so it is not lost and stays a member';
 
 function addRestartAdvice(message: string, plan: MaintenancePlan): string {
   return canResume(plan) && !message.endsWith(isBackText)
-    ? `${message.replace(/\.$/u, '')}. ${restartAdvice}`
+    ? `${dropPeriod(message)}. ${restartAdvice}`
     : message;
 }
 

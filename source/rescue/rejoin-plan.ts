@@ -14,6 +14,7 @@ import { cautionCheck, checkQuorum, failCheck, passCheck } from '../maintenance/
 import { formatSteps, runWhileStopped, startLines } from '../maintenance/recovery-steps.js';
 import { formatNumber, hexId } from '../presentation/quantities.js';
 import { safeText } from '../presentation/safe-text.js';
+import { dropPeriod } from '../presentation/sentence.js';
 import { findVoters, formatList, isUnstarted, memberLabel } from '../triage/answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../triage/evidence.js';
 import { findRescuedRevision } from '../triage/rescued-cluster.js';
@@ -114,7 +115,7 @@ const describeAmount = ({ revision, keys }: Amount): string =>
 function describeOwnData(facts: RejoinFacts): string {
   const { ownData, damage, situation } = facts;
   if (damage !== undefined || !hasData(facts)) {
-    return damage === undefined ? 'has no data' : `cannot be read: ${damage.replace(/\.$/u, '')}`;
+    return damage === undefined ? 'has no data' : `cannot be read: ${dropPeriod(damage)}`;
   }
   const cluster = hexId(situation.member.stored?.clusterId ?? 0n);
   return `has ${ownData === undefined ? 'data' : describeAmount(ownData)} of cluster ${cluster}`;

@@ -7,6 +7,7 @@ import type { Task } from '../archive/restore-snapshot.js';
 import { errorMessage } from '../client/error-message.js';
 import type { DataStep } from '../maintenance/plan.js';
 import { safeText } from '../presentation/safe-text.js';
+import { dropPeriod } from '../presentation/sentence.js';
 import { fingerprintData, isDatabaseLocked } from './data-in-use.js';
 import { RescueError } from './errors.js';
 import type { LocalMember } from './local-member.js';
@@ -113,6 +114,6 @@ function describeFailure(error: unknown, { data }: DataDirectories): string {
   const reason =
     error instanceof DirectoryLockedError
       ? 'another etcdscope works on it: wait until that has ended'
-      : errorMessage(error).replace(/\.$/u, '');
+      : dropPeriod(errorMessage(error));
   return safeText(`${data} is as it was: ${reason}`);
 }

@@ -18,6 +18,7 @@ import {
 import { type RunEvent, type RunResult, runPlan } from '../../maintenance/run.js';
 import { joinSizes, type StepReport } from '../../maintenance/steps.js';
 import { byteSize } from '../../presentation/quantities.js';
+import { dropPeriod } from '../../presentation/sentence.js';
 import { type CommandFlags, commandText } from '../../triage/typed-command.js';
 import { askLine } from '../shared/ask-line.js';
 import { type CommandIo, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
@@ -91,7 +92,7 @@ export async function confirmAndRunPlan(
   await write(output, planText(plan, commandFlags, flags.has('show-secrets'), output.columns));
   if (!canRun(plan)) {
     await write(output, linesText(plan.next));
-    const obstacles = failedChecks(plan.checks).map(({ text }) => text.replace(/\.$/u, ''));
+    const obstacles = failedChecks(plan.checks).map(({ text }) => dropPeriod(text));
     throw new Error(
       `nothing was done: ${obstacles.join('; ')} (✖ above); fix this first, then run the command again`,
     );

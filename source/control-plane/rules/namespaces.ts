@@ -2,6 +2,7 @@
 
 import { duration, formatCount } from '../../presentation/quantities.js';
 import { safeText } from '../../presentation/safe-text.js';
+import { dropPeriod } from '../../presentation/sentence.js';
 import type { Verdict } from '../../triage/finding.js';
 import { etcdscopeCommand, type TypedCommand } from '../../triage/typed-command.js';
 import { findClusterTime } from '../cluster-time.js';
@@ -70,7 +71,7 @@ function findCause(namespace: NamespaceEvidence, isManagerAway: boolean): Cause 
   const details = [remaining, finalizers, discovery, find('NamespaceDeletionContentFailure')].filter(
     (part) => part !== undefined,
   );
-  const evidence = safeText(details.map((part) => part.replace(/\.$/u, '')).join('; '));
+  const evidence = safeText(details.map((part) => dropPeriod(part)).join('; '));
   if (finalizers !== undefined && isProtectionOnly(finalizers)) {
     return {
       evidence,

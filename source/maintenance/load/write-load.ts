@@ -6,6 +6,7 @@ import { KVService } from '../../../proto/generated/etcdserverpb.js';
 import type { BulkConnection, EtcdClient } from '../../client/api.js';
 import { EtcdError } from '../../client/errors.js';
 import { safeText } from '../../presentation/safe-text.js';
+import { dropPeriod } from '../../presentation/sentence.js';
 import type { LoadStep } from '../plan.js';
 import { type LoadFigures, measureTimes } from './load-figures.js';
 import { keyBytes, valueBytes } from './load-size.js';
@@ -203,7 +204,7 @@ class LoadRun {
     try {
       await this.#ports.client.kv.put({ key: buildKey(this.#step), value, lease: this.#leases.leaseOf(0) });
     } catch (error) {
-      return error instanceof EtcdError ? safeText(error.message).replace(/\.$/u, '') : String(error);
+      return error instanceof EtcdError ? dropPeriod(safeText(error.message)) : String(error);
     }
     return 'a connection broke or a member refused it, but the next write worked';
   }
