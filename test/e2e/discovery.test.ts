@@ -243,7 +243,11 @@ test('files that only root may read: it says so, and to run with sudo', async (t
   if (!haveEtcd(t, '3.4')) {
     return;
   }
-  const version = await runUnprivileged(['--version'], {});
+  // Other users cannot start a Node that is in a private directory, such as a clone in root's home.
+  const version = await runUnprivileged(['--version'], {}).catch((error) => ({
+    code: 1,
+    stderr: `${error}`,
+  }));
   if (version.code !== 0) {
     skip(t, `the program cannot be run as another user here: ${version.stderr}`);
     return;
