@@ -106,7 +106,7 @@ async function runTriage(invocation: Invocation): Promise<number> {
 
 /** Loads the code of the report only when one is asked for. */
 async function chooseFiles(name: string, isAgreed: boolean, io: CommandIo): Promise<ReportFiles> {
-  const { chooseReportFiles } = await import('./report/save-report.js');
+  const { chooseReportFiles } = await import('./choose-report-files.js');
   return chooseReportFiles(name, isAgreed, io);
 }
 

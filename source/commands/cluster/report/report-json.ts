@@ -5,9 +5,9 @@ import { hexId } from '../../../presentation/quantities.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence.js';
 import { worstSeverity } from '../../../triage/judge.js';
 import { programVersion } from '../../../version.js';
-import { findingJson } from '../../shared/output/findings.js';
 import { type Json, jsonText } from '../../shared/output/json.js';
-import { memberJson } from '../status.js';
+import { findingJson } from './finding-json.js';
+import { memberJson } from './member-status.js';
 import type { HostFacts, Report, Sizes } from './report.js';
 
 /** The report for programs. Fields that `triage`, `status` and `du` also print have the same names. */

@@ -11,7 +11,7 @@ import type { ClusterEvidence } from '../../../triage/evidence.js';
 import { type Finding, isRemark } from '../../../triage/finding.js';
 import { type CommandFlags, commandText } from '../../../triage/typed-command.js';
 import { programVersion } from '../../../version.js';
-import { statusColumns, statusRow } from '../status.js';
+import { statusColumns, statusRow } from './member-status.js';
 import type { HostFacts, Report, Sizes } from './report.js';
 
 /** The report for people, as Markdown. All text from the cluster stays text. */

@@ -5,8 +5,9 @@ import { severitySign } from '../../../presentation/severity-sign.js';
 import { type Finding, isRemark, joinUnknown, nextText, type Severity } from '../../../triage/finding.js';
 import { countFindings } from '../../../triage/judge.js';
 import { type CommandFlags, commandText } from '../../../triage/typed-command.js';
+import { findingJson } from '../../cluster/report/finding-json.js';
 import { indent } from './indent.js';
-import { type Json, jsonText } from './json.js';
+import { jsonText } from './json.js';
 import { tableText } from './table.js';
 
 export const findingsJson = (
@@ -14,18 +15,6 @@ export const findingsJson = (
   findings: readonly Finding<string>[],
   flags: CommandFlags,
 ): string => `${jsonText({ verdict, findings: findings.map((finding) => findingJson(finding, flags)) })}\n`;
-
-/** `next` repeats the commands, for programs that read only this field. */
-export function findingJson(
-  { commands = [], members: _, ...finding }: Finding<string>,
-  flags: CommandFlags,
-): Json {
-  return {
-    ...finding,
-    next: nextText({ ...finding, commands }, flags),
-    commands: commands.map((command) => commandText(command, flags)),
-  };
-}
 
 export function findingsTable(findings: readonly Finding<string>[], flags: CommandFlags): string {
   return tableText(

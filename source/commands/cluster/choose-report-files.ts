@@ -1,0 +1,33 @@
+import { formatList } from '../../triage/answering-members.js';
+import { askLine } from '../shared/ask-line.js';
+import { type CommandIo, UsageError } from '../shared/command.js';
+import { findExisting, listReportPaths, type ReportFiles } from './report/save-report.js';
+
+/**
+ * Chooses the files before the cluster is asked, and asks whether existing ones may be replaced.
+ * @throws UsageError when nobody can answer, and Error when the answer is no
+ */
+export async function chooseReportFiles(
+  name: string,
+  isAgreed: boolean,
+  io: CommandIo,
+): Promise<ReportFiles> {
+  if (name === '' || name === '-' || name.endsWith('/')) {
+    throw new UsageError('--report needs the name of a file');
+  }
+  const paths = listReportPaths(name);
+  const existing = await findExisting(paths);
+  if (existing.length === 0 || isAgreed) {
+    return { paths, isReplacing: isAgreed };
+  }
+  const files = formatList(existing);
+  if (io.stdin.isTTY !== true) {
+    throw new UsageError(`${files} exists already: name another file, or add --yes to replace it`);
+  }
+  const declined = `not confirmed: ${files} is kept, and nothing was read`;
+  const typed = await askLine(`${files} exists already. Replace it? [y/N] `, declined, io);
+  if (!/^y(es)?$/iu.test(typed.trim())) {
+    throw new Error(declined);
+  }
+  return { paths, isReplacing: true };
+}
