@@ -1,5 +1,5 @@
 /**
- * Writes `source/kube/facts.ts`: the number, JSON name, type and presence rule of each field in each
+ * Writes `source/kubernetes/codec/facts.ts`: the number, JSON name, type and presence rule of each field in each
  * Kubernetes message, for all releases in `kube/releases.ts`. Needs Go and its module proxy, because it
  * downloads the published types into Go's module cache. Building etcdscope needs neither.
  */
@@ -39,7 +39,7 @@ for (const release of releases) {
 }
 applyPresence(presence, union);
 const packed = pack(union);
-const file = fileURLToPath(new URL('../source/kube/facts.ts', import.meta.url));
+const file = fileURLToPath(new URL('../source/kubernetes/codec/facts.ts', import.meta.url));
 writeFileSync(file, factsModule(packed, groups));
 const characters = [...packed.values()].reduce((sum, text) => sum + text.length, 0);
 console.log(`${union.size} messages in ${packed.size} packages, ${characters} characters`);

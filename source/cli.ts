@@ -1,6 +1,6 @@
 /** Finds the command, runs it, and turns its failure into a message and an exit code. */
 
-import { EtcdError } from './client/errors.js';
+import { programVersion } from './base/version.js';
 import { inspectFlags } from './commands/inspect-flags.js';
 import { areAllKnown, findCommandName, parseArguments } from './commands/parse.js';
 import { commandEntries, findCommand, loadCommands, loadInspector } from './commands/registry.js';
@@ -9,8 +9,8 @@ import { connectionFlags } from './commands/shared/connection-flags.js';
 import { informationFlags } from './commands/shared/information-flags.js';
 import { findNearestWord } from './commands/shared/nearest-word.js';
 import { write } from './commands/shared/output/write.js';
+import { EtcdError } from './etcd/client/errors.js';
 import { processIo, Stopped } from './process-io.js';
-import { programVersion } from './version.js';
 
 /** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
 const usageExitCode = 64;

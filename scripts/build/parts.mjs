@@ -22,15 +22,15 @@ const { tasks, ...earlyModules } = lateModules;
  */
 const beginnings = {
   cli: ['source/cli.ts'],
-  yaml: ['source/connect/discovery/yaml/read-yaml.ts'],
+  yaml: ['source/etcd/connect/discovery/yaml/read-yaml.ts'],
   inspector: [
     'source/commands/inspect.ts',
     'source/inspector/app/run.tsx',
     // The manual lists the keys of all panes.
-    'source/inspector/app/help.ts',
-    'source/heap-bounds.ts',
+    'source/inspector/app/input/help.ts',
+    'source/base/heap-bounds.ts',
   ],
-  client: ['source/client/client.ts'],
+  client: ['source/etcd/client/client.ts'],
   ...earlyModules,
   ...Object.fromEntries(commandFolders.map((folder) => [folder, []])),
   tasks,

@@ -1,11 +1,11 @@
-import type { StoredCluster } from '../../source/installation/known-members.js';
+import type { StoredCluster } from '../../source/etcd/distributions/known-members.js';
 import type {
   ClusterEvidence,
   MemberEvidence,
   MemberStatus,
   SeenCluster,
-} from '../../source/triage/evidence.js';
-import type { RuleId } from '../../source/triage/finding.js';
+} from '../../source/triage/etcd/evidence.js';
+import type { RuleId } from '../../source/triage/etcd/finding.js';
 import {
   calmHistory,
   clusterId,

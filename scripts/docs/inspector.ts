@@ -1,6 +1,6 @@
-import { commands } from '../../source/inspector/app/commands.js';
-import { keySections } from '../../source/inspector/app/help.js';
-import { kindCommands } from '../../source/inspector/app/kind-commands.js';
+import { keySections } from '../../source/inspector/app/input/help.js';
+import { commands } from '../../source/inspector/app/input/palette/commands.js';
+import { kindCommands } from '../../source/inspector/app/input/palette/kind-commands.js';
 import { cell, code, table } from './markdown.js';
 
 /** The inspector's keys, with one table for each pane. */

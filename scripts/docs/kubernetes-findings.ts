@@ -1,4 +1,4 @@
-import type { KubernetesFinding, KubernetesRule } from '../../source/control-plane/finding.js';
+import type { KubernetesFinding, KubernetesRule } from '../../source/triage/kubernetes/finding.js';
 import { exampleFaults } from '../../test/control-plane/example-faults.js';
 import { type FakeKubernetes, judgeFake } from '../../test/control-plane/fake-kubernetes.js';
 import { nowMs } from '../../test/control-plane/objects.js';

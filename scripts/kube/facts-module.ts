@@ -43,7 +43,7 @@ ${wrapWords(releases)}
 /** Release `v0.16.15` of the modules belongs to Kubernetes 1.16. */
 const kubernetesVersion = (release = ''): string => release.replace(/^v0\.(\d+)\..*$/u, '1.$1');
 
-/** Returns the text of `source/kube/facts.ts`. */
+/** Returns the text of `source/kubernetes/codec/facts.ts`. */
 export function factsModule(
   packages: ReadonlyMap<string, string>,
   groups: ReadonlyMap<string, string>,

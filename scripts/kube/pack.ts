@@ -65,7 +65,7 @@ function packageText(messages: Messages, packageName: string, firstWith: Map<str
 }
 
 /**
- * Returns the messages of each package as text, by the package's name. `source/kube/facts.ts` explains the
+ * Returns the messages of each package as text, by the package's name. `source/kubernetes/codec/facts.ts` explains the
  * format.
  */
 export function pack(messages: Messages): ReadonlyMap<string, string> {

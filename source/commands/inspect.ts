@@ -1,7 +1,7 @@
 /** The default command, which starts the inspector. */
 
-import type { EtcdClient } from '../client/api.js';
-import { createLazyClient } from '../client/lazy-client.js';
+import type { EtcdClient } from '../etcd/client/api.js';
+import { createLazyClient } from '../etcd/client/lazy-client.js';
 import { inspectFlags } from './inspect-flags.js';
 import { canDraw, isTerminal, runOnTerminal } from './run-on-terminal.js';
 import type { Command, Invocation } from './shared/command.js';

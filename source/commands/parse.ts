@@ -1,7 +1,7 @@
 /** Parses the command line. */
 
 import meow, { type AnyFlags } from 'meow';
-import { safeText } from '../presentation/safe-text.js';
+import { safeText } from '../base/text/safe-text.js';
 import { type FlagSpec, type FlagValues, UsageError } from './shared/command.js';
 import { findNearestWord } from './shared/nearest-word.js';
 

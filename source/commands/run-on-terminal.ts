@@ -1,7 +1,7 @@
 /** Starts the inspector on this process's terminal. */
 
-import type { EtcdClient } from '../client/api.js';
-import { userHome } from '../files/user-home.js';
+import { userHome } from '../base/files/user-home.js';
+import type { EtcdClient } from '../etcd/client/api.js';
 import { loadSettings, saveSettings, settingsPath } from '../inspector/config/settings-file.js';
 import { createClusters, type StartedCluster } from './cluster/clusters.js';
 import type { CommandIo, Invocation } from './shared/command.js';
@@ -52,9 +52,9 @@ export async function runOnTerminal(
  */
 async function finishStart(): Promise<void> {
   try {
-    const { boundHeap } = await import('../heap-bounds.js');
+    const { boundHeap } = await import('../base/heap-bounds.js');
     boundHeap();
-    await import('../documents/document.js');
+    await import('../keyspace/values/document.js');
     await import('../inspector/actions/effects/run.js');
   } catch {
     // The program's files were replaced while it runs: it works on, but uses more memory.

@@ -1,18 +1,18 @@
 /** Reads data through a server that this program has started. */
 
 import type { FileContents, LogOptions } from '../../node-core/offline/file-contents.js';
-import type { Task } from '../archive/restore-snapshot.js';
-import type { EtcdClient } from '../client/api.js';
-import { systemEnvironment } from '../client/environment.js';
-import { localConnection } from '../connect/options.js';
-import { formatProgress } from '../presentation/quantities.js';
+import { formatProgress } from '../base/text/quantities.js';
+import type { EtcdClient } from '../etcd/client/api.js';
+import { systemEnvironment } from '../etcd/client/environment.js';
+import { localConnection } from '../etcd/connect/options.js';
+import type { Task } from '../etcd/snapshots/restore-snapshot.js';
 import { startFileServer } from './file-server.js';
 
 /** Reading or hashing a whole database takes minutes on a slow disk. */
 const wholeReadTimeoutMs = 30 * 60_000;
 
 export async function connectToSocket(socketPath: string, commandTimeoutMs: number): Promise<EtcdClient> {
-  const { createEtcdClient } = await import('../client/client.js');
+  const { createEtcdClient } = await import('../etcd/client/client.js');
   return createEtcdClient({ ...localConnection('local'), socketPath, commandTimeoutMs }, systemEnvironment);
 }
 

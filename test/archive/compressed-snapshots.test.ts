@@ -4,7 +4,7 @@ import { readdir, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { crc32, deflateRawSync, gzipSync, zstdCompressSync } from 'node:zlib';
-import { findNewestSnapshot } from '../../source/archive/list-snapshots.js';
+import { findNewestSnapshot } from '../../source/etcd/snapshots/list-snapshots.js';
 import { runProgram } from '../e2e/run-program.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 import { sampleDatabase, withHash } from './snapshots.js';

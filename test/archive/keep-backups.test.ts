@@ -2,14 +2,18 @@ import assert from 'node:assert/strict';
 import { mkdir, readdir, symlink, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { type BackupFacts, formatBackupName, parseBackupName } from '../../source/archive/backup-name.js';
+import {
+  type BackupFacts,
+  formatBackupName,
+  parseBackupName,
+} from '../../source/etcd/snapshots/backup-name.js';
 import {
   type Backup,
   findBackupsAhead,
   listBackups,
   removeAbandonedDrafts,
   removeBackups,
-} from '../../source/archive/keep-backups.js';
+} from '../../source/etcd/snapshots/keep-backups.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 
 const dayMs = 86_400_000;

@@ -3,8 +3,8 @@ import { mkdir, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { formatBackupName } from '../../source/archive/backup-name.js';
-import { listSnapshots } from '../../source/archive/list-snapshots.js';
+import { formatBackupName } from '../../source/etcd/snapshots/backup-name.js';
+import { listSnapshots } from '../../source/etcd/snapshots/list-snapshots.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 import { sampleDatabase, withHash } from './snapshots.js';
 

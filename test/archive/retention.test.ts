@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Backup } from '../../source/archive/keep-backups.js';
-import { type Keep, planRetention } from '../../source/archive/retention.js';
+import type { Backup } from '../../source/etcd/snapshots/keep-backups.js';
+import { type Keep, planRetention } from '../../source/etcd/snapshots/retention.js';
 
 const dayMs = 86_400_000;
 const week: Keep = { kind: 'age', ageMs: 7 * dayMs };

@@ -4,8 +4,8 @@ import { chmod, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { type SnapshotChunk, saveSnapshot } from '../../source/archive/save-snapshot.js';
-import { openSnapshotFile } from '../../source/archive/snapshot-file.js';
+import { type SnapshotChunk, saveSnapshot } from '../../source/etcd/snapshots/save-snapshot.js';
+import { openSnapshotFile } from '../../source/etcd/snapshots/snapshot-file.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 import { fileOf, withHash } from './snapshots.js';
 

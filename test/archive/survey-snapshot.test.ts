@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { surveySnapshot } from '../../source/archive/survey-snapshot.js';
+import { surveySnapshot } from '../../source/etcd/snapshots/survey-snapshot.js';
 import { seededRandom, testSeed } from '../node-core/mvcc/seeded-random.js';
 import { CountedFile, sampleDatabase } from './snapshots.js';
 

@@ -2,16 +2,16 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { describeValue } from '../../source/kube/describe.js';
-import { parseJson } from '../../source/kube/json.js';
-import { yamlText } from '../../source/kube/print-yaml.js';
+import { describeValue } from '../../source/kubernetes/codec/describe.js';
+import { parseJson } from '../../source/kubernetes/codec/json.js';
+import { yamlText } from '../../source/kubernetes/codec/print-yaml.js';
 import { differences } from '../kube/same.js';
 import { sharedFixtures } from '../support/shared-fixtures.js';
 import type { Bench, BenchRow } from './bench.js';
 import { median } from './support/statistics.js';
 
 const fixtures = path.join(sharedFixtures, 'kubernetes');
-const facts = fileURLToPath(new URL('../../source/kube/facts.ts', import.meta.url));
+const facts = fileURLToPath(new URL('../../source/kubernetes/codec/facts.ts', import.meta.url));
 const rounds = 7;
 const roundMs = 400;
 

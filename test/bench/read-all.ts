@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { createEtcdClient } from '../../source/client/client.js';
-import { systemEnvironment } from '../../source/client/environment.js';
-import { localConnection } from '../../source/connect/options.js';
+import { createEtcdClient } from '../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../source/etcd/client/environment.js';
+import { localConnection } from '../../source/etcd/connect/options.js';
 import { bundle } from '../support/bundle.js';
 import { type EtcdBinaries, type EtcdVersion, findEtcd } from '../support/etcd-binaries.js';
 import type { Bench, BenchRow } from './bench.js';

@@ -1,4 +1,4 @@
-import { endOfKeys } from '../../source/bytes/byte-string.js';
+import { endOfKeys } from '../../source/base/bytes/byte-string.js';
 import {
   initialKeys,
   type KeysEvent,
@@ -7,8 +7,8 @@ import {
 } from '../../source/inspector/keys/reduce.js';
 import { sortOrders } from '../../source/inspector/keys/sort.js';
 import type { KeyChange } from '../../source/inspector/keys/tree.js';
-import type { Discovery } from '../../source/tree/discovery.js';
-import { noCost } from '../../source/tree/listing.js';
+import type { Discovery } from '../../source/keyspace/tree/discovery.js';
+import { noCost } from '../../source/keyspace/tree/listing.js';
 import type { Bench } from './bench.js';
 import { median } from './support/statistics.js';
 

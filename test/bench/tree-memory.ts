@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EtcdClient } from '../../source/client/api.js';
-import { createEtcdClient } from '../../source/client/client.js';
-import { systemEnvironment } from '../../source/client/environment.js';
-import { localConnection } from '../../source/connect/options.js';
+import type { EtcdClient } from '../../source/etcd/client/api.js';
+import { createEtcdClient } from '../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../source/etcd/client/environment.js';
+import { localConnection } from '../../source/etcd/connect/options.js';
 import { bundle } from '../support/bundle.js';
 import type { Bench } from './bench.js';
 import { memoryUse } from './support/process-usage.js';

@@ -1,6 +1,6 @@
-import { createEtcdClient } from '../../source/client/client.js';
-import { systemEnvironment } from '../../source/client/environment.js';
-import { localConnection } from '../../source/connect/options.js';
+import { createEtcdClient } from '../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../source/etcd/client/environment.js';
+import { localConnection } from '../../source/etcd/connect/options.js';
 import { type EtcdVersion, etcdVersions, findEtcd } from '../support/etcd-binaries.js';
 import type { Bench, BenchRow, Goal } from './bench.js';
 import { startNodeCore } from './support/node-core-process.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteRing } from '../../source/bytes/byte-ring.js';
+import { ByteRing } from '../../source/base/bytes/byte-ring.js';
 
 test('a ring returns its newest bytes, also across its end', () => {
   const ring = new ByteRing(10);

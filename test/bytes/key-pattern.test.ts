@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { fromBytes } from '../../source/bytes/byte-string.js';
-import { KeyPattern } from '../../source/bytes/key-pattern.js';
+import { fromBytes } from '../../source/base/bytes/byte-string.js';
+import { KeyPattern } from '../../source/base/bytes/key-pattern.js';
 
 const keyOf = (text: string) => fromBytes(Buffer.from(text));
 const fits = (pattern: string, key: string, ignoresCase = false) =>

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Permission_Type } from '../../proto/generated/authpb.js';
-import type { EtcdClient, WatchMessage } from '../../source/client/api.js';
-import { type ClientEnvironment, systemEnvironment } from '../../source/client/environment.js';
+import type { EtcdClient, WatchMessage } from '../../source/etcd/client/api.js';
+import { type ClientEnvironment, systemEnvironment } from '../../source/etcd/client/environment.js';
 import { etcdVersions, haveEtcd } from '../support/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';
 import { startEtcd } from '../support/start-etcd.js';

@@ -5,8 +5,8 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { after, type TestContext, test } from 'node:test';
 import { createServer as createTlsServer } from 'node:tls';
 import { Server as GrpcServer, ServerCredentials } from '@grpc/grpc-js';
-import type { EtcdErrorKind } from '../../source/client/errors.js';
-import type { TlsOptions } from '../../source/connect/options.js';
+import type { EtcdErrorKind } from '../../source/etcd/client/errors.js';
+import type { TlsOptions } from '../../source/etcd/connect/options.js';
 import { createAuthority, loopbackHosts } from '../support/certificates.js';
 import { freePorts } from '../support/free-ports.js';
 import { connect, failure } from './connect.js';

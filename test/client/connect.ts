@@ -1,9 +1,9 @@
 import type { TestContext } from 'node:test';
-import type { EtcdClient } from '../../source/client/api.js';
-import { createEtcdClient } from '../../source/client/client.js';
-import { type ClientEnvironment, systemEnvironment } from '../../source/client/environment.js';
-import { EtcdError } from '../../source/client/errors.js';
-import type { ConnectOptions } from '../../source/connect/options.js';
+import type { EtcdClient } from '../../source/etcd/client/api.js';
+import { createEtcdClient } from '../../source/etcd/client/client.js';
+import { type ClientEnvironment, systemEnvironment } from '../../source/etcd/client/environment.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
+import type { ConnectOptions } from '../../source/etcd/connect/options.js';
 
 const defaults: ConnectOptions = {
   endpoints: [],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ConnectionState, WatchMessage } from '../../source/client/api.js';
-import { EtcdError } from '../../source/client/errors.js';
+import type { ConnectionState, WatchMessage } from '../../source/etcd/client/api.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
 import { haveEtcd } from '../support/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';
 import { startEtcd } from '../support/start-etcd.js';

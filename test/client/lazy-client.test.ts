@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ConnectionState, EtcdClient, WatchMessage } from '../../source/client/api.js';
-import { EtcdError } from '../../source/client/errors.js';
-import { createLazyClient } from '../../source/client/lazy-client.js';
+import type { ConnectionState, EtcdClient, WatchMessage } from '../../source/etcd/client/api.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
+import { createLazyClient } from '../../source/etcd/client/lazy-client.js';
 
 const endpoints = ['http://127.0.0.1:2379'];
 const options = { endpoints, commandTimeoutMs: 5_000 };

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { WatchMessage } from '../../source/client/api.js';
-import { type ClientEnvironment, systemEnvironment } from '../../source/client/environment.js';
-import { answersProgressInOrder } from '../../source/client/progress-requests.js';
+import type { WatchMessage } from '../../source/etcd/client/api.js';
+import { type ClientEnvironment, systemEnvironment } from '../../source/etcd/client/environment.js';
+import { answersProgressInOrder } from '../../source/etcd/client/progress-requests.js';
 import { haveEtcd } from '../support/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';
 import { startEtcd } from '../support/start-etcd.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { limitReadTurns } from '../../source/client/read-turns.js';
+import { limitReadTurns } from '../../source/etcd/client/read-turns.js';
 
 test('other events get their turn during a flood of messages, and no message is lost', async () => {
   const messages = 200;

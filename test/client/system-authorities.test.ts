@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
-import { readSystemAuthorities } from '../../source/client/system-authorities.js';
+import { readSystemAuthorities } from '../../source/etcd/client/system-authorities.js';
 import { runProgram } from '../e2e/run-program.js';
 import { createAuthority, loopbackHosts } from '../support/certificates.js';
 import { haveEtcd } from '../support/etcd-binaries.js';

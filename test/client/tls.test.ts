@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import type { TlsOptions } from '../../source/connect/options.js';
+import type { TlsOptions } from '../../source/etcd/connect/options.js';
 import { type CertificateFiles, createAuthority, loopbackHosts } from '../support/certificates.js';
 import { etcdVersions, haveEtcd } from '../support/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';

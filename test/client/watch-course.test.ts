@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ResponseHeader, WatchResponse } from '../../proto/generated/etcdserverpb.js';
 import { Event, KeyValue } from '../../proto/generated/mvccpb.js';
-import { EtcdError } from '../../source/client/errors.js';
-import { WatchCourse } from '../../source/client/watch-course.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
+import { WatchCourse } from '../../source/etcd/client/watch-course.js';
 import { bytes } from './connect.js';
 
 const cut = new EtcdError('unreachable', 'cut', 'cut');

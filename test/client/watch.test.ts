@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Server as GrpcServer, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
 import { WatchRequest, WatchResponse, WatchService } from '../../proto/generated/etcdserverpb.js';
-import type { EtcdClient, WatchMessage, WatchOptions } from '../../source/client/api.js';
+import type { EtcdClient, WatchMessage, WatchOptions } from '../../source/etcd/client/api.js';
 import { type EtcdVersion, etcdVersions, haveEtcd } from '../support/etcd-binaries.js';
 import { eventually, eventuallySucceeds } from '../support/eventually.js';
 import { type EtcdOptions, type RunningEtcd, startEtcd } from '../support/start-etcd.js';

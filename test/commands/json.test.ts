@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { bytesField, jsonText, leaseField } from '../../source/commands/shared/output/json.js';
+import { bytesField, jsonText, leaseField } from '../../source/base/text/json-output.js';
 
 test('bytes are text where they are UTF-8 and base64 under another name where not', () => {
   assert.deepEqual(bytesField('key', Buffer.from('Größe')), { key: 'Größe' });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Report } from '../../source/commands/cluster/report/report.js';
-import { reportPage } from '../../source/commands/cluster/report/report-page.js';
-import { safeText } from '../../source/presentation/safe-text.js';
-import { judgeCluster } from '../../source/triage/judge.js';
-import { noCommandFlags } from '../../source/triage/typed-command.js';
+import { safeText } from '../../source/base/text/safe-text.js';
+import { judgeCluster } from '../../source/triage/etcd/judge.js';
+import { noCommandFlags } from '../../source/triage/etcd/typed-command.js';
+import type { Report } from '../../source/triage/report/report.js';
+import { reportPage } from '../../source/triage/report/report-page.js';
 import { clusterOf, lookedAtMs, memberOf, silentMember } from '../triage/cluster-evidence.js';
 
 /** Markup of Markdown and HTML, and what readers turn into links, mentions or pictures. */

@@ -6,9 +6,13 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { ConnectionError } from '../../source/connect/connection-error.js';
-import { formatContexts, parseContexts } from '../../source/connect/contexts/context-text.js';
-import { contextsPath, readContexts, updateContexts } from '../../source/connect/contexts/contexts-file.js';
+import { ConnectionError } from '../../source/etcd/connect/connection-error.js';
+import { formatContexts, parseContexts } from '../../source/etcd/connect/contexts/context-text.js';
+import {
+  contextsPath,
+  readContexts,
+  updateContexts,
+} from '../../source/etcd/connect/contexts/contexts-file.js';
 import {
   findContext,
   nameProblem,
@@ -16,7 +20,7 @@ import {
   type SavedContexts,
   withContext,
   withoutContext,
-} from '../../source/connect/contexts/saved-context.js';
+} from '../../source/etcd/connect/contexts/saved-context.js';
 import { sourceFlags } from '../support/source-flags.js';
 
 async function configHome(t: TestContext): Promise<string> {
@@ -199,7 +203,7 @@ test('a lock that nobody gives up is named after a while', async (t) => {
 });
 
 const run = promisify(execFile);
-const module = fileURLToPath(new URL('../../source/connect/contexts/', import.meta.url));
+const module = fileURLToPath(new URL('../../source/etcd/connect/contexts/', import.meta.url));
 
 test('writers at the same time, in this process and in others, lose nothing', async (t) => {
   const path = contextsPath({ XDG_CONFIG_HOME: await configHome(t) }, '/');

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import { ConnectionError } from '../../source/connect/connection-error.js';
-import { connectionFlags } from '../../source/connect/flags.js';
+import { ConnectionError } from '../../source/etcd/connect/connection-error.js';
+import { connectionFlags } from '../../source/etcd/connect/flags.js';
 import {
   type ConnectionInputs,
   hasGivenEndpoints,
   parseConnection,
-} from '../../source/connect/parse-connection.js';
+} from '../../source/etcd/connect/parse-connection.js';
 
 type Flags = Readonly<Record<string, string | boolean>>;
 

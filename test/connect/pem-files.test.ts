@@ -3,9 +3,9 @@ import { generateKeyPairSync } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { ConnectionError } from '../../source/connect/connection-error.js';
-import { parseConnection } from '../../source/connect/parse-connection.js';
-import type { ReadFile } from '../../source/connect/pem-files.js';
+import { ConnectionError } from '../../source/etcd/connect/connection-error.js';
+import { parseConnection } from '../../source/etcd/connect/parse-connection.js';
+import type { ReadFile } from '../../source/etcd/connect/pem-files.js';
 import { createAuthority } from '../support/certificates.js';
 
 const authority = await createAuthority();

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, type TestContext, test } from 'node:test';
-import { ConnectionError } from '../../source/connect/connection-error.js';
+import { ConnectionError } from '../../source/etcd/connect/connection-error.js';
 import {
   noContexts,
   type SavedContexts,
   type SavedFlagName,
-} from '../../source/connect/contexts/saved-context.js';
-import { machineHostFiles } from '../../source/connect/discovery/host-files.js';
-import { parseConnection } from '../../source/connect/parse-connection.js';
+} from '../../source/etcd/connect/contexts/saved-context.js';
+import { machineHostFiles } from '../../source/etcd/connect/discovery/host-files.js';
+import { parseConnection } from '../../source/etcd/connect/parse-connection.js';
 import {
   type Resolved,
   type ResolveInputs,
   resolveConnection,
-} from '../../source/connect/resolve-connection.js';
+} from '../../source/etcd/connect/resolve-connection.js';
 import { createAuthority } from '../support/certificates.js';
 import { createHostTree, type HostTree, kubeadmManifest, kubeadmUrls } from './discovery/host-tree.js';
 

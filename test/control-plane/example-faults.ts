@@ -1,4 +1,4 @@
-import type { KubernetesRule } from '../../source/control-plane/finding.js';
+import type { KubernetesRule } from '../../source/triage/kubernetes/finding.js';
 import type { FakeKubernetes } from './fake-kubernetes.js';
 import {
   apiServerLease,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import { readKubernetesHost } from '../../source/control-plane/host/read-host.js';
+import { readKubernetesHost } from '../../source/triage/kubernetes/host/read-host.js';
 import { createAuthority } from '../support/certificates.js';
 import { hostWith } from './fake-kubernetes.js';
 

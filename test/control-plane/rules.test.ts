@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { KubernetesFinding } from '../../source/control-plane/finding.js';
-import { judgeKubernetes, kubernetesExitCode } from '../../source/control-plane/judge.js';
-import { nextText } from '../../source/triage/finding.js';
-import { commandText, noCommandFlags } from '../../source/triage/typed-command.js';
+import { nextText } from '../../source/triage/etcd/finding.js';
+import { commandText, noCommandFlags } from '../../source/triage/etcd/typed-command.js';
+import type { KubernetesFinding } from '../../source/triage/kubernetes/finding.js';
+import { judgeKubernetes, kubernetesExitCode } from '../../source/triage/kubernetes/judge.js';
 import { exampleFaults, masterFiles, stoppedKubernetes } from './example-faults.js';
 import { type FakeKubernetes, judgeFake, lookAtFake, refusal } from './fake-kubernetes.js';
 import {

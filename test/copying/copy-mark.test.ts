@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatMark, parseMark } from '../../source/copying/copy-mark.js';
+import { formatMark, parseMark } from '../../source/actions/copy/copy-mark.js';
 
 test('a mark keeps keys of any bytes', () => {
   const mark = { clusterId: 0xfedcba9876543210n, prefix: '/a\0\xff/', revision: 7, next: '\xfe\0', begun: 3 };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type CopyFacts, planCopy } from '../../source/copying/copy-plan.js';
-import { failedChecks } from '../../source/maintenance/plan.js';
+import { type CopyFacts, planCopy } from '../../source/actions/copy/copy-plan.js';
+import { failedChecks } from '../../source/actions/plans/plan.js';
 import { clusterOf, memberId, membersOf, withStatus } from '../triage/cluster-evidence.js';
 
 const empty = { equal: 0, otherValue: 0, onlyOnTarget: 0, lost: 0, example: undefined, earlier: undefined };

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Event, Event_EventType as EventType, KeyValue } from '../../proto/generated/mvccpb.js';
-import type { WatchMessage, WatchOptions } from '../../source/client/api.js';
-import { FollowedChanges } from '../../source/copying/followed-changes.js';
+import { FollowedChanges } from '../../source/actions/copy/followed-changes.js';
+import type { WatchMessage, WatchOptions } from '../../source/etcd/client/api.js';
 
 /** A watch whose messages the test sends. */
 function startWatch(revision: number) {

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { RequestOp } from '../../proto/generated/etcdserverpb.js';
-import type { EtcdClient } from '../../source/client/api.js';
+import type { EtcdClient } from '../../source/etcd/client/api.js';
 import { clientOf } from '../client/connect.js';
 import { entry, field, int, stored } from '../kube/wire-writer.js';
 import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../support/etcd-binaries.js';

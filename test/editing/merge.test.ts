@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { hasMarks, mergeTexts } from '../../source/editing/merge.js';
+import { hasMarks, mergeTexts } from '../../source/actions/edit/merge.js';
 
 const base = 'a\nb\nc\nd\ne\nf\n';
 

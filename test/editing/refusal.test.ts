@@ -6,7 +6,7 @@ import {
   isKubernetes,
   isSecretSubject,
   type Subject,
-} from '../../source/editing/refusal.js';
+} from '../../source/actions/edit/refusal.js';
 import { field, stored } from '../kube/wire-writer.js';
 
 const reasonOf = (change: Change, subject: Subject, bypasses: boolean): string | undefined =>

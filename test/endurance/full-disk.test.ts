@@ -8,7 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { KVService } from '../../proto/generated/etcdserverpb.js';
-import type { EtcdClient } from '../../source/client/api.js';
+import type { EtcdClient } from '../../source/etcd/client/api.js';
 import { fileOf } from '../archive/snapshots.js';
 import { clientOf } from '../client/connect.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';

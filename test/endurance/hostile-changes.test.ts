@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { describeChange } from '../../source/changes/describe-change.js';
-import type { LoggedChange } from '../../source/changes/log-entry.js';
-import { findWriterOfChange } from '../../source/changes/sieve.js';
-import { changeJson } from '../../source/commands/shared/output/change-json.js';
-import { jsonText } from '../../source/commands/shared/output/json.js';
+import { jsonText } from '../../source/base/text/json-output.js';
+import { rowText, rowWidth } from '../../source/base/text/rows.js';
 import { eventLine } from '../../source/commands/watch/event-line.js';
 import { changeLines, changeTitle } from '../../source/inspector/watch/view/change-dialog.js';
 import { entryRows } from '../../source/inspector/watch/view/entry-rows.js';
-import { rowText, rowWidth } from '../../source/presentation/rows.js';
+import { changeJson } from '../../source/keyspace/watch/change-json.js';
+import { describeChange } from '../../source/keyspace/watch/describe-change.js';
+import type { LoggedChange } from '../../source/keyspace/watch/log-entry.js';
+import { findWriterOfChange } from '../../source/keyspace/watch/sieve.js';
 import { change } from '../inspector/watch/changes.js';
 import { entry, field, int, stored } from '../kube/wire-writer.js';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RequestOp } from '../../proto/generated/etcdserverpb.js';
-import { formatNumber } from '../../source/presentation/quantities.js';
+import { formatNumber } from '../../source/base/text/quantities.js';
 import { clientOf } from '../client/connect.js';
 import { openShell, type Shell } from '../e2e/shell.js';
 import { haveEtcd } from '../support/etcd-binaries.js';

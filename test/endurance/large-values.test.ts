@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { buildTextDocuments, detectNature, listFormats } from '../../source/documents/document.js';
 import { compareValues, prepareValue } from '../../source/inspector/value/effects/thread.js';
 import { comparePair } from '../../source/inspector/value/history.js';
+import { buildTextDocuments, detectNature, listFormats } from '../../source/keyspace/values/document.js';
 import { entry, field, int, stored } from '../kube/wire-writer.js';
 import { values } from './hostile-cluster.js';
 

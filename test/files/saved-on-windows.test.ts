@@ -5,10 +5,10 @@ import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { loadSettings as loadNodeSettings } from '../../node-core/config/load-settings.js';
 import { withoutByteOrderMark } from '../../source/commands/read/decode-input.js';
-import { readContexts } from '../../source/connect/contexts/contexts-file.js';
-import { discover } from '../../source/connect/discovery/discover.js';
-import { machineHostFiles } from '../../source/connect/discovery/host-files.js';
-import { parseConnection } from '../../source/connect/parse-connection.js';
+import { readContexts } from '../../source/etcd/connect/contexts/contexts-file.js';
+import { discover } from '../../source/etcd/connect/discovery/discover.js';
+import { machineHostFiles } from '../../source/etcd/connect/discovery/host-files.js';
+import { parseConnection } from '../../source/etcd/connect/parse-connection.js';
 import { loadSettings } from '../../source/inspector/config/settings-file.js';
 import { createAuthority } from '../support/certificates.js';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { test } from 'node:test';
-import { userHome } from '../../source/files/user-home.js';
+import { userHome } from '../../source/base/files/user-home.js';
 
 test('an unknown user, as in containers, has the root directory as home', (t) => {
   const { mock } = t.mock.method(os, 'homedir', () => {

@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, rm, stat, utimes, writeFile } from 'node:fs
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, test } from 'node:test';
-import { writeFileAtomically } from '../../source/files/write-atomically.js';
+import { writeFileAtomically } from '../../source/base/files/write-atomically.js';
 
 const directory = await mkdtemp(join(tmpdir(), 'write-whole-test-'));
 after(() => rm(directory, { recursive: true }));

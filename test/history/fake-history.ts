@@ -1,8 +1,8 @@
 import * as etcd from '../../proto/generated/etcdserverpb.js';
 import * as mvccpb from '../../proto/generated/mvccpb.js';
-import { fromBytes, toBytes } from '../../source/bytes/byte-string.js';
-import { EtcdError } from '../../source/client/errors.js';
-import type { RangeFunction } from '../../source/tree/listing.js';
+import { fromBytes, toBytes } from '../../source/base/bytes/byte-string.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
+import type { RangeFunction } from '../../source/keyspace/tree/listing.js';
 
 type Snapshot = ReadonlyMap<string, mvccpb.KeyValue>;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { describe, test } from 'node:test';
-import { type HistoryEnd, type HistoryStep, KeyHistory } from '../../source/history/key-history.js';
-import type { RangeFunction } from '../../source/tree/listing.js';
+import { type HistoryEnd, type HistoryStep, KeyHistory } from '../../source/keyspace/history/key-history.js';
+import type { RangeFunction } from '../../source/keyspace/tree/listing.js';
 import { portsOf, randomFrom } from '../tree/fake-range.js';
 import { FakeHistory } from './fake-history.js';
 

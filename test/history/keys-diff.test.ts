@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
-import { KeysAt, KeysDiff } from '../../source/history/keys-diff.js';
+import { KeysAt, KeysDiff } from '../../source/keyspace/history/keys-diff.js';
 import { FakeRange, portsOf, randomFrom } from '../tree/fake-range.js';
 import { FakeHistory } from './fake-history.js';
 

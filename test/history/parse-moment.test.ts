@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { parseMoment } from '../../source/history/parse-moment.js';
+import { parseMoment } from '../../source/keyspace/history/parse-moment.js';
 
 /** Local time, as on an operator's clock. */
 const nowMs = new Date(2026, 10, 21, 10, 42, 7).getTime();

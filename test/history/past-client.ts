@@ -1,8 +1,8 @@
 import * as etcd from '../../proto/generated/etcdserverpb.js';
 import { KeyValue } from '../../proto/generated/mvccpb.js';
-import { fromBytes, toBytes } from '../../source/bytes/byte-string.js';
-import type { KvApi } from '../../source/client/api.js';
-import { EtcdError } from '../../source/client/errors.js';
+import { fromBytes, toBytes } from '../../source/base/bytes/byte-string.js';
+import type { KvApi } from '../../source/etcd/client/api.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
 import { demoCluster } from '../inspector/screens/demo-cluster.js';
 import { FakeClient } from '../inspector/screens/fake-client.js';
 

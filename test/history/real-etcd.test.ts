@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
-import type { EtcdClient } from '../../source/client/api.js';
 import { diffCommand } from '../../source/commands/read/diff.js';
 import { historyCommand } from '../../source/commands/read/history.js';
-import { KeyHistory } from '../../source/history/key-history.js';
-import type { RangeFunction } from '../../source/tree/listing.js';
+import type { EtcdClient } from '../../source/etcd/client/api.js';
+import { KeyHistory } from '../../source/keyspace/history/key-history.js';
+import type { RangeFunction } from '../../source/keyspace/tree/listing.js';
 import { bytes, connect } from '../client/connect.js';
 import { etcdVersions, haveEtcd } from '../support/etcd-binaries.js';
 import { startEtcd } from '../support/start-etcd.js';

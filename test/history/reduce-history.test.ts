@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { KeyValue } from '../../proto/generated/mvccpb.js';
-import { EtcdError } from '../../source/client/errors.js';
-import type { StoredValue } from '../../source/documents/content.js';
-import type { HistoryStep } from '../../source/history/key-history.js';
+import { rowText } from '../../source/base/text/rows.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
 import { reduceValue } from '../../source/inspector/value/reduce.js';
 import { initialValue, type ValueEffect, type ValueEvent } from '../../source/inspector/value/state.js';
 import { valuePane } from '../../source/inspector/value/view/pane.js';
-import { rowText } from '../../source/presentation/rows.js';
+import type { HistoryStep } from '../../source/keyspace/history/key-history.js';
+import type { StoredValue } from '../../source/keyspace/values/content.js';
 
 function session() {
   let state = reduceValue(initialValue, { type: 'value-resized', columns: 80, rows: 10 }).state;

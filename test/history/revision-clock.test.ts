@@ -8,7 +8,7 @@ import {
   type RevisionSample,
   revisionBetween,
   timeOfRevision,
-} from '../../source/history/revision-clock.js';
+} from '../../source/keyspace/history/revision-clock.js';
 
 const of = (...samples: readonly (readonly [number, number])[]): RevisionClock =>
   samples.reduce<RevisionClock>((clock, [revision, atMs]) => addSample(clock, { revision, atMs }), []);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { summariseObject } from '../../source/history/summarise-object.js';
-import { describeValue, type KubeObject } from '../../source/kube/describe.js';
+import { summariseObject } from '../../source/keyspace/history/summarise-object.js';
+import { describeValue, type KubeObject } from '../../source/kubernetes/codec/describe.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { describe, test } from 'node:test';
-import { cutToDifference, summariseText } from '../../source/history/summarise-text.js';
+import { cutToDifference, summariseText } from '../../source/keyspace/history/summarise-text.js';
 import { randomFrom } from '../tree/fake-range.js';
 
 const registry = 'registry.example.com/team/platform';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { describe, test } from 'node:test';
-import { describeStep } from '../../source/history/describe-step.js';
-import { editsMax, findLineRuns, linesMax } from '../../source/history/line-edits.js';
-import { describeDiff, diffLines, diffValues } from '../../source/history/value-diff.js';
+import { describeStep } from '../../source/keyspace/history/describe-step.js';
+import { editsMax, findLineRuns, linesMax } from '../../source/keyspace/history/line-edits.js';
+import { describeDiff, diffLines, diffValues } from '../../source/keyspace/history/value-diff.js';
 import { entry, field, int, stored } from '../kube/wire-writer.js';
 import { randomFrom } from '../tree/fake-range.js';
 

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
+import type { HostEtcd, Installation } from '../../source/etcd/distributions/installation.js';
+import { describeNewHost } from '../../source/etcd/distributions/new-member.js';
 import {
   findRecoveryProcedure,
   isManagedByDistribution,
-} from '../../source/installation/distributions/procedure.js';
-import type { HostEtcd, Installation } from '../../source/installation/installation.js';
-import { describeNewHost } from '../../source/installation/new-member.js';
+} from '../../source/etcd/distributions/procedures/procedure.js';
 import { search, tree } from '../connect/discovery/searching.js';
 
 const run = promisify(execFile);

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { findRecoveryProcedure } from '../../source/installation/distributions/procedure.js';
-import type { Installation } from '../../source/installation/installation.js';
+import type { Installation } from '../../source/etcd/distributions/installation.js';
+import { findRecoveryProcedure } from '../../source/etcd/distributions/procedures/procedure.js';
 import { tree } from '../connect/discovery/searching.js';
 
 const member = (n: number) => ({ name: `m${n}`, peerUrls: [`https://10.0.0.${n}:2380`], clientUrls: [] });

@@ -7,8 +7,8 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { findRecoveryProcedure } from '../../source/installation/distributions/procedure.js';
-import { describeNewHost } from '../../source/installation/new-member.js';
+import { describeNewHost } from '../../source/etcd/distributions/new-member.js';
+import { findRecoveryProcedure } from '../../source/etcd/distributions/procedures/procedure.js';
 import { search, tree } from '../connect/discovery/searching.js';
 
 const member = (n: number) => ({

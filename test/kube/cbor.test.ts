@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { findDamage } from '../../source/kube/damage.js';
-import { describeValue } from '../../source/kube/describe.js';
-import { jsonText } from '../../source/kube/print-json.js';
+import { findDamage } from '../../source/kubernetes/codec/damage.js';
+import { describeValue } from '../../source/kubernetes/codec/describe.js';
+import { jsonText } from '../../source/kubernetes/codec/print-json.js';
 
 /** The output of Kubernetes 1.36's serializer (k8s.io/apimachinery) for the object below. */
 const widget = Buffer.from(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { DamageFinder, findDamage } from '../../source/kube/damage.js';
+import { DamageFinder, findDamage } from '../../source/kubernetes/codec/damage.js';
 import { entry, field, stored } from './wire-writer.js';
 
 const secret = stored(

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { describeValue, type KubeObject } from '../../source/kube/describe.js';
-import { parseJson } from '../../source/kube/json.js';
-import { jsonText } from '../../source/kube/print-json.js';
+import { describeValue, type KubeObject } from '../../source/kubernetes/codec/describe.js';
+import { parseJson } from '../../source/kubernetes/codec/json.js';
+import { jsonText } from '../../source/kubernetes/codec/print-json.js';
 import { differences } from './same.js';
 import { doubleField, entry, field, int, stored } from './wire-writer.js';
 

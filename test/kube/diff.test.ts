@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { diffObjects, pathText } from '../../source/kube/diff.js';
-import { parseJson } from '../../source/kube/json.js';
-import { jsonText } from '../../source/kube/print-json.js';
-import type { KubeTree } from '../../source/kube/tree.js';
+import { diffObjects, pathText } from '../../source/kubernetes/codec/diff.js';
+import { parseJson } from '../../source/kubernetes/codec/json.js';
+import { jsonText } from '../../source/kubernetes/codec/print-json.js';
+import type { KubeTree } from '../../source/kubernetes/codec/tree.js';
 
 const shown = (value: KubeTree | undefined): string =>
   value === undefined ? '-' : jsonText(value).replaceAll(/\s+/g, '');

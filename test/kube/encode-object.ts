@@ -1,5 +1,5 @@
-import { type FieldFacts, kindMessage, messageFacts } from '../../source/kube/schema.js';
-import { isStringList, specialRule } from '../../source/kube/special-rules.js';
+import { type FieldFacts, kindMessage, messageFacts } from '../../source/kubernetes/codec/schema.js';
+import { isStringList, specialRule } from '../../source/kubernetes/codec/special-rules.js';
 import { doubleField, field, int, stored } from './wire-writer.js';
 
 /** A plain object of a built-in kind, as its YAML has it. */

@@ -5,7 +5,7 @@ import {
   readEncryption,
   readEnvelope,
   readTypeMeta,
-} from '../../source/kube/envelope.js';
+} from '../../source/kubernetes/codec/envelope.js';
 import { field, stored } from './wire-writer.js';
 
 const pod = stored('v1', 'Pod', field(1, field(1, 'web-1')));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeValue } from '../../source/kube/describe.js';
-import { mergeSelections, selectFields } from '../../source/kube/field-selection.js';
-import { isMap, type KubeTree, listAt, valueAt } from '../../source/kube/tree.js';
+import { describeValue } from '../../source/kubernetes/codec/describe.js';
+import { mergeSelections, selectFields } from '../../source/kubernetes/codec/field-selection.js';
+import { isMap, type KubeTree, listAt, valueAt } from '../../source/kubernetes/codec/tree.js';
 import { encodeObject } from './encode-object.js';
 import { field, stored } from './wire-writer.js';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { describeValue, type KubeValue } from '../../source/kube/describe.js';
-import { jsonText } from '../../source/kube/print-json.js';
-import { TooLargeError } from '../../source/kube/print-lines.js';
-import { yamlText } from '../../source/kube/print-yaml.js';
+import { describeValue, type KubeValue } from '../../source/kubernetes/codec/describe.js';
+import { jsonText } from '../../source/kubernetes/codec/print-json.js';
+import { TooLargeError } from '../../source/kubernetes/codec/print-lines.js';
+import { yamlText } from '../../source/kubernetes/codec/print-yaml.js';
 import { seededRandom, testSeed } from '../node-core/mvcc/seeded-random.js';
 import { entry, field, head, int, stored } from './wire-writer.js';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { JsonError, parseJson } from '../../source/kube/json.js';
-import { isMap, type KubeTree } from '../../source/kube/tree.js';
+import { JsonError, parseJson } from '../../source/kubernetes/codec/json.js';
+import { isMap, type KubeTree } from '../../source/kubernetes/codec/tree.js';
 import { seededRandom, testSeed } from '../node-core/mvcc/seeded-random.js';
 
 /** Converts a tree to the form of JSON.parse, to compare them. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { kubectlLine } from '../../source/kube/kubectl.js';
-import { registryKey } from '../../source/kube/registry-key.js';
+import { kubectlLine } from '../../source/kubernetes/codec/kubectl.js';
+import { registryKey } from '../../source/kubernetes/codec/registry-key.js';
 
 function lineFor(key: string, apiVersion?: string, kind?: string): string | undefined {
   const object = registryKey(key);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { describeValue } from '../../source/kube/describe.js';
-import { maskSecrets } from '../../source/kube/mask.js';
-import { jsonText } from '../../source/kube/print-json.js';
-import { isSecretValue } from '../../source/kube/secret-value.js';
+import { describeValue } from '../../source/kubernetes/codec/describe.js';
+import { maskSecrets } from '../../source/kubernetes/codec/mask.js';
+import { jsonText } from '../../source/kubernetes/codec/print-json.js';
+import { isSecretValue } from '../../source/kubernetes/codec/secret-value.js';
 import { entry, field, stored } from './wire-writer.js';
 
 const applied = '{"stringData":{"password":"hunter2"}}';

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { findNoiseRule, isStatusOnly, type KeyChange, noiseRules } from '../../source/kube/noise-rules.js';
+import {
+  findNoiseRule,
+  isStatusOnly,
+  type KeyChange,
+  noiseRules,
+} from '../../source/kubernetes/codec/noise-rules.js';
 import { entry, field, int, stored } from './wire-writer.js';
 
 const byDefault = noiseRules.filter((rule) => rule.byDefault);

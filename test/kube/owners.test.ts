@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { parseJson } from '../../source/kube/json.js';
-import { guessPlural, type OwnerReference, ownerKeys, ownersOf } from '../../source/kube/owners.js';
+import { parseJson } from '../../source/kubernetes/codec/json.js';
+import {
+  guessPlural,
+  type OwnerReference,
+  ownerKeys,
+  ownersOf,
+} from '../../source/kubernetes/codec/owners.js';
 
 const reference = (apiVersion: string, kind: string): OwnerReference => ({
   apiVersion,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { describe, test } from 'node:test';
-import { parseJson } from '../../source/kube/json.js';
-import { jsonText } from '../../source/kube/print-json.js';
-import { yamlText } from '../../source/kube/print-yaml.js';
-import type { KubeTree } from '../../source/kube/tree.js';
+import { parseJson } from '../../source/kubernetes/codec/json.js';
+import { jsonText } from '../../source/kubernetes/codec/print-json.js';
+import { yamlText } from '../../source/kubernetes/codec/print-yaml.js';
+import type { KubeTree } from '../../source/kubernetes/codec/tree.js';
 import { nastyTexts, unseenCharacter } from '../presentation/nasty.js';
 
 /** The expectations are the output of `kubectl get -o yaml` for the same values. */

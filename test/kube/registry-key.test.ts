@@ -5,7 +5,7 @@ import {
   isSecretKey,
   likelyRegistryKey,
   registryKey,
-} from '../../source/kube/registry-key.js';
+} from '../../source/kubernetes/codec/registry-key.js';
 import { stored } from './wire-writer.js';
 
 describe('registry key', () => {

@@ -1,4 +1,4 @@
-import { isList, isMap, type KubeTree } from '../../source/kube/tree.js';
+import { isList, isMap, type KubeTree } from '../../source/kubernetes/codec/tree.js';
 
 /** Returns the paths at which two values differ. The order of an object's members does not matter. */
 export function differences(

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { groupPackages, packageFacts } from '../../source/kube/facts.js';
-import { kindMessage, messageFacts } from '../../source/kube/schema.js';
-import { specialRule } from '../../source/kube/special-rules.js';
+import { groupPackages, packageFacts } from '../../source/kubernetes/codec/facts.js';
+import { kindMessage, messageFacts } from '../../source/kubernetes/codec/schema.js';
+import { specialRule } from '../../source/kubernetes/codec/special-rules.js';
 
 /** The name of every message in `facts.ts`, with its package. */
 const names = Object.entries(packageFacts).flatMap(([packageName, text]) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { durationText, microTimeText, timeText } from '../../source/kube/time.js';
+import { durationText, microTimeText, timeText } from '../../source/kubernetes/codec/time.js';
 
 /** The expectations are the output of Go 1.26. */
 describe('durations as Go prints them', () => {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { HostEtcd } from '../../source/installation/installation.js';
-import { KnownClusters } from '../../source/local-evidence/known-clusters.js';
-import { type MemberSources, mergeMembers } from '../../source/local-evidence/merge-members.js';
+import type { HostEtcd } from '../../source/etcd/distributions/installation.js';
+import { KnownClusters } from '../../source/triage/host/known-clusters.js';
+import { type MemberSources, mergeMembers } from '../../source/triage/host/merge-members.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 
 const peer = (n: number): string => `https://192.0.2.${n}:2380`;

@@ -3,8 +3,8 @@ import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { AuditError } from '../../source/maintenance/audit.js';
-import { auditPath, machineFiles, openAuditLog } from '../../source/maintenance/audit-file.js';
+import { AuditError } from '../../source/actions/plans/audit.js';
+import { auditPath, machineFiles, openAuditLog } from '../../source/actions/plans/audit-file.js';
 
 test('the audit log is under XDG_STATE_HOME, or under the default that XDG defines', () => {
   assert.equal(

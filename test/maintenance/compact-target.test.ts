@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseCompactTarget, resolveTarget } from '../../source/maintenance/compact-target.js';
+import { parseCompactTarget, resolveTarget } from '../../source/actions/plans/compact-target.js';
 
 const range = { oldest: 28_900_112, newest: 29_253_467 };
 

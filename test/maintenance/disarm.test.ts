@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AlarmRequest_AlarmAction as AlarmAction, AlarmType } from '../../proto/generated/etcdserverpb.js';
-import type { EtcdClient } from '../../source/client/api.js';
-import { prepareDisarm } from '../../source/cluster/prepare-plan.js';
-import { canRun } from '../../source/maintenance/plan.js';
-import { runPlan } from '../../source/maintenance/run.js';
+import { canRun } from '../../source/actions/plans/plan.js';
+import { runPlan } from '../../source/actions/plans/run.js';
+import { prepareDisarm } from '../../source/actions/prepare/prepare-plan.js';
+import type { EtcdClient } from '../../source/etcd/client/api.js';
 import { connect } from '../client/connect.js';
 import { etcdVersions, haveEtcd } from '../support/etcd-binaries.js';
 import { startEtcd } from '../support/start-etcd.js';

@@ -1,8 +1,8 @@
 import * as etcd from '../../proto/generated/etcdserverpb.js';
-import { EtcdError } from '../../source/client/errors.js';
-import type { AuditLog } from '../../source/maintenance/audit.js';
-import type { MaintenancePorts } from '../../source/maintenance/run.js';
-import type { ClusterEvidence } from '../../source/triage/evidence.js';
+import type { AuditLog } from '../../source/actions/plans/audit.js';
+import type { MaintenancePorts } from '../../source/actions/plans/run.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
+import type { ClusterEvidence } from '../../source/triage/etcd/evidence.js';
 import { refuseStream } from '../support/refuse-stream.js';
 import { clusterId, lookedAtMs } from '../triage/cluster-evidence.js';
 

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EtcdClient } from '../../source/client/api.js';
-import { collectEvidence } from '../../source/cluster/evidence.js';
-import { machineActor, machineFiles, openAuditLog } from '../../source/maintenance/audit-file.js';
-import type { MaintenancePorts } from '../../source/maintenance/run.js';
+import { machineActor, machineFiles, openAuditLog } from '../../source/actions/plans/audit-file.js';
+import type { MaintenancePorts } from '../../source/actions/plans/run.js';
+import type { EtcdClient } from '../../source/etcd/client/api.js';
+import { collectEvidence } from '../../source/triage/collect/evidence.js';
 
 /** The I/O of a run: a real cluster, and an audit log that is removed after the test. */
 export async function portsFor(t: TestContext, client: EtcdClient): Promise<MaintenancePorts> {

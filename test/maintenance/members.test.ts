@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CallOptions } from '../../source/client/api.js';
-import type { Installation } from '../../source/installation/installation.js';
-import { changeMembership } from '../../source/maintenance/cluster-steps.js';
-import { parseNewMember } from '../../source/maintenance/member-change.js';
+import { changeMembership } from '../../source/actions/plans/cluster-steps.js';
+import { parseNewMember } from '../../source/actions/plans/member-change.js';
 import {
   type MembershipFacts,
   planAddition,
   planLeaderMove,
   planRemoval,
   planUpdate,
-} from '../../source/maintenance/membership-plan.js';
-import { findRememberedMembers } from '../../source/maintenance/new-member-log.js';
-import { canRun, failedChecks, type PlanResult } from '../../source/maintenance/plan.js';
-import { planInterrupted, planReplacement } from '../../source/maintenance/replacement-plan.js';
-import type { MemberEvidence } from '../../source/triage/evidence.js';
+} from '../../source/actions/plans/membership-plan.js';
+import { findRememberedMembers } from '../../source/actions/plans/new-member-log.js';
+import { canRun, failedChecks, type PlanResult } from '../../source/actions/plans/plan.js';
+import { planInterrupted, planReplacement } from '../../source/actions/plans/replacement-plan.js';
+import type { CallOptions } from '../../source/etcd/client/api.js';
+import type { Installation } from '../../source/etcd/distributions/installation.js';
+import type { MemberEvidence } from '../../source/triage/etcd/evidence.js';
 import { demoCluster } from '../inspector/screens/demo-cluster.js';
 import { FakeClient } from '../inspector/screens/fake-client.js';
 import {

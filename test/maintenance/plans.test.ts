@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planCompact } from '../../source/maintenance/compact-plan.js';
-import { planDefragment } from '../../source/maintenance/defragment-plan.js';
-import { checkLeaderMove, checkMembership } from '../../source/maintenance/membership-checks.js';
-import { canRun, type MaintenancePlan, type PlanResult } from '../../source/maintenance/plan.js';
-import type { ClusterEvidence } from '../../source/triage/evidence.js';
-import { commandText, noCommandFlags } from '../../source/triage/typed-command.js';
+import { planCompact } from '../../source/actions/plans/compact-plan.js';
+import { planDefragment } from '../../source/actions/plans/defragment-plan.js';
+import { checkLeaderMove, checkMembership } from '../../source/actions/plans/membership-checks.js';
+import { canRun, type MaintenancePlan, type PlanResult } from '../../source/actions/plans/plan.js';
+import type { ClusterEvidence } from '../../source/triage/etcd/evidence.js';
+import { commandText, noCommandFlags } from '../../source/triage/etcd/typed-command.js';
 import {
   clusterOf,
   memberId,

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { DatedTarget } from '../../source/maintenance/compact-target.js';
-import type { MaintenancePlan, PlanResult } from '../../source/maintenance/plan.js';
-import { canRun } from '../../source/maintenance/plan.js';
-import { planReclaim, type SnapshotChoice } from '../../source/maintenance/reclaim-plan.js';
-import { runPlan } from '../../source/maintenance/run.js';
-import type { ClusterEvidence, MemberStatus } from '../../source/triage/evidence.js';
+import type { DatedTarget } from '../../source/actions/plans/compact-target.js';
+import type { MaintenancePlan, PlanResult } from '../../source/actions/plans/plan.js';
+import { canRun } from '../../source/actions/plans/plan.js';
+import { planReclaim, type SnapshotChoice } from '../../source/actions/plans/reclaim-plan.js';
+import { runPlan } from '../../source/actions/plans/run.js';
+import type { ClusterEvidence, MemberStatus } from '../../source/triage/etcd/evidence.js';
 import { clusterOf, memberId, silentMember, withStatus } from '../triage/cluster-evidence.js';
 import { fakePorts } from './fake-ports.js';
 

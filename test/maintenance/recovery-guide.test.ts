@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HostEtcd, Installation } from '../../source/installation/installation.js';
-import { describeRecovery, recoveryLines } from '../../source/maintenance/recovery-guide.js';
-import type { ClusterEvidence, HostEvidence } from '../../source/triage/evidence.js';
-import { noCommandFlags } from '../../source/triage/typed-command.js';
+import { describeRecovery, recoveryLines } from '../../source/actions/plans/recovery-guide.js';
+import type { HostEtcd, Installation } from '../../source/etcd/distributions/installation.js';
+import type { ClusterEvidence, HostEvidence } from '../../source/triage/etcd/evidence.js';
+import { noCommandFlags } from '../../source/triage/etcd/typed-command.js';
 import { seededRandom, testSeed } from '../node-core/mvcc/seeded-random.js';
 import {
   clusterId,

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EtcdError } from '../../source/client/errors.js';
-import { AuditError } from '../../source/maintenance/audit.js';
-import { planCompact } from '../../source/maintenance/compact-plan.js';
-import { planDefragment } from '../../source/maintenance/defragment-plan.js';
-import type { MaintenancePlan, PlanResult } from '../../source/maintenance/plan.js';
-import { planReplacement } from '../../source/maintenance/replacement-plan.js';
-import { type RunEvent, runPlan } from '../../source/maintenance/run.js';
-import type { ClusterEvidence, MemberStatus } from '../../source/triage/evidence.js';
+import { AuditError } from '../../source/actions/plans/audit.js';
+import { planCompact } from '../../source/actions/plans/compact-plan.js';
+import { planDefragment } from '../../source/actions/plans/defragment-plan.js';
+import type { MaintenancePlan, PlanResult } from '../../source/actions/plans/plan.js';
+import { planReplacement } from '../../source/actions/plans/replacement-plan.js';
+import { type RunEvent, runPlan } from '../../source/actions/plans/run.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
+import type { ClusterEvidence, MemberStatus } from '../../source/triage/etcd/evidence.js';
 import {
   clusterId,
   clusterOf,

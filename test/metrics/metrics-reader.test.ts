@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EtcdError } from '../../source/client/errors.js';
-import { collectEvidence } from '../../source/cluster/evidence.js';
-import { MetricsReader } from '../../source/cluster/metrics-reader.js';
-import type { ClusterEvidence } from '../../source/triage/evidence.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
+import { collectEvidence } from '../../source/triage/collect/evidence.js';
+import { MetricsReader } from '../../source/triage/collect/metrics-reader.js';
+import type { ClusterEvidence } from '../../source/triage/etcd/evidence.js';
 import { demoCluster } from '../inspector/screens/demo-cluster.js';
 import { FakeClient } from '../inspector/screens/fake-client.js';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createSeriesParser } from '../../source/metrics/parse-series.js';
+import { createSeriesParser } from '../../source/etcd/metrics/parse-series.js';
 
 const parseSeries = createSeriesParser(['wanted', 'wanted_bucket']);
 const parse = (page: string) =>

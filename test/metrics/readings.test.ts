@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type MetricsReading, readMetricsPage } from '../../source/metrics/reading.js';
-import { summarizeReadings } from '../../source/metrics/summarize-readings.js';
+import { type MetricsReading, readMetricsPage } from '../../source/etcd/metrics/reading.js';
+import { summarizeReadings } from '../../source/etcd/metrics/summarize-readings.js';
 import { type ExamplePage, writeExamplePage } from './example-page.js';
 
 const startedAtSeconds = 1_797_000_000;

@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { describeValue, type KubeObject } from '../../source/kube/describe.js';
-import { jsonText } from '../../source/kube/print-json.js';
-import { creationRank, type PresentObjects, toApplyForm } from '../../source/objects/apply-form.js';
-import { KindCatalog } from '../../source/objects/catalog.js';
-import type { ObjectKind } from '../../source/objects/kind.js';
-import { findNeedlessReason } from '../../source/objects/made-again.js';
+import { describeValue, type KubeObject } from '../../source/kubernetes/codec/describe.js';
+import { jsonText } from '../../source/kubernetes/codec/print-json.js';
+import {
+  creationRank,
+  type PresentObjects,
+  toApplyForm,
+} from '../../source/kubernetes/objects/apply-form.js';
+import { KindCatalog } from '../../source/kubernetes/objects/catalog.js';
+import type { ObjectKind } from '../../source/kubernetes/objects/kind.js';
+import { findNeedlessReason } from '../../source/kubernetes/objects/made-again.js';
 
 const catalog = new KindCatalog();
 

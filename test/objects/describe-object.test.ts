@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseJson } from '../../source/kube/json.js';
-import { isMap } from '../../source/kube/tree.js';
-import { KindCatalog } from '../../source/objects/catalog.js';
-import { describeObject } from '../../source/objects/describe-object.js';
+import { parseJson } from '../../source/kubernetes/codec/json.js';
+import { isMap } from '../../source/kubernetes/codec/tree.js';
+import { KindCatalog } from '../../source/kubernetes/objects/catalog.js';
+import { describeObject } from '../../source/kubernetes/objects/describe-object.js';
 
 const nowMs = Date.parse('2026-03-01T12:00:00Z');
 

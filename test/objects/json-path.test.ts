@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseJson } from '../../source/kube/json.js';
-import { JsonPathError, parseJsonPath } from '../../source/objects/json-path.js';
+import { parseJson } from '../../source/kubernetes/codec/json.js';
+import { JsonPathError, parseJsonPath } from '../../source/kubernetes/objects/json-path.js';
 
 const tree = parseJson(
   JSON.stringify({

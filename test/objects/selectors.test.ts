@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { KindCatalog } from '../../source/objects/catalog.js';
-import { parseFieldSelector, parseLabelSelector, SelectorError } from '../../source/objects/selectors.js';
+import { KindCatalog } from '../../source/kubernetes/objects/catalog.js';
+import {
+  parseFieldSelector,
+  parseLabelSelector,
+  SelectorError,
+} from '../../source/kubernetes/objects/selectors.js';
 
 const pods = new KindCatalog().find('pods');
 

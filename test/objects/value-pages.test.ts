@@ -4,8 +4,8 @@ import { setImmediate } from 'node:timers/promises';
 import type { RangeRequest } from '../../proto/generated/etcdserverpb.js';
 import { RangeResponse, ResponseHeader } from '../../proto/generated/etcdserverpb.js';
 import { KeyValue } from '../../proto/generated/mvccpb.js';
-import { type ByteString, fromBytes, toBytes } from '../../source/bytes/byte-string.js';
-import { ValuePages } from '../../source/objects/value-pages.js';
+import { type ByteString, fromBytes, toBytes } from '../../source/base/bytes/byte-string.js';
+import { ValuePages } from '../../source/kubernetes/objects/value-pages.js';
 import { SimulatedEntropy } from '../support/ports/simulated-entropy.js';
 
 /** Keys as etcd serves them. It counts the keys that it visits: all of a range, whatever the limit is. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { asciiText } from '../../source/presentation/ascii-text.js';
-import { cellWidth } from '../../source/presentation/cells.js';
+import { asciiText } from '../../source/base/text/ascii-text.js';
+import { cellWidth } from '../../source/base/text/cells.js';
 
 test('every sign of a frame has one of ASCII, in as many cells', () => {
   const drawn = '╭─┄╮│❯▸▾●▲✖✔•…·▏↑↓→←⏎▁▂▃▄▅▆▇█░–−’±µ╰╯';

@@ -9,8 +9,8 @@ import {
   fitMiddle,
   fitRight,
   wrap,
-} from '../../source/presentation/cells.js';
-import { safeText } from '../../source/presentation/safe-text.js';
+} from '../../source/base/text/cells.js';
+import { safeText } from '../../source/base/text/safe-text.js';
 import { nastyTexts } from './nasty.js';
 
 describe('cells', () => {

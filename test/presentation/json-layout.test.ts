@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { JsonLayout } from '../../source/presentation/json-layout.js';
-import { prettyJson } from '../../source/presentation/pretty-json.js';
+import { JsonLayout } from '../../source/base/text/json-layout.js';
+import { prettyJson } from '../../source/base/text/pretty-json.js';
 
 function inSteps(text: string, characters: number): string | undefined {
   const layout = new JsonLayout(text);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { jsonTokens } from '../../source/presentation/json-text.js';
-import { prettyJson } from '../../source/presentation/pretty-json.js';
+import { jsonTokens } from '../../source/base/text/json-text.js';
+import { prettyJson } from '../../source/base/text/pretty-json.js';
 
 describe('pretty JSON', () => {
   test('is what JSON.stringify writes', () => {

@@ -1,12 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  markdownBlock,
-  markdownCode,
-  markdownTable,
-  markdownText,
-} from '../../source/presentation/markdown.js';
-import { isPlainName, maskUrls } from '../../source/presentation/mask-secrets.js';
+import { markdownBlock, markdownCode, markdownTable, markdownText } from '../../source/base/text/markdown.js';
+import { isPlainName, maskUrls } from '../../source/base/text/mask-secrets.js';
 
 test('sentences stay readable, and everything else is code', () => {
   assert.equal(

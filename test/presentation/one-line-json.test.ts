@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { layOutJson } from '../../source/presentation/one-line-json.js';
+import { layOutJson } from '../../source/base/text/one-line-json.js';
 
 describe('JSON on one line', () => {
   const big = '{"id":9007199254740993,"a":"x, y: \\"z\\"\\u00e9","a":[],"list":[1.0,{"b":null}]}';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseMoment } from '../../source/history/parse-moment.js';
-import { parseCompactTarget } from '../../source/maintenance/compact-target.js';
-import { parseAge } from '../../source/presentation/parse-age.js';
+import { parseCompactTarget } from '../../source/actions/plans/compact-target.js';
+import { parseAge } from '../../source/base/text/parse-age.js';
+import { parseMoment } from '../../source/keyspace/history/parse-moment.js';
 
 const dayMs = 86_400_000;
 

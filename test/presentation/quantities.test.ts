@@ -11,7 +11,7 @@ import {
   percent,
   perSecond,
   sparkline,
-} from '../../source/presentation/quantities.js';
+} from '../../source/base/text/quantities.js';
 
 describe('quantities', () => {
   test('writes sizes in decimal units, as etcdctl does', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { cutRow, fitRow, rowText, rowWidth, span, spreadRow } from '../../source/presentation/rows.js';
-import { safeText } from '../../source/presentation/safe-text.js';
+import { cutRow, fitRow, rowText, rowWidth, span, spreadRow } from '../../source/base/text/rows.js';
+import { safeText } from '../../source/base/text/safe-text.js';
 import { nastyTexts } from './nasty.js';
 
 describe('rows', () => {

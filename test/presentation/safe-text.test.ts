@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { isPlainText, keyText, safeText } from '../../source/presentation/safe-text.js';
+import { isPlainText, keyText, safeText } from '../../source/base/text/safe-text.js';
 import { nastyBytes, nastyTexts, unseenCharacter } from './nasty.js';
 
 describe('safeText', () => {

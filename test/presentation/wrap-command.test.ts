@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { wrapCommand } from '../../source/presentation/wrap-command.js';
+import { wrapCommand } from '../../source/base/text/wrap-command.js';
 
 const separator = '=====';
 const quoted = `kubectl patch '-p=[{"op":"replace","path":"/webhooks/0/failurePolicy","value":"it'\\''s $HOME"}]' guard`;

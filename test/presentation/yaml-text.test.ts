@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { yamlTokens } from '../../source/presentation/yaml-text.js';
+import { yamlTokens } from '../../source/base/text/yaml-text.js';
 import { nastyTexts } from './nasty.js';
 
 const kinds = (line: string): string =>

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LocalMember } from '../../source/rescue/local-member.js';
-import type { ProbedMember } from '../../source/rescue/probe-members.js';
-import { findObstacle } from '../../source/rescue/rescue-checks.js';
-import { mayLackWrites } from '../../source/rescue/rescue-plan.js';
-import type { Situation } from '../../source/rescue/situation.js';
+import type { LocalMember } from '../../source/actions/rescue/local-member.js';
+import type { ProbedMember } from '../../source/actions/rescue/probe-members.js';
+import { findObstacle } from '../../source/actions/rescue/rescue-checks.js';
+import { mayLackWrites } from '../../source/actions/rescue/rescue-plan.js';
+import type { Situation } from '../../source/actions/rescue/situation.js';
 import { seededRandom, testSeed } from '../node-core/mvcc/seeded-random.js';
 
 const ownCluster = 1n;

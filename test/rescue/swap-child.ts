@@ -21,5 +21,5 @@ if (end === 'power-cut') {
   Object.assign(childProcess, { spawn: () => spawn('/nonexistent/sh') });
 }
 syncBuiltinESMExports();
-const { swapData } = await import('../../source/rescue/swap.js');
+const { swapData } = await import('../../source/actions/rescue/swap.js');
 await swapData({ data, wal: wal || undefined }, 'kept', () => undefined);

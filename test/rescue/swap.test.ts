@@ -14,7 +14,7 @@ import {
   removeWork,
   stagedDirectories,
   swapData,
-} from '../../source/rescue/swap.js';
+} from '../../source/actions/rescue/swap.js';
 import { eventually } from '../support/eventually.js';
 import { sourceFlags } from '../support/source-flags.js';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RangeResponse } from '../../proto/generated/etcdserverpb.js';
-import { KeySearch, measureExtent, type SearchWish } from '../../source/search/key-search.js';
-import type { RangeFunction } from '../../source/tree/listing.js';
+import { KeySearch, measureExtent, type SearchWish } from '../../source/keyspace/search/key-search.js';
+import type { RangeFunction } from '../../source/keyspace/tree/listing.js';
 import { FakeRange, portsOf } from '../tree/fake-range.js';
 
 const wish: SearchWish = {

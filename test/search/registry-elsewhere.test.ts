@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EtcdClient } from '../../source/client/api.js';
-import { findMoment } from '../../source/cluster/find-moment.js';
+import type { EtcdClient } from '../../source/etcd/client/api.js';
 import { findRegistries } from '../../source/inspector/keys/effects/registries.js';
-import { listRows, readUsage, surveyUsage, type UsageRow } from '../../source/search/usage.js';
-import { Budget, cautiousRates } from '../../source/tree/budget.js';
-import type { ListingPorts } from '../../source/tree/listing.js';
-import { RangeBatch } from '../../source/tree/range-batch.js';
+import { findMoment } from '../../source/keyspace/history/find-moment.js';
+import { listRows, readUsage, surveyUsage, type UsageRow } from '../../source/keyspace/search/usage.js';
+import { Budget, cautiousRates } from '../../source/keyspace/tree/budget.js';
+import type { ListingPorts } from '../../source/keyspace/tree/listing.js';
+import { RangeBatch } from '../../source/keyspace/tree/range-batch.js';
 import { connect } from '../client/connect.js';
 import { etcdVersions, haveEtcd } from '../support/etcd-binaries.js';
 import { startEtcd } from '../support/start-etcd.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { estimateUsage, type Stratum } from '../../source/search/usage-estimate.js';
+import { estimateUsage, type Stratum } from '../../source/keyspace/search/usage-estimate.js';
 
 const stratumOf = (keys: number, sizes: readonly number[]): Stratum => ({
   keys,

@@ -5,7 +5,7 @@
  *   heap-flood bounded|free
  */
 import { getHeapSpaceStatistics } from 'node:v8';
-import { boundHeap } from '../../source/heap-bounds.js';
+import { boundHeap } from '../../source/base/heap-bounds.js';
 
 const livingMax = 150_000;
 const objectsMax = 3_000_000;

@@ -1,4 +1,4 @@
-import { EtcdError } from '../../source/client/errors.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
 
 /** Answers like a member that is too old to stream ranges. */
 export function refuseStream(): AsyncIterable<never> {

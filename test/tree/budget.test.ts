@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { describe, test } from 'node:test';
-import { createEtcdClient } from '../../source/client/client.js';
-import { systemEnvironment } from '../../source/client/environment.js';
-import { createLazyClient } from '../../source/client/lazy-client.js';
-import { localConnection } from '../../source/connect/options.js';
-import { Budget, ratesFor } from '../../source/tree/budget.js';
+import { createEtcdClient } from '../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../source/etcd/client/environment.js';
+import { createLazyClient } from '../../source/etcd/client/lazy-client.js';
+import { localConnection } from '../../source/etcd/connect/options.js';
+import { Budget, ratesFor } from '../../source/keyspace/tree/budget.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 
 function clockOf() {

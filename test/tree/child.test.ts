@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { endOfKeys, keyAfter, prefixEnd } from '../../source/bytes/byte-string.js';
-import { childOf, directoriesAbove } from '../../source/tree/child.js';
+import { endOfKeys, keyAfter, prefixEnd } from '../../source/base/bytes/byte-string.js';
+import { childOf, directoriesAbove } from '../../source/keyspace/tree/child.js';
 
 describe('child of a directory', () => {
   const cases: readonly (readonly [prefix: string, key: string, path: string, directory: boolean])[] = [

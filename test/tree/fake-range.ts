@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as etcd from '../../proto/generated/etcdserverpb.js';
 import * as mvccpb from '../../proto/generated/mvccpb.js';
-import { fromBytes, toBytes } from '../../source/bytes/byte-string.js';
-import { Budget } from '../../source/tree/budget.js';
-import type { ListingPorts, RangeFunction } from '../../source/tree/listing.js';
-import { RangeBatch } from '../../source/tree/range-batch.js';
+import { fromBytes, toBytes } from '../../source/base/bytes/byte-string.js';
+import { Budget } from '../../source/keyspace/tree/budget.js';
+import type { ListingPorts, RangeFunction } from '../../source/keyspace/tree/listing.js';
+import { RangeBatch } from '../../source/keyspace/tree/range-batch.js';
 
 /** The index of the first key that is not smaller. */
 function lowerBound(keys: readonly string[], key: string): number {

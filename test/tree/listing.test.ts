@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { endOfKeys, fromBytes, prefixEnd } from '../../source/bytes/byte-string.js';
-import { EtcdError } from '../../source/client/errors.js';
-import { childOf } from '../../source/tree/child.js';
-import type { Discovery } from '../../source/tree/discovery.js';
-import { DirectoryListing, type ListingStart } from '../../source/tree/listing.js';
+import { endOfKeys, fromBytes, prefixEnd } from '../../source/base/bytes/byte-string.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
+import { childOf } from '../../source/keyspace/tree/child.js';
+import type { Discovery } from '../../source/keyspace/tree/discovery.js';
+import { DirectoryListing, type ListingStart } from '../../source/keyspace/tree/listing.js';
 import { testSeed } from '../node-core/mvcc/seeded-random.js';
 import { FakeRange, portsOf, randomFrom } from './fake-range.js';
 

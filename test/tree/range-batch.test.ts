@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { RangeRequest, TxnRequest } from '../../proto/generated/etcdserverpb.js';
-import { fromBytes, rangeEnd, rangeStart } from '../../source/bytes/byte-string.js';
-import { EtcdError } from '../../source/client/errors.js';
-import { RangeBatch } from '../../source/tree/range-batch.js';
+import { fromBytes, rangeEnd, rangeStart } from '../../source/base/bytes/byte-string.js';
+import { EtcdError } from '../../source/etcd/client/errors.js';
+import { RangeBatch } from '../../source/keyspace/tree/range-batch.js';
 import { FakeRange, txnOf } from './fake-range.js';
 
 const keys = Array.from({ length: 60 }, (_, index) => `k${String(index).padStart(2, '0')}`);

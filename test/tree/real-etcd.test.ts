@@ -6,12 +6,16 @@ import {
   RangeResponse,
   RequestOp,
 } from '../../proto/generated/etcdserverpb.js';
-import { fromBytes, toBytes } from '../../source/bytes/byte-string.js';
-import type { EtcdClient } from '../../source/client/api.js';
-import { childOf } from '../../source/tree/child.js';
-import { countKeys } from '../../source/tree/count.js';
-import { DirectoryListing, type ListingStart, type RangeFunction } from '../../source/tree/listing.js';
-import { RangeBatch } from '../../source/tree/range-batch.js';
+import { fromBytes, toBytes } from '../../source/base/bytes/byte-string.js';
+import type { EtcdClient } from '../../source/etcd/client/api.js';
+import { childOf } from '../../source/keyspace/tree/child.js';
+import { countKeys } from '../../source/keyspace/tree/count.js';
+import {
+  DirectoryListing,
+  type ListingStart,
+  type RangeFunction,
+} from '../../source/keyspace/tree/listing.js';
+import { RangeBatch } from '../../source/keyspace/tree/range-batch.js';
 import { connect } from '../client/connect.js';
 import { etcdVersions, haveEtcd } from '../support/etcd-binaries.js';
 import { startEtcd } from '../support/start-etcd.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { guessSeparator, parseSeparator } from '../../source/tree/separator.js';
+import { guessSeparator, parseSeparator } from '../../source/keyspace/tree/separator.js';
 
 describe('the separator between names', () => {
   test('is typed as it is, and escaped where it cannot be typed', () => {

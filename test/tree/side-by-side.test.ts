@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { RangeResponse } from '../../proto/generated/etcdserverpb.js';
-import { fromBytes } from '../../source/bytes/byte-string.js';
-import { registryLayout } from '../../source/kube/registry-children.js';
-import { childOf } from '../../source/tree/child.js';
-import type { Discovery } from '../../source/tree/discovery.js';
-import { DirectoryListing, type ListingStart, type RangeFunction } from '../../source/tree/listing.js';
+import { fromBytes } from '../../source/base/bytes/byte-string.js';
+import { childOf } from '../../source/keyspace/tree/child.js';
+import type { Discovery } from '../../source/keyspace/tree/discovery.js';
+import {
+  DirectoryListing,
+  type ListingStart,
+  type RangeFunction,
+} from '../../source/keyspace/tree/listing.js';
+import { registryLayout } from '../../source/kubernetes/codec/registry-children.js';
 import { testSeed } from '../node-core/mvcc/seeded-random.js';
 import { batchPortsOf, FakeRange, portsOf, randomFrom } from './fake-range.js';
 

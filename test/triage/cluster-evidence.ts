@@ -1,6 +1,6 @@
-import type { HostEtcd } from '../../source/installation/installation.js';
-import { readMetricsPage } from '../../source/metrics/reading.js';
-import { summarizeReadings } from '../../source/metrics/summarize-readings.js';
+import type { HostEtcd } from '../../source/etcd/distributions/installation.js';
+import { readMetricsPage } from '../../source/etcd/metrics/reading.js';
+import { summarizeReadings } from '../../source/etcd/metrics/summarize-readings.js';
 import type {
   ClusterEvidence,
   ClusterHistory,
@@ -8,8 +8,8 @@ import type {
   MemberEvidence,
   MemberStatus,
   UnansweredReason,
-} from '../../source/triage/evidence.js';
-import { extendHistory } from '../../source/triage/history.js';
+} from '../../source/triage/etcd/evidence.js';
+import { extendHistory } from '../../source/triage/etcd/history.js';
 import { type ExamplePage, writeExamplePage } from '../metrics/example-page.js';
 
 /** Evidence of a healthy cluster, with the values of real members, for tests to change. */

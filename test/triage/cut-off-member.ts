@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { prepareDefragment } from '../../source/cluster/prepare-plan.js';
-import { failedChecks } from '../../source/maintenance/plan.js';
+import { failedChecks } from '../../source/actions/plans/plan.js';
+import { prepareDefragment } from '../../source/actions/prepare/prepare-plan.js';
 import { connect } from '../client/connect.js';
 import type { EtcdVersion } from '../support/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planDefragment } from '../../source/maintenance/defragment-plan.js';
-import { failedChecks } from '../../source/maintenance/plan.js';
-import type { ClusterEvidence } from '../../source/triage/evidence.js';
-import { judgeDiskSpace } from '../../source/triage/rules/disk-space.js';
+import { planDefragment } from '../../source/actions/plans/defragment-plan.js';
+import { failedChecks } from '../../source/actions/plans/plan.js';
+import type { ClusterEvidence } from '../../source/triage/etcd/evidence.js';
+import { judgeDiskSpace } from '../../source/triage/etcd/rules/disk-space.js';
 import { clusterOf, lookedAtMs, memberId, withStatus } from './cluster-evidence.js';
 
 /** Three members with 1 GB in use, seen from the host of the named one. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberEvidence } from '../../source/triage/evidence.js';
-import { type Before, extendHistory } from '../../source/triage/history.js';
+import type { MemberEvidence } from '../../source/triage/etcd/evidence.js';
+import { type Before, extendHistory } from '../../source/triage/etcd/history.js';
 import {
   memberId,
   memberOf,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HostEtcd } from '../../source/installation/installation.js';
-import type { ClusterEvidence, HostEvidence } from '../../source/triage/evidence.js';
-import { judgeCluster, triageExitCode } from '../../source/triage/judge.js';
-import { findReplacement } from '../../source/triage/rules/same-cluster.js';
-import { commandText, noCommandFlags } from '../../source/triage/typed-command.js';
+import type { HostEtcd } from '../../source/etcd/distributions/installation.js';
+import type { ClusterEvidence, HostEvidence } from '../../source/triage/etcd/evidence.js';
+import { judgeCluster, triageExitCode } from '../../source/triage/etcd/judge.js';
+import { findReplacement } from '../../source/triage/etcd/rules/same-cluster.js';
+import { commandText, noCommandFlags } from '../../source/triage/etcd/typed-command.js';
 import {
   clusterId,
   clusterOf,

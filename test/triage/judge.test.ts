@@ -1,17 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HostEtcd, Installation } from '../../source/installation/installation.js';
-import type { ClusterEvidence, MemberStatus } from '../../source/triage/evidence.js';
+import type { HostEtcd, Installation } from '../../source/etcd/distributions/installation.js';
+import type { ClusterEvidence, MemberStatus } from '../../source/triage/etcd/evidence.js';
 import {
   type Finding,
   isRemark,
   joinUnknown,
   type RuleId,
   type Severity,
-} from '../../source/triage/finding.js';
-import { addHostQuota } from '../../source/triage/host.js';
-import { countFindings, judgeCluster, triageExitCode, worstSeverity } from '../../source/triage/judge.js';
-import { commandText, noCommandFlags } from '../../source/triage/typed-command.js';
+} from '../../source/triage/etcd/finding.js';
+import { addHostQuota } from '../../source/triage/etcd/host.js';
+import {
+  countFindings,
+  judgeCluster,
+  triageExitCode,
+  worstSeverity,
+} from '../../source/triage/etcd/judge.js';
+import { commandText, noCommandFlags } from '../../source/triage/etcd/typed-command.js';
 import {
   calmHistory,
   clusterId,

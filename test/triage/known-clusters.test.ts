@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { type KnownCluster, KnownClusters } from '../../source/local-evidence/known-clusters.js';
-import { findReplacement } from '../../source/triage/rules/same-cluster.js';
+import { findReplacement } from '../../source/triage/etcd/rules/same-cluster.js';
+import { type KnownCluster, KnownClusters } from '../../source/triage/host/known-clusters.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 import { clusterId, clusterOf, membersOf, withStatus } from './cluster-evidence.js';
 

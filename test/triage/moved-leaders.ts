@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { collectEvidence } from '../../source/cluster/evidence.js';
-import type { ClusterEvidence } from '../../source/triage/evidence.js';
-import { judgeCluster } from '../../source/triage/judge.js';
+import { collectEvidence } from '../../source/triage/collect/evidence.js';
+import type { ClusterEvidence } from '../../source/triage/etcd/evidence.js';
+import { judgeCluster } from '../../source/triage/etcd/judge.js';
 import { connect } from '../client/connect.js';
 import type { EtcdVersion } from '../support/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { foundingCluster } from '../../node-core/membership/founding-cluster.js';
-import { createRescuedClusterId, findRescuedRevision } from '../../source/triage/rescued-cluster.js';
+import { createRescuedClusterId, findRescuedRevision } from '../../source/triage/etcd/rescued-cluster.js';
 
 test('the id of a rescued cluster gives back its revision, and differs by its nonce', () => {
   for (const revision of [1, 2, 39, 29_253_467, 7_000_000_021, 2 ** 36 - 1]) {

@@ -13,8 +13,8 @@ import {
   type TriageState,
   triageHealth,
 } from '../../source/inspector/triage/reduce.js';
-import type { ClusterEvidence } from '../../source/triage/evidence.js';
-import { judgeCluster } from '../../source/triage/judge.js';
+import type { ClusterEvidence } from '../../source/triage/etcd/evidence.js';
+import { judgeCluster } from '../../source/triage/etcd/judge.js';
 import { clusterOf, memberId, memberOf, membersOf, silentMember, withStatus } from './cluster-evidence.js';
 
 function after(events: readonly TriageEvent[], from: TriageState = initialTriage): TriageState {

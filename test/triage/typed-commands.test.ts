@@ -4,10 +4,10 @@ import { test } from 'node:test';
 import { runCommandLine } from '../../source/cli.js';
 import { commandEntries } from '../../source/commands/registry.js';
 import { type CommandIo, UsageError } from '../../source/commands/shared/command.js';
-import type { ClusterEvidence, MemberStatus } from '../../source/triage/evidence.js';
-import type { Finding } from '../../source/triage/finding.js';
-import { judgeCluster } from '../../source/triage/judge.js';
-import { commandText, noCommandFlags } from '../../source/triage/typed-command.js';
+import type { ClusterEvidence, MemberStatus } from '../../source/triage/etcd/evidence.js';
+import type { Finding } from '../../source/triage/etcd/finding.js';
+import { judgeCluster } from '../../source/triage/etcd/judge.js';
+import { commandText, noCommandFlags } from '../../source/triage/etcd/typed-command.js';
 import { freePorts } from '../support/free-ports.js';
 import {
   clusterId,

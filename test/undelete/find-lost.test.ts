@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
-import { type FoundKeys, findLostKeys } from '../../source/undelete/find-lost.js';
-import { KeysAtRevision } from '../../source/undelete/past-keys.js';
+import { type FoundKeys, findLostKeys } from '../../source/actions/undelete/find-lost.js';
+import { KeysAtRevision } from '../../source/actions/undelete/past-keys.js';
 import { FakeHistory } from '../history/fake-history.js';
 import { demoCluster } from '../inspector/screens/demo-cluster.js';
 import { FakeClient } from '../inspector/screens/fake-client.js';

@@ -1,10 +1,10 @@
 /** The steps that `put` and `del` share. */
 
-import type { EtcdClient } from '../../client/api.js';
-import { prepareWrite } from '../../editing/prepare-write.js';
-import type { Wish } from '../../editing/write-plan.js';
-import { formatNumber } from '../../presentation/quantities.js';
-import { keyText } from '../../presentation/safe-text.js';
+import { prepareWrite } from '../../actions/edit/prepare-write.js';
+import type { Wish } from '../../actions/edit/write-plan.js';
+import { formatNumber } from '../../base/text/quantities.js';
+import { keyText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';

@@ -1,9 +1,9 @@
 /** `etcdscope check perf`: a load test. */
 
 import { parseGoDuration } from '../../../node-core/ports/duration.js';
-import { prepareLoad } from '../../cluster/prepare-load.js';
-import { loadNames } from '../../maintenance/load/load-size.js';
-import { isTestDuration, type LoadWish, usualWish } from '../../maintenance/load/load-wish.js';
+import { loadNames } from '../../actions/plans/load/load-size.js';
+import { isTestDuration, type LoadWish, usualWish } from '../../actions/plans/load/load-wish.js';
+import { prepareLoad } from '../../actions/prepare/prepare-load.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { write } from '../shared/output/write.js';

@@ -1,8 +1,8 @@
 /** `etcdscope compact`: drops old history. */
 
-import type { EtcdClient } from '../../client/api.js';
-import { prepareCompact } from '../../cluster/prepare-plan.js';
-import { type CompactTarget, parseCompactTarget } from '../../maintenance/compact-target.js';
+import { type CompactTarget, parseCompactTarget } from '../../actions/plans/compact-target.js';
+import { prepareCompact } from '../../actions/prepare/prepare-plan.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { createPlanningPorts, parseKeepFlag } from './planning.js';

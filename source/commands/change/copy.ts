@@ -1,21 +1,21 @@
 /** `etcdscope copy`: moves keys to another cluster. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { fromBytes, toBytes } from '../../bytes/byte-string.js';
-import { connectionFlags } from '../../connect/flags.js';
-import { markName } from '../../copying/copy-mark.js';
-import { describeCopyResult } from '../../copying/describe-result.js';
-import type { CopyDifference, CopyResult } from '../../copying/key-copy.js';
-import { type NamedSide, prepareCopy } from '../../copying/prepare-copy.js';
-import { likelyRoots } from '../../kube/resources.js';
-import { formatCount, formatNumber } from '../../presentation/quantities.js';
-import { keyText } from '../../presentation/safe-text.js';
+import { markName } from '../../actions/copy/copy-mark.js';
+import { describeCopyResult } from '../../actions/copy/describe-result.js';
+import type { CopyDifference, CopyResult } from '../../actions/copy/key-copy.js';
+import { type NamedSide, prepareCopy } from '../../actions/copy/prepare-copy.js';
+import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { keyText } from '../../base/text/safe-text.js';
+import { connectionFlags } from '../../etcd/connect/flags.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { type Command, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { bytesField, type Json, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';

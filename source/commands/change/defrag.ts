@@ -1,9 +1,9 @@
 /** `etcdscope defrag`: gives free space back to the disk. */
 
-import type { EtcdClient } from '../../client/api.js';
-import { collectEvidence } from '../../cluster/evidence.js';
-import { addHostReport } from '../../cluster/host-report.js';
-import { planDefragment } from '../../maintenance/defragment-plan.js';
+import { planDefragment } from '../../actions/plans/defragment-plan.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { collectEvidence } from '../../triage/collect/evidence.js';
+import { addHostReport } from '../../triage/collect/host-report.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { findMember } from './find-member.js';

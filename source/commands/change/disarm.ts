@@ -1,6 +1,6 @@
-import type { EtcdClient } from '../../client/api.js';
-import { prepareDisarm } from '../../cluster/prepare-plan.js';
-import { type AlarmKind, alarmKinds } from '../../maintenance/disarm-plan.js';
+import { type AlarmKind, alarmKinds } from '../../actions/plans/disarm-plan.js';
+import { prepareDisarm } from '../../actions/prepare/prepare-plan.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';

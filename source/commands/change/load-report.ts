@@ -1,14 +1,14 @@
 /** The output of `check perf`. */
 
-import type { EtcdClient } from '../../client/api.js';
-import { describeVerdict, type JudgedLoad, LoadMeter } from '../../cluster/measure-load.js';
-import { describeSpeed } from '../../maintenance/load/find-limit.js';
-import type { RunResult } from '../../maintenance/run.js';
-import { severitySign } from '../../presentation/severity-sign.js';
+import { describeSpeed } from '../../actions/plans/load/find-limit.js';
+import type { RunResult } from '../../actions/plans/run.js';
+import { describeVerdict, type JudgedLoad, LoadMeter } from '../../actions/prepare/measure-load.js';
+import { type Json, jsonText } from '../../base/text/json-output.js';
+import { severitySign } from '../../base/text/severity-sign.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { type Json, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import type { RunFrame } from './run-maintenance.js';
 

@@ -1,21 +1,21 @@
 /** `etcdscope member`: changes the members of the cluster. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EtcdClient } from '../../client/api.js';
-import { collectMembershipFacts } from '../../cluster/prepare-plan.js';
-import { userHome } from '../../files/user-home.js';
-import { auditPath, readAuditLog } from '../../maintenance/audit-file.js';
-import { isMemberName } from '../../maintenance/member-change.js';
+import { auditPath, readAuditLog } from '../../actions/plans/audit-file.js';
+import { isMemberName } from '../../actions/plans/member-change.js';
 import {
   type MembershipFacts,
   planAddition,
   planPromotion,
   planRemoval,
   planUpdate,
-} from '../../maintenance/membership-plan.js';
-import { parsePeerUrl } from '../../maintenance/new-member.js';
-import type { NewMember, PlanResult } from '../../maintenance/plan.js';
-import { planInterrupted, planReplacement } from '../../maintenance/replacement-plan.js';
+} from '../../actions/plans/membership-plan.js';
+import { parsePeerUrl } from '../../actions/plans/new-member.js';
+import type { NewMember, PlanResult } from '../../actions/plans/plan.js';
+import { planInterrupted, planReplacement } from '../../actions/plans/replacement-plan.js';
+import { collectMembershipFacts } from '../../actions/prepare/prepare-plan.js';
+import { userHome } from '../../base/files/user-home.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { findMember, findMemberIfAny } from './find-member.js';

@@ -1,4 +1,4 @@
-import { planLeaderMove } from '../../maintenance/membership-plan.js';
+import { planLeaderMove } from '../../actions/plans/membership-plan.js';
 import type { Command } from '../shared/command.js';
 import { findMember } from './find-member.js';
 import { changeMembers } from './member.js';

@@ -1,9 +1,9 @@
-import type { EtcdClient } from '../../client/api.js';
-import type { HistoryPorts } from '../../cluster/prepare-plan.js';
-import { likelyRoots } from '../../kube/resources.js';
-import { LocalEvidence } from '../../local-evidence/local-evidence.js';
-import { type CompactTarget, parseCompactTarget } from '../../maintenance/compact-target.js';
-import { explainAmbiguousAge } from '../../presentation/parse-age.js';
+import { type CompactTarget, parseCompactTarget } from '../../actions/plans/compact-target.js';
+import type { HistoryPorts } from '../../actions/prepare/prepare-plan.js';
+import { explainAmbiguousAge } from '../../base/text/parse-age.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { LocalEvidence } from '../../triage/host/local-evidence.js';
 import { type CommandIo, type FlagValues, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { createPacedReads } from '../shared/paced-reads.js';

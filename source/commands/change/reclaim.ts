@@ -1,4 +1,4 @@
-import { prepareReclaim, type ReclaimWish } from '../../cluster/prepare-plan.js';
+import { prepareReclaim, type ReclaimWish } from '../../actions/prepare/prepare-plan.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { createPlanningPorts, parseKeepFlag } from './planning.js';

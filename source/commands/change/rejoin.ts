@@ -1,4 +1,4 @@
-import { findClusterToJoin, prepareRejoin } from '../../rescue/prepare-rejoin.js';
+import { findClusterToJoin, prepareRejoin } from '../../actions/rescue/prepare-rejoin.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { openClient } from '../shared/connection.js';
 import { withProgress } from '../shared/progress.js';

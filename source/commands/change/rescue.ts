@@ -1,5 +1,5 @@
+import { prepareRescue } from '../../actions/rescue/prepare-rescue.js';
 import { findEtcdProgram } from '../../local/trial-restore.js';
-import { prepareRescue } from '../../rescue/prepare-rescue.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { withProgress } from '../shared/progress.js';

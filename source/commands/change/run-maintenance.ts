@@ -1,12 +1,8 @@
 /** The steps that all commands share that change a cluster. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EtcdClient } from '../../client/api.js';
-import { collectEvidence } from '../../cluster/evidence.js';
-import { addHostReport, type ReadHost } from '../../cluster/host-report.js';
-import { userHome } from '../../files/user-home.js';
-import { auditPath, machineActor, machineFiles, openAuditLog } from '../../maintenance/audit-file.js';
-import { nameStep } from '../../maintenance/name-step.js';
+import { auditPath, machineActor, machineFiles, openAuditLog } from '../../actions/plans/audit-file.js';
+import { nameStep } from '../../actions/plans/name-step.js';
 import {
   canRun,
   failedChecks,
@@ -14,18 +10,22 @@ import {
   type PlanCheck,
   type PlanPreview,
   type PlanResult,
-} from '../../maintenance/plan.js';
-import { type RunEvent, type RunResult, runPlan } from '../../maintenance/run.js';
-import { joinSizes, type StepReport } from '../../maintenance/steps.js';
-import { byteSize } from '../../presentation/quantities.js';
-import { dropPeriod } from '../../presentation/sentence.js';
-import { type CommandFlags, commandText } from '../../triage/typed-command.js';
+} from '../../actions/plans/plan.js';
+import { type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
+import { joinSizes, type StepReport } from '../../actions/plans/steps.js';
+import { userHome } from '../../base/files/user-home.js';
+import { type Json, jsonText } from '../../base/text/json-output.js';
+import { byteSize } from '../../base/text/quantities.js';
+import { dropPeriod } from '../../base/text/sentence.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { collectEvidence } from '../../triage/collect/evidence.js';
+import { addHostReport, type ReadHost } from '../../triage/collect/host-report.js';
+import { type CommandFlags, commandText } from '../../triage/etcd/typed-command.js';
 import { askLine } from '../shared/ask-line.js';
 import { type CommandIo, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
 import { indent } from '../shared/output/indent.js';
-import { type Json, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 

@@ -1,11 +1,11 @@
 /** The flags and the connection that `rescue` and `rejoin` share. */
 
-import type { EtcdClient } from '../../client/api.js';
-import { ConnectionError } from '../../connect/connection-error.js';
-import { localConnection } from '../../connect/options.js';
-import type { MemberOptions } from '../../rescue/local-member.js';
-import { locateMember, type RescuePorts } from '../../rescue/situation.js';
-import { noCommandFlags } from '../../triage/typed-command.js';
+import type { MemberOptions } from '../../actions/rescue/local-member.js';
+import { locateMember, type RescuePorts } from '../../actions/rescue/situation.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { ConnectionError } from '../../etcd/connect/connection-error.js';
+import { localConnection } from '../../etcd/connect/options.js';
+import { noCommandFlags } from '../../triage/etcd/typed-command.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, findCluster, openClient } from '../shared/connection.js';
 import { parsePeerUrlsFlag, parseTextFlag } from '../snapshot/initial-cluster.js';

@@ -1,7 +1,7 @@
-import { formatList } from '../../triage/answering-members.js';
+import { formatList } from '../../triage/etcd/answering-members.js';
+import { findExisting, listReportPaths, type ReportFiles } from '../../triage/report/save-report.js';
 import { askLine } from '../shared/ask-line.js';
 import { type CommandIo, UsageError } from '../shared/command.js';
-import { findExisting, listReportPaths, type ReportFiles } from './report/save-report.js';
 
 /**
  * Chooses the files before the cluster is asked, and asks whether existing ones may be replaced.

@@ -1,25 +1,25 @@
 /** Lets the inspector list other clusters and connect to them. */
 
 import { readFile } from 'node:fs/promises';
-import type { EtcdClient } from '../../client/api.js';
-import { EtcdError } from '../../client/errors.js';
-import type { ReadHost } from '../../cluster/host-report.js';
-import { contextsPath, readContexts } from '../../connect/contexts/contexts-file.js';
-import { noContexts, type SavedContexts } from '../../connect/contexts/saved-context.js';
+import { userHome } from '../../base/files/user-home.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { contextsPath, readContexts } from '../../etcd/connect/contexts/contexts-file.js';
+import { noContexts, type SavedContexts } from '../../etcd/connect/contexts/saved-context.js';
 import {
   type ConnectionFlagName,
   type Environment,
   findSetting,
   type GivenFlags,
-} from '../../connect/flags.js';
-import type { ConnectOptions } from '../../connect/options.js';
-import { parseConnection } from '../../connect/parse-connection.js';
-import { ofCluster, type Resolved, resolveConnection } from '../../connect/resolve-connection.js';
-import { userHome } from '../../files/user-home.js';
+} from '../../etcd/connect/flags.js';
+import type { ConnectOptions } from '../../etcd/connect/options.js';
+import { parseConnection } from '../../etcd/connect/parse-connection.js';
+import { ofCluster, type Resolved, resolveConnection } from '../../etcd/connect/resolve-connection.js';
 import type { Clusters, OpenedCluster } from '../../inspector/contexts/effects/clusters.js';
 import type { ClusterChoice, ClusterChoices } from '../../inspector/contexts/reduce.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
-import type { CommandFlags } from '../../triage/typed-command.js';
+import type { ReadHost } from '../../triage/collect/host-report.js';
+import type { CommandFlags } from '../../triage/etcd/typed-command.js';
 import { clusterName } from '../shared/cluster-name.js';
 import type { CommandIo } from '../shared/command.js';
 import { fullCommandFlags } from '../shared/command-flags.js';

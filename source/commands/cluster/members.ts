@@ -1,13 +1,13 @@
 /** `etcdscope members`: prints the member list. */
 
 import type { Member } from '../../../proto/generated/etcdserverpb.js';
-import type { EtcdClient } from '../../client/api.js';
-import { hexId } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { jsonText } from '../../base/text/json-output.js';
+import { hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { jsonText } from '../shared/output/json.js';
 import { tableText } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 

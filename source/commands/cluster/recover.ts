@@ -1,16 +1,16 @@
 /** `etcdscope recover`: prints the guide for a lost quorum. */
 
-import { collectEvidence } from '../../cluster/evidence.js';
-import { addHostReport } from '../../cluster/host-report.js';
-import { MetricsReader } from '../../cluster/metrics-reader.js';
-import { answerTimeoutMs, buildNoAnswer } from '../../cluster/status.js';
-import { probePort } from '../../local-evidence/peer-port.js';
-import { describeRecovery, type RecoveryGuide, recoveryLines } from '../../maintenance/recovery-guide.js';
-import type { ClusterEvidence } from '../../triage/evidence.js';
+import { describeRecovery, type RecoveryGuide, recoveryLines } from '../../actions/plans/recovery-guide.js';
+import { type Json, jsonText } from '../../base/text/json-output.js';
+import { collectEvidence } from '../../triage/collect/evidence.js';
+import { addHostReport } from '../../triage/collect/host-report.js';
+import { MetricsReader } from '../../triage/collect/metrics-reader.js';
+import { answerTimeoutMs, buildNoAnswer } from '../../triage/collect/status.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { probePort } from '../../triage/host/peer-port.js';
 import type { Command } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { type Json, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 
 export const recoverCommand: Command = {

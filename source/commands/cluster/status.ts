@@ -1,22 +1,22 @@
 /** `etcdscope status`: prints the state of each member. */
 
-import type { EtcdClient } from '../../client/api.js';
-import { collectEvidence } from '../../cluster/evidence.js';
-import { addHostReport, type ReadHost } from '../../cluster/host-report.js';
-import { MetricsReader } from '../../cluster/metrics-reader.js';
-import { LocalEvidence } from '../../local-evidence/local-evidence.js';
-import { hexId } from '../../presentation/quantities.js';
-import { findAnsweringMembers } from '../../triage/answering-members.js';
-import type { ClusterEvidence } from '../../triage/evidence.js';
-import { judgeEndpoints } from '../../triage/rules/members.js';
-import { judgeSameCluster } from '../../triage/rules/same-cluster.js';
+import { type Json, jsonText } from '../../base/text/json-output.js';
+import { hexId } from '../../base/text/quantities.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { collectEvidence } from '../../triage/collect/evidence.js';
+import { addHostReport, type ReadHost } from '../../triage/collect/host-report.js';
+import { MetricsReader } from '../../triage/collect/metrics-reader.js';
+import { findAnsweringMembers } from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { judgeEndpoints } from '../../triage/etcd/rules/members.js';
+import { judgeSameCluster } from '../../triage/etcd/rules/same-cluster.js';
+import { LocalEvidence } from '../../triage/host/local-evidence.js';
+import { memberJson, statusColumns, statusRow } from '../../triage/report/member-status.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { formatFlag, type OutputFormat, parseOutputFormat } from '../shared/output/format.js';
-import { type Json, jsonText } from '../shared/output/json.js';
 import { tableText } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
-import { memberJson, statusColumns, statusRow } from './report/member-status.js';
 
 export const statusCommand: Command = {
   name: 'status',

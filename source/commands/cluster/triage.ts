@@ -2,19 +2,21 @@
 
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EtcdClient } from '../../client/api.js';
-import { collectEvidenceRepeatedly } from '../../cluster/collect-repeatedly.js';
-import { compareData } from '../../cluster/compare-data.js';
-import { userHome } from '../../files/user-home.js';
-import { likelyRoots } from '../../kube/resources.js';
-import { LocalEvidence } from '../../local-evidence/local-evidence.js';
-import { auditPath } from '../../maintenance/audit-file.js';
-import { findObjectsRoot } from '../../objects/find-root.js';
-import { findAnsweringMembers, memberLabel } from '../../triage/answering-members.js';
-import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/evidence.js';
-import { judgeCluster, triageExitCode, worstSeverity } from '../../triage/judge.js';
-import { comparisonCost } from '../../triage/rules/data.js';
-import { commandText, etcdscopeCommand } from '../../triage/typed-command.js';
+import { auditPath } from '../../actions/plans/audit-file.js';
+import { userHome } from '../../base/files/user-home.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
+import { collectEvidenceRepeatedly } from '../../triage/collect/collect-repeatedly.js';
+import { compareData } from '../../triage/collect/compare-data.js';
+import { findAnsweringMembers, memberLabel } from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { judgeCluster, triageExitCode, worstSeverity } from '../../triage/etcd/judge.js';
+import { comparisonCost } from '../../triage/etcd/rules/data.js';
+import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { LocalEvidence } from '../../triage/host/local-evidence.js';
+import type { ReportSubject } from '../../triage/report/report.js';
+import type { ReportFiles } from '../../triage/report/save-report.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { findingsJson, findingsTable, findingsText } from '../shared/output/findings.js';
@@ -23,8 +25,6 @@ import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
 import { confirmCost } from '../shared/read-cost.js';
-import type { ReportSubject } from './report/report.js';
-import type { ReportFiles } from './report/save-report.js';
 
 const couldNotLook = 3;
 
@@ -164,8 +164,8 @@ async function writeReport(
   );
   try {
     const [{ collectReport }, { describeReport, saveReport }] = await Promise.all([
-      import('./report/report.js'),
-      import('./report/save-report.js'),
+      import('../../triage/report/report.js'),
+      import('../../triage/report/save-report.js'),
     ]);
     const report = await collectReport(subject, {
       client,

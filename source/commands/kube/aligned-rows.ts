@@ -1,4 +1,4 @@
-import { cellWidth } from '../../presentation/cells.js';
+import { cellWidth } from '../../base/text/cells.js';
 
 const blanksBetween = 3;
 const widthMin = 6;

@@ -1,15 +1,20 @@
 /** Runs `etcdscope kube describe`. */
 
-import { removeManagedFields } from '../../kube/managed-fields.js';
-import { maskSecrets } from '../../kube/mask.js';
-import { type KubeMap, textAt } from '../../kube/tree.js';
-import { KindCatalog } from '../../objects/catalog.js';
-import { type DescribedPart, describeObject } from '../../objects/describe-object.js';
-import type { ObjectRange, ObjectSource } from '../../objects/object-source.js';
-import { formatAge } from '../../objects/tables/age.js';
-import { eventSource, eventTable, isEventAbout, readEventTimes } from '../../objects/tables/events.js';
-import { isOfNetworkPlugin } from '../../objects/tables/network-plugins.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { removeManagedFields } from '../../kubernetes/codec/managed-fields.js';
+import { maskSecrets } from '../../kubernetes/codec/mask.js';
+import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
+import { KindCatalog } from '../../kubernetes/objects/catalog.js';
+import { type DescribedPart, describeObject } from '../../kubernetes/objects/describe-object.js';
+import type { ObjectRange, ObjectSource } from '../../kubernetes/objects/object-source.js';
+import { formatAge } from '../../kubernetes/objects/tables/age.js';
+import {
+  eventSource,
+  eventTable,
+  isEventAbout,
+  readEventTimes,
+} from '../../kubernetes/objects/tables/events.js';
+import { isOfNetworkPlugin } from '../../kubernetes/objects/tables/network-plugins.js';
 import type { Invocation } from '../shared/command.js';
 import { write } from '../shared/output/write.js';
 import { AlignedRows } from './aligned-rows.js';

@@ -1,15 +1,19 @@
 /** Turns the operands and flags of `kube get` into the kinds and names to read. */
 
-import { type FieldSelection, mergeSelections, selectFields } from '../../kube/field-selection.js';
-import type { JsonPath } from '../../objects/json-path.js';
-import type { ObjectKind } from '../../objects/kind.js';
+import {
+  type FieldSelection,
+  mergeSelections,
+  selectFields,
+} from '../../kubernetes/codec/field-selection.js';
+import type { JsonPath } from '../../kubernetes/objects/json-path.js';
+import type { ObjectKind } from '../../kubernetes/objects/kind.js';
 import {
   parseFieldSelector,
   parseLabelSelector,
   type Selector,
   SelectorError,
-} from '../../objects/selectors.js';
-import { tableOf } from '../../objects/tables/table.js';
+} from '../../kubernetes/objects/selectors.js';
+import { tableOf } from '../../kubernetes/objects/tables/table.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { showsManagedFields } from '../shared/output/stored-value.js';
 import { parseOutputForm, parsePath } from './output-form.js';

@@ -1,12 +1,12 @@
 /** Runs `etcdscope kube get`. */
 
-import { isSecretKind } from '../../kube/mask.js';
-import { KindCatalog } from '../../objects/catalog.js';
-import type { ObjectRange, ObjectSource } from '../../objects/object-source.js';
-import { readCatalog } from '../../objects/read-catalog.js';
-import { networkPluginCatalog } from '../../objects/tables/network-plugins.js';
-import { byteSize, formatCount, formatNumber } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { isSecretKind } from '../../kubernetes/codec/mask.js';
+import { KindCatalog } from '../../kubernetes/objects/catalog.js';
+import type { ObjectRange, ObjectSource } from '../../kubernetes/objects/object-source.js';
+import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
+import { networkPluginCatalog } from '../../kubernetes/objects/tables/network-plugins.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { maskedHint } from '../shared/output/stored-value.js';
 import { write } from '../shared/output/write.js';

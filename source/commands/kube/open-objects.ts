@@ -1,11 +1,11 @@
 /** Opens the Kubernetes objects of a cluster for the `kube` commands. */
 
-import { type ByteString, fromBytes } from '../../bytes/byte-string.js';
-import type { EtcdClient } from '../../client/api.js';
-import { likelyRoots } from '../../kube/resources.js';
-import { EtcdObjects } from '../../objects/etcd-objects.js';
-import { findObjectsRoot } from '../../objects/find-root.js';
-import { findRegistry } from '../../search/find-registry.js';
+import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { findRegistry } from '../../keyspace/search/find-registry.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
+import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { findRevision, parseMomentFlags } from '../shared/moment-flags.js';

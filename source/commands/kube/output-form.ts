@@ -1,4 +1,4 @@
-import { type JsonPath, JsonPathError, parseJsonPath } from '../../objects/json-path.js';
+import { type JsonPath, JsonPathError, parseJsonPath } from '../../kubernetes/objects/json-path.js';
 import { UsageError } from '../shared/command.js';
 
 /** The output format that `-o` chooses. */

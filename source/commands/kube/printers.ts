@@ -1,18 +1,18 @@
 /** The output formats of `kube get`. */
 
-import type { KubeObject } from '../../kube/describe.js';
-import { type FieldSelection, selectFields } from '../../kube/field-selection.js';
-import { removeManagedFields } from '../../kube/managed-fields.js';
-import { maskSecrets } from '../../kube/mask.js';
-import { jsonText } from '../../kube/print-json.js';
-import { yamlText } from '../../kube/print-yaml.js';
-import { isList, isMap, type KubeMap, type KubeTree, valueAt } from '../../kube/tree.js';
-import type { ObjectKind } from '../../objects/kind.js';
-import { toServedObject } from '../../objects/served-form.js';
-import { isOfNetworkPlugin } from '../../objects/tables/network-plugins.js';
-import { formatLabels } from '../../objects/tables/selector-text.js';
-import { type Cell, type ObjectTable, tableOf } from '../../objects/tables/table.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { KubeObject } from '../../kubernetes/codec/describe.js';
+import { type FieldSelection, selectFields } from '../../kubernetes/codec/field-selection.js';
+import { removeManagedFields } from '../../kubernetes/codec/managed-fields.js';
+import { maskSecrets } from '../../kubernetes/codec/mask.js';
+import { jsonText } from '../../kubernetes/codec/print-json.js';
+import { yamlText } from '../../kubernetes/codec/print-yaml.js';
+import { isList, isMap, type KubeMap, type KubeTree, valueAt } from '../../kubernetes/codec/tree.js';
+import type { ObjectKind } from '../../kubernetes/objects/kind.js';
+import { toServedObject } from '../../kubernetes/objects/served-form.js';
+import { isOfNetworkPlugin } from '../../kubernetes/objects/tables/network-plugins.js';
+import { formatLabels } from '../../kubernetes/objects/tables/selector-text.js';
+import { type Cell, type ObjectTable, tableOf } from '../../kubernetes/objects/tables/table.js';
 import { AlignedRows } from './aligned-rows.js';
 import type { OutputForm } from './output-form.js';
 import type { ReadObject } from './read-objects.js';

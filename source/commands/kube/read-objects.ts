@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
-import type { KubeObject } from '../../kube/describe.js';
-import type { FieldSelection } from '../../kube/field-selection.js';
-import type { ObjectKind } from '../../objects/kind.js';
-import type { ObjectRange, ObjectSource, StoredObject } from '../../objects/object-source.js';
-import { readStoredObject } from '../../objects/read-stored-object.js';
-import type { Selector } from '../../objects/selectors.js';
+import type { KubeObject } from '../../kubernetes/codec/describe.js';
+import type { FieldSelection } from '../../kubernetes/codec/field-selection.js';
+import type { ObjectKind } from '../../kubernetes/objects/kind.js';
+import type { ObjectRange, ObjectSource, StoredObject } from '../../kubernetes/objects/object-source.js';
+import { readStoredObject } from '../../kubernetes/objects/read-stored-object.js';
+import type { Selector } from '../../kubernetes/objects/selectors.js';
 
 /** An object that was read, or the key of one whose value cannot be decoded. */
 export interface ReadObject {

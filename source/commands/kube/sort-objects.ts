@@ -1,8 +1,8 @@
 /** Carries out `kube get --sort-by`. */
 
-import type { KubeTree } from '../../kube/tree.js';
-import type { JsonPath } from '../../objects/json-path.js';
-import { compareNaturally } from '../../presentation/natural-order.js';
+import { compareNaturally } from '../../base/text/natural-order.js';
+import type { KubeTree } from '../../kubernetes/codec/tree.js';
+import type { JsonPath } from '../../kubernetes/objects/json-path.js';
 import type { ReadObject } from './read-objects.js';
 
 const multipliers: Readonly<Record<string, number>> = {

@@ -1,8 +1,8 @@
-import type { KindCatalog } from '../../objects/catalog.js';
-import type { ObjectKind } from '../../objects/kind.js';
-import type { ObjectRange } from '../../objects/object-source.js';
-import { networkPluginCatalog } from '../../objects/tables/network-plugins.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
+import type { ObjectKind } from '../../kubernetes/objects/kind.js';
+import type { ObjectRange } from '../../kubernetes/objects/object-source.js';
+import { networkPluginCatalog } from '../../kubernetes/objects/tables/network-plugins.js';
 import { UsageError } from '../shared/command.js';
 
 /**

@@ -1,10 +1,14 @@
 /** Runs `etcdscope kube triage`. */
 
-import { readNewestMoment } from '../../cluster/newest-moment.js';
-import { machineHostFiles } from '../../connect/discovery/host-files.js';
-import { collectKubernetesEvidence } from '../../control-plane/collect.js';
-import { judgeKubernetes, kubernetesExitCode, worstKubernetesSeverity } from '../../control-plane/judge.js';
-import { byteSize, formatCount } from '../../presentation/quantities.js';
+import { byteSize, formatCount } from '../../base/text/quantities.js';
+import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
+import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
+import { collectKubernetesEvidence } from '../../triage/kubernetes/collect.js';
+import {
+  judgeKubernetes,
+  kubernetesExitCode,
+  worstKubernetesSeverity,
+} from '../../triage/kubernetes/judge.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { parseMomentFlags } from '../shared/moment-flags.js';
 import { findingsJson, findingsTable, findingsText } from '../shared/output/findings.js';

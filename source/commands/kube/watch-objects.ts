@@ -1,12 +1,12 @@
 /** Follows the changes of objects for `kube get`. */
 
+import { safeText } from '../../base/text/safe-text.js';
 import type {
   ObjectChange,
   ObjectRange,
   ObjectSource,
   ObjectWatchMessage,
-} from '../../objects/object-source.js';
-import { safeText } from '../../presentation/safe-text.js';
+} from '../../kubernetes/objects/object-source.js';
 import type { Invocation } from '../shared/command.js';
 import { write } from '../shared/output/write.js';
 import { type GetRequest, type KindReading, planReading } from './get-request.js';

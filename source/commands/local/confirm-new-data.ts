@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { safeText } from '../../presentation/safe-text.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { CommandIo } from '../shared/command.js';
 import { write } from '../shared/output/write.js';
 

@@ -1,8 +1,8 @@
 import type { FileContents } from '../../../node-core/offline/file-contents.js';
-import { errorMessage } from '../../client/error-message.js';
-import type { Moment } from '../../history/moment.js';
+import { errorMessage } from '../../etcd/client/error-message.js';
 import type { FileNews, FollowedFile } from '../../inspector/effects/followed-file.js';
 import type { ShownFile, UnreadFile } from '../../inspector/state/session.js';
+import type { Moment } from '../../keyspace/history/moment.js';
 import { describeContents } from '../shared/served-file.js';
 
 /** Each report of progress costs a frame, which takes the processor from the reading. */

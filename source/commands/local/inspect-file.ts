@@ -1,10 +1,10 @@
 /** Opens the inspector on a file. The screen does not wait until all of the file is read. */
 
-import { openSnapshotFile } from '../../archive/snapshot-file.js';
-import type { EtcdClient } from '../../client/api.js';
-import { createLazyClient } from '../../client/lazy-client.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { createLazyClient } from '../../etcd/client/lazy-client.js';
+import { openSnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
+import { toFoundKey } from '../../keyspace/tree/discovery.js';
 import type { FileServerOptions } from '../../local/file-server.js';
-import { toFoundKey } from '../../tree/discovery.js';
 import { loadInspector, runOnTerminal } from '../run-on-terminal.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { fileTarget, openClient } from '../shared/connection.js';
@@ -59,8 +59,8 @@ export async function inspectFile(
 async function connectWhenRead(served: ServedFile, file: FileReading, io: CommandIo): Promise<EtcdClient> {
   const [contents, { readNewestMoment }] = await Promise.all([
     served.contents,
-    import('../../cluster/newest-moment.js'),
-    import('../../client/client.js'),
+    import('../../keyspace/history/newest-moment.js'),
+    import('../../etcd/client/client.js'),
   ]);
   const client = await openClient(fileTarget(served).options);
   try {
@@ -77,7 +77,7 @@ async function connectWhenRead(served: ServedFile, file: FileReading, io: Comman
  * compressed or damaged there: the file's server finds out more.
  */
 async function readOutline(path: string, file: FileReading): Promise<void> {
-  const { readSnapshotFacts } = await import('../../archive/snapshot-facts.js');
+  const { readSnapshotFacts } = await import('../../etcd/snapshots/snapshot-facts.js');
   const snapshot = await openSnapshotFile(path);
   const { revision, members } = await readSnapshotFacts(snapshot).finally(() => snapshot.close());
   file.setFacts({ revision, members: members.map((name) => ({ name, peerUrls: [] })) });
@@ -88,7 +88,7 @@ async function findNewestKeys(path: string, file: FileReading): Promise<void> {
   const snapshot = await openSnapshotFile(path);
   try {
     if (snapshot.fileBytes >= earlyKeysBytesMin) {
-      const { readNewestKeys } = await import('../../archive/newest-keys.js');
+      const { readNewestKeys } = await import('../../etcd/snapshots/newest-keys.js');
       file.setFacts({ newestKeys: (await readNewestKeys(snapshot)).map(toFoundKey) });
     }
   } finally {

@@ -2,14 +2,14 @@
 
 import path from 'node:path';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
-import { createEtcdClient } from '../../client/client.js';
-import { systemEnvironment } from '../../client/environment.js';
-import { localConnection } from '../../connect/options.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { createEtcdClient } from '../../etcd/client/client.js';
+import { systemEnvironment } from '../../etcd/client/environment.js';
+import { localConnection } from '../../etcd/connect/options.js';
 import type { LocalCluster } from '../../local/cluster/cluster.js';
 import { controlCluster } from '../../local/cluster/control.js';
 import { startLocalCluster } from '../../local/cluster/start.js';
 import { fillDemo, hasRoomForDemo, runDemo } from '../../local/demo/run.js';
-import { safeText } from '../../presentation/safe-text.js';
 import { inspectCluster } from '../inspect.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 

@@ -1,9 +1,9 @@
 import type { DirectorySurvey } from '../../../node-core/offline/survey.js';
-import { formatCount, formatNumber, hexId } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { jsonText } from '../../base/text/json-output.js';
+import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { Invocation } from '../shared/command.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { jsonText } from '../shared/output/json.js';
 import { tableText } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 

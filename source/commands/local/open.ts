@@ -1,6 +1,7 @@
 /** `etcdscope open`: the inspector on a backup. */
 
 import { dirname } from 'node:path';
+import { safeText } from '../../base/text/safe-text.js';
 import {
   damageVariable,
   type FileServerReport,
@@ -8,7 +9,6 @@ import {
   socketVariable,
 } from '../../local/file-server.js';
 import { removeTemporaryData } from '../../local/temporary-data.js';
-import { safeText } from '../../presentation/safe-text.js';
 import { inspectPath } from '../inspect.js';
 import type { Command, CommandIo, Invocation } from '../shared/command.js';
 import { formatFlag } from '../shared/output/format.js';
@@ -53,7 +53,7 @@ async function runOpen(invocation: Invocation): Promise<number> {
 
 /** Serves the file to the program that started this one, until that program ends. */
 async function serveForParent(path: string, socket: string, io: CommandIo): Promise<number> {
-  const { unpackInto } = await import('../../archive/unpack.js');
+  const { unpackInto } = await import('../../etcd/snapshots/unpack.js');
   const { serveOffline } = await import('../../../node-core/offline/serve.js');
   const report = (message: FileServerReport) => write(io.stdout, `${JSON.stringify(message)}\n`);
   const stop = new AbortController();

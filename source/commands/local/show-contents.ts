@@ -1,9 +1,9 @@
 import type { FileContents } from '../../../node-core/offline/file-contents.js';
-import { calendarDay, clockTime, formatNumber } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { jsonText } from '../../base/text/json-output.js';
+import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { Invocation } from '../shared/command.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 
 /** Says what a file holds, where the inspector cannot be drawn. */

@@ -2,8 +2,11 @@
 
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { contextFields } from '../../connect/contexts/context-text.js';
-import { contextsPath, readContexts, updateContexts } from '../../connect/contexts/contexts-file.js';
+import { userHome } from '../../base/files/user-home.js';
+import { jsonText } from '../../base/text/json-output.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { contextFields } from '../../etcd/connect/contexts/context-text.js';
+import { contextsPath, readContexts, updateContexts } from '../../etcd/connect/contexts/contexts-file.js';
 import {
   findContext,
   isSavedFlag,
@@ -13,14 +16,11 @@ import {
   type SavedFlagName,
   withContext,
   withoutContext,
-} from '../../connect/contexts/saved-context.js';
-import { connectionFlags, findSetting, type Setting } from '../../connect/flags.js';
-import { hasGivenEndpoints, parseBoolean, parseConnection } from '../../connect/parse-connection.js';
-import { userHome } from '../../files/user-home.js';
-import { safeText } from '../../presentation/safe-text.js';
+} from '../../etcd/connect/contexts/saved-context.js';
+import { connectionFlags, findSetting, type Setting } from '../../etcd/connect/flags.js';
+import { hasGivenEndpoints, parseBoolean, parseConnection } from '../../etcd/connect/parse-connection.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { jsonText } from '../shared/output/json.js';
 import { tableText } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 

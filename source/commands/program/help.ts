@@ -1,4 +1,4 @@
-import { cellWidth, fit, wrap } from '../../presentation/cells.js';
+import { cellWidth, fit, wrap } from '../../base/text/cells.js';
 import type { Command, Example, FlagSpec } from '../shared/command.js';
 import { informationFlags } from '../shared/information-flags.js';
 

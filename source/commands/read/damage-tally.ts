@@ -1,8 +1,8 @@
-import { type ByteString, toBytes } from '../../bytes/byte-string.js';
-import { DamageFinder } from '../../kube/damage.js';
-import { formatCount } from '../../presentation/quantities.js';
-import { keyText, safeText } from '../../presentation/safe-text.js';
-import { bytesField, type Json } from '../shared/output/json.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { bytesField, type Json } from '../../base/text/json-output.js';
+import { formatCount } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import { DamageFinder } from '../../kubernetes/codec/damage.js';
 
 /** Number of damaged keys to name. `etcdscope damaged` lists all. */
 const damagedNamed = 5;

@@ -1,28 +1,33 @@
 /** `etcdscope damaged`: finds stored objects that Kubernetes cannot decode. */
 
-import { fromBytes, toBytes } from '../../bytes/byte-string.js';
-import type { EtcdClient } from '../../client/api.js';
-import { EtcdError } from '../../client/errors.js';
-import { boundHeap } from '../../heap-bounds.js';
-import { DamageFinder } from '../../kube/damage.js';
-import { likelyRoots } from '../../kube/resources.js';
-import { formatCount, formatNumber } from '../../presentation/quantities.js';
-import { keyText, safeText } from '../../presentation/safe-text.js';
+import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { boundHeap } from '../../base/heap-bounds.js';
+import { bytesField, jsonText } from '../../base/text/json-output.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
 import {
   describeCost,
   describeNotSearched,
   describeRevision,
   describeSearched,
-} from '../../search/describe-search.js';
-import { type KeyMatch, KeySearch, type SearchReport, type SearchWish } from '../../search/key-search.js';
-import { commandText, etcdscopeCommand } from '../../triage/typed-command.js';
+} from '../../keyspace/search/describe-search.js';
+import {
+  type KeyMatch,
+  KeySearch,
+  type SearchReport,
+  type SearchWish,
+} from '../../keyspace/search/key-search.js';
+import { DamageFinder } from '../../kubernetes/codec/damage.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { bytesField, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';

@@ -3,8 +3,8 @@
 import { createReadStream } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { hasByteOrderMark, textOfFile } from '../../../node-core/ports/text-file.js';
-import { errorCode } from '../../files/error-code.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { errorCode } from '../../base/files/error-code.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { CommandIo } from '../shared/command.js';
 
 /** Largest input in bytes. etcd accepts values up to 1.5 MB by default. */

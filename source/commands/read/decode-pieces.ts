@@ -1,5 +1,5 @@
-import { isKubernetesProtobuf, protobufEnd } from '../../kube/envelope.js';
-import { isJson } from '../../kube/json.js';
+import { isKubernetesProtobuf, protobufEnd } from '../../kubernetes/codec/envelope.js';
+import { isJson } from '../../kubernetes/codec/json.js';
 
 /** One value of an input that may have several. */
 export interface Piece {

@@ -1,9 +1,9 @@
 /** `etcdscope decode`: prints a stored value from a file or a pipe. */
 
-import { findPacker } from '../../archive/compression.js';
-import { DamageFinder, findDamage, withoutCarriageReturns } from '../../kube/damage.js';
-import { describeValue, type KubeValue } from '../../kube/describe.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { findPacker } from '../../etcd/snapshots/compression.js';
+import { DamageFinder, findDamage, withoutCarriageReturns } from '../../kubernetes/codec/damage.js';
+import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import {
   managedFieldsFlag,

@@ -1,18 +1,24 @@
 /** Carries out `diff --prefix`. */
 
-import { fromBytes, toBytes } from '../../bytes/byte-string.js';
-import type { EtcdClient } from '../../client/api.js';
-import { detectNature } from '../../documents/document.js';
-import { hasSameValue, type KeyChange, KeysAt, KeysDiff, type KeyVersion } from '../../history/keys-diff.js';
-import { describeDiff, diffLines, diffValues, type ValueDiff } from '../../history/value-diff.js';
-import { duration, formatCount, formatNumber } from '../../presentation/quantities.js';
-import { keyText, safeText } from '../../presentation/safe-text.js';
-import type { ListingPorts } from '../../tree/listing.js';
+import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
+import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import {
+  hasSameValue,
+  type KeyChange,
+  KeysAt,
+  KeysDiff,
+  type KeyVersion,
+} from '../../keyspace/history/keys-diff.js';
+import { describeDiff, diffLines, diffValues, type ValueDiff } from '../../keyspace/history/value-diff.js';
+import type { ListingPorts } from '../../keyspace/tree/listing.js';
+import { detectNature } from '../../keyspace/values/document.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { prefixRange } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { bytesField, type Json, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 

@@ -1,21 +1,21 @@
 /** `etcdscope diff`: compares two states of keys. */
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { fromBytes } from '../../bytes/byte-string.js';
-import type { EtcdClient } from '../../client/api.js';
-import { EtcdError } from '../../client/errors.js';
-import { detectNature } from '../../documents/document.js';
-import { errorCode } from '../../files/error-code.js';
-import { diffLines, diffValues, type ValueDiff } from '../../history/value-diff.js';
-import { byteSize, formatNumber, hexLease } from '../../presentation/quantities.js';
-import { keyText, safeText } from '../../presentation/safe-text.js';
+import { fromBytes } from '../../base/bytes/byte-string.js';
+import { errorCode } from '../../base/files/error-code.js';
+import { bytesField, type Json, jsonText, leaseField } from '../../base/text/json-output.js';
+import { byteSize, formatNumber, hexLease } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { diffLines, diffValues, type ValueDiff } from '../../keyspace/history/value-diff.js';
+import { detectNature } from '../../keyspace/values/document.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { bytesField, type Json, jsonText, leaseField } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { type DiffSide, type DiffSides, diffPrefix } from './diff-prefix.js';
 

@@ -1,17 +1,17 @@
 /** `etcdscope du`: shows what uses the space. */
 
-import { type ByteString, fromBytes, toBytes } from '../../bytes/byte-string.js';
-import type { EtcdClient } from '../../client/api.js';
-import { likelyRoots } from '../../kube/resources.js';
-import { byteSize, duration, formatCount, formatNumber, unknownText } from '../../presentation/quantities.js';
-import { keyText } from '../../presentation/safe-text.js';
+import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
+import { byteSize, duration, formatCount, formatNumber, unknownText } from '../../base/text/quantities.js';
+import { keyText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import {
   bytesText,
   describeReadingCost,
   samplingWords,
   sumOfRows,
   type UsageSum,
-} from '../../search/describe-usage.js';
+} from '../../keyspace/search/describe-usage.js';
 import {
   listRows,
   readUsage,
@@ -20,10 +20,11 @@ import {
   type UsagePorts,
   type UsageProgress,
   type UsageRow,
-} from '../../search/usage.js';
-import type { UsageSurvey } from '../../search/usage-groups.js';
-import type { UsageBy, UsageQuestion } from '../../search/usage-survey.js';
-import { defaultSeparator } from '../../tree/separator.js';
+} from '../../keyspace/search/usage.js';
+import type { UsageSurvey } from '../../keyspace/search/usage-groups.js';
+import type { UsageBy, UsageQuestion } from '../../keyspace/search/usage-survey.js';
+import { defaultSeparator } from '../../keyspace/tree/separator.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
@@ -31,7 +32,6 @@ import { parseKeyOperand } from '../shared/key-range.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { bytesField, type Json, jsonText } from '../shared/output/json.js';
 import { tableText } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';

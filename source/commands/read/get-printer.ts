@@ -2,18 +2,18 @@
 
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { fromBytes } from '../../bytes/byte-string.js';
-import { previewText } from '../../changes/preview.js';
-import { describeValue, type KubeValue } from '../../kube/describe.js';
-import { maskSecrets } from '../../kube/mask.js';
-import { TooLargeError } from '../../kube/print-lines.js';
-import { yamlText } from '../../kube/print-yaml.js';
-import { isSecretValue } from '../../kube/secret-value.js';
-import { formatCount, formatNumber } from '../../presentation/quantities.js';
-import { keyText, safeText } from '../../presentation/safe-text.js';
+import { fromBytes } from '../../base/bytes/byte-string.js';
+import { bytesField, type Json, jsonText, leaseField } from '../../base/text/json-output.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import { previewText } from '../../keyspace/watch/preview.js';
+import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
+import { maskSecrets } from '../../kubernetes/codec/mask.js';
+import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
+import { yamlText } from '../../kubernetes/codec/print-yaml.js';
+import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import type { FlagValues } from '../shared/command.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { bytesField, type Json, jsonText, leaseField } from '../shared/output/json.js';
 import { maskedHint, printValue, showsManagedFields, type ValueForm } from '../shared/output/stored-value.js';
 import { tableText } from '../shared/output/table.js';
 

@@ -13,11 +13,11 @@ import {
   prefixEnd,
   rangeEnd,
   toBytes,
-} from '../../bytes/byte-string.js';
-import type { EtcdClient } from '../../client/api.js';
-import { formatNumber } from '../../presentation/quantities.js';
-import { keyText } from '../../presentation/safe-text.js';
-import { KeyScan, type ScannedKey } from '../../search/key-scan.js';
+} from '../../base/bytes/byte-string.js';
+import { formatNumber } from '../../base/text/quantities.js';
+import { keyText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { KeyScan, type ScannedKey } from '../../keyspace/search/key-scan.js';
 import {
   type Command,
   type CommandIo,

@@ -1,11 +1,7 @@
 /** `etcdscope history`: prints the revisions of a key. */
 
-import { type ByteString, fromBytes, toBytes } from '../../bytes/byte-string.js';
-import type { EtcdClient } from '../../client/api.js';
-import { detectNature } from '../../documents/document.js';
-import { describeEnd } from '../../history/describe-end.js';
-import { describeStep } from '../../history/describe-step.js';
-import { type HistoryEnd, type HistoryStep, KeyHistory } from '../../history/key-history.js';
+import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { bytesField, type Json, jsonText, leaseField } from '../../base/text/json-output.js';
 import {
   byteSize,
   duration,
@@ -13,15 +9,19 @@ import {
   formatNumber,
   hexLease,
   unknownText,
-} from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+} from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { describeEnd } from '../../keyspace/history/describe-end.js';
+import { describeStep } from '../../keyspace/history/describe-step.js';
+import { type HistoryEnd, type HistoryStep, KeyHistory } from '../../keyspace/history/key-history.js';
+import { detectNature } from '../../keyspace/values/document.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag, type OutputFormat, parseOutputFormat } from '../shared/output/format.js';
-import { bytesField, type Json, jsonText, leaseField } from '../shared/output/json.js';
 import { GrowingTable } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';

@@ -1,8 +1,8 @@
 /** The steps that commands share that search all keys of a prefix. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { EtcdError } from '../../client/errors.js';
-import { describeReadingCost } from '../../search/describe-usage.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { describeReadingCost } from '../../keyspace/search/describe-usage.js';
 import {
   type KeyMatch,
   type KeySearch,
@@ -11,8 +11,8 @@ import {
   type SearchExtent,
   type SearchReport,
   type SearchWish,
-} from '../../search/key-search.js';
-import type { ListingPorts } from '../../tree/listing.js';
+} from '../../keyspace/search/key-search.js';
+import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import type { Invocation } from '../shared/command.js';
 import { write } from '../shared/output/write.js';
 import { confirmCost } from '../shared/read-cost.js';

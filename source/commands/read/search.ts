@@ -1,20 +1,21 @@
 /** `etcdscope search`: finds keys by name or value. */
 
-import { fromBytes, toBytes } from '../../bytes/byte-string.js';
-import type { EtcdClient } from '../../client/api.js';
-import { EtcdError } from '../../client/errors.js';
-import { boundHeap } from '../../heap-bounds.js';
-import { formatCount, formatNumber } from '../../presentation/quantities.js';
-import { keyText, safeText } from '../../presentation/safe-text.js';
-import type { RankedKey } from '../../search/best-matches.js';
+import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { boundHeap } from '../../base/heap-bounds.js';
+import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import type { RankedKey } from '../../keyspace/search/best-matches.js';
 import {
   describeCost,
   describeNotSearched,
   describeRevision,
   describeSearched,
-} from '../../search/describe-search.js';
-import { KeySearch, type SearchReport, type SearchWish } from '../../search/key-search.js';
-import { keyMatcher, type MatchMode } from '../../search/matcher.js';
+} from '../../keyspace/search/describe-search.js';
+import { KeySearch, type SearchReport, type SearchWish } from '../../keyspace/search/key-search.js';
+import { keyMatcher, type MatchMode } from '../../keyspace/search/matcher.js';
 import {
   type Command,
   type CommandIo,
@@ -28,7 +29,6 @@ import { parseKeyOperand } from '../shared/key-range.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag, type OutputFormat, parseOutputFormat } from '../shared/output/format.js';
-import { bytesField, type Json, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';

@@ -1,16 +1,17 @@
 /** `etcdscope tree`: prints keys as directories. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ByteString, fromBytes, toBytes } from '../../bytes/byte-string.js';
-import type { EtcdClient } from '../../client/api.js';
-import { registryLayout } from '../../kube/registry-children.js';
-import { duration, formatCount, formatNumber } from '../../presentation/quantities.js';
-import { keyText } from '../../presentation/safe-text.js';
-import { Budget, ratesFor } from '../../tree/budget.js';
-import type { Discovery } from '../../tree/discovery.js';
-import { DirectoryListing, type ListingCost, noCost } from '../../tree/listing.js';
-import { RangeBatch } from '../../tree/range-batch.js';
-import { defaultSeparator, guessSeparator } from '../../tree/separator.js';
+import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
+import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { keyText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { Budget, ratesFor } from '../../keyspace/tree/budget.js';
+import type { Discovery } from '../../keyspace/tree/discovery.js';
+import { DirectoryListing, type ListingCost, noCost } from '../../keyspace/tree/listing.js';
+import { RangeBatch } from '../../keyspace/tree/range-batch.js';
+import { defaultSeparator, guessSeparator } from '../../keyspace/tree/separator.js';
+import { registryLayout } from '../../kubernetes/codec/registry-children.js';
 import type { Command, CommandIo, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
@@ -18,7 +19,6 @@ import { parseKeyOperand } from '../shared/key-range.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag, type OutputFormat, parseOutputFormat } from '../shared/output/format.js';
-import { bytesField, type Json, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-flag.js';
 

@@ -8,8 +8,8 @@ import {
   findSetting,
   type GivenFlags,
   removeOverruled,
-} from '../../connect/flags.js';
-import type { CommandFlags } from '../../triage/typed-command.js';
+} from '../../etcd/connect/flags.js';
+import type { CommandFlags } from '../../triage/etcd/typed-command.js';
 
 /** The settings that a connection was made from. */
 export interface ConnectionOrigin {

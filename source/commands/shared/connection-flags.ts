@@ -1,4 +1,4 @@
-import { connectionFlags as flagTable } from '../../connect/flags.js';
+import { connectionFlags as flagTable } from '../../etcd/connect/flags.js';
 import type { FlagSpec } from './command.js';
 
 /** The flags of every command that connects. */

@@ -3,19 +3,19 @@
 import { readFile } from 'node:fs/promises';
 import { Writable } from 'node:stream';
 import type { FileContents } from '../../../node-core/offline/file-contents.js';
-import type { EtcdClient } from '../../client/api.js';
-import { checkOptions } from '../../client/check-options.js';
-import { systemEnvironment } from '../../client/environment.js';
-import type { ReadHost } from '../../cluster/host-report.js';
-import { ConnectionError } from '../../connect/connection-error.js';
-import { contextsPath, readContexts } from '../../connect/contexts/contexts-file.js';
-import { type ConnectOptions, localConnection } from '../../connect/options.js';
-import { checkConnectionFlags, parseConnection } from '../../connect/parse-connection.js';
-import { type Resolved, resolveConnection } from '../../connect/resolve-connection.js';
-import { userHome } from '../../files/user-home.js';
+import { userHome } from '../../base/files/user-home.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { checkOptions } from '../../etcd/client/check-options.js';
+import { systemEnvironment } from '../../etcd/client/environment.js';
+import { ConnectionError } from '../../etcd/connect/connection-error.js';
+import { contextsPath, readContexts } from '../../etcd/connect/contexts/contexts-file.js';
+import { type ConnectOptions, localConnection } from '../../etcd/connect/options.js';
+import { checkConnectionFlags, parseConnection } from '../../etcd/connect/parse-connection.js';
+import { type Resolved, resolveConnection } from '../../etcd/connect/resolve-connection.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
-import { safeText } from '../../presentation/safe-text.js';
-import type { CommandFlags } from '../../triage/typed-command.js';
+import type { ReadHost } from '../../triage/collect/host-report.js';
+import type { CommandFlags } from '../../triage/etcd/typed-command.js';
 import { clusterName } from './cluster-name.js';
 import { type CommandIo, type Invocation, UsageError } from './command.js';
 import { commandFlagsOf } from './command-flags.js';
@@ -124,7 +124,7 @@ export const fileTarget = ({ path, name, socketPath }: ServedFile): ConnectionTa
 
 /** Opens a client. Its code is loaded only here, because loading takes a good part of the start. */
 export async function openClient(options: ConnectOptions): Promise<EtcdClient> {
-  const { createEtcdClient } = await import('../../client/client.js');
+  const { createEtcdClient } = await import('../../etcd/client/client.js');
   return createEtcdClient(options, systemEnvironment);
 }
 

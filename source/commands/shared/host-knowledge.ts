@@ -1,14 +1,14 @@
 /** Lets a connection fall back on what this host's data directory and earlier runs know about the cluster. */
 
-import type { ReadHost } from '../../cluster/host-report.js';
-import { machineHostFiles } from '../../connect/discovery/host-files.js';
-import type { ConnectOptions } from '../../connect/options.js';
-import type { Resolved } from '../../connect/resolve-connection.js';
-import type { HostEtcd } from '../../installation/installation.js';
-import type { KnownMembers } from '../../installation/known-members.js';
-import { readDiskFree } from '../../local-evidence/data-disk.js';
-import { waitAtMost } from '../../local-evidence/wait-at-most.js';
-import type { Answer } from '../../triage/evidence.js';
+import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
+import type { ConnectOptions } from '../../etcd/connect/options.js';
+import type { Resolved } from '../../etcd/connect/resolve-connection.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { KnownMembers } from '../../etcd/distributions/known-members.js';
+import type { ReadHost } from '../../triage/collect/host-report.js';
+import type { Answer } from '../../triage/etcd/evidence.js';
+import { readDiskFree } from '../../triage/host/data-disk.js';
+import { waitAtMost } from '../../triage/host/wait-at-most.js';
 import type { CommandIo } from './command.js';
 import { acceptsConnections } from './reachability.js';
 
@@ -41,12 +41,12 @@ export function addHostKnowledge(
 export const openHost = ({ env }: HostIo) => machineHostFiles(env['ETCDSCOPE_ROOT'] || '/');
 
 /** The readers of etcd's files are loaded only when this host's member does not serve. */
-const loadHostKnowledge = () => import('../../local-evidence/known-members.js');
-const loadFormerMembers = () => import('../../local-evidence/former-members.js');
+const loadHostKnowledge = () => import('../../triage/host/known-members.js');
+const loadFormerMembers = () => import('../../triage/host/former-members.js');
 
 /** The files are then a mix of the old data and the new, and must not be taken for either. */
 async function findInterruptedSwap(io: HostIo, etcd: HostEtcd): Promise<Answer<never> | undefined> {
-  const { isHostSwapInterrupted } = await import('../../rescue/local-member.js');
+  const { isHostSwapInterrupted } = await import('../../actions/rescue/local-member.js');
   const message = `a swap of ${etcd.dataDirectory} was interrupted: finish it with the same command, etcdscope rescue or rejoin`;
   return (await waitAtMost(isHostSwapInterrupted(openHost(io), etcd), false))
     ? { known: false, why: { reason: 'failed', message } }

@@ -1,10 +1,10 @@
 /** The flags `--rev` and `--at`, which name a moment in the past. */
 
-import type { EtcdClient } from '../../client/api.js';
-import { findMoment } from '../../cluster/find-moment.js';
-import { parseMoment, type RequestedMoment } from '../../history/parse-moment.js';
-import { likelyRoots } from '../../kube/resources.js';
-import { formatPastRevision } from '../../presentation/format-past-revision.js';
+import { formatPastRevision } from '../../base/text/format-past-revision.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { findMoment } from '../../keyspace/history/find-moment.js';
+import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { type CommandIo, type FlagSpec, type FlagValues, UsageError } from './command.js';
 import type { ConnectionTarget } from './connection.js';
 import { parseCountFlag } from './numbers.js';

@@ -1,5 +1,5 @@
-import type { Task } from '../../archive/restore-snapshot.js';
-import { byteSize } from '../../presentation/quantities.js';
+import { byteSize } from '../../base/text/quantities.js';
+import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import type { CommandIo } from './command.js';
 
 const everyMs = 200;

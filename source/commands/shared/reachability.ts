@@ -1,11 +1,11 @@
 /** Quick checks of a port, before a client is created. */
 
 import { connect } from 'node:net';
-import { parseEndpoint } from '../../client/endpoint-address.js';
-import { systemEnvironment } from '../../client/environment.js';
-import { probe } from '../../client/probe.js';
-import { createSecureConnection } from '../../client/secure-connection.js';
-import type { LoopbackAnswer } from '../../connect/resolve-connection.js';
+import { parseEndpoint } from '../../etcd/client/endpoint-address.js';
+import { systemEnvironment } from '../../etcd/client/environment.js';
+import { probe } from '../../etcd/client/probe.js';
+import { createSecureConnection } from '../../etcd/client/secure-connection.js';
+import type { LoopbackAnswer } from '../../etcd/connect/resolve-connection.js';
 
 /** Longest wait for an answer. A server on loopback answers much faster. */
 const boundMs = 300;

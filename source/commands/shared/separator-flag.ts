@@ -1,5 +1,5 @@
-import { type ByteString, fromBytes } from '../../bytes/byte-string.js';
-import { parseSeparator } from '../../tree/separator.js';
+import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
+import { parseSeparator } from '../../keyspace/tree/separator.js';
 import { type FlagSpec, type FlagValues, UsageError } from './command.js';
 import { parseKeyOperand } from './key-range.js';
 

@@ -3,11 +3,11 @@
 import { stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import type { FileContents } from '../../../node-core/offline/file-contents.js';
-import { openSnapshotFile } from '../../archive/snapshot-file.js';
-import { canUnpack } from '../../archive/unpacker.js';
+import { formatCount, formatProgress } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { openSnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
+import { canUnpack } from '../../etcd/snapshots/unpacker.js';
 import { type FileServer, type FileServerOptions, startFileServer } from '../../local/file-server.js';
-import { formatCount, formatProgress } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
 import type { CommandIo } from './command.js';
 import { ProgressLine } from './progress.js';
 

@@ -1,15 +1,15 @@
 /** Proves that a backup brings the cluster back. */
 
-import { ArchiveError, DamagedPackingError } from '../../archive/errors.js';
-import type { SnapshotFile } from '../../archive/snapshot-file.js';
-import { errorMessage } from '../../client/error-message.js';
+import { jsonText } from '../../base/text/json-output.js';
+import { duration, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { errorMessage } from '../../etcd/client/error-message.js';
+import { ArchiveError, DamagedPackingError } from '../../etcd/snapshots/errors.js';
+import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { type Digest, isSameDigest, readDigest, withServedData } from '../../local/served-data.js';
 import { findEtcdProgram, findLackOfRoom, type Trial, tryRestore } from '../../local/trial-restore.js';
-import { duration, formatNumber } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
 import { withSnapshot } from './open-snapshot.js';

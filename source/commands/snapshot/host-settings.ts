@@ -2,23 +2,28 @@
 
 import { randomUUID } from 'node:crypto';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
-import type { RestoreTarget } from '../../archive/restore-snapshot.js';
-import { findMember } from '../../connect/discovery/discover.js';
-import type { HostFiles } from '../../connect/discovery/host-files.js';
-import { isLoopbackUrl } from '../../connect/endpoint.js';
-import type { HostEtcd } from '../../installation/installation.js';
-import { safeText } from '../../presentation/safe-text.js';
-import { findConfiguredMember } from '../../rescue/local-member.js';
-import { applyOwnership, canGiveOwnership, claimForOwner, findOwnership } from '../../rescue/ownership.js';
-import { isRunning, memberAt } from '../../rescue/probe-members.js';
-import { namesOf } from '../../rescue/rescue-checks.js';
+import { findConfiguredMember } from '../../actions/rescue/local-member.js';
+import {
+  applyOwnership,
+  canGiveOwnership,
+  claimForOwner,
+  findOwnership,
+} from '../../actions/rescue/ownership.js';
+import { isRunning, memberAt } from '../../actions/rescue/probe-members.js';
+import { namesOf } from '../../actions/rescue/rescue-checks.js';
 import {
   addSnapshotMembers,
   listKnownMembers,
   locateMember,
   probeSituation,
-} from '../../rescue/situation.js';
-import { listDirectories } from '../../rescue/swap.js';
+} from '../../actions/rescue/situation.js';
+import { listDirectories } from '../../actions/rescue/swap.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { findMember } from '../../etcd/connect/discovery/discover.js';
+import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
+import { isLoopbackUrl } from '../../etcd/connect/endpoint.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { RestoreTarget } from '../../etcd/snapshots/restore-snapshot.js';
 import { createRescuePorts, withMemberClient } from '../change/stopped-member.js';
 import type { Invocation } from '../shared/command.js';
 import { openHost } from '../shared/host-knowledge.js';

@@ -1,5 +1,5 @@
-import type { RestoredMember } from '../../archive/restore-snapshot.js';
-import type { HostEtcd } from '../../installation/installation.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { RestoredMember } from '../../etcd/snapshots/restore-snapshot.js';
 import { type FlagValues, UsageError } from '../shared/command.js';
 
 /**

@@ -2,10 +2,10 @@
 
 import { readdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { machineHostFiles } from '../../connect/discovery/host-files.js';
-import { duration, formatNumber } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
-import type { OlderData } from '../../triage/evidence.js';
+import { duration, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
+import type { OlderData } from '../../triage/etcd/evidence.js';
 import { requireYes } from '../shared/ask-line.js';
 import type { Invocation } from '../shared/command.js';
 import { write } from '../shared/output/write.js';
@@ -55,7 +55,7 @@ async function findLaterData(
   revision: number,
   environment: Readonly<Record<string, string | undefined>>,
 ): Promise<readonly OlderData[]> {
-  const { findOlderData } = await import('../../local-evidence/older-data.js');
+  const { findOlderData } = await import('../../triage/host/older-data.js');
   const found = [
     ...(await findOlderData(machineHostFiles('/'), revision, { places: [`${dirname(path)}/*`] })),
     ...(await findOlderData(machineHostFiles(environment['ETCDSCOPE_ROOT'] || '/'), revision)),

@@ -3,9 +3,7 @@
 import { tmpdir } from 'node:os';
 import { basename, relative } from 'node:path';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
-import { listSnapshots } from '../../archive/list-snapshots.js';
-import { type CompressedFile, type ListedSnapshot, readCompressed } from '../../archive/listed-file.js';
-import { isFutureDated } from '../../archive/retention.js';
+import { type Json, jsonText } from '../../base/text/json-output.js';
 import {
   byteSize,
   duration,
@@ -14,11 +12,17 @@ import {
   formatProgress,
   hexId,
   unknownText,
-} from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+} from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { listSnapshots } from '../../etcd/snapshots/list-snapshots.js';
+import {
+  type CompressedFile,
+  type ListedSnapshot,
+  readCompressed,
+} from '../../etcd/snapshots/listed-file.js';
+import { isFutureDated } from '../../etcd/snapshots/retention.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { type Json, jsonText } from '../shared/output/json.js';
 import { tableText } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';

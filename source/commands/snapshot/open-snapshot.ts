@@ -1,10 +1,10 @@
 /** Opens the file that a `snapshot` command names. */
 
-import { ArchiveError } from '../../archive/errors.js';
-import type { SnapshotFile } from '../../archive/snapshot-file.js';
-import { openUnpacked } from '../../archive/unpack.js';
-import { formatProgress } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { formatProgress } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { ArchiveError } from '../../etcd/snapshots/errors.js';
+import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
+import { openUnpacked } from '../../etcd/snapshots/unpack.js';
 import type { CommandIo } from '../shared/command.js';
 import { ProgressLine } from '../shared/progress.js';
 

@@ -1,14 +1,14 @@
 /** Runs `etcdscope snapshot restore`. */
 
 import { shellWord } from '../../../node-core/ports/shell-word.js';
-import { type Restored, type RestoreTarget, restoreSnapshot } from '../../archive/restore-snapshot.js';
-import { readSnapshotFacts } from '../../archive/snapshot-facts.js';
-import { formatCount, formatNumber, hexId } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { type Json, jsonText } from '../../base/text/json-output.js';
+import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { type Restored, type RestoreTarget, restoreSnapshot } from '../../etcd/snapshots/restore-snapshot.js';
+import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { type Json, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
 import { findRestoreHost, fitToHost } from './host-settings.js';

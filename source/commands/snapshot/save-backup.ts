@@ -3,8 +3,16 @@
 import { randomUUID } from 'node:crypto';
 import { access, constants, rm, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { type BackupFacts, formatBackupName, formatDraftName } from '../../archive/backup-name.js';
-import { ArchiveError } from '../../archive/errors.js';
+import { chooseSnapshotSource, type SnapshotSource } from '../../actions/plans/snapshot-source.js';
+import { readFreeSpace } from '../../base/files/free-space.js';
+import { renameDurably } from '../../base/files/write-atomically.js';
+import { jsonText } from '../../base/text/json-output.js';
+import { explainAmbiguousAge, parseAge } from '../../base/text/parse-age.js';
+import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { type BackupFacts, formatBackupName, formatDraftName } from '../../etcd/snapshots/backup-name.js';
+import { ArchiveError } from '../../etcd/snapshots/errors.js';
 import {
   type Backup,
   findBackupsAhead,
@@ -12,26 +20,18 @@ import {
   type Removal,
   removeAbandonedDrafts,
   removeBackups,
-} from '../../archive/keep-backups.js';
-import { type Keep, planRetention } from '../../archive/retention.js';
-import { saveSnapshot } from '../../archive/save-snapshot.js';
-import { openSnapshotFile, reasonOf } from '../../archive/snapshot-file.js';
-import { readClusterRevision, surveySnapshot } from '../../archive/survey-snapshot.js';
-import type { EtcdClient } from '../../client/api.js';
-import { collectEvidence } from '../../cluster/evidence.js';
-import { readFreeSpace } from '../../files/free-space.js';
-import { renameDurably } from '../../files/write-atomically.js';
-import { LocalEvidence } from '../../local-evidence/local-evidence.js';
-import { chooseSnapshotSource, type SnapshotSource } from '../../maintenance/snapshot-source.js';
-import { explainAmbiguousAge, parseAge } from '../../presentation/parse-age.js';
-import { byteSize, formatCount, formatNumber, hexId } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
-import { memberLabel } from '../../triage/answering-members.js';
-import { judgeSameCluster } from '../../triage/rules/same-cluster.js';
+} from '../../etcd/snapshots/keep-backups.js';
+import { type Keep, planRetention } from '../../etcd/snapshots/retention.js';
+import { saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
+import { openSnapshotFile, reasonOf } from '../../etcd/snapshots/snapshot-file.js';
+import { readClusterRevision, surveySnapshot } from '../../etcd/snapshots/survey-snapshot.js';
+import { collectEvidence } from '../../triage/collect/evidence.js';
+import { memberLabel } from '../../triage/etcd/answering-members.js';
+import { judgeSameCluster } from '../../triage/etcd/rules/same-cluster.js';
+import { LocalEvidence } from '../../triage/host/local-evidence.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 import { withSnapshot } from './open-snapshot.js';

@@ -2,18 +2,18 @@
 
 import { link } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
-import { ArchiveError } from '../../archive/errors.js';
-import { inspectFile } from '../../archive/listed-file.js';
-import { type SnapshotChunk, saveSnapshot } from '../../archive/save-snapshot.js';
-import { reasonOf } from '../../archive/snapshot-file.js';
-import type { EtcdClient } from '../../client/api.js';
-import { errorCode } from '../../files/error-code.js';
-import { byteSize, formatNumber } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { errorCode } from '../../base/files/error-code.js';
+import { jsonText } from '../../base/text/json-output.js';
+import { byteSize, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { ArchiveError } from '../../etcd/snapshots/errors.js';
+import { inspectFile } from '../../etcd/snapshots/listed-file.js';
+import { type SnapshotChunk, saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
+import { reasonOf } from '../../etcd/snapshots/snapshot-file.js';
 import type { Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 

@@ -1,11 +1,11 @@
 /** Runs `etcdscope snapshot status`. */
 
-import { type SnapshotSurvey, surveySnapshot } from '../../archive/survey-snapshot.js';
-import { byteSize, formatNumber } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { jsonText } from '../../base/text/json-output.js';
+import { byteSize, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { type SnapshotSurvey, surveySnapshot } from '../../etcd/snapshots/survey-snapshot.js';
 import type { Invocation } from '../shared/command.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { jsonText } from '../shared/output/json.js';
 import { tableText } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 import { withSnapshot } from './open-snapshot.js';

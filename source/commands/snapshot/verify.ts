@@ -1,12 +1,12 @@
 /** Runs `etcdscope snapshot verify`. */
 
-import type { SnapshotFile } from '../../archive/snapshot-file.js';
-import { type SnapshotSurvey, surveySnapshot } from '../../archive/survey-snapshot.js';
-import { byteSize, formatCount, formatNumber } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { jsonText } from '../../base/text/json-output.js';
+import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
+import { type SnapshotSurvey, surveySnapshot } from '../../etcd/snapshots/survey-snapshot.js';
 import type { Invocation } from '../shared/command.js';
 import { parseOutputFormat } from '../shared/output/format.js';
-import { jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 import { withSnapshot } from './open-snapshot.js';

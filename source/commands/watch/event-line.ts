@@ -1,14 +1,14 @@
 /** The text output of `watch`. */
 
-import { toBytes } from '../../bytes/byte-string.js';
-import { findIdentifyingValue } from '../../changes/changed-object.js';
-import { describeChange } from '../../changes/describe-change.js';
-import type { LoggedChange } from '../../changes/log-entry.js';
-import { previewText } from '../../changes/preview.js';
-import { holdsSecrets } from '../../changes/secrets.js';
-import { registryKey } from '../../kube/registry-key.js';
-import { byteSize, clockTimeMs, formatNumber } from '../../presentation/quantities.js';
-import { keyText } from '../../presentation/safe-text.js';
+import { toBytes } from '../../base/bytes/byte-string.js';
+import { byteSize, clockTimeMs, formatNumber } from '../../base/text/quantities.js';
+import { keyText } from '../../base/text/safe-text.js';
+import { findIdentifyingValue } from '../../keyspace/watch/changed-object.js';
+import { describeChange } from '../../keyspace/watch/describe-change.js';
+import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
+import { previewText } from '../../keyspace/watch/preview.js';
+import { holdsSecrets } from '../../keyspace/watch/secrets.js';
+import { registryKey } from '../../kubernetes/codec/registry-key.js';
 
 /** The same signs as in the inspector's log. */
 const signs: Readonly<Record<LoggedChange['type'], string>> = { created: '+', updated: '~', deleted: '−' };

@@ -1,5 +1,5 @@
-import type { WatchMessage } from '../../client/api.js';
-import type { EtcdError, EtcdErrorKind } from '../../client/errors.js';
+import type { WatchMessage } from '../../etcd/client/api.js';
+import type { EtcdError, EtcdErrorKind } from '../../etcd/client/errors.js';
 
 /** Errors that waiting does not fix: the endpoint is not the etcd that was meant. */
 const certain: ReadonlySet<EtcdErrorKind> = new Set(['tls', 'not-etcd']);

@@ -1,5 +1,5 @@
-import type { EtcdClient, WatchMessage } from '../../client/api.js';
-import { formatNumber } from '../../presentation/quantities.js';
+import { formatNumber } from '../../base/text/quantities.js';
+import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
 
 /** Most events that wait while the reader of the output is slow. More than this end the command. */
 const waitingEventsMax = 500_000;

@@ -1,5 +1,5 @@
 import { shellWord } from '../../../node-core/ports/shell-word.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { FlagValues } from '../shared/command.js';
 
 /** Flags that are not repeated. `user` and `password` may hold a password, and others can read the output. */

@@ -1,10 +1,15 @@
 /** `etcdscope top`: shows the rates of changes. */
 
 import { parseGoDuration } from '../../../node-core/ports/duration.js';
-import { toBytes } from '../../bytes/byte-string.js';
-import { countChange } from '../../changes/count-change.js';
-import { wholeBytesMax } from '../../changes/log-entry.js';
-import { toLoggedChange } from '../../changes/logged-change.js';
+import { toBytes } from '../../base/bytes/byte-string.js';
+import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
+import { byteSize, clockTime, formatNumber, perSecond } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
+import type { EtcdError } from '../../etcd/client/errors.js';
+import { countChange } from '../../keyspace/watch/count-change.js';
+import { wholeBytesMax } from '../../keyspace/watch/log-entry.js';
+import { toLoggedChange } from '../../keyspace/watch/logged-change.js';
 import {
   ChangeRates,
   type RateDimension,
@@ -13,18 +18,13 @@ import {
   rateDimensions,
   ratesKeptSeconds,
   unnamed,
-} from '../../changes/rates.js';
-import { WriterBudget } from '../../changes/writer-budget.js';
-import type { EtcdClient, WatchMessage } from '../../client/api.js';
-import type { EtcdError } from '../../client/errors.js';
-import { byteSize, clockTime, formatNumber, perSecond } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+} from '../../keyspace/watch/rates.js';
+import { WriterBudget } from '../../keyspace/watch/writer-budget.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { bytesField, type Json, jsonText } from '../shared/output/json.js';
 import { tableText } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 import { findFatalError } from './fatal-error.js';

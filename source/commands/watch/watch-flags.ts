@@ -1,8 +1,8 @@
 /** The flags that choose which changes are shown. */
 
-import { fromBytes } from '../../bytes/byte-string.js';
-import { chooseFolds, showAll, type WatchFilter } from '../../changes/filter.js';
-import { parseWords } from '../../changes/filter-terms.js';
+import { fromBytes } from '../../base/bytes/byte-string.js';
+import { chooseFolds, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
+import { parseWords } from '../../keyspace/watch/filter-terms.js';
 import { type FlagSpec, type FlagValues, UsageError } from '../shared/command.js';
 
 /** The flags that each stand for one word of a filter, and how that word begins. */

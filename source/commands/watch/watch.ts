@@ -1,21 +1,21 @@
 /** `etcdscope watch`: prints changes as they happen. */
 
 import type { Event } from '../../../proto/generated/mvccpb.js';
-import { judgeEntry, type WatchFilter } from '../../changes/filter.js';
-import type { LoggedChange } from '../../changes/log-entry.js';
-import { toLoggedChange } from '../../changes/logged-change.js';
-import { readChange } from '../../changes/sieve.js';
-import type { EtcdClient, WatchMessage } from '../../client/api.js';
-import { noiseRules } from '../../kube/noise-rules.js';
-import { formatCount, formatNumber } from '../../presentation/quantities.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { type Json, jsonText } from '../../base/text/json-output.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
+import { changeJson } from '../../keyspace/watch/change-json.js';
+import { judgeEntry, type WatchFilter } from '../../keyspace/watch/filter.js';
+import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
+import { toLoggedChange } from '../../keyspace/watch/logged-change.js';
+import { readChange } from '../../keyspace/watch/sieve.js';
+import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { changeJson } from '../shared/output/change-json.js';
 import { formatFlag, type OutputFormat, parseOutputFormat } from '../shared/output/format.js';
-import { type Json, jsonText } from '../shared/output/json.js';
 import { write } from '../shared/output/write.js';
 import { eventLine } from './event-line.js';
 import { findFatalError } from './fatal-error.js';

@@ -1,15 +1,15 @@
 /** Opens the first dialog of an action, with a suggestion in its text field. */
 
-import { confirmationFor } from '../../maintenance/confirmation.js';
-import type { AlarmKind } from '../../maintenance/disarm-plan.js';
-import { usualWish } from '../../maintenance/load/load-wish.js';
-import type { MemberChange } from '../../maintenance/member-change.js';
-import { describeRecovery } from '../../maintenance/recovery-guide.js';
-import { calendarDay, clockTime, formatNumber } from '../../presentation/quantities.js';
-import { mayBeWell, memberLabel } from '../../triage/answering-members.js';
-import type { ClusterEvidence } from '../../triage/evidence.js';
-import { alarmsOf } from '../../triage/rules/alarms.js';
-import { revisionsToKeep } from '../../triage/rules/repair-commands.js';
+import { confirmationFor } from '../../actions/plans/confirmation.js';
+import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
+import { usualWish } from '../../actions/plans/load/load-wish.js';
+import type { MemberChange } from '../../actions/plans/member-change.js';
+import { describeRecovery } from '../../actions/plans/recovery-guide.js';
+import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
+import { mayBeWell, memberLabel } from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { alarmsOf } from '../../triage/etcd/rules/alarms.js';
+import { revisionsToKeep } from '../../triage/etcd/rules/repair-commands.js';
 import type { Intent } from '../state/intent.js';
 import { step } from '../state/step.js';
 import type { ActionsDialog } from './dialog.js';

@@ -1,8 +1,8 @@
-import type { JudgedLoad } from '../../cluster/measure-load.js';
-import type { MaintenancePlan } from '../../maintenance/plan.js';
-import type { RecoveryGuide } from '../../maintenance/recovery-guide.js';
-import type { RunResult, StepResult } from '../../maintenance/run.js';
-import type { StepReport } from '../../maintenance/steps.js';
+import type { MaintenancePlan } from '../../actions/plans/plan.js';
+import type { RecoveryGuide } from '../../actions/plans/recovery-guide.js';
+import type { RunResult, StepResult } from '../../actions/plans/run.js';
+import type { StepReport } from '../../actions/plans/steps.js';
+import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import type { ActionId } from './list.js';
 
 /** The dialog of an action that is being prepared, confirmed or run, or that has ended. It is plain data. */

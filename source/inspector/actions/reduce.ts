@@ -1,10 +1,10 @@
 /** The reducer of the Actions pane: choose an action, confirm its plan, follow its run. */
 
-import type { JudgedLoad } from '../../cluster/measure-load.js';
-import type { MaintenancePlan, PlanResult } from '../../maintenance/plan.js';
-import { listRecoverySteps } from '../../maintenance/recovery-guide.js';
-import type { RunEvent, RunResult } from '../../maintenance/run.js';
-import { noCommandFlags } from '../../triage/typed-command.js';
+import type { MaintenancePlan, PlanResult } from '../../actions/plans/plan.js';
+import { listRecoverySteps } from '../../actions/plans/recovery-guide.js';
+import type { RunEvent, RunResult } from '../../actions/plans/run.js';
+import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
+import { noCommandFlags } from '../../triage/etcd/typed-command.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';

@@ -1,16 +1,16 @@
 /** State of the Actions pane: choose an action, confirm its plan, follow its run. */
 
-import type { JudgedLoad } from '../../cluster/measure-load.js';
-import type { RevisionClock } from '../../history/revision-clock.js';
-import type { CompactTarget } from '../../maintenance/compact-target.js';
-import type { AlarmKind } from '../../maintenance/disarm-plan.js';
-import type { LoadWish } from '../../maintenance/load/load-wish.js';
-import type { MemberChange } from '../../maintenance/member-change.js';
-import type { MaintenancePlan, PlanResult } from '../../maintenance/plan.js';
-import type { RunEvent, RunResult } from '../../maintenance/run.js';
-import type { ClusterEvidence } from '../../triage/evidence.js';
-import type { Finding } from '../../triage/finding.js';
-import { type CommandFlags, noCommandFlags } from '../../triage/typed-command.js';
+import type { CompactTarget } from '../../actions/plans/compact-target.js';
+import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
+import type { LoadWish } from '../../actions/plans/load/load-wish.js';
+import type { MemberChange } from '../../actions/plans/member-change.js';
+import type { MaintenancePlan, PlanResult } from '../../actions/plans/plan.js';
+import type { RunEvent, RunResult } from '../../actions/plans/run.js';
+import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
+import type { RevisionClock } from '../../keyspace/history/revision-clock.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { Finding } from '../../triage/etcd/finding.js';
+import { type CommandFlags, noCommandFlags } from '../../triage/etcd/typed-command.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts } from '../state/session.js';
 import type { Step } from '../state/step.js';

@@ -1,10 +1,10 @@
 /** Handles the text fields of dialogs. */
 
-import { parseCompactTarget } from '../../maintenance/compact-target.js';
-import { parseLoadWish } from '../../maintenance/load/load-wish.js';
-import { parseNewMember } from '../../maintenance/member-change.js';
-import { parsePeerUrl } from '../../maintenance/new-member.js';
-import { canRun } from '../../maintenance/plan.js';
+import { parseCompactTarget } from '../../actions/plans/compact-target.js';
+import { parseLoadWish } from '../../actions/plans/load/load-wish.js';
+import { parseNewMember } from '../../actions/plans/member-change.js';
+import { parsePeerUrl } from '../../actions/plans/new-member.js';
+import { canRun } from '../../actions/plans/plan.js';
 import { step } from '../state/step.js';
 import { beginPlanning, noSnapshot, planMember } from './choose.js';
 import { type ActionsDialog, createRunningDialog, type MemberDialog } from './dialog.js';

@@ -13,12 +13,12 @@ import {
 import { type ReactNode, useEffect, useMemo, useSyncExternalStore } from 'react';
 import type { AppEvent, AppState } from '../state/app.js';
 import { createPainter } from '../theme/paint.js';
-import { type Input, parseInput, parsePaste } from './input.js';
-import { handleKey, isTyping, separateEscape } from './keyboard.js';
+import { type Input, parseInput, parsePaste } from './input/input.js';
+import { handleKey, isTyping, separateEscape } from './input/keyboard.js';
 import type { Runtime } from './runtime.js';
-import { createScreen } from './screen.js';
-import { spokenLines } from './screen-reader.js';
-import { chooseSkin } from './skins.js';
+import { createScreen } from './screen/screen.js';
+import { spokenLines } from './screen/screen-reader.js';
+import { chooseSkin } from './screen/skins.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -2,11 +2,11 @@
 
 import { type Instance, render } from 'ink';
 import type { ReactNode } from 'react';
-import type { EtcdClient } from '../../client/api.js';
-import type { ReadHost } from '../../cluster/host-report.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
-import { safeText } from '../../presentation/safe-text.js';
-import type { CommandFlags } from '../../triage/typed-command.js';
+import type { ReadHost } from '../../triage/collect/host-report.js';
+import type { CommandFlags } from '../../triage/etcd/typed-command.js';
 import type { Clusters, OpenedCluster, Switching } from '../contexts/effects/clusters.js';
 import { switchedNotice } from '../contexts/reduce.js';
 import type { FollowedFile } from '../effects/followed-file.js';
@@ -14,13 +14,16 @@ import type { Services } from '../effects/services.js';
 import type { SessionFacts } from '../state/session.js';
 import { defaultSettings } from '../ui/settings.js';
 import { App } from './app.js';
-import { copyToClipboard } from './clipboard.js';
-import { openMouseInput } from './mouse/input.js';
-import { handleMouse } from './mouse/mouse.js';
-import { mouseOffSequence, mouseOnSequence } from './mouse/reports.js';
-import { describeUnfinishedStep } from './quit-question.js';
+import { openMouseInput } from './input/mouse/input.js';
+import { handleMouse } from './input/mouse/mouse.js';
+import { mouseOffSequence, mouseOnSequence } from './input/mouse/reports.js';
+import { describeUnfinishedStep } from './input/quit-question.js';
 import { Runtime } from './runtime.js';
 import { reportSettingsProblems, type SettingsStore, saveSettings } from './settings-store.js';
+import { copyToClipboard } from './terminal/clipboard.js';
+import { TerminalLender } from './terminal/lender.js';
+import { followTerminalRequests } from './terminal/requests.js';
+import { keepTitleSequence, restoreTitleSequence } from './terminal/sequences.js';
 import {
   claimTerminal,
   clearSequence,
@@ -33,11 +36,8 @@ import {
   stopJob,
   type TerminalInput,
   type TerminalOutput,
-} from './terminal.js';
-import { TerminalLender } from './terminal-lender.js';
-import { followTerminalRequests } from './terminal-requests.js';
-import { keepTitleSequence, restoreTitleSequence } from './terminal-sequences.js';
-import { followTitle } from './window-title.js';
+} from './terminal/terminal.js';
+import { followTitle } from './terminal/window-title.js';
 
 /** Wall time in milliseconds, and a timer. `after` returns a function that cancels the call. */
 export type Clock = Pick<Services, 'nowMs' | 'after'>;

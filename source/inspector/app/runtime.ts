@@ -28,10 +28,10 @@ import type { UiState } from '../ui/reduce.js';
 import { runUndeleteEffect } from '../undelete/effects/run.js';
 import { runValueEffect, valueSlots } from '../value/effects/run.js';
 import { runWatchEffect } from '../watch/effects/run.js';
-import { findDialogExtent } from './dialogs.js';
-import { type Placement, paneRoom, placementsFor } from './layout.js';
-import { type PaneOf, panes } from './panes.js';
-import { readerPage } from './reader.js';
+import { readerPage } from './input/reader.js';
+import { findDialogExtent } from './layout/dialogs.js';
+import { type Placement, paneRoom, placementsFor } from './layout/layout.js';
+import { type PaneOf, panes } from './layout/panes.js';
 
 /** Functions of their own, so that a domain's code is loaded with its first effect. */
 const runners: { readonly [Id in DomainId]: RunEffect<DomainEffects[Id], DomainEvents[Id], Services> } = {

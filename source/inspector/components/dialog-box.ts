@@ -1,5 +1,5 @@
-import type { Row } from '../../presentation/row.js';
-import { rowWidth } from '../../presentation/rows.js';
+import type { Row } from '../../base/text/row.js';
+import { rowWidth } from '../../base/text/rows.js';
 import type { Hint } from '../keymap/labels.js';
 import { frameColumns, frameRows, frameRowsOf, promptRow } from './frame.js';
 import { hintsRow } from './hints.js';

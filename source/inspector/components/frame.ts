@@ -1,6 +1,6 @@
-import { cellWidth, cutEnd, takeLastCells } from '../../presentation/cells.js';
-import type { Row, Span, Tone } from '../../presentation/row.js';
-import { cutRow, fitRow, rowWidth, span } from '../../presentation/rows.js';
+import { cellWidth, cutEnd, takeLastCells } from '../../base/text/cells.js';
+import type { Row, Span, Tone } from '../../base/text/row.js';
+import { cutRow, fitRow, rowWidth, span } from '../../base/text/rows.js';
 
 export interface FrameLine {
   readonly row: Row;

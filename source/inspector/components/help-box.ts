@@ -1,6 +1,6 @@
-import { cellWidth, fit, wrap } from '../../presentation/cells.js';
-import type { Row } from '../../presentation/row.js';
-import { span } from '../../presentation/rows.js';
+import { cellWidth, fit, wrap } from '../../base/text/cells.js';
+import type { Row } from '../../base/text/row.js';
+import { span } from '../../base/text/rows.js';
 import { type ReaderPage, readerRoom } from './reader-box.js';
 import type { ScreenRoom } from './screen-room.js';
 

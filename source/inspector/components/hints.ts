@@ -1,6 +1,6 @@
-import { cellWidth } from '../../presentation/cells.js';
-import type { Row, Span } from '../../presentation/row.js';
-import { span } from '../../presentation/rows.js';
+import { cellWidth } from '../../base/text/cells.js';
+import type { Row, Span } from '../../base/text/row.js';
+import { span } from '../../base/text/rows.js';
 import { type Hint, keyLabel } from '../keymap/labels.js';
 
 /** Draws key hints such as `⏎ open  / filter`. */

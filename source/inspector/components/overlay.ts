@@ -1,5 +1,5 @@
-import type { Row } from '../../presentation/row.js';
-import { dropRow, rowWidth, takeRow } from '../../presentation/rows.js';
+import type { Row } from '../../base/text/row.js';
+import { dropRow, rowWidth, takeRow } from '../../base/text/rows.js';
 
 /** Draws `box` over `screen`. All rows of the box must have the same width. */
 export function overlay(

@@ -1,7 +1,7 @@
-import { cellWidth, cutEnd, fit, wrap } from '../../presentation/cells.js';
-import { listWindow } from '../../presentation/list-window.js';
-import type { Row } from '../../presentation/row.js';
-import { span } from '../../presentation/rows.js';
+import { cellWidth, cutEnd, fit, wrap } from '../../base/text/cells.js';
+import { listWindow } from '../../base/text/list-window.js';
+import type { Row } from '../../base/text/row.js';
+import { span } from '../../base/text/rows.js';
 import { type FrameLine, frameColumns, frameRows, frameRowsOf } from './frame.js';
 import { hintsRow } from './hints.js';
 import type { ScreenRoom } from './screen-room.js';

@@ -1,4 +1,4 @@
-import type { Row } from '../../presentation/row.js';
+import type { Row } from '../../base/text/row.js';
 import type { Binding, KeyPress } from '../keymap/binding.js';
 import type { PaneId } from '../state/intent.js';
 import type { ScreenRoom } from './screen-room.js';

@@ -1,15 +1,15 @@
 /** Rows for the dialogs of actions: the plan, its checks, the changes and the result. */
 
-import type { MaintenancePlan, PlanCheck, PlanPreview } from '../../maintenance/plan.js';
-import type { RunResult, StepResult } from '../../maintenance/run.js';
-import type { SizeChange } from '../../maintenance/steps.js';
-import { cutEnd, wrap } from '../../presentation/cells.js';
-import { wrapParts } from '../../presentation/flow.js';
-import { byteSize, duration } from '../../presentation/quantities.js';
-import type { Row, Span, Tone } from '../../presentation/row.js';
-import { span } from '../../presentation/rows.js';
-import { wrapCommand } from '../../presentation/wrap-command.js';
-import { type CommandFlags, commandText } from '../../triage/typed-command.js';
+import type { MaintenancePlan, PlanCheck, PlanPreview } from '../../actions/plans/plan.js';
+import type { RunResult, StepResult } from '../../actions/plans/run.js';
+import type { SizeChange } from '../../actions/plans/steps.js';
+import { cutEnd, wrap } from '../../base/text/cells.js';
+import { wrapParts } from '../../base/text/flow.js';
+import { byteSize, duration } from '../../base/text/quantities.js';
+import type { Row, Span, Tone } from '../../base/text/row.js';
+import { span } from '../../base/text/rows.js';
+import { wrapCommand } from '../../base/text/wrap-command.js';
+import { type CommandFlags, commandText } from '../../triage/etcd/typed-command.js';
 
 const labelWidth = 16;
 

@@ -1,5 +1,5 @@
-import type { Row } from '../../presentation/row.js';
-import { span } from '../../presentation/rows.js';
+import type { Row } from '../../base/text/row.js';
+import { span } from '../../base/text/rows.js';
 
 const eighths = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
 

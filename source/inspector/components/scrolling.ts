@@ -1,6 +1,6 @@
-import { formatCount } from '../../presentation/quantities.js';
-import type { Row, Tone } from '../../presentation/row.js';
-import { span } from '../../presentation/rows.js';
+import { formatCount } from '../../base/text/quantities.js';
+import type { Row, Tone } from '../../base/text/row.js';
+import { span } from '../../base/text/rows.js';
 
 /** How many lines of a text are hidden above and below the visible ones. */
 export interface HiddenLines {

@@ -1,6 +1,6 @@
-import { cellWidth, fit, fitMiddle, fitRight } from '../../presentation/cells.js';
-import type { Row, Span } from '../../presentation/row.js';
-import { span } from '../../presentation/rows.js';
+import { cellWidth, fit, fitMiddle, fitRight } from '../../base/text/cells.js';
+import type { Row, Span } from '../../base/text/row.js';
+import { span } from '../../base/text/rows.js';
 
 /** Tables with columns of a fixed width. */
 

@@ -1,5 +1,5 @@
-import type { Row, Span, Tone } from '../../presentation/row.js';
-import { cutRow, rowWidth, span } from '../../presentation/rows.js';
+import type { Row, Span, Tone } from '../../base/text/row.js';
+import { cutRow, rowWidth, span } from '../../base/text/rows.js';
 
 /** The row of tabs, shown when there is room for one pane only. */
 

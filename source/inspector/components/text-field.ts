@@ -1,4 +1,4 @@
-import { graphemes } from '../../presentation/graphemes.js';
+import { graphemes } from '../../base/text/graphemes.js';
 import type { KeyPress } from '../keymap/binding.js';
 
 /** Key handling of one-line text fields. */

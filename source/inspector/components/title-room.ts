@@ -1,4 +1,4 @@
-import { cellWidth } from '../../presentation/cells.js';
+import { cellWidth } from '../../base/text/cells.js';
 
 /** Fits titles into the upper border of a pane. */
 

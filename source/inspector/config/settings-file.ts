@@ -4,8 +4,8 @@ import { open, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { textOfFile } from '../../../node-core/ports/text-file.js';
-import { errorCode } from '../../files/error-code.js';
-import { writeFileAtomically } from '../../files/write-atomically.js';
+import { errorCode } from '../../base/files/error-code.js';
+import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { defaultSettings, type Settings } from '../ui/settings.js';
 import { type LoadedSettings, parseSettings, settingsText } from './settings-text.js';
 

@@ -1,4 +1,4 @@
-import { describeJsonError } from '../../files/json-error.js';
+import { describeJsonError } from '../../base/files/json-error.js';
 import { defaultSettings, type Settings, skinNames, splitRange } from '../ui/settings.js';
 
 /** The settings that could be read, and a sentence for each part that could not. */

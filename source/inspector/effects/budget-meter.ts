@@ -1,4 +1,4 @@
-import type { Budget } from '../../tree/budget.js';
+import type { Budget } from '../../keyspace/tree/budget.js';
 import type { Services } from './services.js';
 
 const soonMs = 250;

@@ -1,6 +1,6 @@
 // One watch on all keys, shared by everything in the inspector that follows changes.
 
-import type { WatchMessage, WatchSubscription } from '../../client/api.js';
+import type { WatchMessage, WatchSubscription } from '../../etcd/client/api.js';
 import { perSession } from './per-session.js';
 import type { Services } from './services.js';
 

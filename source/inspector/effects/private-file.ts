@@ -1,9 +1,9 @@
 // Writing files for the user, such as an exported change log, without access for others.
 
 import path from 'node:path';
-import { errorCode } from '../../files/error-code.js';
-import { userHome } from '../../files/user-home.js';
-import { writeFileAtomically } from '../../files/write-atomically.js';
+import { errorCode } from '../../base/files/error-code.js';
+import { userHome } from '../../base/files/user-home.js';
+import { writeFileAtomically } from '../../base/files/write-atomically.js';
 
 /** Resolves the name of a file as the user typed it. `~/` is their home directory. */
 export function resolveUserPath(

@@ -1,6 +1,6 @@
-import type { EtcdClient } from '../../client/api.js';
-import type { ReadHost } from '../../cluster/host-report.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
+import type { ReadHost } from '../../triage/collect/host-report.js';
 import type { Switching } from '../contexts/effects/clusters.js';
 
 /** The outside world for effects: client, terminal, environment, clock. */

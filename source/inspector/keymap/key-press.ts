@@ -1,5 +1,5 @@
-import { graphemes } from '../../presentation/graphemes.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { graphemes } from '../../base/text/graphemes.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { Binding, KeyPress } from './binding.js';
 
 /** Splits terminal input into key presses, and finds their bindings. */

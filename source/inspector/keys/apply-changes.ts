@@ -1,7 +1,7 @@
 // Applying changes from the live feed to the tree, so that it stays current without reading again.
 
-import type { ByteString } from '../../bytes/byte-string.js';
-import { type ChildPath, childOf } from '../../tree/child.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { type ChildPath, childOf } from '../../keyspace/tree/child.js';
 import type { Leaf } from './children.js';
 import { ChildrenDraft, withChildren } from './children-draft.js';
 import { type Directory, directoryName, type KeyChange, type KeyTree } from './tree.js';

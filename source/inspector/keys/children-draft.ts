@@ -1,5 +1,5 @@
-import type { ByteString } from '../../bytes/byte-string.js';
-import type { Discovery } from '../../tree/discovery.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { Discovery } from '../../keyspace/tree/discovery.js';
 import { type Child, type Children, type DirectoryEntry, type Leaf, noChildren } from './children.js';
 import type { ChunkListEditor } from './chunks.js';
 import { type ChildChange, keepOrder } from './sort.js';

@@ -1,7 +1,7 @@
 // The children of one directory, packed so that a directory of a million keys fits into memory.
 
-import type { ByteString } from '../../bytes/byte-string.js';
-import type { FoundKey } from '../../tree/discovery.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { FoundKey } from '../../keyspace/tree/discovery.js';
 import { type Chunk, ChunkList, type ItemKind } from './chunks.js';
 import { PackedNames, toSpliced } from './packed-names.js';
 

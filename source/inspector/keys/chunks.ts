@@ -1,6 +1,6 @@
 // A sorted list for hundreds of thousands of names: a change copies one chunk, not the whole list.
 
-import type { ByteString } from '../../bytes/byte-string.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
 
 /** A few hundred items in order of their names. */
 export interface Chunk<Item> {

@@ -1,8 +1,8 @@
 // Cursor and scrolling of the tree. Every step that may move rows ends in `settleCursor`.
 
-import { type ByteString, toBytes } from '../../bytes/byte-string.js';
-import { listWindow } from '../../presentation/list-window.js';
-import { directoriesAbove } from '../../tree/child.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { listWindow } from '../../base/text/list-window.js';
+import { directoriesAbove } from '../../keyspace/tree/child.js';
 import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
 import { type RowName, rowAt, rowCount, rowIndex, rowName, type TreeRow } from './rows.js';

@@ -1,9 +1,9 @@
 // Opening, closing and reading the directories of the tree, and putting the answers into it.
 
-import { type ByteString, toBytes } from '../../bytes/byte-string.js';
-import { formatNumber } from '../../presentation/quantities.js';
-import { directoriesAbove } from '../../tree/child.js';
-import type { Discovery, FoundKey } from '../../tree/discovery.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { formatNumber } from '../../base/text/quantities.js';
+import { directoriesAbove } from '../../keyspace/tree/child.js';
+import type { Discovery, FoundKey } from '../../keyspace/tree/discovery.js';
 import { step } from '../state/step.js';
 import { applyKeptChanges } from './apply-changes.js';
 import type { Child } from './children.js';

@@ -1,8 +1,8 @@
 // Children that the tree shows while a file is still read. They come from the file's newest keys.
 
-import type { ByteString } from '../../bytes/byte-string.js';
-import { childOf } from '../../tree/child.js';
-import type { FoundKey } from '../../tree/discovery.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { childOf } from '../../keyspace/tree/child.js';
+import type { FoundKey } from '../../keyspace/tree/discovery.js';
 import { ChildrenDraft, withChildren } from './children-draft.js';
 import type { RowName } from './rows.js';
 import type { Directory, KeyTree } from './tree.js';

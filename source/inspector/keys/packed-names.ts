@@ -1,4 +1,4 @@
-import { type ByteString, commonPrefixLength } from '../../bytes/byte-string.js';
+import { type ByteString, commonPrefixLength } from '../../base/bytes/byte-string.js';
 import type { Chunk } from './chunks.js';
 
 interface Numbers<Each> extends ArrayLike<Each> {

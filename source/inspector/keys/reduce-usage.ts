@@ -1,7 +1,7 @@
 // Reducer of the usage table, which shows keys and bytes by prefix, kind or namespace.
 
-import type { UsageQuestion } from '../../search/usage-survey.js';
-import { directoriesAbove } from '../../tree/child.js';
+import type { UsageQuestion } from '../../keyspace/search/usage-survey.js';
+import { directoriesAbove } from '../../keyspace/tree/child.js';
 import { step } from '../state/step.js';
 import type { KeysStep } from './cursor.js';
 import type { KeysState, UsageEvent } from './state.js';

@@ -1,8 +1,8 @@
 // Reducer of the Keys pane. It hands searches and usage tables to their own reducers.
 
-import { type ByteString, fromBytes, toBytes } from '../../bytes/byte-string.js';
-import { keyText } from '../../presentation/safe-text.js';
-import { directoriesAbove } from '../../tree/child.js';
+import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { keyText } from '../../base/text/safe-text.js';
+import { directoriesAbove } from '../../keyspace/tree/child.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, step } from '../state/step.js';
 import { applyChanges } from './apply-changes.js';

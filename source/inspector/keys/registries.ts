@@ -1,6 +1,10 @@
-import type { ByteString } from '../../bytes/byte-string.js';
-import { isInternalDirectory, isKindDirectory, isRegistry } from '../../kube/registry-children.js';
-import { usualRoots } from '../../kube/resources.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import {
+  isInternalDirectory,
+  isKindDirectory,
+  isRegistry,
+} from '../../kubernetes/codec/registry-children.js';
+import { usualRoots } from '../../kubernetes/codec/resources.js';
 import type { KeyTree } from './tree.js';
 
 /** Finds the registries of Kubernetes among the loaded keys, and the kinds in them. */

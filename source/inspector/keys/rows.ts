@@ -1,7 +1,7 @@
 // The tree as numbered rows. Only open directories are measured: a closed one with a million keys costs
 // nothing.
 
-import type { ByteString } from '../../bytes/byte-string.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Child } from './children.js';
 import { orderedChildren } from './sort.js';
 import { type Directory, directoryName, type KeyTree } from './tree.js';

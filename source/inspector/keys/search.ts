@@ -1,7 +1,7 @@
 // Search for keys: first through the loaded ones, then, after the user agrees to the cost, on the server.
 
-import type { ByteString } from '../../bytes/byte-string.js';
-import type { SearchExtent, SearchReport, SearchWish } from '../../search/key-search.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { SearchExtent, SearchReport, SearchWish } from '../../keyspace/search/key-search.js';
 
 /** A key or a directory that matches the search. */
 export interface SearchMatch {

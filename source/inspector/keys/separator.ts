@@ -1,8 +1,8 @@
 // The separator that splits keys into directories: the guess at the start, and changes by the user.
 
-import { type ByteString, toBytes } from '../../bytes/byte-string.js';
-import { keyText } from '../../presentation/safe-text.js';
-import { guessSeparator, noSeparator } from '../../tree/separator.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { keyText } from '../../base/text/safe-text.js';
+import { guessSeparator, noSeparator } from '../../keyspace/tree/separator.js';
 import { step } from '../state/step.js';
 import { cursorRow, type KeysStep, settleCursor } from './cursor.js';
 import { openDirectory, revealKey } from './directories.js';

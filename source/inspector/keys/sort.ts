@@ -1,6 +1,6 @@
 // Orders for the children of a directory other than by name, kept up to date while keys change.
 
-import type { ByteString } from '../../bytes/byte-string.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Child, Children } from './children.js';
 import { ChunkList, type ItemKind } from './chunks.js';
 import { PackedNames } from './packed-names.js';

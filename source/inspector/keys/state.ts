@@ -1,12 +1,12 @@
 // State of the Keys pane, the events that change it, and the effects that its reducers ask for.
 
-import type { ByteString } from '../../bytes/byte-string.js';
-import type { SearchExtent, SearchReport } from '../../search/key-search.js';
-import type { UsageProgress, UsageRow } from '../../search/usage.js';
-import type { UsageQuestion } from '../../search/usage-survey.js';
-import type { Discovery, FoundKey } from '../../tree/discovery.js';
-import type { ListingCost } from '../../tree/listing.js';
-import { defaultSeparator } from '../../tree/separator.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { SearchExtent, SearchReport } from '../../keyspace/search/key-search.js';
+import type { UsageProgress, UsageRow } from '../../keyspace/search/usage.js';
+import type { UsageQuestion } from '../../keyspace/search/usage-survey.js';
+import type { Discovery, FoundKey } from '../../keyspace/tree/discovery.js';
+import type { ListingCost } from '../../keyspace/tree/listing.js';
+import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import type { RowName } from './rows.js';

@@ -1,6 +1,6 @@
-import { fromBytes } from '../../bytes/byte-string.js';
-import type { UsageProgress, UsageRow } from '../../search/usage.js';
-import type { UsageBy, UsageQuestion } from '../../search/usage-survey.js';
+import { fromBytes } from '../../base/bytes/byte-string.js';
+import type { UsageProgress, UsageRow } from '../../keyspace/search/usage.js';
+import type { UsageBy, UsageQuestion } from '../../keyspace/search/usage-survey.js';
 
 /** The table that shows what fills the database: keys and bytes by prefix, kind or namespace. */
 export interface KeysUsage {

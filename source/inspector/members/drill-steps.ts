@@ -7,10 +7,10 @@ import {
   findLeader,
   formatList,
   quorumSize,
-} from '../../triage/answering-members.js';
-import type { ClusterEvidence, MemberStatus } from '../../triage/evidence.js';
-import { hasAlarm } from '../../triage/rules/alarms.js';
-import { raftLag } from '../../triage/rules/lag.js';
+} from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
+import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
+import { raftLag } from '../../triage/etcd/rules/lag.js';
 import type { DrillId } from './drills.js';
 import type { DrillStep } from './own-cluster.js';
 

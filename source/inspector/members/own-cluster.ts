@@ -1,5 +1,5 @@
 import type { Order, OwnMember, ProcessOrder } from '../../local/cluster/own-members.js';
-import type { ClusterEvidence } from '../../triage/evidence.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Intent } from '../state/intent.js';
 import type { OwnCluster } from '../state/session.js';
 import { type Step, step } from '../state/step.js';

@@ -1,10 +1,10 @@
 /** Which rows of a table are shown, and in which order. */
 
-import type { ByteString } from '../../bytes/byte-string.js';
-import { textAt } from '../../kube/tree.js';
-import type { ObjectTable } from '../../objects/tables/table.js';
-import { compareNaturally } from '../../presentation/natural-order.js';
-import { parseAge } from '../../presentation/parse-age.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { compareNaturally } from '../../base/text/natural-order.js';
+import { parseAge } from '../../base/text/parse-age.js';
+import { textAt } from '../../kubernetes/codec/tree.js';
+import type { ObjectTable } from '../../kubernetes/objects/tables/table.js';
 import type { RowFilter } from './query.js';
 import type { ObjectRow } from './row.js';
 import { createFilter } from './row-filter.js';

@@ -1,6 +1,6 @@
-import type { Cell, ObjectTable, TableColumn } from '../../objects/tables/table.js';
-import { cellWidth } from '../../presentation/cells.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { cellWidth } from '../../base/text/cells.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { Cell, ObjectTable, TableColumn } from '../../kubernetes/objects/tables/table.js';
 import type { ObjectRow } from './row.js';
 
 /** The columns of a table: their texts, their widths, and which of them there is room for. */

@@ -1,9 +1,9 @@
-import type { ByteString } from '../../bytes/byte-string.js';
-import type { KubeMap, KubeTree } from '../../kube/tree.js';
-import { listAt, mapAt, textAt } from '../../kube/tree.js';
-import type { ObjectKind } from '../../objects/kind.js';
-import { parseLabelSelector } from '../../objects/selectors.js';
-import { formatSelector } from '../../objects/tables/selector-text.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { KubeMap, KubeTree } from '../../kubernetes/codec/tree.js';
+import { listAt, mapAt, textAt } from '../../kubernetes/codec/tree.js';
+import type { ObjectKind } from '../../kubernetes/objects/kind.js';
+import { parseLabelSelector } from '../../kubernetes/objects/selectors.js';
+import { formatSelector } from '../../kubernetes/objects/tables/selector-text.js';
 
 /** Selects the rows of a table: a kind, a namespace, and the object that the rows belong to. */
 

@@ -1,8 +1,8 @@
 /** Reducer of the Objects pane: which table is open, and which of its rows are shown. */
 
-import { type ByteString, fromBytes, toBytes } from '../../bytes/byte-string.js';
-import { tableOf } from '../../objects/tables/table.js';
-import { listWindow } from '../../presentation/list-window.js';
+import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { listWindow } from '../../base/text/list-window.js';
+import { tableOf } from '../../kubernetes/objects/tables/table.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import {

@@ -1,6 +1,6 @@
-import type { ByteString } from '../../bytes/byte-string.js';
-import type { KubeMap } from '../../kube/tree.js';
-import type { Cell } from '../../objects/tables/table.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { KubeMap } from '../../kubernetes/codec/tree.js';
+import type { Cell } from '../../kubernetes/objects/tables/table.js';
 
 /** An object of a table. */
 export interface ObjectRow {

@@ -1,11 +1,11 @@
 /** The rows of a table: made from stored objects, and changed with them. */
 
-import type { ByteString } from '../../bytes/byte-string.js';
-import { mergeSelections, selectFields } from '../../kube/field-selection.js';
-import type { KubeMap } from '../../kube/tree.js';
-import type { StoredObject } from '../../objects/object-source.js';
-import { readStoredObject } from '../../objects/read-stored-object.js';
-import type { Cell, ObjectTable } from '../../objects/tables/table.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { mergeSelections, selectFields } from '../../kubernetes/codec/field-selection.js';
+import type { KubeMap } from '../../kubernetes/codec/tree.js';
+import type { StoredObject } from '../../kubernetes/objects/object-source.js';
+import { readStoredObject } from '../../kubernetes/objects/read-stored-object.js';
+import type { Cell, ObjectTable } from '../../kubernetes/objects/tables/table.js';
 import { belongingFields, createBelongingTest, type ObjectsQuery } from './query.js';
 import type { ObjectRow } from './row.js';
 import { createFilter } from './row-filter.js';

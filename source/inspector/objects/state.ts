@@ -1,11 +1,11 @@
 // State of the Objects pane, the events that change it, and the effects that its reducer asks for.
 
-import type { ByteString } from '../../bytes/byte-string.js';
-import type { Moment } from '../../history/moment.js';
-import type { KindCatalog } from '../../objects/catalog.js';
-import type { DescribedPart } from '../../objects/describe-object.js';
-import type { ObjectKind } from '../../objects/kind.js';
-import type { ObjectTable } from '../../objects/tables/table.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { Moment } from '../../keyspace/history/moment.js';
+import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
+import type { DescribedPart } from '../../kubernetes/objects/describe-object.js';
+import type { ObjectKind } from '../../kubernetes/objects/kind.js';
+import type { ObjectTable } from '../../kubernetes/objects/tables/table.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import type { Arrangement } from './arrange.js';

@@ -1,10 +1,10 @@
-import type { ByteString } from '../../bytes/byte-string.js';
-import type { Moment } from '../../history/moment.js';
-import type { MemberChange } from '../../maintenance/member-change.js';
-import type { MaintenancePlan } from '../../maintenance/plan.js';
-import type { RunResult } from '../../maintenance/run.js';
-import type { ClusterEvidence, DataCheck } from '../../triage/evidence.js';
-import type { Finding } from '../../triage/finding.js';
+import type { MemberChange } from '../../actions/plans/member-change.js';
+import type { MaintenancePlan } from '../../actions/plans/plan.js';
+import type { RunResult } from '../../actions/plans/run.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { Moment } from '../../keyspace/history/moment.js';
+import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
+import type { Finding } from '../../triage/etcd/finding.js';
 import type { ObjectsQuery } from '../objects/query.js';
 
 /** The panes, in tab order. Objects has a tab once a table is open. */

@@ -1,8 +1,8 @@
-import type { ConnectionState } from '../../client/api.js';
-import type { Moment } from '../../history/moment.js';
+import type { ConnectionState } from '../../etcd/client/api.js';
+import type { Moment } from '../../keyspace/history/moment.js';
+import type { FoundKey } from '../../keyspace/tree/discovery.js';
 import type { OwnMember } from '../../local/cluster/own-members.js';
-import type { FoundKey } from '../../tree/discovery.js';
-import type { CommandFlags } from '../../triage/typed-command.js';
+import type { CommandFlags } from '../../triage/etcd/typed-command.js';
 
 /** A file that is shown in place of a running cluster. */
 export type ShownFile = UnreadFile | ReadFile;

@@ -1,5 +1,5 @@
-import { asciiText } from '../../presentation/ascii-text.js';
-import type { Row, Span } from '../../presentation/row.js';
+import { asciiText } from '../../base/text/ascii-text.js';
+import type { Row, Span } from '../../base/text/row.js';
 import type { Attribute, Skin } from './skin.js';
 
 /** Turns rows into text with the colours of a skin. */

@@ -1,4 +1,4 @@
-import type { Tone } from '../../presentation/row.js';
+import type { Tone } from '../../base/text/row.js';
 
 /** The colours and other attributes of the screen. */
 

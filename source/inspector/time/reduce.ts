@@ -1,12 +1,12 @@
 // Time travel: which revision belongs to which time, and the past revision that all panes show.
 
-import { logLimits } from '../../changes/watch-log.js';
-import type { Moment } from '../../history/moment.js';
-import { parseMoment, type RequestedMoment } from '../../history/parse-moment.js';
-import { addSample, type RevisionClock } from '../../history/revision-clock.js';
-import { formatNumber } from '../../presentation/quantities.js';
-import { findAnsweringMembers } from '../../triage/answering-members.js';
-import type { ClusterEvidence } from '../../triage/evidence.js';
+import { formatNumber } from '../../base/text/quantities.js';
+import type { Moment } from '../../keyspace/history/moment.js';
+import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
+import { addSample, type RevisionClock } from '../../keyspace/history/revision-clock.js';
+import { logLimits } from '../../keyspace/watch/watch-log.js';
+import { findAnsweringMembers } from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';

@@ -1,4 +1,4 @@
-import { byteSize } from '../../presentation/quantities.js';
+import { byteSize } from '../../base/text/quantities.js';
 
 /**
  * Most bytes that terminals accept for the clipboard. The limit of xterm is 100,000 characters of base64.

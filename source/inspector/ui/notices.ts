@@ -1,4 +1,4 @@
-import type { ConnectionState } from '../../client/api.js';
+import type { ConnectionState } from '../../etcd/client/api.js';
 
 /** A message to the user. */
 export interface Notice {

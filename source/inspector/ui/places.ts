@@ -1,7 +1,7 @@
 // The places that the user left by a jump, so that they can go back and forward like in a browser.
 
-import type { ByteString } from '../../bytes/byte-string.js';
-import type { Moment } from '../../history/moment.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { Moment } from '../../keyspace/history/moment.js';
 import { cursorRow } from '../keys/cursor.js';
 import type { KeysState } from '../keys/reduce.js';
 import type { OpenTable } from '../objects/state.js';

@@ -1,7 +1,7 @@
 // Reducer for what belongs to no pane: focus, dialogs, notices, palette, settings and quitting.
 
-import type { ConnectionState } from '../../client/api.js';
-import type { Moment } from '../../history/moment.js';
+import type { ConnectionState } from '../../etcd/client/api.js';
+import type { Moment } from '../../keyspace/history/moment.js';
 import { type Intent, type PaneId, paneIds } from '../state/intent.js';
 import type { SessionEvent, SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';

@@ -1,8 +1,8 @@
-import { type ByteString, toBytes } from '../../bytes/byte-string.js';
-import { likelyRegistryKey, type RegistryKey, registryKey } from '../../kube/registry-key.js';
-import { formatNumber } from '../../presentation/quantities.js';
-import { keyText, safeText } from '../../presentation/safe-text.js';
-import type { LostWish } from '../../undelete/lost-wish.js';
+import type { LostWish } from '../../actions/undelete/lost-wish.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { formatNumber } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import { likelyRegistryKey, type RegistryKey, registryKey } from '../../kubernetes/codec/registry-key.js';
 import type { Intent } from '../state/intent.js';
 
 /** Offers what can be brought back from the place at which somebody asks. */

@@ -1,10 +1,10 @@
 /** State of the dialog that brings back deleted keys: choose them, look at them, save or write them. */
 
-import type { PlanResult } from '../../maintenance/plan.js';
-import { byteSize } from '../../presentation/quantities.js';
-import type { FoundKeys } from '../../undelete/find-lost.js';
-import type { LostWish } from '../../undelete/lost-wish.js';
-import type { Restoration } from '../../undelete/restore-objects.js';
+import type { PlanResult } from '../../actions/plans/plan.js';
+import type { FoundKeys } from '../../actions/undelete/find-lost.js';
+import type { LostWish } from '../../actions/undelete/lost-wish.js';
+import type { Restoration } from '../../actions/undelete/restore-objects.js';
+import { byteSize } from '../../base/text/quantities.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';

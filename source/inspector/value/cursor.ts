@@ -1,6 +1,6 @@
 // Cursor and scrolling of the Value pane.
 
-import { lineCount, type ValueDocument } from '../../documents/document.js';
+import { lineCount, type ValueDocument } from '../../keyspace/values/document.js';
 import { shownLine } from './folds.js';
 import type { ValueView } from './state.js';
 import {

@@ -1,10 +1,10 @@
 // The states of a change to one key: editor, plan, confirmation, conflict.
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import type { ByteString } from '../../bytes/byte-string.js';
-import type { StoredValue } from '../../documents/content.js';
-import type { Change, Refusal } from '../../editing/refusal.js';
-import type { Wish, WritePlanResult } from '../../editing/write-plan.js';
+import type { Change, Refusal } from '../../actions/edit/refusal.js';
+import type { Wish, WritePlanResult } from '../../actions/edit/write-plan.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { StoredValue } from '../../keyspace/values/content.js';
 import type { Intent } from '../state/intent.js';
 
 /** A change, and the value that it started from. */

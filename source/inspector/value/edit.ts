@@ -1,13 +1,13 @@
 // Reducer for changes to the shown key: edit, delete, undo, and conflicts with other writers.
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { fromBytes, toBytes } from '../../bytes/byte-string.js';
-import type { StoredValue, ValueContent } from '../../documents/content.js';
-import { hasMarks, mergeTexts } from '../../editing/merge.js';
-import { type Change, findRefusal, type Refusal } from '../../editing/refusal.js';
-import type { Wish } from '../../editing/write-plan.js';
-import { plainText } from '../../presentation/plain-text.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { hasMarks, mergeTexts } from '../../actions/edit/merge.js';
+import { type Change, findRefusal, type Refusal } from '../../actions/edit/refusal.js';
+import type { Wish } from '../../actions/edit/write-plan.js';
+import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { plainText } from '../../base/text/plain-text.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { StoredValue, ValueContent } from '../../keyspace/values/content.js';
 import { type Step, step } from '../state/step.js';
 import type {
   Conflict,

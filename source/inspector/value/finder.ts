@@ -1,6 +1,6 @@
 // Text and byte search in one document, in steps short enough for key presses in between.
 
-import type { ValueDocument } from '../../documents/document.js';
+import type { ValueDocument } from '../../keyspace/values/document.js';
 
 /** The hits of a search. */
 export interface FoundHits {

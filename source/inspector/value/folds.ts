@@ -1,6 +1,6 @@
 // Folding blocks of JSON and YAML by the indentation of their lines.
 
-import { lineText, type TextDocument, type ValueDocument } from '../../documents/document.js';
+import { lineText, type TextDocument, type ValueDocument } from '../../keyspace/values/document.js';
 import { countUpTo } from './finder.js';
 
 /**

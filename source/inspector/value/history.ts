@@ -1,23 +1,23 @@
 // The history of one key: its revisions, newest first, and the diffs between them.
 
-import type { ByteString } from '../../bytes/byte-string.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { byteSize } from '../../base/text/quantities.js';
+import type { HistoryEnd, HistoryStep } from '../../keyspace/history/key-history.js';
+import { diffLines, diffValues } from '../../keyspace/history/value-diff.js';
 import {
   type Findings,
   type PresentContent,
   prepareContent,
   type ValueContent,
   type ValuePair,
-} from '../../documents/content.js';
+} from '../../keyspace/values/content.js';
 import {
   detectNature,
   isLarge,
   type TextDocument,
   textDocument,
   type ValueFormat,
-} from '../../documents/document.js';
-import type { HistoryEnd, HistoryStep } from '../../history/key-history.js';
-import { diffLines, diffValues } from '../../history/value-diff.js';
-import { byteSize } from '../../presentation/quantities.js';
+} from '../../keyspace/values/document.js';
 
 /** The neighbour that the shown revision is compared with. */
 export type Compare = 'none' | 'older' | 'newer';

@@ -1,8 +1,8 @@
 // The `kubectl` command that prints the shown object.
 
-import { toBytes } from '../../bytes/byte-string.js';
-import { kubectlLine } from '../../kube/kubectl.js';
-import { isRegistryKey, registryKey } from '../../kube/registry-key.js';
+import { toBytes } from '../../base/bytes/byte-string.js';
+import { kubectlLine } from '../../kubernetes/codec/kubectl.js';
+import { isRegistryKey, registryKey } from '../../kubernetes/codec/registry-key.js';
 import { type Step, step } from '../state/step.js';
 import { currentFormat, shownContent, storedValue, type ValueEffect, type ValueState } from './state.js';
 

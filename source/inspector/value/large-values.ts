@@ -5,7 +5,7 @@ import {
   prepareContent,
   type StoredValue,
   type ValueContent,
-} from '../../documents/content.js';
+} from '../../keyspace/values/content.js';
 import { type Step, step } from '../state/step.js';
 import { isSamePair, largePair, pastContent } from './history.js';
 import type { ValueEffect, ValueEvent, ValueState } from './state.js';

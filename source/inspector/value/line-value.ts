@@ -1,10 +1,10 @@
 // The part of a value that `y` copies: the value of a line, or the block that begins there.
 
-import { lineText, type TextDocument } from '../../documents/document.js';
-import { jsonTokens } from '../../presentation/json-text.js';
-import { formatCount } from '../../presentation/quantities.js';
-import { isPlainText } from '../../presentation/safe-text.js';
-import { yamlTokens } from '../../presentation/yaml-text.js';
+import { jsonTokens } from '../../base/text/json-text.js';
+import { formatCount } from '../../base/text/quantities.js';
+import { isPlainText } from '../../base/text/safe-text.js';
+import { yamlTokens } from '../../base/text/yaml-text.js';
+import { lineText, type TextDocument } from '../../keyspace/values/document.js';
 import { clipboardBytesMax } from '../ui/clipboard.js';
 import { blockEnd } from './folds.js';
 

@@ -1,6 +1,6 @@
 // Reducer of the live value: reads, changes, failures, and the lease.
 
-import { isStored, prepareContent, type StoredValue } from '../../documents/content.js';
+import { isStored, prepareContent, type StoredValue } from '../../keyspace/values/content.js';
 import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
 import { addUpcoming } from './large-values.js';

@@ -1,5 +1,5 @@
-import { toBytes } from '../../bytes/byte-string.js';
-import { isKubernetes } from '../../editing/refusal.js';
+import { isKubernetes } from '../../actions/edit/refusal.js';
+import { toBytes } from '../../base/bytes/byte-string.js';
 import type { Intent } from '../state/intent.js';
 import { storedValue, type ValueState } from './state.js';
 

@@ -1,5 +1,5 @@
-import type { ByteString } from '../../bytes/byte-string.js';
-import type { OwnedPlace, OwnerReference } from '../../kube/owners.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { OwnedPlace, OwnerReference } from '../../kubernetes/codec/owners.js';
 
 /** The result of looking for one owner. */
 export type OwnerFate =

@@ -1,9 +1,9 @@
 // Going from a Kubernetes object to its owner.
 
-import { toBytes } from '../../bytes/byte-string.js';
-import { type OwnerReference, type Owners, ownersOf } from '../../kube/owners.js';
-import { registryKey } from '../../kube/registry-key.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { toBytes } from '../../base/bytes/byte-string.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { type OwnerReference, type Owners, ownersOf } from '../../kubernetes/codec/owners.js';
+import { registryKey } from '../../kubernetes/codec/registry-key.js';
 import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
 import type { OwnerEvent, OwnerFate, OwnerSearch } from './owner-search.js';

@@ -1,6 +1,6 @@
 // Reducer for folding blocks of the shown value, and for copying a line of it.
 
-import { lineCount, type TextDocument, type ValueDocument } from '../../documents/document.js';
+import { lineCount, type TextDocument, type ValueDocument } from '../../keyspace/values/document.js';
 import { type Step, step } from '../state/step.js';
 import { clipboardBytesMax, explainCopyLimit } from '../ui/clipboard.js';
 import { clampView } from './cursor.js';

@@ -5,7 +5,7 @@ import {
   listFormats,
   type ValueDocument,
   type ValueFormat,
-} from '../../documents/document.js';
+} from '../../keyspace/values/document.js';
 import { type Step, step } from '../state/step.js';
 import { clampView, moveCursor, moveCursorToEnd, moveCursorToStart } from './cursor.js';
 import { bodyRowCount } from './facts.js';

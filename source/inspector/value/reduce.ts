@@ -1,7 +1,7 @@
 // Reducer of the Value pane: passes events to its parts, then lets them follow the content that is shown.
 
-import { type ByteString, fromBytes } from '../../bytes/byte-string.js';
-import type { ValueFormat } from '../../documents/document.js';
+import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
+import type { ValueFormat } from '../../keyspace/values/document.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { reduceEdit } from './edit.js';
 import { copyKubectl } from './kubectl.js';

@@ -1,4 +1,4 @@
-import type { ValueDocument } from '../../documents/document.js';
+import type { ValueDocument } from '../../keyspace/values/document.js';
 import type { FoundHits } from './finder.js';
 
 /** The text search in the shown value. */

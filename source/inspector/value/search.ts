@@ -1,7 +1,7 @@
 // Reducer of the text search in the shown value.
 
-import { bytesPerLine, type ValueDocument, wrapDescription } from '../../documents/document.js';
-import { formatNumber } from '../../presentation/quantities.js';
+import { formatNumber } from '../../base/text/quantities.js';
+import { bytesPerLine, type ValueDocument, wrapDescription } from '../../keyspace/values/document.js';
 import { type Step, step } from '../state/step.js';
 import { clampView } from './cursor.js';
 import { countUpTo, type FoundHits } from './finder.js';

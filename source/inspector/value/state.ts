@@ -1,6 +1,6 @@
 // State of the Value pane, the events that change it, and the effects that its reducers ask for.
 
-import type { ByteString } from '../../bytes/byte-string.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
 import {
   type Comparison,
   type Findings,
@@ -8,13 +8,13 @@ import {
   type StoredValue,
   type ValueContent,
   type ValuePair,
-} from '../../documents/content.js';
+} from '../../keyspace/values/content.js';
 import {
   listFormats,
   type ValueDocument,
   type ValueFormat,
   type ValueNature,
-} from '../../documents/document.js';
+} from '../../keyspace/values/document.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import type { EditEffect, EditEvent, EditState } from './edit-state.js';

@@ -1,9 +1,9 @@
 // Moving through a document by rows on the screen, with wrapped lines and folded blocks.
 
-import { lineCount, lineText, type ValueDocument } from '../../documents/document.js';
-import { cellWidth } from '../../presentation/cells.js';
-import { graphemes } from '../../presentation/graphemes.js';
-import { safeText } from '../../presentation/safe-text.js';
+import { cellWidth } from '../../base/text/cells.js';
+import { graphemes } from '../../base/text/graphemes.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { lineCount, lineText, type ValueDocument } from '../../keyspace/values/document.js';
 import { type Folds, foldEnd, lineAfter, lineBefore, shownLine } from './folds.js';
 
 /** The start of a row: its line, and the offset in the line if lines are wrapped. */

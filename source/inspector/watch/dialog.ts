@@ -1,6 +1,11 @@
-import type { LoggedChange } from '../../changes/log-entry.js';
-import { type ChangeRates, type RateDimension, type RateTable, rateDimensions } from '../../changes/rates.js';
-import { noiseRules } from '../../kube/noise-rules.js';
+import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
+import {
+  type ChangeRates,
+  type RateDimension,
+  type RateTable,
+  rateDimensions,
+} from '../../keyspace/watch/rates.js';
+import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
 
 /** State of the watch pane's dialogs: a change in full, the noise rules, and what changes most. */
 

@@ -1,12 +1,12 @@
 /** Reducer of the Watch pane: the filter, the pause, and the dialogs. */
 
-import type { ByteString } from '../../bytes/byte-string.js';
-import { fromBytes, toBytes } from '../../bytes/byte-string.js';
-import { chooseFolds, showAll, type WatchFilter } from '../../changes/filter.js';
-import { parseTerms } from '../../changes/filter-terms.js';
-import { unnamed } from '../../changes/rates.js';
-import { findLastShown, findNextShown, WatchSieve } from '../../changes/sieve.js';
-import type { WatchLogView } from '../../changes/watch-log.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { chooseFolds, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
+import { parseTerms } from '../../keyspace/watch/filter-terms.js';
+import { unnamed } from '../../keyspace/watch/rates.js';
+import { findLastShown, findNextShown, WatchSieve } from '../../keyspace/watch/sieve.js';
+import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import {

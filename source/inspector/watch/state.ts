@@ -1,10 +1,10 @@
 /** State, events and effects of the Watch pane. */
 
-import type { ByteString } from '../../bytes/byte-string.js';
-import { chooseFolds, isFolding, showAll, type WatchFilter } from '../../changes/filter.js';
-import type { ChangeRates } from '../../changes/rates.js';
-import type { WatchSieve } from '../../changes/sieve.js';
-import type { WatchLogView } from '../../changes/watch-log.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { chooseFolds, isFolding, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
+import type { ChangeRates } from '../../keyspace/watch/rates.js';
+import type { WatchSieve } from '../../keyspace/watch/sieve.js';
+import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
 import type { WatchDialog } from './dialog.js';

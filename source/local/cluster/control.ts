@@ -1,4 +1,4 @@
-import type { EtcdClient } from '../../client/api.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import type { LocalCluster } from './cluster.js';
 import { fillDatabase, freeSpace, planFill, writeSmallValues } from './drill-data.js';
 import type { Order, OwnMembers } from './own-members.js';

@@ -1,6 +1,6 @@
 import { AlarmRequest_AlarmAction as AlarmAction } from '../../../proto/generated/etcdserverpb.js';
-import type { CallOptions, Endpoint, EtcdClient } from '../../client/api.js';
-import { EtcdError } from '../../client/errors.js';
+import type { CallOptions, Endpoint, EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
 
 /** The data of drills: one key, which is written again and again. etcd keeps every version until a compaction. */
 

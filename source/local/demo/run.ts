@@ -1,6 +1,6 @@
 /** Writes the demo into a local cluster, and keeps it changing. */
 
-import type { EtcdClient } from '../../client/api.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import { initialEntries, podEntry } from './objects.js';
 import { type DemoChange, type DemoState, initialPods, nextTick } from './simulation.js';
 

@@ -6,9 +6,9 @@
  * It catches up after a delay, so that the rate is correct on a busy machine.
  */
 import { RequestOp } from '../../../proto/generated/etcdserverpb.js';
-import { createEtcdClient } from '../../../source/client/client.js';
-import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/connect/options.js';
+import { createEtcdClient } from '../../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../../source/etcd/client/environment.js';
+import { localConnection } from '../../../source/etcd/connect/options.js';
 
 const [endpoint = '', pace = ''] = process.argv.slice(2);
 const txnsPerSecond = Number(pace);

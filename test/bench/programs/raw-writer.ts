@@ -4,10 +4,11 @@
  *
  *   raw-writer ENDPOINT
  */
-import { createEtcdClient } from '../../../source/client/client.js';
-import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/connect/options.js';
-import { clockTimeMs, formatNumber } from '../../../source/presentation/quantities.js';
+
+import { clockTimeMs, formatNumber } from '../../../source/base/text/quantities.js';
+import { createEtcdClient } from '../../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../../source/etcd/client/environment.js';
+import { localConnection } from '../../../source/etcd/connect/options.js';
 
 const { columns = 120, rows = 40 } = process.stdout;
 const left = Math.floor(columns / 2);

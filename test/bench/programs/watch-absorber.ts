@@ -8,11 +8,11 @@
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EtcdClient } from '../../../source/client/api.js';
-import { createEtcdClient } from '../../../source/client/client.js';
-import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/connect/options.js';
-import { boundHeap } from '../../../source/heap-bounds.js';
+import { boundHeap } from '../../../source/base/heap-bounds.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { createEtcdClient } from '../../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../../source/etcd/client/environment.js';
+import { localConnection } from '../../../source/etcd/connect/options.js';
 import type { Services } from '../../../source/inspector/effects/services.js';
 import { runWatchEffect } from '../../../source/inspector/watch/effects/run.js';
 import { reduceWatch } from '../../../source/inspector/watch/reduce.js';

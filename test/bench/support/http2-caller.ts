@@ -7,7 +7,7 @@ import {
   frameHeaderBytes,
   frameType,
   writeFrameHeader,
-} from '../../../source/client/http2-frames.js';
+} from '../../../source/etcd/client/http2-frames.js';
 
 /** Gets the frames of a call. */
 export interface CallListener {

@@ -1,5 +1,5 @@
 import { RequestOp } from '../../../proto/generated/etcdserverpb.js';
-import type { EtcdClient } from '../../../source/client/api.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
 
 /** The kinds of a busy cluster with their share of its keys. Many small kinds share the rest. */
 const largeKinds: readonly (readonly [string, number])[] = [

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
-import { canFollow, readPosition } from '../../../source/copying/source-position.js';
+import { canFollow, readPosition } from '../../../source/actions/copy/source-position.js';
 import { connect } from '../../client/connect.js';
 import { runProgram, startProgram } from '../../e2e/run-program.js';
 import { temporaryDirectory } from '../../node-core/backend/temporary-backend.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { DeleteRangeRequest, PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
-import type { EtcdClient } from '../../../source/client/api.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { clientOf, connect } from '../../client/connect.js';
 import { runProgram, startProgram } from '../../e2e/run-program.js';
 import { temporaryDirectory } from '../../node-core/backend/temporary-backend.js';

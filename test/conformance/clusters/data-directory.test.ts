@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { cp, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { saveSnapshot } from '../../../source/archive/save-snapshot.js';
+import { saveSnapshot } from '../../../source/etcd/snapshots/save-snapshot.js';
 import { temporaryDirectory } from '../../node-core/backend/temporary-backend.js';
 import { writeHistory } from '../../node-core/offline/history.js';
 import { openServed, readAll } from '../../node-core/offline/served-file.js';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createServer, type Http2Server, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import type { ConnectionState, EtcdClient, WatchMessage } from '../../../source/client/api.js';
+import type { ConnectionState, EtcdClient, WatchMessage } from '../../../source/etcd/client/api.js';
 import { bytes, connect, failure } from '../../client/connect.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd-binaries.js';
 import { eventually, eventuallySucceeds } from '../../support/eventually.js';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { readStoredCluster } from '../../../source/local-evidence/stored-cluster.js';
+import { readStoredCluster } from '../../../source/triage/host/stored-cluster.js';
 import { bytes, connect } from '../../client/connect.js';
 import { tree } from '../../connect/discovery/searching.js';
 import { runProgram } from '../../e2e/run-program.js';

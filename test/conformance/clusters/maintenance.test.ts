@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import type { EtcdClient } from '../../../source/client/api.js';
-import { prepareCompact, prepareDefragment } from '../../../source/cluster/prepare-plan.js';
-import { findOldestReadableRevision } from '../../../source/maintenance/history-edge.js';
-import { canRun, type PlanResult } from '../../../source/maintenance/plan.js';
-import { runPlan } from '../../../source/maintenance/run.js';
+import { canRun, type PlanResult } from '../../../source/actions/plans/plan.js';
+import { runPlan } from '../../../source/actions/plans/run.js';
+import { prepareCompact, prepareDefragment } from '../../../source/actions/prepare/prepare-plan.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { findOldestReadableRevision } from '../../../source/etcd/client/history-edge.js';
 import { connect } from '../../client/connect.js';
 import { portsFor } from '../../maintenance/machine-ports.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd-binaries.js';

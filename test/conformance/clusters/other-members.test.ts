@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { WatchMessage } from '../../../source/client/api.js';
+import type { WatchMessage } from '../../../source/etcd/client/api.js';
 import { bytes, connect, failure } from '../../client/connect.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd-binaries.js';
 import { eventually, eventuallySucceeds } from '../../support/eventually.js';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { collectEvidence } from '../../../source/cluster/evidence.js';
-import type { ClusterEvidence } from '../../../source/triage/evidence.js';
-import { judgeCluster } from '../../../source/triage/judge.js';
+import { collectEvidence } from '../../../source/triage/collect/evidence.js';
+import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
+import { judgeCluster } from '../../../source/triage/etcd/judge.js';
 import { connect } from '../../client/connect.js';
 import { createAuthority, loopbackHosts } from '../../support/certificates.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd-binaries.js';

@@ -4,10 +4,10 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { EtcdClient } from '../../../source/client/api.js';
-import { createEtcdClient } from '../../../source/client/client.js';
-import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/connect/options.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { createEtcdClient } from '../../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../../source/etcd/client/environment.js';
+import { localConnection } from '../../../source/etcd/connect/options.js';
 import { putOperation } from '../../node-core/offline/history.js';
 
 export function connect(t: TestContext, endpoint = ''): EtcdClient {

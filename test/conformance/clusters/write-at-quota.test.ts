@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { UnknownOutcomeError } from '../../../source/client/errors.js';
+import { UnknownOutcomeError } from '../../../source/etcd/client/errors.js';
 import { connect } from '../../client/connect.js';
 import { runProgram } from '../../e2e/run-program.js';
 import { temporaryDirectory } from '../../node-core/backend/temporary-backend.js';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EtcdClient } from '../../../source/client/api.js';
-import { writeLoad } from '../../../source/maintenance/load/write-load.js';
-import type { LoadStep } from '../../../source/maintenance/plan.js';
+import { writeLoad } from '../../../source/actions/plans/load/write-load.js';
+import type { LoadStep } from '../../../source/actions/plans/plan.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { connect } from '../../client/connect.js';
 import { createAuthority, loopbackHosts } from '../../support/certificates.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd-binaries.js';

@@ -6,14 +6,14 @@ import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { machineHostFiles } from '../../../source/connect/discovery/host-files.js';
-import { readKubernetesHost } from '../../../source/control-plane/host/read-host.js';
+import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
+import { commandText, noCommandFlags, type TypedCommand } from '../../../source/triage/etcd/typed-command.js';
+import { readKubernetesHost } from '../../../source/triage/kubernetes/host/read-host.js';
 import {
   renewKubelet,
   rewriteKubeconfig,
   rewriteManifest,
-} from '../../../source/control-plane/kubeadm-commands.js';
-import { commandText, noCommandFlags, type TypedCommand } from '../../../source/triage/typed-command.js';
+} from '../../../source/triage/kubernetes/kubeadm-commands.js';
 import { haveKubernetes } from '../../support/api-server.js';
 import { haveEtcd } from '../../support/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';

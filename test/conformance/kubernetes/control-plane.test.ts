@@ -3,16 +3,16 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { createEtcdClient } from '../../../source/client/client.js';
-import { systemEnvironment } from '../../../source/client/environment.js';
-import { machineHostFiles } from '../../../source/connect/discovery/host-files.js';
-import { localConnection } from '../../../source/connect/options.js';
-import { collectKubernetesEvidence } from '../../../source/control-plane/collect.js';
-import type { KubernetesFinding, KubernetesRule } from '../../../source/control-plane/finding.js';
-import { judgeKubernetes } from '../../../source/control-plane/judge.js';
-import { EtcdObjects } from '../../../source/objects/etcd-objects.js';
-import { nextText } from '../../../source/triage/finding.js';
-import { commandText, noCommandFlags } from '../../../source/triage/typed-command.js';
+import { createEtcdClient } from '../../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../../source/etcd/client/environment.js';
+import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
+import { localConnection } from '../../../source/etcd/connect/options.js';
+import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
+import { nextText } from '../../../source/triage/etcd/finding.js';
+import { commandText, noCommandFlags } from '../../../source/triage/etcd/typed-command.js';
+import { collectKubernetesEvidence } from '../../../source/triage/kubernetes/collect.js';
+import type { KubernetesFinding, KubernetesRule } from '../../../source/triage/kubernetes/finding.js';
+import { judgeKubernetes } from '../../../source/triage/kubernetes/judge.js';
 import {
   haveKubernetes,
   kubernetesBinary,

@@ -1,16 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createEtcdClient } from '../../../source/client/client.js';
-import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/connect/options.js';
-import { describeValue } from '../../../source/kube/describe.js';
-import { parseJson } from '../../../source/kube/json.js';
-import { type KubeTree, listAt, textAt } from '../../../source/kube/tree.js';
-import { EtcdObjects } from '../../../source/objects/etcd-objects.js';
-import type { ObjectKind } from '../../../source/objects/kind.js';
-import { readCatalog } from '../../../source/objects/read-catalog.js';
-import { parseFieldSelector, parseLabelSelector, type Selector } from '../../../source/objects/selectors.js';
-import { toServedObject } from '../../../source/objects/served-form.js';
+import { createEtcdClient } from '../../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../../source/etcd/client/environment.js';
+import { localConnection } from '../../../source/etcd/connect/options.js';
+import { describeValue } from '../../../source/kubernetes/codec/describe.js';
+import { parseJson } from '../../../source/kubernetes/codec/json.js';
+import { type KubeTree, listAt, textAt } from '../../../source/kubernetes/codec/tree.js';
+import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
+import type { ObjectKind } from '../../../source/kubernetes/objects/kind.js';
+import { readCatalog } from '../../../source/kubernetes/objects/read-catalog.js';
+import {
+  parseFieldSelector,
+  parseLabelSelector,
+  type Selector,
+} from '../../../source/kubernetes/objects/selectors.js';
+import { toServedObject } from '../../../source/kubernetes/objects/served-form.js';
 import { differences } from '../../kube/same.js';
 import { haveKubernetes } from '../../support/api-server.js';
 import { haveEtcd } from '../../support/etcd-binaries.js';

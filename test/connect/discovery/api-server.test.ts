@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findRegistryPlaces } from '../../../source/connect/discovery/api-server.js';
-import { machineHostFiles } from '../../../source/connect/discovery/host-files.js';
+import { findRegistryPlaces } from '../../../source/etcd/connect/discovery/api-server.js';
+import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
 import { tree } from './searching.js';
 
 const podOf = (...flags: readonly string[]) => `apiVersion: v1

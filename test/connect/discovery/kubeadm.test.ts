@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, type TestContext, test } from 'node:test';
-import { fileBytesMax, machineHostFiles } from '../../../source/connect/discovery/host-files.js';
+import { fileBytesMax, machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
 import { createAuthority } from '../../support/certificates.js';
 import { type HostTree, kubeadmManifest, kubeadmUrls } from './host-tree.js';
 import { found, problems, search, settingsOf, tree } from './searching.js';

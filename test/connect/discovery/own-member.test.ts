@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { findMember } from '../../../source/connect/discovery/discover.js';
-import { machineHostFiles } from '../../../source/connect/discovery/host-files.js';
-import { serviceControl } from '../../../source/installation/service-control.js';
+import { findMember } from '../../../source/etcd/connect/discovery/discover.js';
+import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
+import { serviceControl } from '../../../source/etcd/distributions/service-control.js';
 import { tree } from './searching.js';
 
 type Files = Readonly<Record<string, string>>;

@@ -5,8 +5,8 @@ import {
   type DiscoveryInputs,
   discover,
   type FoundEtcd,
-} from '../../../source/connect/discovery/discover.js';
-import { machineHostFiles } from '../../../source/connect/discovery/host-files.js';
+} from '../../../source/etcd/connect/discovery/discover.js';
+import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
 import { createHostTree, type HostTree } from './host-tree.js';
 
 /** Creates a host with these files, until the end of the test. */

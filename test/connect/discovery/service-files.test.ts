@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseEnvironmentFile } from '../../../source/connect/discovery/environment-file.js';
-import { findCall } from '../../../source/connect/discovery/program-call.js';
-import { settingsFromArguments, settingsFromVariables } from '../../../source/connect/discovery/settings.js';
-import { splitWords } from '../../../source/connect/discovery/shell-words.js';
-import { parseServiceUnit } from '../../../source/connect/discovery/systemd-unit.js';
+import { parseEnvironmentFile } from '../../../source/etcd/connect/discovery/environment-file.js';
+import { findCall } from '../../../source/etcd/connect/discovery/program-call.js';
+import {
+  settingsFromArguments,
+  settingsFromVariables,
+} from '../../../source/etcd/connect/discovery/settings.js';
+import { splitWords } from '../../../source/etcd/connect/discovery/shell-words.js';
+import { parseServiceUnit } from '../../../source/etcd/connect/discovery/systemd-unit.js';
 
 const none = new Map<string, string>();
 

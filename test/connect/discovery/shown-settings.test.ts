@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { maskSettings } from '../../../source/connect/discovery/shown-settings.js';
+import { maskSettings } from '../../../source/etcd/connect/discovery/shown-settings.js';
 import { etcdVersions, findEtcd, haveEtcd } from '../../support/etcd-binaries.js';
 
 const run = promisify(execFile);

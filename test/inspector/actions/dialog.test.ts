@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { planDefragment } from '../../../source/actions/plans/defragment-plan.js';
+import type { MaintenancePlan } from '../../../source/actions/plans/plan.js';
+import type { StepResult } from '../../../source/actions/plans/run.js';
+import { rowText } from '../../../source/base/text/rows.js';
 import type { ActionsDialog, StepProgress } from '../../../source/inspector/actions/dialog.js';
 import { type ActionsState, initialActions } from '../../../source/inspector/actions/state.js';
 import { actionsPane } from '../../../source/inspector/actions/view/pane.js';
-import { planDefragment } from '../../../source/maintenance/defragment-plan.js';
-import type { MaintenancePlan } from '../../../source/maintenance/plan.js';
-import type { StepResult } from '../../../source/maintenance/run.js';
-import { rowText } from '../../../source/presentation/rows.js';
 import { clusterOf, withStatus } from '../../triage/cluster-evidence.js';
 
 const size = { columns: 74, rows: 18 };

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { planDefragment } from '../../../source/actions/plans/defragment-plan.js';
+import type { MaintenancePlan } from '../../../source/actions/plans/plan.js';
+import type { RunResult, StepResult } from '../../../source/actions/plans/run.js';
 import { reduceActions } from '../../../source/inspector/actions/reduce.js';
 import {
   type ActionsEffect,
@@ -7,9 +10,6 @@ import {
   type ActionsState,
   initialActions,
 } from '../../../source/inspector/actions/state.js';
-import { planDefragment } from '../../../source/maintenance/defragment-plan.js';
-import type { MaintenancePlan } from '../../../source/maintenance/plan.js';
-import type { RunResult, StepResult } from '../../../source/maintenance/run.js';
 import { clusterOf, membersOf, silentMember, withStatus } from '../../triage/cluster-evidence.js';
 
 function after(events: readonly ActionsEvent[], from: ActionsState = initialActions) {

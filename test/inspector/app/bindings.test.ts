@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { globalBindings } from '../../../source/inspector/app/bindings.js';
-import { keySections } from '../../../source/inspector/app/help.js';
-import { panes } from '../../../source/inspector/app/panes.js';
+import { globalBindings } from '../../../source/inspector/app/input/bindings.js';
+import { keySections } from '../../../source/inspector/app/input/help.js';
+import { panes } from '../../../source/inspector/app/layout/panes.js';
 import { paneIds } from '../../../source/inspector/state/intent.js';
 
 const globalKeys = globalBindings.flatMap(({ keys }) => keys);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { globalBindings } from '../../../source/inspector/app/bindings.js';
-import { commands } from '../../../source/inspector/app/commands.js';
-import { panes } from '../../../source/inspector/app/panes.js';
-import { parseLine } from '../../../source/inspector/app/suggestions.js';
+import { globalBindings } from '../../../source/inspector/app/input/bindings.js';
+import { commands } from '../../../source/inspector/app/input/palette/commands.js';
+import { parseLine } from '../../../source/inspector/app/input/palette/suggestions.js';
+import { panes } from '../../../source/inspector/app/layout/panes.js';
 import { paneIds } from '../../../source/inspector/state/intent.js';
 
 describe('commands', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Key } from 'ink';
-import { parseInput, parsePaste } from '../../../source/inspector/app/input.js';
+import { parseInput, parsePaste } from '../../../source/inspector/app/input/input.js';
 
 const noKey: Key = {
   upArrow: false,

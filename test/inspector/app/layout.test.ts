@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { arrangementFor, placementsFor } from '../../../source/inspector/app/layout.js';
+import { arrangementFor, placementsFor } from '../../../source/inspector/app/layout/layout.js';
 import { type PaneId, paneIds } from '../../../source/inspector/state/intent.js';
 import { initialUi, reduceUi, type UiState } from '../../../source/inspector/ui/reduce.js';
 

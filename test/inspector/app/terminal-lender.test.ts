@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { SuspendTerminal } from 'ink';
-import { TerminalLender } from '../../../source/inspector/app/terminal-lender.js';
+import { TerminalLender } from '../../../source/inspector/app/terminal/lender.js';
 
 const interrupt = { kind: 'signal', signal: 'SIGINT' } as const;
 

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { describe, test } from 'node:test';
-import type { EtcdClient } from '../../../source/client/api.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { runInspector } from '../../../source/inspector/app/run.js';
 import {
   describeInterruption,
   exitCodeOf,
   guardTerminal,
   type Interruption,
-} from '../../../source/inspector/app/terminal.js';
+} from '../../../source/inspector/app/terminal/terminal.js';
 import { demoCluster } from '../screens/demo-cluster.js';
 import { FakeClient } from '../screens/fake-client.js';
 import { FakeClock } from '../screens/fake-clock.js';

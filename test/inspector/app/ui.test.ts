@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { EtcdError } from '../../../source/client/errors.js';
+import { EtcdError } from '../../../source/etcd/client/errors.js';
 import type { SessionEvent } from '../../../source/inspector/state/session.js';
 import { initialUi, reduceUi, type UiEvent, type UiState } from '../../../source/inspector/ui/reduce.js';
 

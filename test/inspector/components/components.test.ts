@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { listWindow } from '../../../source/base/text/list-window.js';
+import { rowText, rowWidth, span } from '../../../source/base/text/rows.js';
+import { safeText } from '../../../source/base/text/safe-text.js';
 import { dialogRoom, dialogRows, dialogTopMax } from '../../../source/inspector/components/dialog-box.js';
 import { frameRowsOf, promptRow } from '../../../source/inspector/components/frame.js';
 import { helpPage } from '../../../source/inspector/components/help-box.js';
@@ -10,9 +13,6 @@ import { progressBar } from '../../../source/inspector/components/progress-bar.j
 import { readerRows, readerTopMax } from '../../../source/inspector/components/reader-box.js';
 import { columnWidth, tableHeading, tableRow } from '../../../source/inspector/components/table.js';
 import { tabsRow } from '../../../source/inspector/components/tabs.js';
-import { listWindow } from '../../../source/presentation/list-window.js';
-import { rowText, rowWidth, span } from '../../../source/presentation/rows.js';
-import { safeText } from '../../../source/presentation/safe-text.js';
 import { nastyTexts } from '../../presentation/nasty.js';
 
 const quiet = { title: [], note: [], lines: [], prompt: undefined, focused: false } as const;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { statusLine } from '../../../source/inspector/app/status-line.js';
+import { rowText, rowWidth } from '../../../source/base/text/rows.js';
+import { statusLine } from '../../../source/inspector/app/screen/status-line.js';
 import { BudgetMeter } from '../../../source/inspector/effects/budget-meter.js';
 import { initialKeys, reduceKeys } from '../../../source/inspector/keys/reduce.js';
 import { initialApp } from '../../../source/inspector/state/app.js';
-import { rowText, rowWidth } from '../../../source/presentation/rows.js';
-import { Budget } from '../../../source/tree/budget.js';
+import { Budget } from '../../../source/keyspace/tree/budget.js';
 import { FakeClock } from '../screens/fake-clock.js';
 import { VersionedCluster } from './versioned-cluster.js';
 

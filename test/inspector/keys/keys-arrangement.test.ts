@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { toBytes } from '../../../source/bytes/byte-string.js';
+import { toBytes } from '../../../source/base/bytes/byte-string.js';
 import { type Leaf, noChildren } from '../../../source/inspector/keys/children.js';
 import { orderedChildren, type SortOrder } from '../../../source/inspector/keys/sort.js';
-import { childOf } from '../../../source/tree/child.js';
+import { childOf } from '../../../source/keyspace/tree/child.js';
 import { KeysSession } from './keys-session.js';
 import { VersionedCluster } from './versioned-cluster.js';
 

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import { ListingRun } from '../../../source/inspector/keys/effects/listing.js';
 import type { KeysEffect, KeysEvent } from '../../../source/inspector/keys/reduce.js';
-import { Budget } from '../../../source/tree/budget.js';
+import { Budget } from '../../../source/keyspace/tree/budget.js';
 import { FakeRange, portsOf } from '../../tree/fake-range.js';
 
 const listing: Extract<KeysEffect, { type: 'list-directory' }> = {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { sortOrders } from '../../../source/inspector/keys/sort.js';
-import { childOf } from '../../../source/tree/child.js';
+import { childOf } from '../../../source/keyspace/tree/child.js';
 import { testSeed } from '../../node-core/mvcc/seeded-random.js';
 import { randomFrom } from '../../tree/fake-range.js';
 import { KeysSession } from './keys-session.js';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { fromBytes } from '../../../source/bytes/byte-string.js';
-import { EtcdError } from '../../../source/client/errors.js';
+import { fromBytes } from '../../../source/base/bytes/byte-string.js';
+import { cellWidth } from '../../../source/base/text/cells.js';
+import { rowText } from '../../../source/base/text/rows.js';
+import { EtcdError } from '../../../source/etcd/client/errors.js';
 import { keysPane } from '../../../source/inspector/keys/view/pane.js';
-import { cellWidth } from '../../../source/presentation/cells.js';
-import { rowText } from '../../../source/presentation/rows.js';
 import { KeysSession } from './keys-session.js';
 import { VersionedCluster } from './versioned-cluster.js';
 

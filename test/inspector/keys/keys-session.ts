@@ -1,3 +1,4 @@
+import { rowText } from '../../../source/base/text/rows.js';
 import type { Services } from '../../../source/inspector/effects/services.js';
 import { runKeysEffect } from '../../../source/inspector/keys/effects/run.js';
 import {
@@ -10,7 +11,6 @@ import { rowAt, rowCount, rowIndex, type TreeRow } from '../../../source/inspect
 import { keysPane } from '../../../source/inspector/keys/view/pane.js';
 import type { Intent } from '../../../source/inspector/state/intent.js';
 import type { ShownFile } from '../../../source/inspector/state/session.js';
-import { rowText } from '../../../source/presentation/rows.js';
 import { FakeClock } from '../screens/fake-clock.js';
 import type { VersionedCluster } from './versioned-cluster.js';
 

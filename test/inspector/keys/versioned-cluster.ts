@@ -1,8 +1,8 @@
 import * as etcd from '../../../proto/generated/etcdserverpb.js';
 import { Event, Event_EventType, KeyValue } from '../../../proto/generated/mvccpb.js';
-import { fromBytes, toBytes } from '../../../source/bytes/byte-string.js';
-import type { KvApi, WatchMessage } from '../../../source/client/api.js';
-import { EtcdError } from '../../../source/client/errors.js';
+import { fromBytes, toBytes } from '../../../source/base/bytes/byte-string.js';
+import type { KvApi, WatchMessage } from '../../../source/etcd/client/api.js';
+import { EtcdError } from '../../../source/etcd/client/errors.js';
 import { refuseStream } from '../../support/refuse-stream.js';
 import { demoCluster } from '../screens/demo-cluster.js';
 import { FakeClient } from '../screens/fake-client.js';

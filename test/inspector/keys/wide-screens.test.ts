@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { EtcdError } from '../../../source/client/errors.js';
+import { EtcdError } from '../../../source/etcd/client/errors.js';
 import { demoCluster } from '../screens/demo-cluster.js';
 import { FakeClient } from '../screens/fake-client.js';
 import { assertGolden, type Screen, withScreen } from '../screens/harness.js';

@@ -6,7 +6,7 @@ import {
   type KeysState,
   reduceKeys,
 } from '../../../source/inspector/keys/reduce.js';
-import type { SearchReport } from '../../../source/search/key-search.js';
+import type { SearchReport } from '../../../source/keyspace/search/key-search.js';
 
 const extent = { keys: 1_000, revision: 7, bytes: 100_000 };
 

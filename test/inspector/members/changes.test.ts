@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import * as etcd from '../../../proto/generated/etcdserverpb.js';
-import { EtcdError } from '../../../source/client/errors.js';
+import { EtcdError } from '../../../source/etcd/client/errors.js';
 import { eventually } from '../../support/eventually.js';
 import { demoCluster } from '../screens/demo-cluster.js';
 import { FakeClient } from '../screens/fake-client.js';

@@ -8,8 +8,8 @@ import {
   revisionRates,
   summarizeMembers,
 } from '../../../source/inspector/members/reduce.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../source/triage/evidence.js';
-import { extendHistory } from '../../../source/triage/history.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../source/triage/etcd/evidence.js';
+import { extendHistory } from '../../../source/triage/etcd/history.js';
 import {
   clusterOf,
   lookedAtMs,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { rowText, rowWidth } from '../../../source/base/text/rows.js';
 import { tableHeading, tableRow } from '../../../source/inspector/components/table.js';
 import { memberCells, memberSeverity } from '../../../source/inspector/members/view/table.js';
-import { rowText, rowWidth } from '../../../source/presentation/rows.js';
-import type { ClusterEvidence } from '../../../source/triage/evidence.js';
-import { judgeCluster } from '../../../source/triage/judge.js';
+import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
+import { judgeCluster } from '../../../source/triage/etcd/judge.js';
 import {
   clusterOf,
   memberId,

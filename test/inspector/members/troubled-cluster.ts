@@ -1,5 +1,5 @@
-import type { CallOptions } from '../../../source/client/api.js';
-import { EtcdError } from '../../../source/client/errors.js';
+import type { CallOptions } from '../../../source/etcd/client/api.js';
+import { EtcdError } from '../../../source/etcd/client/errors.js';
 import { demoCluster } from '../screens/demo-cluster.js';
 import type { FakeClient } from '../screens/fake-client.js';
 import type { FakeCluster, FakeMember } from '../screens/fake-cluster.js';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ByteString } from '../../../source/bytes/byte-string.js';
+import type { ByteString } from '../../../source/base/bytes/byte-string.js';
+import { rowText } from '../../../source/base/text/rows.js';
 import { descriptionDialog } from '../../../source/inspector/objects/view/description.js';
-import { rowText } from '../../../source/presentation/rows.js';
 
 const parts = [
   {

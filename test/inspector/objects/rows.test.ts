@@ -5,8 +5,8 @@ import { chooseColumns, growWidths, headingWidths } from '../../../source/inspec
 import type { ObjectsQuery } from '../../../source/inspector/objects/query.js';
 import type { ObjectRow } from '../../../source/inspector/objects/row.js';
 import { applyRowChanges, createRowReader, judgeAgain } from '../../../source/inspector/objects/rows.js';
-import { KindCatalog } from '../../../source/objects/catalog.js';
-import { tableOf } from '../../../source/objects/tables/table.js';
+import { KindCatalog } from '../../../source/kubernetes/objects/catalog.js';
+import { tableOf } from '../../../source/kubernetes/objects/tables/table.js';
 import { startMs } from '../screens/harness.js';
 import { type PodOptions, pod } from './objects-cluster.js';
 

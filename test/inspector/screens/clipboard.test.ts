@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { copySelection, explainNothingToCopy } from '../../../source/inspector/app/copy-selection.js';
+import { copySelection, explainNothingToCopy } from '../../../source/inspector/app/input/copy-selection.js';
 import type { AppState } from '../../../source/inspector/state/app.js';
 import { eventually } from '../../support/eventually.js';
 import { demoCluster } from './demo-cluster.js';

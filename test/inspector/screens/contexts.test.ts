@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Clusters, OpenedCluster } from '../../../source/inspector/contexts/effects/clusters.js';
-import { noCommandFlags } from '../../../source/triage/typed-command.js';
+import { noCommandFlags } from '../../../source/triage/etcd/typed-command.js';
 import { demoCluster } from './demo-cluster.js';
 import { FakeClient } from './fake-client.js';
 import { assertGolden, type Screen, type ScreenOptions, withScreen } from './harness.js';

@@ -12,8 +12,8 @@ import type {
   WatchMessage,
   WatchOptions,
   WatchSubscription,
-} from '../../../source/client/api.js';
-import { EtcdError } from '../../../source/client/errors.js';
+} from '../../../source/etcd/client/api.js';
+import { EtcdError } from '../../../source/etcd/client/errors.js';
 import { refuseStream } from '../../support/refuse-stream.js';
 import { type FakeCluster, FakeStore, type FakeValue } from './fake-cluster.js';
 

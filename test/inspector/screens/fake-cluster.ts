@@ -1,6 +1,6 @@
 import * as etcd from '../../../proto/generated/etcdserverpb.js';
 import * as mvccpb from '../../../proto/generated/mvccpb.js';
-import type { Endpoint, ServedCertificate } from '../../../source/client/api.js';
+import type { Endpoint, ServedCertificate } from '../../../source/etcd/client/api.js';
 import { writeExamplePage } from '../../metrics/example-page.js';
 
 export type FakeValue = string | Uint8Array;

@@ -1,7 +1,7 @@
 import { PassThrough, Writable } from 'node:stream';
 import xterm from '@xterm/headless';
 import stringWidth from 'string-width';
-import type { TerminalInput, TerminalOutput } from '../../../source/inspector/app/terminal.js';
+import type { TerminalInput, TerminalOutput } from '../../../source/inspector/app/terminal/terminal.js';
 
 /** The attributes of a cell, without its character. */
 export interface CellLook {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EtcdClient } from '../../../source/client/api.js';
-import { createLazyClient } from '../../../source/client/lazy-client.js';
 import { FileReading } from '../../../source/commands/local/file-reading.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { createLazyClient } from '../../../source/etcd/client/lazy-client.js';
 import { demoCluster } from './demo-cluster.js';
 import { FakeClient } from './fake-client.js';
 import { assertGolden, startMs, withScreen } from './harness.js';

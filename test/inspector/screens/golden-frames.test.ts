@@ -3,14 +3,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
 import type { ActionsDialog } from '../../../source/inspector/actions/dialog.js';
-import { panes } from '../../../source/inspector/app/panes.js';
+import { panes } from '../../../source/inspector/app/layout/panes.js';
 import type { ContextsDialog } from '../../../source/inspector/contexts/reduce.js';
 import type { WidePhase } from '../../../source/inspector/keys/search.js';
 import { paneIds } from '../../../source/inspector/state/intent.js';
 import type { ReaderPageId } from '../../../source/inspector/ui/reduce.js';
 import type { EditStage } from '../../../source/inspector/value/edit-state.js';
 import type { WatchDialog } from '../../../source/inspector/watch/dialog.js';
-import type { UsageBy } from '../../../source/search/usage-survey.js';
+import type { UsageBy } from '../../../source/keyspace/search/usage-survey.js';
 
 const sizes = ['80x24', '120x40'];
 const folder = path.join(import.meta.dirname, 'golden');

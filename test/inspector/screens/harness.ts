@@ -3,15 +3,15 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EtcdClient } from '../../../source/client/api.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { type OpenInspector, openInspector } from '../../../source/inspector/app/run.js';
 import type { SettingsStore } from '../../../source/inspector/app/settings-store.js';
-import type { Host, Interruption } from '../../../source/inspector/app/terminal.js';
+import type { Host, Interruption } from '../../../source/inspector/app/terminal/terminal.js';
 import type { Clusters } from '../../../source/inspector/contexts/effects/clusters.js';
 import type { FollowedFile } from '../../../source/inspector/effects/followed-file.js';
 import type { OwnMembers } from '../../../source/local/cluster/own-members.js';
 // Actions load this when they first need it. Loaded here, it is there at once, as `settle` expects.
-import '../../../source/maintenance/find-snapshot.js';
+import '../../../source/actions/plans/find-snapshot.js';
 import { FakeClock } from './fake-clock.js';
 import { type CellLook, FakeTerminal } from './fake-terminal.js';
 

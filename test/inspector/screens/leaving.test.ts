@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import * as etcd from '../../../proto/generated/etcdserverpb.js';
-import { describeUnfinishedStep } from '../../../source/inspector/app/quit-question.js';
+import { describeUnfinishedStep } from '../../../source/inspector/app/input/quit-question.js';
 import { eventually } from '../../support/eventually.js';
 import { demoCluster } from './demo-cluster.js';
 import { FakeClient } from './fake-client.js';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { chooseSkin } from '../../../source/inspector/app/skins.js';
+import type { Tone } from '../../../source/base/text/row.js';
+import { chooseSkin } from '../../../source/inspector/app/screen/skins.js';
 import { paintRow } from '../../../source/inspector/theme/paint.js';
 import {
   colourBlindSkin,
@@ -8,7 +9,6 @@ import {
   lightSkin,
   monochromeSkin,
 } from '../../../source/inspector/theme/skin.js';
-import type { Tone } from '../../../source/presentation/row.js';
 
 const tones = Object.keys(darkSkin.tones) as Tone[];
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EtcdClient } from '../../../source/client/api.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { findOwners } from '../../../source/inspector/value/effects/owners.js';
 import type { OwnerEvent } from '../../../source/inspector/value/owner-search.js';
-import type { OwnerReference } from '../../../source/kube/owners.js';
+import type { OwnerReference } from '../../../source/kubernetes/codec/owners.js';
 import { connect } from '../../client/connect.js';
 import { field, stored } from '../../kube/wire-writer.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd-binaries.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { textDocument, type ValueDocument } from '../../../source/documents/document.js';
 import { countUpTo, Finder } from '../../../source/inspector/value/finder.js';
+import { textDocument, type ValueDocument } from '../../../source/keyspace/values/document.js';
 
 function findIn(document: ValueDocument, query: string, characters = 1_000) {
   const finder = new Finder(document, query);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { textDocument } from '../../../source/documents/document.js';
 import { explainCopyLimit } from '../../../source/inspector/ui/clipboard.js';
 import { lineValue } from '../../../source/inspector/value/line-value.js';
+import { textDocument } from '../../../source/keyspace/values/document.js';
 import { eventually } from '../../support/eventually.js';
 import { demoCluster } from '../screens/demo-cluster.js';
 import { FakeClient } from '../screens/fake-client.js';

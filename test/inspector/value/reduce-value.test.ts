@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { StoredValue, ValuePair } from '../../../source/documents/content.js';
-import { buildTextDocuments, detectNature } from '../../../source/documents/document.js';
+import { rowText } from '../../../source/base/text/rows.js';
 import { comparePair } from '../../../source/inspector/value/history.js';
 import { reduceValue } from '../../../source/inspector/value/reduce.js';
 import {
@@ -12,7 +11,8 @@ import {
   type ValueEvent,
 } from '../../../source/inspector/value/state.js';
 import { valuePane } from '../../../source/inspector/value/view/pane.js';
-import { rowText } from '../../../source/presentation/rows.js';
+import type { StoredValue, ValuePair } from '../../../source/keyspace/values/content.js';
+import { buildTextDocuments, detectNature } from '../../../source/keyspace/values/document.js';
 
 function stored(value: string | Uint8Array, more: Partial<StoredValue> = {}): StoredValue {
   const bytes = typeof value === 'string' ? new Uint8Array(Buffer.from(value)) : value;

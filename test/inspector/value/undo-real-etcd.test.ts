@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import type { EtcdClient } from '../../../source/client/api.js';
-import type { WritePlanResult } from '../../../source/editing/write-plan.js';
+import type { WritePlanResult } from '../../../source/actions/edit/write-plan.js';
+import { type RunResult, runPlan } from '../../../source/actions/plans/run.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import type { EditEvent, UndoTarget } from '../../../source/inspector/value/edit-state.js';
 import { runEditEffect } from '../../../source/inspector/value/effects/edit.js';
-import { type RunResult, runPlan } from '../../../source/maintenance/run.js';
 import { connect } from '../../client/connect.js';
 import { portsFor } from '../../maintenance/machine-ports.js';
 import { type EtcdVersion, etcdVersions, haveEtcd } from '../../support/etcd-binaries.js';

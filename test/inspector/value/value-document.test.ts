@@ -1,14 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import {
-  buildDocument,
-  detectNature,
-  lineCount,
-  lineText,
-  listFormats,
-  type ValueDocument,
-  type ValueFormat,
-} from '../../../source/documents/document.js';
 import { noFolds } from '../../../source/inspector/value/folds.js';
 import {
   lastScreen,
@@ -17,6 +8,15 @@ import {
   scrollPlace,
   type Viewport,
 } from '../../../source/inspector/value/viewport.js';
+import {
+  buildDocument,
+  detectNature,
+  lineCount,
+  lineText,
+  listFormats,
+  type ValueDocument,
+  type ValueFormat,
+} from '../../../source/keyspace/values/document.js';
 import { field, stored } from '../../kube/wire-writer.js';
 
 const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));

@@ -1,4 +1,4 @@
-import type { LoggedChange } from '../../../source/changes/log-entry.js';
+import type { LoggedChange } from '../../../source/keyspace/watch/log-entry.js';
 
 /** Returns a change for a log, with a value of three bytes. */
 export function change(key: string, revision: number, type: LoggedChange['type'] = 'updated'): LoggedChange {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { ChangeRates } from '../../../source/changes/rates.js';
-import { WatchLog } from '../../../source/changes/watch-log.js';
+import { rowText } from '../../../source/base/text/rows.js';
 import { reduceWatch } from '../../../source/inspector/watch/reduce.js';
 import { shownEntries } from '../../../source/inspector/watch/selection.js';
 import {
@@ -12,7 +11,8 @@ import {
   type WatchState,
 } from '../../../source/inspector/watch/state.js';
 import { watchPane } from '../../../source/inspector/watch/view/pane.js';
-import { rowText } from '../../../source/presentation/rows.js';
+import { ChangeRates } from '../../../source/keyspace/watch/rates.js';
+import { WatchLog } from '../../../source/keyspace/watch/watch-log.js';
 import { change } from './changes.js';
 
 /** Creates a session with a log of `count` changes and a window of four lines. */

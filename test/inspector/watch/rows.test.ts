@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { LogEntry, LoggedChange } from '../../../source/changes/log-entry.js';
-import { previewText } from '../../../source/changes/preview.js';
+import { rowText, rowWidth } from '../../../source/base/text/rows.js';
 import { entryRows, type WordsOf } from '../../../source/inspector/watch/view/entry-rows.js';
-import { rowText, rowWidth } from '../../../source/presentation/rows.js';
+import type { LogEntry, LoggedChange } from '../../../source/keyspace/watch/log-entry.js';
+import { previewText } from '../../../source/keyspace/watch/preview.js';
 import { change } from './changes.js';
 
 const atMs = new Date(2026, 10, 21, 10, 42, 5, 118).getTime();

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Event, Event_EventType, KeyValue } from '../../../proto/generated/mvccpb.js';
-import type { WatchLogView } from '../../../source/changes/watch-log.js';
-import { EtcdError } from '../../../source/client/errors.js';
+import { EtcdError } from '../../../source/etcd/client/errors.js';
 import type { Services } from '../../../source/inspector/effects/services.js';
 import { runWatchEffect } from '../../../source/inspector/watch/effects/run.js';
 import type { LogBeginning, WatchEvent } from '../../../source/inspector/watch/state.js';
+import type { WatchLogView } from '../../../source/keyspace/watch/watch-log.js';
 import { demoCluster } from '../screens/demo-cluster.js';
 import { FakeClient } from '../screens/fake-client.js';
 import { FakeClock } from '../screens/fake-clock.js';

@@ -4,7 +4,7 @@ import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, test } from 'node:test';
-import { EtcdError } from '../../../source/client/errors.js';
+import { EtcdError } from '../../../source/etcd/client/errors.js';
 import { entry, field, int, stored } from '../../kube/wire-writer.js';
 import { eventually } from '../../support/eventually.js';
 import { demoCluster } from '../screens/demo-cluster.js';

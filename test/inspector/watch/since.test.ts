@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { LogEntry } from '../../../source/changes/log-entry.js';
-import { logLimits } from '../../../source/changes/watch-log.js';
+import { rowText } from '../../../source/base/text/rows.js';
 import { initialTime, reduceTime } from '../../../source/inspector/time/reduce.js';
 import { reduceWatch } from '../../../source/inspector/watch/reduce.js';
 import { initialWatch } from '../../../source/inspector/watch/state.js';
 import { entryRows } from '../../../source/inspector/watch/view/entry-rows.js';
-import { rowText } from '../../../source/presentation/rows.js';
+import type { LogEntry } from '../../../source/keyspace/watch/log-entry.js';
+import { logLimits } from '../../../source/keyspace/watch/watch-log.js';
 import { change } from './changes.js';
 
 const newest = 50_000;

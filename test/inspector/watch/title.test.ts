@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { showAll } from '../../../source/changes/filter.js';
-import { parseTerms } from '../../../source/changes/filter-terms.js';
+import { cellWidth, takeCells } from '../../../source/base/text/cells.js';
+import { rowText } from '../../../source/base/text/rows.js';
 import { initialWatch, type WatchState } from '../../../source/inspector/watch/state.js';
 import { watchPane } from '../../../source/inspector/watch/view/pane.js';
-import { cellWidth, takeCells } from '../../../source/presentation/cells.js';
-import { rowText } from '../../../source/presentation/rows.js';
+import { showAll } from '../../../source/keyspace/watch/filter.js';
+import { parseTerms } from '../../../source/keyspace/watch/filter-terms.js';
 
 /** The room for the title after `Watch ─ ` in a frame whose lines have 56 cells. */
 const room = 47;

@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { chooseFolds, judgeEntry, showAll, type WatchFilter } from '../../../source/changes/filter.js';
-import { parseTerms } from '../../../source/changes/filter-terms.js';
-import type { LogEntry, LoggedChange } from '../../../source/changes/log-entry.js';
-import { findLastShown, findNextShown, readChange, WatchSieve } from '../../../source/changes/sieve.js';
-import { WatchLog } from '../../../source/changes/watch-log.js';
+import { chooseFolds, judgeEntry, showAll, type WatchFilter } from '../../../source/keyspace/watch/filter.js';
+import { parseTerms } from '../../../source/keyspace/watch/filter-terms.js';
+import type { LogEntry, LoggedChange } from '../../../source/keyspace/watch/log-entry.js';
+import {
+  findLastShown,
+  findNextShown,
+  readChange,
+  WatchSieve,
+} from '../../../source/keyspace/watch/sieve.js';
+import { WatchLog } from '../../../source/keyspace/watch/watch-log.js';
 import { field, int, stored } from '../../kube/wire-writer.js';
 import { change } from './changes.js';
 

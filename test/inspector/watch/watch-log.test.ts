@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { LogEntry, LoggedChange } from '../../../source/changes/log-entry.js';
-import { WatchLog } from '../../../source/changes/watch-log.js';
+import type { LogEntry, LoggedChange } from '../../../source/keyspace/watch/log-entry.js';
+import { WatchLog } from '../../../source/keyspace/watch/watch-log.js';
 import { change } from './changes.js';
 
 const keysOf = (log: WatchLog): readonly string[] =>

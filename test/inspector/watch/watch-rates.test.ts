@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { ChangeRates, unnamed } from '../../../source/changes/rates.js';
+import { ChangeRates, unnamed } from '../../../source/keyspace/watch/rates.js';
 import { stored } from '../../kube/wire-writer.js';
 
 const second = (number: number): number => 1_780_000_000_000 + number * 1_000;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { describeChange } from '../../../source/changes/describe-change.js';
-import type { LoggedChange } from '../../../source/changes/log-entry.js';
+import { describeChange } from '../../../source/keyspace/watch/describe-change.js';
+import type { LoggedChange } from '../../../source/keyspace/watch/log-entry.js';
 import { entry, field, stored } from '../../kube/wire-writer.js';
 import { change } from './changes.js';
 

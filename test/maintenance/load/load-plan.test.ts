@@ -5,17 +5,17 @@ import {
   type MeasuredLoad,
   type MemberSpeed,
   type WritePath,
-} from '../../../source/maintenance/load/find-limit.js';
+} from '../../../source/actions/plans/load/find-limit.js';
 import {
   judgeFigures,
   type LoadFigures,
   measureTimes,
-} from '../../../source/maintenance/load/load-figures.js';
-import { type ExistingKeys, planLoad } from '../../../source/maintenance/load/load-plan.js';
-import { loadSizes } from '../../../source/maintenance/load/load-size.js';
-import type { LoadWish } from '../../../source/maintenance/load/load-wish.js';
-import { failedChecks } from '../../../source/maintenance/plan.js';
-import type { ClusterEvidence } from '../../../source/triage/evidence.js';
+} from '../../../source/actions/plans/load/load-figures.js';
+import { type ExistingKeys, planLoad } from '../../../source/actions/plans/load/load-plan.js';
+import { loadSizes } from '../../../source/actions/plans/load/load-size.js';
+import type { LoadWish } from '../../../source/actions/plans/load/load-wish.js';
+import { failedChecks } from '../../../source/actions/plans/plan.js';
+import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import {
   clusterOf,
   memberId,

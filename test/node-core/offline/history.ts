@@ -1,5 +1,5 @@
 import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
-import type { EtcdClient } from '../../../source/client/api.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 

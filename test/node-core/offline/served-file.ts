@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { FileContents } from '../../../node-core/offline/file-contents.js';
 import { serveOffline } from '../../../node-core/offline/serve.js';
-import type { EtcdClient } from '../../../source/client/api.js';
-import { createEtcdClient } from '../../../source/client/client.js';
-import { systemEnvironment } from '../../../source/client/environment.js';
-import { localConnection } from '../../../source/connect/options.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { createEtcdClient } from '../../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../../source/etcd/client/environment.js';
+import { localConnection } from '../../../source/etcd/connect/options.js';
 import { temporaryDirectory } from '../backend/temporary-backend.js';
 
 /** Serves a file in this process until the test ends, and connects to it. */

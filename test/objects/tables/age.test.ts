@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatAge, formatDuration } from '../../../source/objects/tables/age.js';
+import { formatAge, formatDuration } from '../../../source/kubernetes/objects/tables/age.js';
 
 const minute = 60_000;
 const hour = 60 * minute;

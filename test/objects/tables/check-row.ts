@@ -1,10 +1,10 @@
 /** Tables declare the fields that they read, and only those are decoded. Rows must not differ for it. */
 import assert from 'node:assert/strict';
-import { describeValue } from '../../../source/kube/describe.js';
-import type { FieldSelection } from '../../../source/kube/field-selection.js';
-import type { KubeMap } from '../../../source/kube/tree.js';
-import type { ObjectKind } from '../../../source/objects/kind.js';
-import { tableOf } from '../../../source/objects/tables/table.js';
+import { describeValue } from '../../../source/kubernetes/codec/describe.js';
+import type { FieldSelection } from '../../../source/kubernetes/codec/field-selection.js';
+import type { KubeMap } from '../../../source/kubernetes/codec/tree.js';
+import type { ObjectKind } from '../../../source/kubernetes/objects/kind.js';
+import { tableOf } from '../../../source/kubernetes/objects/tables/table.js';
 
 const nowMs = Date.parse('2026-03-01T12:00:00Z');
 

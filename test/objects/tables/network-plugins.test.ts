@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseJson } from '../../../source/kube/json.js';
-import { isMap, mapAt } from '../../../source/kube/tree.js';
-import { networkPluginCatalog } from '../../../source/objects/tables/network-plugins.js';
-import { tableOf } from '../../../source/objects/tables/table.js';
+import { parseJson } from '../../../source/kubernetes/codec/json.js';
+import { isMap, mapAt } from '../../../source/kubernetes/codec/tree.js';
+import { networkPluginCatalog } from '../../../source/kubernetes/objects/tables/network-plugins.js';
+import { tableOf } from '../../../source/kubernetes/objects/tables/table.js';
 
 /** Values in the forms that Calico, flannel and Cilium write. */
 const stored: readonly (readonly [kind: string, name: string, value: object, cells: readonly unknown[]])[] = [

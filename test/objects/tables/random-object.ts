@@ -1,5 +1,5 @@
-import { type FieldFacts, messageFacts } from '../../../source/kube/schema.js';
-import { isStringList, specialRule } from '../../../source/kube/special-rules.js';
+import { type FieldFacts, messageFacts } from '../../../source/kubernetes/codec/schema.js';
+import { isStringList, specialRule } from '../../../source/kubernetes/codec/special-rules.js';
 import type { PlainObject, PlainValue } from '../../kube/encode-object.js';
 import { SimulatedEntropy } from '../../support/ports/simulated-entropy.js';
 

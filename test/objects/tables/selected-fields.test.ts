@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { kindMessage } from '../../../source/kube/schema.js';
-import { builtInKinds } from '../../../source/objects/built-in-kinds.js';
-import { apiVersionOf } from '../../../source/objects/kind.js';
+import { kindMessage } from '../../../source/kubernetes/codec/schema.js';
+import { builtInKinds } from '../../../source/kubernetes/objects/built-in-kinds.js';
+import { apiVersionOf } from '../../../source/kubernetes/objects/kind.js';
 import { encodeObject } from '../../kube/encode-object.js';
 import { checkRow } from './check-row.js';
 import { createRandomObject } from './random-object.js';

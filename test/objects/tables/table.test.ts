@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { parseJson } from '../../../source/kube/json.js';
-import { isMap, type KubeMap } from '../../../source/kube/tree.js';
-import { KindCatalog } from '../../../source/objects/catalog.js';
-import { type Cell, type TableColumn, tableOf } from '../../../source/objects/tables/table.js';
+import { parseJson } from '../../../source/kubernetes/codec/json.js';
+import { isMap, type KubeMap } from '../../../source/kubernetes/codec/tree.js';
+import { KindCatalog } from '../../../source/kubernetes/objects/catalog.js';
+import { type Cell, type TableColumn, tableOf } from '../../../source/kubernetes/objects/tables/table.js';
 
 const nowMs = Date.parse('2026-03-01T12:00:00Z');
 const secondsAgo = (seconds: number): string => new Date(nowMs - seconds * 1_000).toISOString();

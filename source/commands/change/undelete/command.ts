@@ -1,15 +1,15 @@
 /** `etcdscope undelete`: brings back deleted keys and objects. */
 
-import { fromBytes } from '../../../bytes/byte-string.js';
-import type { EtcdClient } from '../../../client/api.js';
-import { likelyRoots } from '../../../kube/resources.js';
-import { formatNumber } from '../../../presentation/quantities.js';
-import { describeLeftOut } from '../../../undelete/describe-restoration.js';
-import { type FoundKeys, findLostKeys } from '../../../undelete/find-lost.js';
-import { type LostWish, resolveWish } from '../../../undelete/lost-wish.js';
-import { prepareUndelete } from '../../../undelete/prepare-undelete.js';
-import type { PresentPorts } from '../../../undelete/present-objects.js';
-import { chooseKeys, restoreObjects } from '../../../undelete/restore-objects.js';
+import { describeLeftOut } from '../../../actions/undelete/describe-restoration.js';
+import { type FoundKeys, findLostKeys } from '../../../actions/undelete/find-lost.js';
+import { type LostWish, resolveWish } from '../../../actions/undelete/lost-wish.js';
+import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
+import type { PresentPorts } from '../../../actions/undelete/present-objects.js';
+import { chooseKeys, restoreObjects } from '../../../actions/undelete/restore-objects.js';
+import { fromBytes } from '../../../base/bytes/byte-string.js';
+import { formatNumber } from '../../../base/text/quantities.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
+import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { registryFlag, searchRoot } from '../../kube/open-objects.js';
 import { type Command, type FlagSpec, type Invocation, UsageError } from '../../shared/command.js';
 import { type ConnectionTarget, withClient } from '../../shared/connection.js';

@@ -1,21 +1,21 @@
 /** The output of `undelete`. */
 
 import { resolve } from 'node:path';
-import { toBytes } from '../../../bytes/byte-string.js';
-import { errorCode } from '../../../files/error-code.js';
-import { writeFileAtomically } from '../../../files/write-atomically.js';
-import { isSecretKind } from '../../../kube/mask.js';
-import { jsonText as objectsText } from '../../../kube/print-json.js';
-import type { KubeTree } from '../../../kube/tree.js';
-import { formatCount, formatNumber } from '../../../presentation/quantities.js';
-import { keyText, safeText } from '../../../presentation/safe-text.js';
-import { applyCommand, countKinds, printObjects } from '../../../undelete/apply-file.js';
-import { describeLeftOut, describeRemarks } from '../../../undelete/describe-restoration.js';
-import type { FoundKeys } from '../../../undelete/find-lost.js';
-import type { Restoration } from '../../../undelete/restore-objects.js';
+import { applyCommand, countKinds, printObjects } from '../../../actions/undelete/apply-file.js';
+import { describeLeftOut, describeRemarks } from '../../../actions/undelete/describe-restoration.js';
+import type { FoundKeys } from '../../../actions/undelete/find-lost.js';
+import type { Restoration } from '../../../actions/undelete/restore-objects.js';
+import { toBytes } from '../../../base/bytes/byte-string.js';
+import { errorCode } from '../../../base/files/error-code.js';
+import { writeFileAtomically } from '../../../base/files/write-atomically.js';
+import { bytesField, jsonText } from '../../../base/text/json-output.js';
+import { formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { isSecretKind } from '../../../kubernetes/codec/mask.js';
+import { jsonText as objectsText } from '../../../kubernetes/codec/print-json.js';
+import type { KubeTree } from '../../../kubernetes/codec/tree.js';
 import type { Invocation } from '../../shared/command.js';
 import { parseOutputFormat } from '../../shared/output/format.js';
-import { bytesField, jsonText } from '../../shared/output/json.js';
 import { maskedHint } from '../../shared/output/stored-value.js';
 import { write } from '../../shared/output/write.js';
 

@@ -1,4 +1,4 @@
-import { resources } from '../../../kube/resources.js';
+import { resources } from '../../../kubernetes/codec/resources.js';
 import type { Command, FlagSpec } from '../../shared/command.js';
 import { nextOperands } from './operands.js';
 

@@ -3,9 +3,9 @@
 import { Readable, Writable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Member } from '../../../../proto/generated/etcdserverpb.js';
-import { contextsPath, readContexts } from '../../../connect/contexts/contexts-file.js';
-import { userHome } from '../../../files/user-home.js';
-import { hexId } from '../../../presentation/quantities.js';
+import { userHome } from '../../../base/files/user-home.js';
+import { hexId } from '../../../base/text/quantities.js';
+import { contextsPath, readContexts } from '../../../etcd/connect/contexts/contexts-file.js';
 import { inspectFlags } from '../../inspect-flags.js';
 import type { CommandIo, FlagValues } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';

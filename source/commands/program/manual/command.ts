@@ -21,8 +21,8 @@ async function printManual({ io }: Invocation, commands: ProgramCommands): Promi
   const [inspector, list, { keySections }, { programVersion }] = await Promise.all([
     commands.inspector(),
     commands.list().then((all) => Promise.all(all.map(addRawFlags))),
-    import('../../../inspector/app/help.js'),
-    import('../../../version.js'),
+    import('../../../inspector/app/input/help.js'),
+    import('../../../base/version.js'),
   ]);
   const page = manualPage({
     version: programVersion,

@@ -1,13 +1,19 @@
 /** The findings of `triage` and `kube triage`, in each output format. */
 
-import { duration, formatCount } from '../../../presentation/quantities.js';
-import { severitySign } from '../../../presentation/severity-sign.js';
-import { type Finding, isRemark, joinUnknown, nextText, type Severity } from '../../../triage/finding.js';
-import { countFindings } from '../../../triage/judge.js';
-import { type CommandFlags, commandText } from '../../../triage/typed-command.js';
-import { findingJson } from '../../cluster/report/finding-json.js';
+import { jsonText } from '../../../base/text/json-output.js';
+import { duration, formatCount } from '../../../base/text/quantities.js';
+import { severitySign } from '../../../base/text/severity-sign.js';
+import {
+  type Finding,
+  isRemark,
+  joinUnknown,
+  nextText,
+  type Severity,
+} from '../../../triage/etcd/finding.js';
+import { countFindings } from '../../../triage/etcd/judge.js';
+import { type CommandFlags, commandText } from '../../../triage/etcd/typed-command.js';
+import { findingJson } from '../../../triage/report/finding-json.js';
 import { indent } from './indent.js';
-import { jsonText } from './json.js';
 import { tableText } from './table.js';
 
 export const findingsJson = (

@@ -1,4 +1,4 @@
-import { wrap } from '../../../presentation/cells.js';
+import { wrap } from '../../../base/text/cells.js';
 
 /** Fewer columns would tear sentences apart more than the terminal does. */
 const leastColumns = 30;

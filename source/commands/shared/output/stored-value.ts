@@ -1,13 +1,13 @@
 /** Prints a value, and decodes it if it is a Kubernetes object. */
 
-import type { KubeObject, KubeValue } from '../../../kube/describe.js';
-import { explainUnreadable } from '../../../kube/explain-unreadable.js';
-import { removeManagedFields } from '../../../kube/managed-fields.js';
-import { maskSecrets } from '../../../kube/mask.js';
-import { describeProblems, objectYaml } from '../../../kube/object-text.js';
-import { jsonText } from '../../../kube/print-json.js';
-import { yamlText } from '../../../kube/print-yaml.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { KubeObject, KubeValue } from '../../../kubernetes/codec/describe.js';
+import { explainUnreadable } from '../../../kubernetes/codec/explain-unreadable.js';
+import { removeManagedFields } from '../../../kubernetes/codec/managed-fields.js';
+import { maskSecrets } from '../../../kubernetes/codec/mask.js';
+import { describeProblems, objectYaml } from '../../../kubernetes/codec/object-text.js';
+import { jsonText } from '../../../kubernetes/codec/print-json.js';
+import { yamlText } from '../../../kubernetes/codec/print-yaml.js';
 import type { FlagSpec, FlagValues } from '../command.js';
 
 export interface ValueForm {

@@ -1,16 +1,16 @@
 /** Writes reports. */
 
-import { collectReport } from '../../../commands/cluster/report/report.js';
+import { auditPath } from '../../../actions/plans/audit-file.js';
+import { userHome } from '../../../base/files/user-home.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { formatList } from '../../../triage/etcd/answering-members.js';
+import { collectReport } from '../../../triage/report/report.js';
 import {
   describeReport,
   findExisting,
   listReportPaths,
   saveReport,
-} from '../../../commands/cluster/report/save-report.js';
-import { userHome } from '../../../files/user-home.js';
-import { auditPath } from '../../../maintenance/audit-file.js';
-import { safeText } from '../../../presentation/safe-text.js';
-import { formatList } from '../../../triage/answering-members.js';
+} from '../../../triage/report/save-report.js';
 import { resolveUserPath } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';

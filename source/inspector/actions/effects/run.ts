@@ -1,9 +1,18 @@
 /** Plans actions and runs them on the cluster. */
 
 import { resolve } from 'node:path';
-import { addHostReport } from '../../../cluster/host-report.js';
-import { LoadMeter } from '../../../cluster/measure-load.js';
-import { prepareLoad } from '../../../cluster/prepare-load.js';
+import {
+  auditPath,
+  machineActor,
+  machineFiles,
+  openAuditLog,
+  readAuditLog,
+} from '../../../actions/plans/audit-file.js';
+import { type MemberChange, planMemberChange } from '../../../actions/plans/member-change.js';
+import type { MaintenancePlan, PlanResult } from '../../../actions/plans/plan.js';
+import { type MaintenancePorts, type RunEvent, runPlan } from '../../../actions/plans/run.js';
+import { LoadMeter } from '../../../actions/prepare/measure-load.js';
+import { prepareLoad } from '../../../actions/prepare/prepare-load.js';
 import {
   collectMembershipFacts,
   collectPlanEvidence,
@@ -12,22 +21,13 @@ import {
   prepareDefragment,
   prepareDisarm,
   prepareReclaim,
-} from '../../../cluster/prepare-plan.js';
-import { userHome } from '../../../files/user-home.js';
-import type { RevisionClock } from '../../../history/revision-clock.js';
-import { likelyRoots } from '../../../kube/resources.js';
-import { LocalEvidence } from '../../../local-evidence/local-evidence.js';
-import {
-  auditPath,
-  machineActor,
-  machineFiles,
-  openAuditLog,
-  readAuditLog,
-} from '../../../maintenance/audit-file.js';
-import { type MemberChange, planMemberChange } from '../../../maintenance/member-change.js';
-import type { MaintenancePlan, PlanResult } from '../../../maintenance/plan.js';
-import { type MaintenancePorts, type RunEvent, runPlan } from '../../../maintenance/run.js';
-import type { CommandFlags } from '../../../triage/typed-command.js';
+} from '../../../actions/prepare/prepare-plan.js';
+import { userHome } from '../../../base/files/user-home.js';
+import type { RevisionClock } from '../../../keyspace/history/revision-clock.js';
+import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { addHostReport } from '../../../triage/collect/host-report.js';
+import type { CommandFlags } from '../../../triage/etcd/typed-command.js';
+import { LocalEvidence } from '../../../triage/host/local-evidence.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
@@ -135,7 +135,7 @@ async function prepareMemberChange(
 }
 
 async function planRescue(services: Services, commandFlags: CommandFlags): Promise<PlanResult> {
-  const { prepareRescue } = await import('../../../rescue/prepare-rescue.js');
+  const { prepareRescue } = await import('../../../actions/rescue/prepare-rescue.js');
   const { client, signal, readHost, environment } = services;
   const ports = { client, signal, readHost, environment, commandFlags, nowMs: () => services.nowMs() };
   return prepareRescue({ again: ['rescue'] }, { ...ports, onProgress: () => undefined });

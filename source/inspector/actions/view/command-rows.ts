@@ -1,7 +1,7 @@
-import type { MaintenancePlan } from '../../../maintenance/plan.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { wrapCommand } from '../../../presentation/wrap-command.js';
+import type { MaintenancePlan } from '../../../actions/plans/plan.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { wrapCommand } from '../../../base/text/wrap-command.js';
 
 /** Draws commands as they are typed. Comments are dimmed. */
 export const commandRows = (lines: readonly string[], width: number): readonly Row[] =>

@@ -1,10 +1,10 @@
 /** Draws the dialog of an action, from its first question to its result. */
 
-import { canRun, failedChecks, type MaintenancePlan } from '../../../maintenance/plan.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
-import type { CommandFlags } from '../../../triage/typed-command.js';
+import { canRun, failedChecks, type MaintenancePlan } from '../../../actions/plans/plan.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { CommandFlags } from '../../../triage/etcd/typed-command.js';
 import type { Dialog, PaneSize, ViewContext } from '../../components/pane.js';
 import { paragraph, planRows, previewRows } from '../../components/plan-rows.js';
 import type { Binding } from '../../keymap/binding.js';

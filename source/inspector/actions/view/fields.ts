@@ -1,9 +1,9 @@
 /** Draws the dialogs that ask for a text before there is a plan. */
 
-import { loadNames, loadSizes } from '../../../maintenance/load/load-size.js';
-import { formatNumber } from '../../../presentation/quantities.js';
-import { span } from '../../../presentation/rows.js';
-import { findAnsweringMembers } from '../../../triage/answering-members.js';
+import { loadNames, loadSizes } from '../../../actions/plans/load/load-size.js';
+import { formatNumber } from '../../../base/text/quantities.js';
+import { span } from '../../../base/text/rows.js';
+import { findAnsweringMembers } from '../../../triage/etcd/answering-members.js';
 import type { Dialog } from '../../components/pane.js';
 import { labelledRows, paragraph } from '../../components/plan-rows.js';
 import { noSnapshot, suggestRevisionsToKeep } from '../choose.js';

@@ -1,7 +1,7 @@
-import { describeVerdict, type JudgedLoad } from '../../../cluster/measure-load.js';
-import { describeSpeed } from '../../../maintenance/load/find-limit.js';
-import type { Row } from '../../../presentation/row.js';
-import { severitySign } from '../../../presentation/severity-sign.js';
+import { describeSpeed } from '../../../actions/plans/load/find-limit.js';
+import { describeVerdict, type JudgedLoad } from '../../../actions/prepare/measure-load.js';
+import type { Row } from '../../../base/text/row.js';
+import { severitySign } from '../../../base/text/severity-sign.js';
 import { labelledRows, paragraph } from '../../components/plan-rows.js';
 
 /** Draws the result of a load test: the answer and the advice first, then the figures behind them. */

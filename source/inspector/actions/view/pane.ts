@@ -1,13 +1,13 @@
 /** The Actions pane: its keys, and the list of actions with what they would do now. */
 
-import { confirmationFor } from '../../../maintenance/confirmation.js';
-import { canRun } from '../../../maintenance/plan.js';
-import { graphemes } from '../../../presentation/graphemes.js';
-import { listWindow } from '../../../presentation/list-window.js';
-import { byteSize, formatNumber } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { confirmationFor } from '../../../actions/plans/confirmation.js';
+import { canRun } from '../../../actions/plans/plan.js';
+import { graphemes } from '../../../base/text/graphemes.js';
+import { listWindow } from '../../../base/text/list-window.js';
+import { byteSize, formatNumber } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import {
   describeMissingMembers,
   findAnsweringMembers,
@@ -15,10 +15,10 @@ import {
   labelOf,
   mayBeWell,
   memberLabel,
-} from '../../../triage/answering-members.js';
-import type { AlarmEvidence, ClusterEvidence } from '../../../triage/evidence.js';
-import { alarmsOf } from '../../../triage/rules/alarms.js';
-import { reclaimableBytes } from '../../../triage/rules/storage.js';
+} from '../../../triage/etcd/answering-members.js';
+import type { AlarmEvidence, ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import { alarmsOf } from '../../../triage/etcd/rules/alarms.js';
+import { reclaimableBytes } from '../../../triage/etcd/rules/storage.js';
 import type { Pane, PaneContent, PaneLine, PaneSize } from '../../components/pane.js';
 import { labelledRows, paragraph, resultRows } from '../../components/plan-rows.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';

@@ -1,5 +1,5 @@
-import { listRecoverySteps } from '../../../maintenance/recovery-guide.js';
-import { span } from '../../../presentation/rows.js';
+import { listRecoverySteps } from '../../../actions/plans/recovery-guide.js';
+import { span } from '../../../base/text/rows.js';
 import type { Dialog } from '../../components/pane.js';
 import { paragraph } from '../../components/plan-rows.js';
 import type { ActionsDialog } from '../dialog.js';

@@ -1,14 +1,14 @@
 /** Draws the progress of a plan, and its result. */
 
-import { nameStep } from '../../../maintenance/name-step.js';
-import type { MaintenancePlan, PlanStep } from '../../../maintenance/plan.js';
-import { canResume, type RunResult, restartAdvice, stopsAtOnce } from '../../../maintenance/run.js';
-import { joinSizes } from '../../../maintenance/steps.js';
-import { fit, fitRight, wrap } from '../../../presentation/cells.js';
-import { byteSize, duration } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { nameStep } from '../../../actions/plans/name-step.js';
+import type { MaintenancePlan, PlanStep } from '../../../actions/plans/plan.js';
+import { canResume, type RunResult, restartAdvice, stopsAtOnce } from '../../../actions/plans/run.js';
+import { joinSizes } from '../../../actions/plans/steps.js';
+import { fit, fitRight, wrap } from '../../../base/text/cells.js';
+import { byteSize, duration } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import type { Dialog } from '../../components/pane.js';
 import { labelledRows, paragraph, resultRows, sizeText, stepSign } from '../../components/plan-rows.js';
 import { progressBar } from '../../components/progress-bar.js';

@@ -1,9 +1,9 @@
 // The inspector's interface to other clusters: list them, connect, and switch the session.
 
-import type { EtcdClient } from '../../../client/api.js';
-import type { ReadHost } from '../../../cluster/host-report.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
 import type { OwnMembers } from '../../../local/cluster/own-members.js';
-import type { CommandFlags } from '../../../triage/typed-command.js';
+import type { ReadHost } from '../../../triage/collect/host-report.js';
+import type { CommandFlags } from '../../../triage/etcd/typed-command.js';
 import type { FollowedFile } from '../../effects/followed-file.js';
 import type { ClusterChoices } from '../reduce.js';
 

@@ -1,6 +1,6 @@
 /** Lists the known clusters, and switches to another one. */
 
-import { errorMessage } from '../../../client/error-message.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
 import type { Services } from '../../effects/services.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { ClusterChoices, ContextsEffect, ContextsEvent } from '../reduce.js';

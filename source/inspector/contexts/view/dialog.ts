@@ -1,10 +1,10 @@
 // The dialog for switching to another cluster.
 
-import { cellWidth, cutMiddle, fit } from '../../../presentation/cells.js';
-import { listWindow } from '../../../presentation/list-window.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { cellWidth, cutMiddle, fit } from '../../../base/text/cells.js';
+import { listWindow } from '../../../base/text/list-window.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import type { Dialog, PaneSize } from '../../components/pane.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { createTypingHandler } from '../../components/text-field.js';

@@ -1,9 +1,9 @@
 // Passes changes from the shared watch on to the tree of the Keys pane.
 
 import type { Event } from '../../../../proto/generated/mvccpb.js';
-import { fromBytes } from '../../../bytes/byte-string.js';
-import { changeType } from '../../../changes/logged-change.js';
-import type { WatchMessage } from '../../../client/api.js';
+import { fromBytes } from '../../../base/bytes/byte-string.js';
+import type { WatchMessage } from '../../../etcd/client/api.js';
+import { changeType } from '../../../keyspace/watch/logged-change.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';

@@ -1,13 +1,13 @@
 // Reads the children of one directory in portions, and sends them to the tree.
 
-import { type ByteString, fromBytes } from '../../../bytes/byte-string.js';
-import { errorMessage } from '../../../client/error-message.js';
-import { EtcdError } from '../../../client/errors.js';
-import { layoutAt } from '../../../kube/registry-children.js';
-import { usualRoots } from '../../../kube/resources.js';
-import type { Discovery } from '../../../tree/discovery.js';
-import { DirectoryListing, type ListingPorts } from '../../../tree/listing.js';
-import { isCompacted } from '../../../tree/read-failure.js';
+import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
+import { EtcdError } from '../../../etcd/client/errors.js';
+import { isCompacted } from '../../../etcd/client/read-failure.js';
+import type { Discovery } from '../../../keyspace/tree/discovery.js';
+import { DirectoryListing, type ListingPorts } from '../../../keyspace/tree/listing.js';
+import { layoutAt } from '../../../kubernetes/codec/registry-children.js';
+import { usualRoots } from '../../../kubernetes/codec/resources.js';
 import { startLeanHeap } from '../../effects/lean-heap.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';
 import type { Reading } from '../tree.js';

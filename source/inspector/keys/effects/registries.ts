@@ -1,8 +1,8 @@
-import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../../bytes/byte-string.js';
-import { registrySign } from '../../../kube/registry-children.js';
-import { childOf } from '../../../tree/child.js';
-import type { ListingPorts } from '../../../tree/listing.js';
-import { defaultSeparator } from '../../../tree/separator.js';
+import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
+import { childOf } from '../../../keyspace/tree/child.js';
+import type { ListingPorts } from '../../../keyspace/tree/listing.js';
+import { defaultSeparator } from '../../../keyspace/tree/separator.js';
+import { registrySign } from '../../../kubernetes/codec/registry-children.js';
 
 /**
  * Finds top-level directories in which a Kubernetes API server keeps its objects. Every such registry has the

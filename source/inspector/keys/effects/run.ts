@@ -1,15 +1,15 @@
 // Effects of the Keys pane: listings, searches, counts and the live feed.
 
-import { type ByteString, toBytes } from '../../../bytes/byte-string.js';
-import { errorMessage } from '../../../client/error-message.js';
-import { likelyRoots } from '../../../kube/resources.js';
-import { Budget, ratesFor } from '../../../tree/budget.js';
-import { countKeys } from '../../../tree/count.js';
-import { toFoundKey } from '../../../tree/discovery.js';
-import type { ListingPorts } from '../../../tree/listing.js';
-import { RangeBatch } from '../../../tree/range-batch.js';
-import { isCompacted } from '../../../tree/read-failure.js';
-import { defaultSeparator } from '../../../tree/separator.js';
+import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
+import { isCompacted } from '../../../etcd/client/read-failure.js';
+import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
+import { countKeys } from '../../../keyspace/tree/count.js';
+import { toFoundKey } from '../../../keyspace/tree/discovery.js';
+import type { ListingPorts } from '../../../keyspace/tree/listing.js';
+import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
+import { defaultSeparator } from '../../../keyspace/tree/separator.js';
+import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { BudgetMeter } from '../../effects/budget-meter.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';

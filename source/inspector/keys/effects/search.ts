@@ -1,12 +1,12 @@
 // Runs both searches for keys: through the loaded ones, and on the server.
 
-import type { ByteString } from '../../../bytes/byte-string.js';
-import { errorMessage } from '../../../client/error-message.js';
-import { likelyRoots } from '../../../kube/resources.js';
-import { describeReadingCost } from '../../../search/describe-usage.js';
-import { KeySearch, measureExtent } from '../../../search/key-search.js';
-import { type KeyMatcher, keyMatcher } from '../../../search/matcher.js';
-import type { ListingPorts } from '../../../tree/listing.js';
+import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
+import { describeReadingCost } from '../../../keyspace/search/describe-usage.js';
+import { KeySearch, measureExtent } from '../../../keyspace/search/key-search.js';
+import { type KeyMatcher, keyMatcher } from '../../../keyspace/search/matcher.js';
+import type { ListingPorts } from '../../../keyspace/tree/listing.js';
+import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import type { Services } from '../../effects/services.js';
 import { Ticker } from '../../effects/ticker.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';

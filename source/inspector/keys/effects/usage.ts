@@ -1,5 +1,5 @@
-import { errorMessage } from '../../../client/error-message.js';
-import { listRows, sampleUsage, surveyUsage, type UsagePorts } from '../../../search/usage.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
+import { listRows, sampleUsage, surveyUsage, type UsagePorts } from '../../../keyspace/search/usage.js';
 import type { Services } from '../../effects/services.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';
 

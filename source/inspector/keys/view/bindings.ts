@@ -1,6 +1,6 @@
 // Key bindings of the Keys pane, as data. Footer, help and docs come from them.
 
-import { offeredSeparators } from '../../../tree/separator.js';
+import { offeredSeparators } from '../../../keyspace/tree/separator.js';
 import type { Binding } from '../../keymap/binding.js';
 import { cursorRow } from '../cursor.js';
 import type { KeysEvent, KeysState } from '../reduce.js';

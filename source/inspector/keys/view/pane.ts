@@ -1,10 +1,10 @@
 // The Keys pane: tree, search or usage table, with title, note and key bindings.
 
-import { cellWidth, wrap } from '../../../presentation/cells.js';
-import { duration, formatCount, formatNumber } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { cellWidth, wrap } from '../../../base/text/cells.js';
+import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import type { Pane, PaneContent, PaneLine, PaneSize, ViewContext } from '../../components/pane.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import { cursorDirectory } from '../cursor.js';

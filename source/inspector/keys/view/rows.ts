@@ -1,11 +1,11 @@
 // Rows of the Keys pane: keys, directories, and the matches of a search.
 
-import { type ByteString, toBytes } from '../../../bytes/byte-string.js';
-import { cellWidth, cutMiddle } from '../../../presentation/cells.js';
-import { formatNumber } from '../../../presentation/quantities.js';
-import type { Row, Span, Tone } from '../../../presentation/row.js';
-import { span, spreadRow } from '../../../presentation/rows.js';
-import { keyText, safeText } from '../../../presentation/safe-text.js';
+import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
+import { formatNumber } from '../../../base/text/quantities.js';
+import type { Row, Span, Tone } from '../../../base/text/row.js';
+import { span, spreadRow } from '../../../base/text/rows.js';
+import { keyText, safeText } from '../../../base/text/safe-text.js';
 import type { ViewContext } from '../../components/pane.js';
 import type { Child, Leaf } from '../children.js';
 import type { TreeRow } from '../rows.js';

@@ -1,11 +1,15 @@
 // View of the search for keys: its title, matches and remarks, and the dialog that shows its cost.
 
-import { listWindow } from '../../../presentation/list-window.js';
-import { formatCount, formatNumber } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
-import { describeNotSearched, describeRevision, describeSearched } from '../../../search/describe-search.js';
+import { listWindow } from '../../../base/text/list-window.js';
+import { formatCount, formatNumber } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import {
+  describeNotSearched,
+  describeRevision,
+  describeSearched,
+} from '../../../keyspace/search/describe-search.js';
 import type { Dialog, PaneLine, PaneSize } from '../../components/pane.js';
 import { paragraph } from '../../components/plan-rows.js';
 import type { KeysEvent, KeysState } from '../reduce.js';

@@ -1,12 +1,12 @@
 // Title of the Keys pane: the cursor's directory, the order, and warnings about outdated keys.
 
-import type { ByteString } from '../../../bytes/byte-string.js';
-import { cellWidth, cutMiddle, takeCells } from '../../../presentation/cells.js';
-import { formatNumber } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { rowWidth, span } from '../../../presentation/rows.js';
-import { directoriesAbove } from '../../../tree/child.js';
-import { defaultSeparator } from '../../../tree/separator.js';
+import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { cellWidth, cutMiddle, takeCells } from '../../../base/text/cells.js';
+import { formatNumber } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { rowWidth, span } from '../../../base/text/rows.js';
+import { directoriesAbove } from '../../../keyspace/tree/child.js';
+import { defaultSeparator } from '../../../keyspace/tree/separator.js';
 import { chooseFittingText, titleRoom } from '../../components/title-room.js';
 import { cursorDirectory } from '../cursor.js';
 import type { KeysState } from '../reduce.js';

@@ -1,14 +1,14 @@
 // The usage table on the screen: keys and bytes by prefix, kind or namespace.
 
-import { cutMiddle, fitMiddle, fitRight } from '../../../presentation/cells.js';
-import { listWindow } from '../../../presentation/list-window.js';
-import { byteSize, formatCount, formatNumber, unknownText } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { cutRow, span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
-import { bytesText as bytesWords, sumOfRows } from '../../../search/describe-usage.js';
-import type { UsageProgress, UsageRow } from '../../../search/usage.js';
-import type { UsageQuestion } from '../../../search/usage-survey.js';
+import { cutMiddle, fitMiddle, fitRight } from '../../../base/text/cells.js';
+import { listWindow } from '../../../base/text/list-window.js';
+import { byteSize, formatCount, formatNumber, unknownText } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { cutRow, span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { bytesText as bytesWords, sumOfRows } from '../../../keyspace/search/describe-usage.js';
+import type { UsageProgress, UsageRow } from '../../../keyspace/search/usage.js';
+import type { UsageQuestion } from '../../../keyspace/search/usage-survey.js';
 import type { Dialog, PaneSize } from '../../components/pane.js';
 import { paragraph } from '../../components/plan-rows.js';
 import type { KeysEvent, KeysState } from '../reduce.js';

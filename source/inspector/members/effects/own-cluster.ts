@@ -1,4 +1,4 @@
-import { errorMessage } from '../../../client/error-message.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
 import type { Order, OwnMembers } from '../../../local/cluster/own-members.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';

@@ -1,10 +1,10 @@
 /** Collects evidence about the cluster, for Members and Triage. */
 
-import { collectEvidence } from '../../../cluster/evidence.js';
-import { addHostReport } from '../../../cluster/host-report.js';
-import { MetricsReader } from '../../../cluster/metrics-reader.js';
-import { LocalEvidence } from '../../../local-evidence/local-evidence.js';
-import type { ClusterEvidence } from '../../../triage/evidence.js';
+import { collectEvidence } from '../../../triage/collect/evidence.js';
+import { addHostReport } from '../../../triage/collect/host-report.js';
+import { MetricsReader } from '../../../triage/collect/metrics-reader.js';
+import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import { LocalEvidence } from '../../../triage/host/local-evidence.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import type { RunEffect } from '../../state/step.js';

@@ -1,19 +1,19 @@
 /** Everything known about one member, as labelled lines. */
 
-import { wrap } from '../../../presentation/cells.js';
-import { byteSize, calendarDay, duration, formatNumber, hexId } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
-import { describeMissingAnswer } from '../../../triage/answering-members.js';
-import { describeMetrics } from '../../../triage/describe-metrics.js';
+import { wrap } from '../../../base/text/cells.js';
+import { byteSize, calendarDay, duration, formatNumber, hexId } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { describeMissingAnswer } from '../../../triage/etcd/answering-members.js';
+import { describeMetrics } from '../../../triage/etcd/describe-metrics.js';
 import type {
   ClusterEvidence,
   MemberEvidence,
   MemberStatus,
   QuotaEvidence,
-} from '../../../triage/evidence.js';
-import { isAboutMember } from '../../../triage/rules/alarms.js';
+} from '../../../triage/etcd/evidence.js';
+import { isAboutMember } from '../../../triage/etcd/rules/alarms.js';
 
 const labelWidth = 13;
 

@@ -1,10 +1,6 @@
 /** The rows below the table: growth, findings and changes. */
 
-import type { Histogram } from '../../../metrics/histogram.js';
-import type { MemberMetrics, Timing } from '../../../metrics/member-metrics.js';
-import type { MetricsReading } from '../../../metrics/reading.js';
-import { joinTrends, measureTrend } from '../../../metrics/trend.js';
-import { wrap } from '../../../presentation/cells.js';
+import { wrap } from '../../../base/text/cells.js';
 import {
   byteSize,
   clockTime,
@@ -13,14 +9,18 @@ import {
   perSecond,
   shortDuration,
   sparkline,
-} from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { cutRow, rowWidth, span } from '../../../presentation/rows.js';
-import { severitySign } from '../../../presentation/severity-sign.js';
-import { describeMissingAnswer, isInconclusive, labelOf } from '../../../triage/answering-members.js';
-import type { ClusterEvidence } from '../../../triage/evidence.js';
-import type { Finding, RuleId } from '../../../triage/finding.js';
-import { chooseFigures, findMeasuredMembers } from '../../../triage/measured-members.js';
+} from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
+import { severitySign } from '../../../base/text/severity-sign.js';
+import type { Histogram } from '../../../etcd/metrics/histogram.js';
+import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
+import type { MetricsReading } from '../../../etcd/metrics/reading.js';
+import { joinTrends, measureTrend } from '../../../etcd/metrics/trend.js';
+import { describeMissingAnswer, isInconclusive, labelOf } from '../../../triage/etcd/answering-members.js';
+import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import type { Finding, RuleId } from '../../../triage/etcd/finding.js';
+import { chooseFigures, findMeasuredMembers } from '../../../triage/etcd/measured-members.js';
 import { changeTexts, type MembersState, revisionRates } from '../reduce.js';
 
 const sparklineWidth = 16;

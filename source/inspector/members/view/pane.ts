@@ -1,11 +1,11 @@
 /** The Members pane: its keys, the table of members, and details or facts below it. */
 
-import { listWindow } from '../../../presentation/list-window.js';
-import { duration, unknownText } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
-import type { ClusterEvidence } from '../../../triage/evidence.js';
+import { listWindow } from '../../../base/text/list-window.js';
+import { duration, unknownText } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import type { Pane, PaneContent, PaneLine, PaneSize, ViewContext } from '../../components/pane.js';
 import { tableHeading, tableRow } from '../../components/table.js';
 import type { Binding } from '../../keymap/binding.js';

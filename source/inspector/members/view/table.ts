@@ -1,6 +1,5 @@
 /** The members as a table: what each column shows, and which columns there is room for. */
 
-import type { MemberMetrics, Timing } from '../../../metrics/member-metrics.js';
 import {
   byteSize,
   duration,
@@ -8,23 +7,24 @@ import {
   percent,
   shortDuration,
   unknownText,
-} from '../../../presentation/quantities.js';
-import type { Span } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
-import { severitySign } from '../../../presentation/severity-sign.js';
+} from '../../../base/text/quantities.js';
+import type { Span } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { severitySign } from '../../../base/text/severity-sign.js';
+import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
 import {
   findAnsweringLeader,
   isInconclusive,
   isUnstarted,
   mayBeWell,
   memberLabel,
-} from '../../../triage/answering-members.js';
-import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../../triage/evidence.js';
-import { type Finding, isAbout, type Severity } from '../../../triage/finding.js';
-import { chooseFigures } from '../../../triage/measured-members.js';
-import { raftLag, raftLagWarning } from '../../../triage/rules/lag.js';
-import { measureQuotaUse } from '../../../triage/rules/storage.js';
+} from '../../../triage/etcd/answering-members.js';
+import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../../triage/etcd/evidence.js';
+import { type Finding, isAbout, type Severity } from '../../../triage/etcd/finding.js';
+import { chooseFigures } from '../../../triage/etcd/measured-members.js';
+import { raftLag, raftLagWarning } from '../../../triage/etcd/rules/lag.js';
+import { measureQuotaUse } from '../../../triage/etcd/rules/storage.js';
 import { type Column, columnWidth } from '../../components/table.js';
 import type { OwnState } from '../own-cluster.js';
 import { describeProcess } from './own/processes.js';

@@ -1,24 +1,24 @@
 /** Reads the description that the Objects pane shows. */
 
-import { type ByteString, toBytes } from '../../../bytes/byte-string.js';
-import type { Moment } from '../../../history/moment.js';
-import { describeValue } from '../../../kube/describe.js';
-import { removeManagedFields } from '../../../kube/managed-fields.js';
-import { maskSecrets } from '../../../kube/mask.js';
-import { type KubeMap, textAt } from '../../../kube/tree.js';
-import { KindCatalog } from '../../../objects/catalog.js';
-import { type DescribedPart, describeObject } from '../../../objects/describe-object.js';
-import { EtcdObjects, placeOf } from '../../../objects/etcd-objects.js';
-import type { ObjectKind } from '../../../objects/kind.js';
-import { formatAge } from '../../../objects/tables/age.js';
+import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import { formatCount } from '../../../base/text/quantities.js';
+import type { Moment } from '../../../keyspace/history/moment.js';
+import { describeValue } from '../../../kubernetes/codec/describe.js';
+import { removeManagedFields } from '../../../kubernetes/codec/managed-fields.js';
+import { maskSecrets } from '../../../kubernetes/codec/mask.js';
+import { type KubeMap, textAt } from '../../../kubernetes/codec/tree.js';
+import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
+import { type DescribedPart, describeObject } from '../../../kubernetes/objects/describe-object.js';
+import { EtcdObjects, placeOf } from '../../../kubernetes/objects/etcd-objects.js';
+import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
+import { formatAge } from '../../../kubernetes/objects/tables/age.js';
 import {
   type EventSubject,
   eventSource,
   eventTable,
   isEventAbout,
   readEventTimes,
-} from '../../../objects/tables/events.js';
-import { formatCount } from '../../../presentation/quantities.js';
+} from '../../../kubernetes/objects/tables/events.js';
 import type { Services } from '../../effects/services.js';
 import { shownTimeMs } from '../state.js';
 

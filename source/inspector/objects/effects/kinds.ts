@@ -1,11 +1,11 @@
 /** Finds the kinds that the Objects pane can show. */
 
-import { type ByteString, fromBytes } from '../../../bytes/byte-string.js';
-import { describeValue } from '../../../kube/describe.js';
-import type { KubeMap } from '../../../kube/tree.js';
-import { KindCatalog } from '../../../objects/catalog.js';
-import { EtcdObjects } from '../../../objects/etcd-objects.js';
-import type { ObjectKind } from '../../../objects/kind.js';
+import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
+import { describeValue } from '../../../kubernetes/codec/describe.js';
+import type { KubeMap } from '../../../kubernetes/codec/tree.js';
+import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
+import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
+import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import type { Services } from '../../effects/services.js';
 
 const builtIn = new KindCatalog();

@@ -1,14 +1,14 @@
 /** Finds the table that shows an object's owner, its pods, or what it owns. */
 
-import { type ByteString, toBytes } from '../../../bytes/byte-string.js';
-import { describeValue } from '../../../kube/describe.js';
-import { selectFields } from '../../../kube/field-selection.js';
-import { groupOf } from '../../../kube/kind-path.js';
-import { type OwnerReference, ownersOf } from '../../../kube/owners.js';
-import { type KubeMap, listAt, textAt } from '../../../kube/tree.js';
-import { KindCatalog } from '../../../objects/catalog.js';
-import { EtcdObjects, keysOf, placeOf } from '../../../objects/etcd-objects.js';
-import type { ObjectKind } from '../../../objects/kind.js';
+import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import { describeValue } from '../../../kubernetes/codec/describe.js';
+import { selectFields } from '../../../kubernetes/codec/field-selection.js';
+import { groupOf } from '../../../kubernetes/codec/kind-path.js';
+import { type OwnerReference, ownersOf } from '../../../kubernetes/codec/owners.js';
+import { type KubeMap, listAt, textAt } from '../../../kubernetes/codec/tree.js';
+import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
+import { EtcdObjects, keysOf, placeOf } from '../../../kubernetes/objects/etcd-objects.js';
+import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import type { Services } from '../../effects/services.js';
 import { findPodsTest, type ObjectsQuery, type Relation } from '../query.js';
 

@@ -1,13 +1,13 @@
 /** Runs the effects of the Objects pane. */
 
-import { type ByteString, fromBytes, toBytes } from '../../../bytes/byte-string.js';
-import { errorMessage } from '../../../client/error-message.js';
-import { definitionsDirectory } from '../../../kube/owners.js';
-import type { KindCatalog } from '../../../objects/catalog.js';
-import { EtcdObjects, keysOf } from '../../../objects/etcd-objects.js';
-import type { ObjectKind } from '../../../objects/kind.js';
-import { keyText } from '../../../presentation/safe-text.js';
-import { Budget, ratesFor } from '../../../tree/budget.js';
+import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
+import { keyText } from '../../../base/text/safe-text.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
+import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
+import { definitionsDirectory } from '../../../kubernetes/codec/owners.js';
+import type { KindCatalog } from '../../../kubernetes/objects/catalog.js';
+import { EtcdObjects, keysOf } from '../../../kubernetes/objects/etcd-objects.js';
+import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';

@@ -1,16 +1,16 @@
 /** Keeps an open table in step with etcd. */
 
 import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
-import { type ByteString, fromBytes } from '../../../bytes/byte-string.js';
-import type { WatchMessage } from '../../../client/api.js';
-import { errorMessage } from '../../../client/error-message.js';
-import type { Moment } from '../../../history/moment.js';
-import { EtcdObjects, keysOf, placeOf } from '../../../objects/etcd-objects.js';
-import type { ObjectPage, StoredObject } from '../../../objects/object-source.js';
-import { tableOf } from '../../../objects/tables/table.js';
-import { bytesOfVisit } from '../../../search/answer-size.js';
-import type { Budget } from '../../../tree/budget.js';
-import { isCompacted } from '../../../tree/read-failure.js';
+import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
+import { bytesOfVisit } from '../../../etcd/client/answer-size.js';
+import type { WatchMessage } from '../../../etcd/client/api.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
+import { isCompacted } from '../../../etcd/client/read-failure.js';
+import type { Moment } from '../../../keyspace/history/moment.js';
+import type { Budget } from '../../../keyspace/tree/budget.js';
+import { EtcdObjects, keysOf, placeOf } from '../../../kubernetes/objects/etcd-objects.js';
+import type { ObjectPage, StoredObject } from '../../../kubernetes/objects/object-source.js';
+import { tableOf } from '../../../kubernetes/objects/tables/table.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';

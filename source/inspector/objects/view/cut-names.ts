@@ -1,7 +1,7 @@
 /** Shortens names so that the part stays in which they differ. */
 
-import { builtInKinds } from '../../../objects/built-in-kinds.js';
-import { cellWidth, cutEnd, cutMiddle } from '../../../presentation/cells.js';
+import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
+import { builtInKinds } from '../../../kubernetes/objects/built-in-kinds.js';
 
 /**
  * Names of one workload differ in their ends. Those of machines, such as `ip-10-12-0-7.eu-central-1.compute.internal`,

@@ -1,7 +1,7 @@
-import { cellWidth, fit, wrap } from '../../../presentation/cells.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { cellWidth, fit, wrap } from '../../../base/text/cells.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import type { Dialog, PaneSize } from '../../components/pane.js';
 import type { Description, ObjectsEvent, ObjectsState } from '../state.js';
 

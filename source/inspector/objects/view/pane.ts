@@ -1,10 +1,10 @@
 /** The Objects pane: a table as `kubectl get` prints it. */
 
-import { wrap } from '../../../presentation/cells.js';
-import { byteSize, duration, formatCount, formatNumber } from '../../../presentation/quantities.js';
-import type { Row, Span } from '../../../presentation/row.js';
-import { cutRow, rowWidth, span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { wrap } from '../../../base/text/cells.js';
+import { byteSize, duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import type { Row, Span } from '../../../base/text/row.js';
+import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import type { Pane, PaneContent, PaneLine, PaneSize, ViewContext } from '../../components/pane.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import { titleRoom } from '../../components/title-room.js';

@@ -1,9 +1,9 @@
 /** Draws the rows of a table. */
 
-import { cellWidth, fit, fitMiddle, fitRight, takeCells } from '../../../presentation/cells.js';
-import type { Row, Span, Tone } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { cellWidth, fit, fitMiddle, fitRight, takeCells } from '../../../base/text/cells.js';
+import type { Row, Span, Tone } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import {
   type ColumnChoice,
   cellText,

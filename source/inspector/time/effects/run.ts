@@ -1,9 +1,9 @@
 // Effects of time travel: finds the revision of a time, and the oldest revision that can still be read.
 
-import { errorMessage } from '../../../client/error-message.js';
-import { findMoment, readNewestRevision } from '../../../cluster/find-moment.js';
-import { likelyRoots } from '../../../kube/resources.js';
-import { findOldestReadableRevision } from '../../../maintenance/history-edge.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
+import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
+import { findMoment, readNewestRevision } from '../../../keyspace/history/find-moment.js';
+import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';

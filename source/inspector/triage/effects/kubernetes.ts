@@ -1,12 +1,12 @@
 /** Collects the findings about Kubernetes for the Triage pane. */
 
-import { machineHostFiles } from '../../../connect/discovery/host-files.js';
-import { collectKubernetesEvidence } from '../../../control-plane/collect.js';
-import { judgeKubernetes } from '../../../control-plane/judge.js';
-import { likelyRoots } from '../../../kube/resources.js';
-import { EtcdObjects } from '../../../objects/etcd-objects.js';
-import { findObjectsRoot } from '../../../objects/find-root.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { machineHostFiles } from '../../../etcd/connect/discovery/host-files.js';
+import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
+import { findObjectsRoot } from '../../../kubernetes/objects/find-root.js';
+import { collectKubernetesEvidence } from '../../../triage/kubernetes/collect.js';
+import { judgeKubernetes } from '../../../triage/kubernetes/judge.js';
 import type { Services } from '../../effects/services.js';
 import type { KubernetesLook } from '../reduce.js';
 

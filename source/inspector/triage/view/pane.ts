@@ -1,18 +1,18 @@
 /** The Triage pane: its keys, and the findings with their next steps. */
 
-import { wrap } from '../../../presentation/cells.js';
-import { wrapParts } from '../../../presentation/flow.js';
-import { byteSize, clockTime, duration, formatCount } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { rowWidth, span, spreadRow } from '../../../presentation/rows.js';
-import { severitySign } from '../../../presentation/severity-sign.js';
-import { wrapCommand } from '../../../presentation/wrap-command.js';
-import { findAnsweringMembers } from '../../../triage/answering-members.js';
-import type { ClusterEvidence } from '../../../triage/evidence.js';
-import type { Finding } from '../../../triage/finding.js';
-import { countFindings } from '../../../triage/judge.js';
-import { comparisonCost } from '../../../triage/rules/data.js';
-import { type CommandFlags, commandText } from '../../../triage/typed-command.js';
+import { wrap } from '../../../base/text/cells.js';
+import { wrapParts } from '../../../base/text/flow.js';
+import { byteSize, clockTime, duration, formatCount } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { rowWidth, span, spreadRow } from '../../../base/text/rows.js';
+import { severitySign } from '../../../base/text/severity-sign.js';
+import { wrapCommand } from '../../../base/text/wrap-command.js';
+import { findAnsweringMembers } from '../../../triage/etcd/answering-members.js';
+import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import type { Finding } from '../../../triage/etcd/finding.js';
+import { countFindings } from '../../../triage/etcd/judge.js';
+import { comparisonCost } from '../../../triage/etcd/rules/data.js';
+import { type CommandFlags, commandText } from '../../../triage/etcd/typed-command.js';
 import type { Pane, PaneContent, PaneLine, PaneSize, ViewContext } from '../../components/pane.js';
 import type { Binding } from '../../keymap/binding.js';
 import {

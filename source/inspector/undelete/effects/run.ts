@@ -1,12 +1,12 @@
 /** Looks for deleted keys, and saves, copies or plans to write them. */
 
-import { errorMessage } from '../../../client/error-message.js';
-import { safeText } from '../../../presentation/safe-text.js';
-import { applyCommand, printObjects } from '../../../undelete/apply-file.js';
-import { findLostKeys } from '../../../undelete/find-lost.js';
-import { resolveWish } from '../../../undelete/lost-wish.js';
-import { prepareUndelete } from '../../../undelete/prepare-undelete.js';
-import { chooseKeys, restoreObjects } from '../../../undelete/restore-objects.js';
+import { applyCommand, printObjects } from '../../../actions/undelete/apply-file.js';
+import { findLostKeys } from '../../../actions/undelete/find-lost.js';
+import { resolveWish } from '../../../actions/undelete/lost-wish.js';
+import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
+import { chooseKeys, restoreObjects } from '../../../actions/undelete/restore-objects.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
 import { resolveUserPath, writePrivateFile } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';

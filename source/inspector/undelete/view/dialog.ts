@@ -1,14 +1,14 @@
 /** Draws the dialog that brings back deleted keys. */
 
-import { toBytes } from '../../../bytes/byte-string.js';
-import { isSecretKind } from '../../../kube/mask.js';
-import { cutEnd, cutMiddle } from '../../../presentation/cells.js';
-import { formatCount, formatNumber } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { keyText, safeText } from '../../../presentation/safe-text.js';
-import { countKinds, printObjects } from '../../../undelete/apply-file.js';
-import { describeLeftOut, describeRemarks } from '../../../undelete/describe-restoration.js';
+import { countKinds, printObjects } from '../../../actions/undelete/apply-file.js';
+import { describeLeftOut, describeRemarks } from '../../../actions/undelete/describe-restoration.js';
+import { toBytes } from '../../../base/bytes/byte-string.js';
+import { cutEnd, cutMiddle } from '../../../base/text/cells.js';
+import { formatCount, formatNumber } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { isSecretKind } from '../../../kubernetes/codec/mask.js';
 import type { Dialog, PaneSize } from '../../components/pane.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { createTypingHandler } from '../../components/text-field.js';

@@ -1,14 +1,14 @@
 // Effects of a change: opens the editor, reads the value to restore, and plans the write.
 
-import { toBytes } from '../../../bytes/byte-string.js';
-import { errorMessage } from '../../../client/error-message.js';
-import { prepareWrite } from '../../../editing/prepare-write.js';
-import { findWriteLimit } from '../../../editing/write-limit.js';
-import { refuseWrite, type Wish } from '../../../editing/write-plan.js';
-import { layOutJson } from '../../../presentation/one-line-json.js';
-import { plainText } from '../../../presentation/plain-text.js';
-import { formatCount, formatNumber, hexLease } from '../../../presentation/quantities.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { prepareWrite } from '../../../actions/edit/prepare-write.js';
+import { findWriteLimit } from '../../../actions/edit/write-limit.js';
+import { refuseWrite, type Wish } from '../../../actions/edit/write-plan.js';
+import { toBytes } from '../../../base/bytes/byte-string.js';
+import { layOutJson } from '../../../base/text/one-line-json.js';
+import { plainText } from '../../../base/text/plain-text.js';
+import { formatCount, formatNumber, hexLease } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
 import type { Services } from '../../effects/services.js';
 import type { EditEffect, EditEvent, Edited } from '../edit-state.js';
 import { editText } from './editor.js';

@@ -6,8 +6,8 @@ import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hasByteOrderMark, textOfFile } from '../../../../node-core/ports/text-file.js';
-import { errorMessage } from '../../../client/error-message.js';
-import { byteSize } from '../../../presentation/quantities.js';
+import { byteSize } from '../../../base/text/quantities.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
 import type { Services } from '../../effects/services.js';
 import type { Edited } from '../edit-state.js';
 

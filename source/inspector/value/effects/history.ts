@@ -1,9 +1,9 @@
 /** Loads earlier revisions for the Value pane. */
 
-import type { ByteString } from '../../../bytes/byte-string.js';
-import { errorMessage } from '../../../client/error-message.js';
-import { KeyHistory } from '../../../history/key-history.js';
-import { Budget, type BudgetRates } from '../../../tree/budget.js';
+import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
+import { KeyHistory } from '../../../keyspace/history/key-history.js';
+import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
 import type { HistoryEvent } from '../history.js';

@@ -2,9 +2,10 @@
 
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
-import { prefixEnd, rangeEnd, rangeStart } from '../../../bytes/byte-string.js';
-import { errorMessage } from '../../../client/error-message.js';
-import { groupOf } from '../../../kube/kind-path.js';
+import { prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
+import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
+import { groupOf } from '../../../kubernetes/codec/kind-path.js';
 import {
   definitionsDirectory,
   findDefinedPlural,
@@ -13,8 +14,7 @@ import {
   isCustom,
   type OwnerReference,
   ownerKeys,
-} from '../../../kube/owners.js';
-import { RangeBatch } from '../../../tree/range-batch.js';
+} from '../../../kubernetes/codec/owners.js';
 import type { Services } from '../../effects/services.js';
 import type { OwnerEffect, OwnerEvent, OwnerFate } from '../owner-search.js';
 

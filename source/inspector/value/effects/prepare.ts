@@ -1,4 +1,4 @@
-import { bytesNature } from '../../../documents/document.js';
+import { bytesNature } from '../../../keyspace/values/document.js';
 import type { ValueEffect, ValueEvent } from '../state.js';
 
 /** Analyses a large value on a thread. If that fails, the value is shown as bytes. */

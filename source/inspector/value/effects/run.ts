@@ -1,11 +1,11 @@
 // Effects of the Value pane: reads and watches the shown key, and starts all longer work.
 
 import { Event_EventType, type KeyValue } from '../../../../proto/generated/mvccpb.js';
-import { type ByteString, toBytes } from '../../../bytes/byte-string.js';
-import type { WatchMessage } from '../../../client/api.js';
-import { errorMessage } from '../../../client/error-message.js';
-import type { StoredValue } from '../../../documents/content.js';
-import { isCompacted } from '../../../tree/read-failure.js';
+import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import type { WatchMessage } from '../../../etcd/client/api.js';
+import { errorMessage } from '../../../etcd/client/error-message.js';
+import { isCompacted } from '../../../etcd/client/read-failure.js';
+import type { StoredValue } from '../../../keyspace/values/content.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import { Ticker } from '../../effects/ticker.js';

@@ -2,9 +2,14 @@
 
 import { setImmediate as turn } from 'node:timers/promises';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
-import type { ByteString } from '../../../bytes/byte-string.js';
-import type { Comparison, ValuePair } from '../../../documents/content.js';
-import type { TextDocument, TextDocuments, TextFormat, ValueNature } from '../../../documents/document.js';
+import type { ByteString } from '../../../base/bytes/byte-string.js';
+import type { Comparison, ValuePair } from '../../../keyspace/values/content.js';
+import type {
+  TextDocument,
+  TextDocuments,
+  TextFormat,
+  ValueNature,
+} from '../../../keyspace/values/document.js';
 
 /** Source code of the thread, inserted by the build. Without a build, the thread loads `worker.ts`. */
 declare const __ETCDSCOPE_VALUE_WORKER__: string | undefined;

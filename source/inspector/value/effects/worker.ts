@@ -10,7 +10,7 @@ import {
   detectNature,
   dropTexts,
   type TextDocument,
-} from '../../../documents/document.js';
+} from '../../../keyspace/values/document.js';
 import { comparePair } from '../history.js';
 import type { Job, PreparedPart } from './thread.js';
 

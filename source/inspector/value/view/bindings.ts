@@ -1,6 +1,6 @@
 // Key bindings of the Value pane, as data. Footer, help and docs come from them.
 
-import { listFormats } from '../../../documents/document.js';
+import { listFormats } from '../../../keyspace/values/document.js';
 import type { Binding } from '../../keymap/binding.js';
 import { explainNoDelete, explainNoEdit, explainNoUndelete, explainNoUndo } from '../edit.js';
 import { explainNoKubectl } from '../kubectl.js';

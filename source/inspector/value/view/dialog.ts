@@ -1,11 +1,11 @@
 // Dialogs for changing a value: planning, refusals, and conflicts with other writers.
 
-import { previewLines } from '../../../editing/preview.js';
-import { type Change, isSecretSubject, type Refusal } from '../../../editing/refusal.js';
-import { byteSize, formatCount, formatNumber } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { keyText } from '../../../presentation/safe-text.js';
+import { previewLines } from '../../../actions/edit/preview.js';
+import { type Change, isSecretSubject, type Refusal } from '../../../actions/edit/refusal.js';
+import { byteSize, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { keyText } from '../../../base/text/safe-text.js';
 import type { Dialog, PaneSize } from '../../components/pane.js';
 import { diffRows, paragraph } from '../../components/plan-rows.js';
 import type { Binding } from '../../keymap/binding.js';

@@ -1,12 +1,12 @@
 // The facts below a value: revisions, size, lease, position in the history, `kubectl` command and owners.
 
-import type { StoredValue } from '../../../documents/content.js';
-import { endTexts } from '../../../history/describe-end.js';
-import { cellWidth, cutEnd } from '../../../presentation/cells.js';
-import { byteSize, duration, formatCount, formatNumber, hexLease } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { cellWidth, cutEnd } from '../../../base/text/cells.js';
+import { byteSize, duration, formatCount, formatNumber, hexLease } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { endTexts } from '../../../keyspace/history/describe-end.js';
+import type { StoredValue } from '../../../keyspace/values/content.js';
 import type { PaneSize, ViewContext } from '../../components/pane.js';
 import { chooseFittingText } from '../../components/title-room.js';
 import { factLines } from '../facts.js';

@@ -1,10 +1,10 @@
 // The dialog that lists the owners of a Kubernetes object.
 
-import { cutEnd, wrap } from '../../../presentation/cells.js';
-import { listWindow } from '../../../presentation/list-window.js';
-import { formatNumber } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
+import { cutEnd, wrap } from '../../../base/text/cells.js';
+import { listWindow } from '../../../base/text/list-window.js';
+import { formatNumber } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
 import type { Dialog, PaneSize } from '../../components/pane.js';
 import type { Binding } from '../../keymap/binding.js';
 import type { OwnerSearch } from '../owner-search.js';

@@ -1,12 +1,12 @@
 // The Value pane: title, value or history, and the facts below it.
 
-import type { PresentContent } from '../../../documents/content.js';
-import { lineCount, type ValueFormat } from '../../../documents/document.js';
-import { cellWidth, cutEnd, cutMiddle, wrap } from '../../../presentation/cells.js';
-import { byteSize, formatCount, formatNumber } from '../../../presentation/quantities.js';
-import type { Row, Tone } from '../../../presentation/row.js';
-import { rowWidth, span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { cellWidth, cutEnd, cutMiddle, wrap } from '../../../base/text/cells.js';
+import { byteSize, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import type { Row, Tone } from '../../../base/text/row.js';
+import { rowWidth, span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { PresentContent } from '../../../keyspace/values/content.js';
+import { lineCount, type ValueFormat } from '../../../keyspace/values/document.js';
 import { keyName } from '../../components/key-name.js';
 import type { Pane, PaneContent, PaneLine, PaneSize, ViewContext } from '../../components/pane.js';
 import { createTypingHandler } from '../../components/text-field.js';

@@ -1,5 +1,12 @@
 // Rows of the Value pane: coloured text, diffs, hex and base64, with search hits marked.
 
+import { cellWidth } from '../../../base/text/cells.js';
+import { type JsonTokenKind, jsonTokens } from '../../../base/text/json-text.js';
+import { formatCount } from '../../../base/text/quantities.js';
+import type { Row, Span, Tone } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { yamlTokens } from '../../../base/text/yaml-text.js';
 import {
   type BytesDocument,
   bytesPerLine,
@@ -8,14 +15,7 @@ import {
   type TextDocument,
   type ValueDocument,
   wrapDescription,
-} from '../../../documents/document.js';
-import { cellWidth } from '../../../presentation/cells.js';
-import { type JsonTokenKind, jsonTokens } from '../../../presentation/json-text.js';
-import { formatCount } from '../../../presentation/quantities.js';
-import type { Row, Span, Tone } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
-import { yamlTokens } from '../../../presentation/yaml-text.js';
+} from '../../../keyspace/values/document.js';
 import { countUpTo } from '../finder.js';
 import { foldEnd } from '../folds.js';
 import { isAfter, nextRow, type Place, rowLength, type Viewport } from '../viewport.js';

@@ -1,11 +1,11 @@
 /** Writes the log to a file as JSON Lines. */
 
-import type { LogEntry } from '../../../changes/log-entry.js';
-import { holdsSecrets } from '../../../changes/secrets.js';
-import { changeJson, markJson } from '../../../commands/shared/output/change-json.js';
-import { jsonText } from '../../../commands/shared/output/json.js';
-import { clockTime, formatCount } from '../../../presentation/quantities.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { jsonText } from '../../../base/text/json-output.js';
+import { clockTime, formatCount } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { changeJson, markJson } from '../../../keyspace/watch/change-json.js';
+import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
+import { holdsSecrets } from '../../../keyspace/watch/secrets.js';
 import { resolveUserPath, writePrivateFile } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
 import type { WatchEffect, WatchEvent } from '../state.js';

@@ -1,15 +1,15 @@
 /** Runs the watch, and fills its log. */
 
 import type { Event } from '../../../../proto/generated/mvccpb.js';
-import { prefixEnd, rangeEnd, rangeStart } from '../../../bytes/byte-string.js';
-import { countChange } from '../../../changes/count-change.js';
-import { type LoggedMark, wholeBytesMax } from '../../../changes/log-entry.js';
-import { toLoggedChange } from '../../../changes/logged-change.js';
-import { ChangeRates } from '../../../changes/rates.js';
-import { WatchLog } from '../../../changes/watch-log.js';
-import { WriterBudget } from '../../../changes/writer-budget.js';
-import type { WatchMessage } from '../../../client/api.js';
-import type { EtcdError } from '../../../client/errors.js';
+import { prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
+import type { WatchMessage } from '../../../etcd/client/api.js';
+import type { EtcdError } from '../../../etcd/client/errors.js';
+import { countChange } from '../../../keyspace/watch/count-change.js';
+import { type LoggedMark, wholeBytesMax } from '../../../keyspace/watch/log-entry.js';
+import { toLoggedChange } from '../../../keyspace/watch/logged-change.js';
+import { ChangeRates } from '../../../keyspace/watch/rates.js';
+import { WatchLog } from '../../../keyspace/watch/watch-log.js';
+import { WriterBudget } from '../../../keyspace/watch/writer-budget.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';

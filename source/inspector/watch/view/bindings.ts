@@ -1,4 +1,4 @@
-import { isFiltering } from '../../../changes/filter.js';
+import { isFiltering } from '../../../keyspace/watch/filter.js';
 import type { Binding } from '../../keymap/binding.js';
 import { currentChange } from '../selection.js';
 import type { WatchEvent, WatchState } from '../state.js';

@@ -1,22 +1,16 @@
 /** Draws a change in full: who wrote it, when, and what differs. */
 
-import { type ByteString, toBytes } from '../../../bytes/byte-string.js';
-import { findChangedObject, findIdentifyingValue } from '../../../changes/changed-object.js';
-import { type KeyFacts, type LoggedChange, wholeBytesMax } from '../../../changes/log-entry.js';
-import { holdsSecrets } from '../../../changes/secrets.js';
-import { findWriterOfChange } from '../../../changes/sieve.js';
-import { noiseRules } from '../../../kube/noise-rules.js';
-import { cutMiddle, fit, wrap } from '../../../presentation/cells.js';
-import {
-  byteSize,
-  calendarDay,
-  clockTimeMs,
-  formatNumber,
-  hexLease,
-} from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { cutRow, span } from '../../../presentation/rows.js';
-import { keyText, safeText } from '../../../presentation/safe-text.js';
+import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import { cutMiddle, fit, wrap } from '../../../base/text/cells.js';
+import { byteSize, calendarDay, clockTimeMs, formatNumber, hexLease } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { cutRow, span } from '../../../base/text/rows.js';
+import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { findChangedObject, findIdentifyingValue } from '../../../keyspace/watch/changed-object.js';
+import { type KeyFacts, type LoggedChange, wholeBytesMax } from '../../../keyspace/watch/log-entry.js';
+import { holdsSecrets } from '../../../keyspace/watch/secrets.js';
+import { findWriterOfChange } from '../../../keyspace/watch/sieve.js';
+import { noiseRules } from '../../../kubernetes/codec/noise-rules.js';
 import { keyName } from '../../components/key-name.js';
 import type { PaneSize } from '../../components/pane.js';
 import type { ChangeDialog } from '../dialog.js';

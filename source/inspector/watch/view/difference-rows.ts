@@ -1,21 +1,21 @@
 /** Draws the differences between two values. */
 
-import { hunksOf, linesOf } from '../../../history/hunks.js';
-import { cutToDifference, fitChangedLines } from '../../../history/summarise-text.js';
-import { diffLines, diffValues } from '../../../history/value-diff.js';
-import { describeValue, type KubeObject } from '../../../kube/describe.js';
-import { type Change, diffObjects, pathText } from '../../../kube/diff.js';
-import { removeManagedFields } from '../../../kube/managed-fields.js';
-import { isSecret, maskSecrets } from '../../../kube/mask.js';
-import { maskChange } from '../../../kube/mask-change.js';
-import { TooLargeError } from '../../../kube/print-lines.js';
-import { yamlText } from '../../../kube/print-yaml.js';
-import { isList, isMap, type KubeMap, type KubeTree } from '../../../kube/tree.js';
-import { cellWidth } from '../../../presentation/cells.js';
-import { formatCount } from '../../../presentation/quantities.js';
-import type { Row, Tone } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { cellWidth } from '../../../base/text/cells.js';
+import { formatCount } from '../../../base/text/quantities.js';
+import type { Row, Tone } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { hunksOf, linesOf } from '../../../keyspace/history/hunks.js';
+import { cutToDifference, fitChangedLines } from '../../../keyspace/history/summarise-text.js';
+import { diffLines, diffValues } from '../../../keyspace/history/value-diff.js';
+import { describeValue, type KubeObject } from '../../../kubernetes/codec/describe.js';
+import { type Change, diffObjects, pathText } from '../../../kubernetes/codec/diff.js';
+import { removeManagedFields } from '../../../kubernetes/codec/managed-fields.js';
+import { isSecret, maskSecrets } from '../../../kubernetes/codec/mask.js';
+import { maskChange } from '../../../kubernetes/codec/mask-change.js';
+import { TooLargeError } from '../../../kubernetes/codec/print-lines.js';
+import { yamlText } from '../../../kubernetes/codec/print-yaml.js';
+import { isList, isMap, type KubeMap, type KubeTree } from '../../../kubernetes/codec/tree.js';
 
 /** The most lines that are shown of one value, and of all. Nobody reads more. */
 const valueLinesMax = 80;

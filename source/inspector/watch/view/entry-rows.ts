@@ -1,13 +1,13 @@
 /** Draws an entry of the log: time, key, what changed, and who wrote it. */
 
-import { findIdentifyingValue } from '../../../changes/changed-object.js';
-import type { ChangeWords, LogEntry, LoggedChange, LoggedMark } from '../../../changes/log-entry.js';
-import { previewText } from '../../../changes/preview.js';
-import { cellWidth, fitRight } from '../../../presentation/cells.js';
-import { byteSize, clockTime, clockTimeMs, formatNumber } from '../../../presentation/quantities.js';
-import type { Row, Tone } from '../../../presentation/row.js';
-import { fitRow, rowWidth, span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { cellWidth, fitRight } from '../../../base/text/cells.js';
+import { byteSize, clockTime, clockTimeMs, formatNumber } from '../../../base/text/quantities.js';
+import type { Row, Tone } from '../../../base/text/row.js';
+import { fitRow, rowWidth, span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { findIdentifyingValue } from '../../../keyspace/watch/changed-object.js';
+import type { ChangeWords, LogEntry, LoggedChange, LoggedMark } from '../../../keyspace/watch/log-entry.js';
+import { previewText } from '../../../keyspace/watch/preview.js';
 import { nameSpans, nameWidth } from './key-name.js';
 
 /** Describes what happened to the object of a change; undefined if that is not known. */

@@ -1,7 +1,7 @@
-import type { ByteString } from '../../../bytes/byte-string.js';
-import { cellWidth, cutMiddle, fitMiddle } from '../../../presentation/cells.js';
-import type { Span } from '../../../presentation/row.js';
-import { span } from '../../../presentation/rows.js';
+import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { cellWidth, cutMiddle, fitMiddle } from '../../../base/text/cells.js';
+import type { Span } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
 import { keyName } from '../../components/key-name.js';
 
 /** Draws the name of a key in a given width. */

@@ -1,10 +1,10 @@
 /** Draws the list of rules that fold noise. */
 
-import { noiseRules } from '../../../kube/noise-rules.js';
-import { fit, fitRight, wrap } from '../../../presentation/cells.js';
-import { formatCount, formatNumber } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { cutRow, span } from '../../../presentation/rows.js';
+import { fit, fitRight, wrap } from '../../../base/text/cells.js';
+import { formatCount, formatNumber } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { cutRow, span } from '../../../base/text/rows.js';
+import { noiseRules } from '../../../kubernetes/codec/noise-rules.js';
 import type { PaneSize } from '../../components/pane.js';
 import type { NoiseDialog } from '../dialog.js';
 import { countFolded, type WatchState } from '../state.js';

@@ -1,12 +1,12 @@
 /** The Watch pane: its title, the log, and its notes. */
 
-import { type ByteString, toBytes } from '../../../bytes/byte-string.js';
-import { describeChange } from '../../../changes/describe-change.js';
-import { cellWidth, cutMiddle, wrap } from '../../../presentation/cells.js';
-import { byteSize, formatCount, formatNumber, perSecond } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { cutRow, rowWidth, span } from '../../../presentation/rows.js';
-import { keyText, safeText } from '../../../presentation/safe-text.js';
+import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import { cellWidth, cutMiddle, wrap } from '../../../base/text/cells.js';
+import { byteSize, formatCount, formatNumber, perSecond } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
+import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { describeChange } from '../../../keyspace/watch/describe-change.js';
 import type { Dialog, Pane, PaneContent, PaneLine, PaneSize } from '../../components/pane.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import { titleRoom } from '../../components/title-room.js';

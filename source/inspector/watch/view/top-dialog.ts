@@ -1,12 +1,12 @@
 /** Draws the table of what changes most. */
 
-import { toBytes } from '../../../bytes/byte-string.js';
-import { type RateDimension, type RateRow, unnamed } from '../../../changes/rates.js';
-import { cellWidth, fitMiddle, fitRight } from '../../../presentation/cells.js';
-import { byteSize, formatNumber, perSecond, sparkline } from '../../../presentation/quantities.js';
-import type { Row } from '../../../presentation/row.js';
-import { cutRow, span } from '../../../presentation/rows.js';
-import { safeText } from '../../../presentation/safe-text.js';
+import { toBytes } from '../../../base/bytes/byte-string.js';
+import { cellWidth, fitMiddle, fitRight } from '../../../base/text/cells.js';
+import { byteSize, formatNumber, perSecond, sparkline } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { cutRow, span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { type RateDimension, type RateRow, unnamed } from '../../../keyspace/watch/rates.js';
 import type { PaneSize } from '../../components/pane.js';
 import { type TopDialog, topCursor } from '../dialog.js';
 

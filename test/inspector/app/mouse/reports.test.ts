@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { siftReports } from '../../../../source/inspector/app/mouse/reports.js';
+import { siftReports } from '../../../../source/inspector/app/input/mouse/reports.js';
 
 const press = { kind: 'press', column: 4, row: 2 } as const;
 

@@ -1,7 +1,7 @@
 /** Dialogs for a cluster that this program has started: the network of a member, and the drills. */
 
-import type { Row } from '../../../../presentation/row.js';
-import { span } from '../../../../presentation/rows.js';
+import type { Row } from '../../../../base/text/row.js';
+import { span } from '../../../../base/text/rows.js';
 import type { Dialog, PaneSize } from '../../../components/pane.js';
 import { paragraph } from '../../../components/plan-rows.js';
 import type { Binding } from '../../../keymap/binding.js';

@@ -1,8 +1,8 @@
 /** Draws the step of a drill, below the members on which it shows. */
 
-import { wrap } from '../../../../presentation/cells.js';
-import type { Row } from '../../../../presentation/row.js';
-import { span } from '../../../../presentation/rows.js';
+import { wrap } from '../../../../base/text/cells.js';
+import type { Row } from '../../../../base/text/row.js';
+import { span } from '../../../../base/text/rows.js';
 import type { PaneSize } from '../../../components/pane.js';
 import { paragraph } from '../../../components/plan-rows.js';
 import { drills } from '../../drills.js';

@@ -1,8 +1,8 @@
+import { wrap } from '../../../../base/text/cells.js';
+import type { Row } from '../../../../base/text/row.js';
+import { span } from '../../../../base/text/rows.js';
 import type { OwnMember } from '../../../../local/cluster/own-members.js';
-import { wrap } from '../../../../presentation/cells.js';
-import type { Row } from '../../../../presentation/row.js';
-import { span } from '../../../../presentation/rows.js';
-import { formatList } from '../../../../triage/answering-members.js';
+import { formatList } from '../../../../triage/etcd/answering-members.js';
 import type { OwnState } from '../../own-cluster.js';
 
 /** Returns the state of a process in at most eight cells. */

@@ -1,0 +1,70 @@
+import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { hexId } from '../../base/text/quantities.js';
+
+/**
+ * The mark of a copy: a key below the target's prefix that says how far the copy is. Each transaction of the copy also
+ * writes the mark. So the mark is exact after any end, from whichever host the copy goes on, and two copies cannot
+ * write at the same time. It is removed when both sides are equal.
+ */
+
+/** The mark's name below the target's prefix. A key of this name is not copied. */
+export const markName = 'etcdscope-copy';
+
+export interface CopyMark {
+  /** The id of the source cluster. */
+  readonly clusterId: bigint;
+  /** The prefix on the source. */
+  readonly prefix: ByteString;
+  /** The source's revision that the target has. */
+  readonly revision: number;
+  /** The name, without the prefix, of the first key that is not copied yet. Undefined when all are. */
+  readonly next: ByteString | undefined;
+  /**
+   * The target's revision when the copy began. Keys that were last changed before are not the copy's. 0 once all keys
+   * were compared, because both sides agreed then.
+   */
+  readonly begun: number;
+}
+
+/** @param write names the transaction, so that a lost answer can be made up for */
+export function formatMark(
+  { clusterId, prefix, revision, next, begun }: CopyMark,
+  write: string,
+): Uint8Array {
+  return Buffer.from(
+    JSON.stringify({
+      what: 'how far etcdscope copy is; it removes this key at the end',
+      cluster: hexId(clusterId),
+      prefixHex: toHex(prefix),
+      revision,
+      begun,
+      ...(next === undefined ? {} : { nextHex: toHex(next) }),
+      write,
+    }),
+  );
+}
+
+/** Returns undefined for a value that `formatMark` has not made. */
+export function parseMark(value: Uint8Array): CopyMark | undefined {
+  let fields: Readonly<Record<string, unknown>>;
+  try {
+    fields = { ...(JSON.parse(Buffer.from(value).toString()) as Readonly<Record<string, unknown>> | null) };
+  } catch {
+    return undefined;
+  }
+  const { cluster, prefixHex, revision, nextHex, begun } = fields;
+  if (
+    typeof cluster !== 'string' ||
+    !/^[0-9a-f]{1,16}$/u.test(cluster) ||
+    typeof prefixHex !== 'string' ||
+    typeof revision !== 'number' ||
+    typeof begun !== 'number'
+  ) {
+    return undefined;
+  }
+  const next = typeof nextHex === 'string' ? fromHex(nextHex) : undefined;
+  return { clusterId: BigInt(`0x${cluster}`), prefix: fromHex(prefixHex), revision, next, begun };
+}
+
+const toHex = (key: ByteString): string => Buffer.from(toBytes(key)).toString('hex');
+const fromHex = (hex: string): ByteString => fromBytes(Buffer.from(hex, 'hex'));

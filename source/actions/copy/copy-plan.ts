@@ -1,0 +1,223 @@
+/** The plan and the checks of `copy`. */
+
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import { describeMissingMembers, findAnsweringMembers } from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { confirmationFor } from '../plans/confirmation.js';
+import { type CopyStep, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
+import { cautionCheck, checkWrite, failCheck, passCheck } from '../plans/plan-checks.js';
+import { checkQuotaRoom } from '../plans/quota-room.js';
+import { markName } from './copy-mark.js';
+import type { TargetState } from './target-state.js';
+
+export interface CopyFacts {
+  /** One look at the target. */
+  readonly evidence: ClusterEvidence;
+  /** The operator's names for both clusters. */
+  readonly targetName: string;
+  readonly sourceName: string;
+  readonly sourceClusterId: bigint;
+  readonly sourcePrefix: ByteString;
+  readonly targetPrefix: ByteString;
+  readonly keys: number;
+  /** Keys and values, estimated from a sample. */
+  readonly bytes: number;
+  readonly revision: number;
+  /** True when an API server keeps its objects there. */
+  readonly isKubernetes: boolean;
+  readonly target: TargetState;
+  /** Why this user may not write there. Safe text. */
+  readonly writeLimit: string | undefined;
+  readonly isOnce: boolean;
+  readonly replaces: boolean;
+  readonly operationsMax: number;
+}
+
+/** Plans to copy keys to another cluster. */
+export function planCopy(facts: CopyFacts, copy: CopyStep['copy']): PlanResult {
+  const { evidence, targetName, sourceName, sourceClusterId, keys } = facts;
+  if (evidence.clusterId === undefined) {
+    return refusePlan(describeMissingMembers(evidence));
+  }
+  if (keys === 0 && isEmpty(facts.target) && facts.isOnce) {
+    return { kind: 'needless', reason: `there are no keys below ${nameOf(facts.sourcePrefix)}` };
+  }
+  const confirmation = confirmationFor(targetName, evidence);
+  return {
+    kind: 'plan',
+    plan: {
+      action: 'copy',
+      title: describeTitle(facts, confirmation),
+      found: [describeSource(facts), describeTarget(facts, confirmation)],
+      happens: describeEffects(facts),
+      sameAs: [],
+      checks: [
+        ...checkWrite(evidence, false),
+        passCheck('source and target are two clusters'),
+        ...(facts.writeLimit === undefined ? [] : [failCheck(facts.writeLimit)]),
+        ...checkTarget(facts),
+        ...findAnsweringMembers(evidence).map((answer) =>
+          checkQuotaRoom(answer, estimateGrowth(facts), roomLimits),
+        ),
+        ...(facts.isKubernetes ? kubernetesCautions : []),
+      ],
+      undo: `${describeUndo(facts, confirmation)} The source is only read.`,
+      confirmation,
+      clusterId: evidence.clusterId,
+      steps: [
+        {
+          kind: 'copy-keys',
+          copy,
+          details: {
+            source: safeText(sourceName),
+            source_cluster: hexId(sourceClusterId),
+            prefix: keyText(toBytes(facts.sourcePrefix)),
+            to_prefix: keyText(toBytes(facts.targetPrefix)),
+          },
+        },
+      ],
+    },
+  };
+}
+
+function describeTitle({ sourceName, sourcePrefix, targetPrefix }: CopyFacts, target: string): string {
+  const below = targetPrefix === sourcePrefix ? '' : `, as ${nameOf(targetPrefix)}`;
+  return `Copy ${nameOf(sourcePrefix)} from ${safeText(sourceName)} to ${target}${below}`;
+}
+
+const nameOf = (prefix: ByteString): string => (prefix === '' ? 'all keys' : keyText(toBytes(prefix)));
+
+function describeSource({ sourceName, sourcePrefix, keys, bytes, revision }: CopyFacts): string {
+  return `${safeText(sourceName)} has ${formatCount(keys, 'key')}${sourcePrefix === '' ? '' : ` below ${nameOf(sourcePrefix)}`}, about ${byteSize(bytes)}, at revision ${formatNumber(revision)}.`;
+}
+
+const countKeys = ({ equal, otherValue, onlyOnTarget }: TargetState): number =>
+  equal + otherValue + onlyOnTarget;
+
+const isEmpty = (target: TargetState): boolean => countKeys(target) === 0 && target.earlier === undefined;
+
+function describeTarget({ target, targetPrefix }: CopyFacts, name: string): string {
+  const { equal, otherValue, onlyOnTarget, earlier } = target;
+  const where = targetPrefix === '' ? name : `${name} below ${nameOf(targetPrefix)}`;
+  if (isEmpty(target)) {
+    return `There are no keys on ${where}.`;
+  }
+  const counts = `On ${where} are ${formatCount(countKeys(target), 'key')}: ${formatNumber(equal)} equal, ${formatNumber(otherValue)} with another value, ${formatNumber(onlyOnTarget)} that the source does not have.`;
+  if (earlier === undefined) {
+    return counts;
+  }
+  return earlier.isOfSource
+    ? `${counts} An earlier copy ended at revision ${formatNumber(earlier.revision)} of the source.`
+    : `${counts} The mark of another copy is there.`;
+}
+
+function describeUndo({ target, targetPrefix }: CopyFacts, name: string): string {
+  return isEmpty(target)
+    ? `Delete the keys below ${nameOf(targetPrefix)} on ${name}.`
+    : `Replaced and deleted keys stay in the history of ${name} until it is compacted; save a snapshot of it first.`;
+}
+
+function describeEffects({ isOnce, target, targetPrefix, operationsMax }: CopyFacts): readonly string[] {
+  const { equal, otherValue, onlyOnTarget } = target;
+  return [
+    `Missing keys are written as of one revision, up to ${operationsMax - 1} in a transaction.`,
+    ...(otherValue > 0
+      ? [`REPLACES ${formatCount(otherValue, 'key')} of the target with the value of the source.`]
+      : []),
+    ...(onlyOnTarget > 0
+      ? [`DELETES ${formatCount(onlyOnTarget, 'key')} of the target that the source does not have.`]
+      : []),
+    ...(equal > 0 ? ['Keys that are equal stay as they are.'] : []),
+    ...(isOnce ? [] : ['Later changes and deletions of the source follow, until you press control-C.']),
+    'At the end both sides are compared, key by key.',
+    'Not copied: history, revisions, users, roles and leases.',
+    'A key with a lease stays on the target until it is deleted.',
+    `${keyText(toBytes(targetPrefix + markName))} on the target holds how far the copy is, until both are equal.`,
+  ];
+}
+
+function checkTarget(facts: CopyFacts): readonly PlanCheck[] {
+  const { target, replaces } = facts;
+  const { earlier, example, lost } = target;
+  const accident = findAccident(facts);
+  if (accident !== undefined) {
+    return [failCheck(accident)];
+  }
+  const obstacles: string[] = [];
+  if (earlier?.isOfSource === false) {
+    obstacles.push('another copy into this prefix is not finished');
+  } else if (earlier?.foreign !== undefined) {
+    obstacles.push(`somebody else has written ${keyText(toBytes(earlier.foreign))} on the target since`);
+  }
+  if (example !== undefined) {
+    const doubt =
+      earlier?.isOfSource === true
+        ? ', and the history of the source does not show why (it was compacted or restored)'
+        : '';
+    obstacles.push(
+      `${formatCount(lost, 'key')} of the target would be lost, such as ${keyText(toBytes(example))}${doubt}`,
+    );
+  }
+  return obstacles.length > 0
+    ? obstacles.map((text) => refuseOr(replaces, text))
+    : [passCheck(describeSafety(target))];
+}
+
+function describeSafety(target: TargetState): string {
+  if (target.earlier !== undefined) {
+    return 'nobody else has written there, and the source has made every change since the earlier copy';
+  }
+  return isEmpty(target)
+    ? 'the target has no keys there'
+    : 'the keys of the target are equal to those of the source';
+}
+
+/**
+ * Finds signs that the source has lost data, so that the target may have the only copy. `--replace` does not override
+ * them, because an interrupted command is run again with the flags that it had.
+ */
+function findAccident({ target, keys, revision, sourcePrefix, targetPrefix }: CopyFacts): string | undefined {
+  const { earlier, lost } = target;
+  const advice = `the target may have the only copy, so save a snapshot of it. To overwrite it all the same, delete its key ${keyText(toBytes(targetPrefix + markName))} and add --replace`;
+  if (earlier?.isOfSource === true && revision < earlier.revision) {
+    return `the source went back from revision ${formatNumber(earlier.revision)} to ${formatNumber(revision)}, so it has lost data or was restored: ${advice}`;
+  }
+  if (keys === 0 && lost > 0) {
+    return `the source has no keys${sourcePrefix === '' ? '' : ` below ${nameOf(sourcePrefix)}`}, and the copy would only delete ${formatCount(lost, 'key')} of the target: check the source and the prefix`;
+  }
+  return earlier?.wasComplete === true && lost > countKeys(target) / 2
+    ? `the source lacks ${formatNumber(lost)} of the ${formatCount(countKeys(target), 'value')} that an earlier copy left, and its history does not show why: ${advice}`
+    : undefined;
+}
+
+const refuseOr = (isAllowed: boolean, text: string): PlanCheck =>
+  isAllowed
+    ? cautionCheck(text)
+    : failCheck(`${text}: choose another --to-prefix, or allow it with --replace`);
+
+/** Pages are on average two thirds full, and each key has its revisions next to it. */
+const storedShare = 1.5;
+const storedPerKey = 100;
+
+function estimateGrowth({ keys, bytes, target }: CopyFacts): number {
+  const missing = Math.max(0, keys - target.equal);
+  return keys === 0 ? 0 : (missing / keys) * (bytes + keys * storedPerKey) * storedShare;
+}
+
+const roomLimits = {
+  much: 0.8,
+  max: 0.95,
+  action: 'copy',
+  advice: 'raise --quota-backend-bytes there first',
+};
+
+const kubernetesCautions: readonly PlanCheck[] = [
+  cautionCheck(
+    'these are objects of Kubernetes: no API server may run on the target before the copy has ended',
+  ),
+  cautionCheck(
+    'revisions begin anew there, so API servers, controllers and kubelets must all be restarted after the switch; snapshot restore --bump-revision avoids that',
+  ),
+];

@@ -1,0 +1,479 @@
+/** Runs a confirmed copy between two clusters. */
+
+import { type ByteString, keyAfter, toBytes } from '../../base/bytes/byte-string.js';
+import { formatCount, formatNumber, perSecond } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { isCompacted, isRevisionGone } from '../../etcd/client/read-failure.js';
+import { hasSameValue, type KeyChange, KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
+import { type CopyMark, markName, parseMark } from './copy-mark.js';
+import { type CopySide, NamesAt, rangeOf, readRevision } from './copy-side.js';
+import { FollowedChanges } from './followed-changes.js';
+import { Patience } from './patience.js';
+import { canFollow, readPosition, type SourcePosition } from './source-position.js';
+import { CopyFailure, type KeyWrite, TargetWriter } from './target-writer.js';
+
+export interface CopyWish {
+  readonly source: CopySide;
+  readonly target: CopySide;
+  readonly sourceClusterId: bigint;
+  /** The source as the plan saw it. */
+  readonly position: SourcePosition;
+  /** Operations in a transaction, with that of the mark. The target's `--max-txn-ops` limits them. */
+  readonly operationsMax: number;
+  /** True to end as soon as all is copied, in place of following the source. */
+  readonly isOnce: boolean;
+  /** Keys that the target had up to this revision may be replaced and deleted. 0: none. */
+  readonly replaceUpTo: number;
+}
+
+export interface CopyPorts {
+  nowMs(): number;
+  pause(ms: number): Promise<void>;
+  /** Called with each phase, in one sentence of safe text. */
+  onPhase(text: string): Promise<void>;
+  /** Called often, with the progress in safe text. */
+  onProgress(text: string): void;
+}
+
+/** The comparison at the end, and what was written. */
+export interface CopyResult {
+  /** Keys that have the same value on both sides. */
+  readonly equal: number;
+  readonly different: number;
+  /** The first of those that differ, with the source's key. */
+  readonly examples: readonly CopyDifference[];
+  readonly sourceRevision: number;
+  readonly targetRevision: number;
+  /** The source's newest revision after the comparison. */
+  readonly newestRevision: number;
+  readonly puts: number;
+  readonly deletions: number;
+}
+
+export interface CopyDifference {
+  readonly key: ByteString;
+  readonly kind: 'missing' | 'other-value' | 'only-on-target';
+}
+
+const transactionBytesMax = 1_000_000;
+/** Keys that are compared between two looks at the signal. */
+const keysAtOnce = 2_000;
+const examplesMax = 20;
+/** A source that compacts more often than it can be read is not copied in this way. */
+const roundsMax = 20;
+/** While nothing changes below the prefix, the mark follows the source this often, so that history stays readable. */
+const idleMarkMs = 60_000;
+const waitMs = 500;
+/** The status may come from a member that lags behind, so one position that does not fit proves nothing. */
+const positionReadsMax = 4;
+
+/** Copies the keys of a prefix to another cluster, follows the changes, and compares both sides at the end. */
+export class KeyCopy {
+  readonly #wish: CopyWish;
+  readonly #ports: CopyPorts;
+  readonly #stop: AbortSignal;
+  readonly #patience: Patience;
+  #writer: TargetWriter;
+  #position: SourcePosition;
+  /** The source's revision that the target has. */
+  #revision = 0;
+  /** See `CopyMark`. */
+  #begun = 0;
+  /** True once the operator has asked for the end. Only a second signal ends the comparison. */
+  #isEnding = false;
+  #puts = 0;
+  #deletions = 0;
+
+  constructor(wish: CopyWish, ports: CopyPorts, stop: AbortSignal) {
+    this.#wish = wish;
+    this.#ports = ports;
+    this.#stop = stop;
+    this.#position = wish.position;
+    const onWait = (reason: string): Promise<void> => ports.onPhase(`waiting for an answer: ${reason}`);
+    this.#patience = new Patience({ ...ports, onWait, stop });
+    this.#writer = this.#createWriter(0);
+  }
+
+  /** Copies until `stop` is aborted. @throws CopyFailure, EtcdError */
+  async run(): Promise<CopyResult> {
+    const { source, target, isOnce, replaceUpTo } = this.#wish;
+    await this.#requireSameHistory();
+    const mark = await this.#readMark();
+    this.#begun = mark?.begun ?? (await this.#patience.call(() => readRevision(target)));
+    if (mark === undefined || replaceUpTo > 0) {
+      await this.#copyAll();
+    } else if (mark.next !== undefined) {
+      await this.#copyAll(mark);
+    } else if (await this.#isCompacted(mark.revision)) {
+      await this.#ports.onPhase('the source has compacted changes since the last copy; comparing all keys');
+      await this.#copyAll();
+    } else {
+      this.#revision = mark.revision;
+      await this.#ports.onPhase(
+        `going on after revision ${formatNumber(mark.revision)} of the source, where the last copy was`,
+      );
+    }
+    if (!isOnce && !this.#stop.aborted) {
+      await this.#ports.onPhase(
+        `following ${keyText(toBytes(source.prefix))} from revision ${formatNumber(this.#revision)}; control-C ends this and compares both sides`,
+      );
+    }
+    while (!isOnce && !this.#stop.aborted) {
+      await this.#follow();
+    }
+    const again = this.#stop.aborted ? '; control-C again ends without it' : '';
+    await this.#ports.onPhase(`comparing both sides${again}`);
+    return this.#finish();
+  }
+
+  /** @param seen a revision that the source had @throws CopyFailure if the source has lost data or was restored */
+  async #requireSameHistory(seen = this.#revision): Promise<void> {
+    for (let read = 0; read < positionReadsMax; read += 1) {
+      const position = await this.#patience.call(() => readPosition(this.#wish.source));
+      if (position.revision >= seen && canFollow(this.#position, position)) {
+        this.#position = position;
+        return;
+      }
+      await this.#ports.pause(waitMs);
+    }
+    throw new CopyFailure(
+      'the source has lost data or was restored while the copy ran; the target stays as it is and may have the only copy, so save a snapshot of it',
+    );
+  }
+
+  /** True when it is no longer known which keys the source has deleted since the revision. */
+  async #isCompacted(revision: number): Promise<boolean> {
+    const { source } = this.#wish;
+    const request = { key: rangeOf(source).key, revision, keysOnly: true };
+    try {
+      await this.#patience.call(() => source.client.kv.range(request));
+      return false;
+    } catch (error) {
+      if (isRevisionGone(error)) {
+        return true;
+      }
+      throw error;
+    }
+  }
+
+  #createWriter(markRevision: number): TargetWriter {
+    const { target } = this.#wish;
+    return new TargetWriter(target.client.kv, target.prefix + markName, markRevision, this.#patience);
+  }
+
+  async #readMark(): Promise<CopyMark | undefined> {
+    const { source, target, sourceClusterId } = this.#wish;
+    const key = toBytes(target.prefix + markName);
+    const { kvs } = await this.#patience.call(() => target.client.kv.range({ key }));
+    const [kv] = kvs;
+    this.#writer = this.#createWriter(kv?.modRevision ?? 0);
+    const mark = kv && parseMark(kv.value);
+    return mark?.clusterId === sourceClusterId && mark.prefix === source.prefix ? mark : undefined;
+  }
+
+  async #write(writes: readonly KeyWrite[], revision: number, next?: ByteString): Promise<void> {
+    const { source, sourceClusterId: clusterId } = this.#wish;
+    await this.#writer.write(writes, {
+      clusterId,
+      prefix: source.prefix,
+      revision,
+      next,
+      begun: this.#begun,
+    });
+    const puts = writes.filter(({ value }) => value !== undefined).length;
+    this.#puts += puts;
+    this.#deletions += writes.length - puts;
+  }
+
+  /**
+   * Makes the target equal to one revision of the source. Writes only what differs.
+   * @param isPlanned true if the plan has counted what differs
+   */
+  async #copyAll(mark?: CopyMark, isPlanned = true): Promise<void> {
+    let from = mark?.next ?? '';
+    let revision = mark?.revision;
+    // Keys before `from` may be of an earlier revision. Then all are compared again.
+    let isMixed = false;
+    for (let round = 0; round < roundsMax; round += 1) {
+      const at = revision ?? (await this.#patience.call(() => readRevision(this.#wish.source)));
+      const position = { next: from };
+      await this.#requireSameHistory(Math.max(at, this.#revision));
+      const canDelete = (isPlanned && round === 0) || this.#position.index !== undefined;
+      try {
+        await this.#copyFrom(at, position, canDelete);
+        if (!isMixed) {
+          this.#revision = at;
+          this.#begun = 0;
+          return await this.#write([], at);
+        }
+        from = '';
+        isMixed = false;
+      } catch (error) {
+        if (!isRevisionGone(error)) {
+          throw error;
+        }
+        // A member that lags behind does not have the revision yet.
+        await this.#ports.pause(waitMs);
+        from = position.next;
+        isMixed = from !== '';
+      }
+      revision = undefined;
+    }
+    throw new CopyFailure(
+      'one of the clusters compacts its history faster than it can be read; let it keep history for longer while the copy runs',
+    );
+  }
+
+  /** @param position is moved behind each key that the target has */
+  async #copyFrom(revision: number, position: { next: ByteString }, canDelete: boolean): Promise<void> {
+    const { target, operationsMax, replaceUpTo } = this.#wish;
+    const startMs = this.#ports.nowMs();
+    const { markRevision } = this.#writer;
+    const isOwn = ({ modRevision }: KeyVersion): boolean =>
+      modRevision <= replaceUpTo || (modRevision > this.#begun && modRevision <= markRevision);
+    await this.#write([], revision, position.next);
+    let batch: KeyWrite[] = [];
+    let bytes = 0;
+    // While a transaction is under way, the next keys are read.
+    let writing = Promise.resolve();
+    const flush = async (next: ByteString): Promise<void> => {
+      await writing;
+      if (batch.length > 0) {
+        writing = this.#write(batch, revision, next).then(() => {
+          position.next = next;
+        });
+        // The next `flush` gets the error.
+        writing.catch(() => undefined);
+        batch = [];
+        bytes = 0;
+      }
+    };
+    const diff = await this.#openDiff(revision, position.next);
+    const visit = async (change: KeyChange): Promise<void> => {
+      const { key, before, after } = change;
+      if (after !== undefined && !isOwn(after)) {
+        throw new CopyFailure(
+          `${keyText(toBytes(target.prefix + key))} on the target is not from this copy, and differs from the source; nothing of it was overwritten. --replace allows that`,
+        );
+      }
+      if (before === undefined && !canDelete) {
+        throw new CopyFailure(
+          `${keyText(toBytes(target.prefix + key))} is gone from the source, whose history is compacted and whose status cannot be read; run the same command again to see what would be deleted`,
+        );
+      }
+      const size = key.length + (before?.value?.length ?? 0);
+      if (batch.length === operationsMax - 1 || (batch.length > 0 && bytes + size > transactionBytesMax)) {
+        await flush(key);
+      }
+      batch.push({ key: target.prefix + key, value: before?.value, found: after?.modRevision ?? 0 });
+      bytes += size;
+      if (this.#stop.aborted) {
+        await flush(keyAfter(key));
+        await writing;
+        throw this.#createStop();
+      }
+    };
+    try {
+      await this.#walk(diff, revision, visit);
+      await flush(position.next);
+      await writing;
+    } finally {
+      // No other transaction may begin before.
+      await writing.catch(() => undefined);
+    }
+    const seconds = Math.max(1, this.#ports.nowMs() - startMs) / 1_000;
+    const keys = diff.changed + diff.unchanged;
+    await this.#ports.onPhase(
+      `${formatCount(keys, 'key')} as of revision ${formatNumber(revision)}: ${formatNumber(diff.changed)} written, ${formatNumber(diff.unchanged)} were equal (${perSecond(keys / seconds)})`,
+    );
+  }
+
+  #createStop(before = 'all keys were copied'): CopyFailure {
+    return new CopyFailure(
+      `stopped before ${before}: ${formatCount(this.#puts, 'key')} written; the same command goes on from there`,
+    );
+  }
+
+  async #openDiff(revision: number, from: ByteString): Promise<KeysDiff & { targetRevision: number }> {
+    const { source, target } = this.#wish;
+    const targetRevision = await this.#patience.call(() => readRevision(target));
+    const diff = new KeysDiff(
+      new NamesAt(source, revision, from),
+      new NamesAt(target, targetRevision, from),
+      hasSameValue,
+    );
+    return Object.assign(diff, { targetRevision });
+  }
+
+  async #walk(
+    diff: KeysDiff,
+    revision: number,
+    visit: (change: KeyChange) => Promise<void>,
+    isFinal = false,
+  ): Promise<void> {
+    while (!diff.isDone) {
+      const keysMax = diff.changed + diff.unchanged + keysAtOnce;
+      for (;;) {
+        const change = await this.#patience.call(() => diff.next(keysMax));
+        if (change === undefined) {
+          break;
+        }
+        await visit(change);
+      }
+      const done = formatCount(diff.changed + diff.unchanged, 'key');
+      this.#ports.onProgress(
+        `${done} ${isFinal ? 'compared' : 'copied'} as of rev ${formatNumber(revision)}`,
+      );
+      if (this.#stop.aborted && !this.#isEnding) {
+        throw this.#createStop(isFinal ? 'both sides were compared' : undefined);
+      }
+    }
+  }
+
+  /** Writes changes as they come, until the copy is stopped or changes were lost and all keys are compared again. */
+  async #follow(): Promise<void> {
+    const { source, target, operationsMax } = this.#wish;
+    const followed = new FollowedChanges(source, this.#revision);
+    let markedMs = this.#ports.nowMs();
+    let checkedConnections = 0;
+    try {
+      while (!this.#stop.aborted && !followed.isBroken) {
+        while (checkedConnections < followed.connections) {
+          checkedConnections = followed.connections;
+          await this.#requireSameHistory(followed.seen);
+        }
+        const group = followed.take(operationsMax - 1, transactionBytesMax);
+        if (group !== undefined) {
+          const writes = [...group.changes].flatMap(([name, value]) =>
+            name === markName ? [] : [{ key: target.prefix + name, value }],
+          );
+          await this.#write(writes, group.revision ?? this.#revision);
+          this.#revision = group.revision ?? this.#revision;
+          markedMs = this.#ports.nowMs();
+        } else if (followed.seen > this.#revision && this.#ports.nowMs() - markedMs > idleMarkMs) {
+          await this.#write([], followed.seen);
+          this.#revision = followed.seen;
+          markedMs = this.#ports.nowMs();
+        } else {
+          await followed.wait(waitMs, this.#stop);
+        }
+        this.#reportFollowing(followed);
+      }
+    } finally {
+      followed.end();
+    }
+    if (!this.#stop.aborted) {
+      await this.#ports.onPhase(
+        'the source has compacted changes that were not read yet; comparing all keys',
+      );
+      await this.#copyAll(undefined, false);
+    }
+  }
+
+  #reportFollowing({ waiting, obstacle }: FollowedChanges): void {
+    const lag = waiting === 0 ? 'up to date' : `${formatCount(waiting, 'change')} behind`;
+    const written = `${formatNumber(this.#puts)} written, ${formatNumber(this.#deletions)} deleted`;
+    const state = obstacle === undefined ? lag : `waits: ${safeText(obstacle)}`;
+    this.#ports.onProgress(`following, rev ${formatNumber(this.#revision)}, ${written}, ${state}`);
+  }
+
+  /**
+   * Compares both sides at fixed revisions. Changes that the watch had not delivered are written first, and nothing
+   * else: the target may be in use by now.
+   */
+  async #finish(): Promise<CopyResult> {
+    const { source } = this.#wish;
+    this.#isEnding = this.#stop.aborted;
+    for (let round = 0; round < roundsMax; round += 1) {
+      await this.#requireSameHistory();
+      const { revision } = this.#position;
+      try {
+        let compared = await this.#compare(revision);
+        if (compared.late > 0) {
+          this.#revision = revision;
+          compared = await this.#compare(revision);
+        }
+        if (compared.different === 0) {
+          await this.#writer.removeMark();
+        }
+        const newestRevision = await this.#patience.call(() => readRevision(source));
+        const { late: _, ...result } = compared;
+        return { ...result, newestRevision, puts: this.#puts, deletions: this.#deletions };
+      } catch (error) {
+        if (!isRevisionGone(error)) {
+          throw error;
+        }
+        await this.#ports.pause(waitMs);
+      }
+    }
+    throw new CopyFailure('one of the clusters compacts its history faster than both can be compared');
+  }
+
+  async #compare(revision: number) {
+    const { source, target, operationsMax } = this.#wish;
+    const diff = await this.#openDiff(revision, '');
+    const examples: CopyDifference[] = [];
+    let [late, different] = [0, 0];
+    let batch: KeyWrite[] = [];
+    let bytes = 0;
+    const flush = async (): Promise<void> => {
+      if (batch.length > 0) {
+        // The revision stays, so that a copy that is cut off here finds the same changes again.
+        await this.#write(batch, this.#revision);
+        batch = [];
+        bytes = 0;
+      }
+    };
+    await this.#walk(
+      diff,
+      revision,
+      async (change) => {
+        const { key, before, after } = change;
+        if (await this.#isLate(change)) {
+          const size = key.length + (before?.value?.length ?? 0);
+          if (batch.length === operationsMax - 1 || bytes + size > transactionBytesMax) {
+            await flush();
+          }
+          late += 1;
+          batch.push({ key: target.prefix + key, value: before?.value, found: after?.modRevision ?? 0 });
+          bytes += size;
+          return;
+        }
+        different += 1;
+        if (examples.length < examplesMax) {
+          const kind =
+            before === undefined ? 'only-on-target' : after === undefined ? 'missing' : 'other-value';
+          examples.push({ key: source.prefix + key, kind });
+        }
+      },
+      true,
+    );
+    await flush();
+    return {
+      equal: diff.unchanged,
+      different,
+      examples,
+      late,
+      sourceRevision: revision,
+      targetRevision: diff.targetRevision,
+    };
+  }
+
+  /** True when the source has changed the key after the last revision that was written to the target. */
+  async #isLate({ key, before }: KeyChange): Promise<boolean> {
+    if (before !== undefined) {
+      return before.modRevision > this.#revision;
+    }
+    const { source } = this.#wish;
+    const request = { key: toBytes(source.prefix + key), revision: this.#revision, keysOnly: true };
+    try {
+      return (await this.#patience.call(() => source.client.kv.range(request))).kvs.length > 0;
+    } catch (error) {
+      if (error instanceof EtcdError && isCompacted(error)) {
+        return false;
+      }
+      throw error;
+    }
+  }
+}

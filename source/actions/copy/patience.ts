@@ -1,0 +1,51 @@
+/** Lets a copy outlast an outage of either cluster. */
+
+import { safeText } from '../../base/text/safe-text.js';
+import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
+
+export interface PatiencePorts {
+  nowMs(): number;
+  pause(ms: number): Promise<void>;
+  /** Called with the reason before a call is repeated for the first time. Safe text. */
+  readonly onWait: (reason: string) => Promise<void>;
+  readonly stop: AbortSignal;
+}
+
+/** Failures that end by themselves, such as an election or a member that restarts. */
+const passingErrors: ReadonlySet<EtcdErrorKind> = new Set(['unreachable', 'timeout', 'no-leader']);
+
+const repeatAfterMs = 1_000;
+const giveUpMs = 10 * 60_000;
+/** After control-C the operator waits. */
+const giveUpStoppedMs = 10_000;
+
+/** Repeats calls while a cluster does not answer. A copy runs for hours, and both clusters have elections. */
+export class Patience {
+  readonly #ports: PatiencePorts;
+
+  constructor(ports: PatiencePorts) {
+    this.#ports = ports;
+  }
+
+  /** @param call must do no harm when it is repeated after an unknown outcome */
+  async call<T>(call: () => Promise<T>): Promise<T> {
+    const { nowMs, pause, onWait, stop } = this.#ports;
+    const startMs = nowMs();
+    let isRepeated = false;
+    for (;;) {
+      try {
+        return await call();
+      } catch (error) {
+        const isPassing = error instanceof EtcdError && passingErrors.has(error.kind);
+        if (!isPassing || nowMs() - startMs > (stop.aborted ? giveUpStoppedMs : giveUpMs)) {
+          throw error;
+        }
+        if (!isRepeated) {
+          isRepeated = true;
+          await onWait(safeText(error.message));
+        }
+        await pause(repeatAfterMs);
+      }
+    }
+  }
+}

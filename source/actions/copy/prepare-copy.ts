@@ -1,0 +1,155 @@
+/** Reads the facts that the plan of a copy needs. */
+
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import { dropPeriod } from '../../base/text/sentence.js';
+import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
+import { covers } from '../../etcd/client/grants.js';
+import { sampleUsage, surveyUsage } from '../../keyspace/search/usage.js';
+import { defaultSeparator } from '../../keyspace/tree/separator.js';
+import { registryKey } from '../../kubernetes/codec/registry-key.js';
+import { addHostReport } from '../../triage/collect/host-report.js';
+import { type PlanResult, refusePlan } from '../plans/plan.js';
+import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan.js';
+import { markName } from './copy-mark.js';
+import { planCopy } from './copy-plan.js';
+import { type CopySide, rangeOf, readRevision } from './copy-side.js';
+import { describeCopyResult } from './describe-result.js';
+import { type CopyPorts, type CopyResult, KeyCopy } from './key-copy.js';
+import { readPosition } from './source-position.js';
+import { readTargetState } from './target-state.js';
+import { CopyFailure } from './target-writer.js';
+
+/** The cluster that is read, or the one that is written, with the operator's name for it. */
+export type NamedSide = CopySide & { readonly name: string };
+
+export interface CopyRequest {
+  readonly source: NamedSide;
+  readonly target: NamedSide;
+  readonly isOnce: boolean;
+  /** True to replace and delete keys that the target has below its prefix. */
+  readonly replaces: boolean;
+  readonly operationsMax: number;
+  /** Roots at which Kubernetes may keep its objects. */
+  readonly registryRoots: readonly ByteString[];
+}
+
+export interface CopyPlanningPorts extends Omit<CopyPorts, 'onProgress'>, Pick<PlanningPorts, 'readHost'> {
+  readonly signal: AbortSignal;
+  /** Called with the comparison at the end. */
+  readonly onResult: (result: CopyResult) => void;
+}
+
+/** Looks at both clusters, and plans the copy. Writes nothing. @throws EtcdError */
+export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts): Promise<PlanResult> {
+  const { source, target, replaces, isOnce, operationsMax } = request;
+  const { signal, nowMs, readHost } = ports;
+  const planning = { client: target.client, signal, nowMs };
+  const evidence = await addHostReport(await collectPlanEvidence(planning), undefined, readHost);
+  const options = { signal };
+  const { header, count: keys } = await source.client.kv.range(
+    { ...rangeOf(source), countOnly: true },
+    options,
+  );
+  const sourceClusterId = header?.clusterId ?? 0n;
+  const isSameCluster = sourceClusterId === evidence.clusterId && (await haveSameRevisions(source, target));
+  if (isSameCluster) {
+    return refusePlan(
+      'source and target are the same cluster; name another one with --to, and see etcdscope status for the ids',
+    );
+  }
+  const targetRevision = await readRevision(target);
+  const position = await readPosition(source);
+  const state = await readTargetState({ ...source, clusterId: sourceClusterId }, target, signal);
+  const replaceUpTo = replaces ? targetRevision : 0;
+  const facts = {
+    evidence,
+    targetName: target.name,
+    sourceName: source.name,
+    sourceClusterId,
+    sourcePrefix: source.prefix,
+    targetPrefix: target.prefix,
+    keys,
+    bytes: keys === 0 ? 0 : await estimateBytes(source, signal),
+    revision: header?.revision ?? 0,
+    isKubernetes: await hasObjects(source, request.registryRoots, signal),
+    target: state,
+    writeLimit: await findWriteLimit(target),
+    isOnce,
+    replaces,
+    operationsMax,
+  };
+  const wish = { source, target, sourceClusterId, position, operationsMax, isOnce, replaceUpTo };
+  return planCopy(facts, async (stop, onProgress) => {
+    try {
+      const result = await new KeyCopy(wish, { ...ports, onProgress }, stop).run();
+      ports.onResult(result);
+      return { outcome: 'done', message: describeCopyResult(result) };
+    } catch (error) {
+      if (error instanceof CopyFailure) {
+        return { outcome: 'failed', message: error.message };
+      }
+      if (error instanceof EtcdError) {
+        const reason = dropPeriod(safeText(error.message));
+        return {
+          outcome: 'failed',
+          mayBeApplied: error instanceof UnknownOutcomeError,
+          message: `${reason}; after that, the same command goes on from there`,
+        };
+      }
+      throw error;
+    }
+  });
+}
+
+/**
+ * Clusters that were set up with the same flags have the same id. If they are two, the revision of one is hardly
+ * between two revisions of the other.
+ */
+async function haveSameRevisions(source: CopySide, target: CopySide): Promise<boolean> {
+  const before = await readRevision(source);
+  const between = await readRevision(target);
+  return before <= between && between <= (await readRevision(source));
+}
+
+/** Estimates the bytes of keys and values from a sample. */
+async function estimateBytes({ prefix, reads }: CopySide, signal: AbortSignal): Promise<number> {
+  const ports = { ...reads, signal };
+  const question = { by: 'prefix', prefix, separator: defaultSeparator, depth: 1 } as const;
+  const rows = await sampleUsage(await surveyUsage(question, ports), false, ports);
+  return rows.reduce((sum, { estimate }) => sum + (estimate?.bytes ?? 0), 0);
+}
+
+/** Returns true when an API server of Kubernetes keeps objects among these keys. Reads a key for each root. */
+async function hasObjects(
+  { client, prefix }: CopySide,
+  roots: readonly ByteString[],
+  signal: AbortSignal,
+): Promise<boolean> {
+  const below = roots.flatMap((root) =>
+    prefix.startsWith(root) ? [prefix] : root.startsWith(prefix) ? [root] : [],
+  );
+  for (const each of new Set(below)) {
+    const { kvs } = await client.kv.range({ ...rangeOf({ prefix: each }), limit: 1 }, { signal });
+    const [kv] = kvs;
+    if (kv !== undefined && registryKey(Buffer.from(kv.key).toString('latin1'), kv.value) !== undefined) {
+      return true;
+    }
+  }
+  return false;
+}
+
+/** Returns the reason why the target's user may not write there, as safe text. */
+async function findWriteLimit({ client, prefix }: CopySide): Promise<string | undefined> {
+  const key = toBytes(prefix + markName);
+  const limits = await client.auth.limits().catch((error: unknown) => {
+    if (error instanceof EtcdError) {
+      return undefined;
+    }
+    throw error;
+  });
+  return limits === undefined ||
+    limits.grants.some((grant) => covers(grant, key, { read: true, write: true }))
+    ? undefined
+    : `${keyText(key)} may not be written by this user: ${safeText(limits.inWords)}`;
+}

@@ -1,0 +1,98 @@
+import { fromBytes } from '../../base/bytes/byte-string.js';
+import { plainText } from '../../base/text/plain-text.js';
+import { describeValue } from '../../kubernetes/codec/describe.js';
+import { isKubernetesProtobuf, readEncryption, readTypeMeta } from '../../kubernetes/codec/envelope.js';
+import { type KubectlVerb, kubectlLine, type ObjectType } from '../../kubernetes/codec/kubectl.js';
+import { isRegistryKey, registryKey } from '../../kubernetes/codec/registry-key.js';
+import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
+
+/** Decides which changes of a key are refused, and names a better way. */
+
+/** The kind of change to a key. `restore` puts back an earlier value. */
+export type Change = 'edit' | 'put' | 'delete' | 'restore';
+
+export interface Subject {
+  readonly key: Uint8Array;
+  /** The current value. Undefined when the key does not exist. */
+  readonly value: Uint8Array | undefined;
+}
+
+/** Larger JSON is not parsed, because a key press would wait for it. In bytes. */
+const readMax = 200_000;
+
+function typeOf(value: Uint8Array | undefined): ObjectType | undefined {
+  if (value === undefined) {
+    return undefined;
+  }
+  if (isKubernetesProtobuf(value)) {
+    const type = readTypeMeta(value);
+    return type && { apiVersion: type.apiVersion, objectKind: type.kind };
+  }
+  const object = value.length <= readMax ? describeValue(value) : undefined;
+  return object?.kind === 'object' ? object : undefined;
+}
+
+function isProtobuf(value: Uint8Array | undefined): boolean {
+  return value !== undefined && isKubernetesProtobuf(value);
+}
+
+/**
+ * True when a Kubernetes API server keeps this key. Its path shows that, or its value when the path is
+ * unusual.
+ */
+export function isKubernetes({ key, value }: Subject): boolean {
+  const isSealed = value !== undefined && readEncryption(value) !== undefined;
+  return isRegistryKey(fromBytes(key), value) || isProtobuf(value) || isSealed;
+}
+
+/** True when the value may be secret, so that its diff is shown only on request. */
+export function isSecretSubject({ key, value }: Subject): boolean {
+  return isSecretValue(fromBytes(key), value);
+}
+
+const verbs: Readonly<Record<Change, KubectlVerb>> = {
+  edit: 'edit',
+  put: 'edit',
+  delete: 'delete',
+  restore: 'edit',
+};
+
+/** Returns the kubectl command that makes the same change. Undefined when there is none. */
+function suggestKubectl(change: Change, { key, value }: Subject): string | undefined {
+  const object = registryKey(Buffer.from(key).toString(), value);
+  return object === undefined ? undefined : kubectlLine(verbs[change], object, typeOf(value));
+}
+
+export interface Refusal {
+  /** The reason, and what to do instead. Not yet safe text. */
+  readonly reason: string;
+  /** True when the operator can insist on the change. */
+  readonly mayBypass: boolean;
+}
+
+const buildRefusal = (reason: string, mayBypass = false): Refusal => ({ reason, mayBypass });
+
+/**
+ * Returns the reason to refuse a change, or undefined when it may be planned. Kubernetes' own keys are left
+ * to the API server unless `bypasses` is true: it checks and converts objects, and informs its watchers.
+ */
+export function findRefusal(change: Change, subject: Subject, bypasses: boolean): Refusal | undefined {
+  if (isKubernetes(subject)) {
+    const way = suggestKubectl(change, subject);
+    const instead = way === undefined ? 'leave it to the API server' : `use ${way}`;
+    if (change === 'edit' && isProtobuf(subject.value)) {
+      return buildRefusal(
+        `Kubernetes keeps this key as protobuf, which cannot be written from text: ${instead}.`,
+      );
+    }
+    if (!bypasses) {
+      return buildRefusal(`Kubernetes keeps this key: ${instead}.`, true);
+    }
+  }
+  if (change === 'edit' && subject.value !== undefined && plainText(subject.value) === undefined) {
+    return buildRefusal(
+      'An editor would damage this value, because it is not plain text. Write it from a file: etcdscope put KEY --file FILE.',
+    );
+  }
+  return undefined;
+}

@@ -1,0 +1,223 @@
+/** The plan and the checks for a change of one key. */
+
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { byteSize, formatNumber, hexLease } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import {
+  describeMissingMembers,
+  findAnsweringLeader,
+  findAnsweringMembers,
+} from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
+import type { TypedCommand } from '../../triage/etcd/typed-command.js';
+import { confirmationFor } from '../plans/confirmation.js';
+import type { PlanCheck, PlanResult, StoredBefore, WriteStep } from '../plans/plan.js';
+import { checkWrite } from '../plans/plan-checks.js';
+import { previewLines } from './preview.js';
+import { type Change, findRefusal, isKubernetes, isSecretSubject } from './refusal.js';
+
+/** A wanted change of one key. */
+export interface Wish {
+  readonly change: Change;
+  readonly key: Uint8Array;
+  /** The new value. Undefined to delete the key. */
+  readonly value: Uint8Array | undefined;
+  /**
+   * The revision of the key that the change is based on, or 0 when the key did not exist. Undefined to change
+   * whatever is there now.
+   */
+  readonly expected: number | undefined;
+  /** `keep` keeps the key's lease, if it has one. A number sets another one, and 0 removes it. */
+  readonly lease: 'keep' | bigint;
+  /** True to change keys that Kubernetes keeps. */
+  readonly bypasses: boolean;
+  /** More facts that the operator should know, one safe sentence each. */
+  readonly remarks?: readonly string[];
+}
+
+/** The facts that a plan for a write needs. */
+export interface WriteFacts {
+  readonly evidence: ClusterEvidence;
+  /** The key as it is now. Undefined when it does not exist. */
+  readonly current: KeyValue | undefined;
+  readonly contextName: string;
+}
+
+/**
+ * A plan or a refusal. `conflict` means that the key is not as the change expects: `found` is the key as it
+ * is now.
+ */
+export type WritePlanResult =
+  | Extract<PlanResult, { kind: 'plan' }>
+  | { readonly kind: 'refused'; readonly reason: string; readonly mayBypass: boolean }
+  | { readonly kind: 'conflict'; readonly found: KeyValue | undefined };
+
+/** Refuses a write that no flag can force. */
+export function refuseWrite(reason: string): WritePlanResult {
+  return { kind: 'refused', reason, mayBypass: false };
+}
+
+export function planWrite(wish: Wish, facts: WriteFacts): WritePlanResult {
+  const { evidence, current, contextName } = facts;
+  const { key, value, expected } = wish;
+  const refusal = findRefusal(wish.change, { key, value: current?.value }, wish.bypasses);
+  if (refusal !== undefined) {
+    return { ...refusal, kind: 'refused', reason: safeText(refusal.reason) };
+  }
+  if (evidence.clusterId === undefined) {
+    return refuseWrite(describeMissingMembers(evidence));
+  }
+  if (expected !== undefined && expected !== (current?.modRevision ?? 0)) {
+    return { kind: 'conflict', found: current };
+  }
+  if (value === undefined && current === undefined) {
+    return refuseWrite('the key does not exist');
+  }
+  if (isSame(wish, current)) {
+    return refuseWrite('the value is the same; there is nothing to write');
+  }
+  const step = buildWriteStep(wish, current);
+  return {
+    kind: 'plan',
+    plan: {
+      action: value === undefined ? 'delete' : 'put',
+      title: `${titleWord(wish, current)} ${keyText(key)}`,
+      happens: describeEffects(wish, current),
+      sameAs: equivalentCommands(step, findAnsweringLeader(evidence) ?? findAnsweringMembers(evidence)[0]),
+      checks: [...checkWrite(evidence, value === undefined), ...checkKey(wish, current)],
+      undo: undoText(current, hasAlarm(evidence, 'NOSPACE')),
+      confirmation: confirmationFor(contextName, evidence),
+      clusterId: evidence.clusterId,
+      steps: [step],
+      preview: { lines: previewLines(current?.value, value), isSecret: step.isSecret },
+    },
+  };
+}
+
+function isSame({ value, lease }: Wish, current: KeyValue | undefined): boolean {
+  if (value === undefined || current === undefined) {
+    return false;
+  }
+  return (lease === 'keep' || lease === current.lease) && Buffer.compare(value, current.value) === 0;
+}
+
+function buildWriteStep({ key, value, lease }: Wish, current: KeyValue | undefined): WriteStep {
+  const before: StoredBefore | undefined =
+    current === undefined ? undefined : { modRevision: current.modRevision, value: current.value };
+  const isSecret = [current?.value, value].some((each) => isSecretSubject({ key, value: each }));
+  // etcd can keep a lease only for a key that exists.
+  const kept = lease === 'keep' && current === undefined ? 0n : lease;
+  return { kind: 'write', key, value, before, lease: kept, isSecret };
+}
+
+function titleWord({ change, value }: Wish, current: KeyValue | undefined): string {
+  if (change === 'restore') {
+    return value === undefined ? 'Undo by deleting' : 'Restore';
+  }
+  if (value === undefined) {
+    return 'Delete';
+  }
+  return current === undefined ? 'Create' : 'Write';
+}
+
+function describeEffects(
+  { value, lease, remarks = [] }: Wish,
+  current: KeyValue | undefined,
+): readonly string[] {
+  return [
+    ...(current === undefined
+      ? [`The key is created with ${byteSize(value?.length ?? 0)}, if it still does not exist.`]
+      : [
+          value === undefined
+            ? `The key is deleted: ${byteSize(current.value.length)}, rev ${formatNumber(current.modRevision)}.`
+            : `The value, ${byteSize(current.value.length)}, is replaced by one of ${byteSize(value.length)}.`,
+          `That is done only if the key is still at rev ${formatNumber(current.modRevision)}, so no other change is lost.`,
+        ]),
+    ...(value === undefined ? [] : [leaseText(lease, current)].flat()),
+    ...remarks,
+  ];
+}
+
+function leaseText(lease: Wish['lease'], current: KeyValue | undefined): readonly string[] {
+  const had = current?.lease ?? 0n;
+  if (lease === 'keep') {
+    return had === 0n ? [] : [`It keeps lease ${hexLease(had)}.`];
+  }
+  if (lease !== 0n) {
+    return [`It gets lease ${hexLease(lease)} and is deleted when the lease ends.`];
+  }
+  return had === 0n ? [] : [`It loses lease ${hexLease(had)} and stays until it is deleted.`];
+}
+
+function checkKey({ key, value }: Wish, current: KeyValue | undefined): readonly PlanCheck[] {
+  const isKube = [current?.value, value].some((each) => isKubernetes({ key, value: each }));
+  return isKube
+    ? [
+        {
+          result: 'caution',
+          text: 'this bypasses the API server: nothing checks or converts the value, and a wrong one can stop controllers',
+        },
+      ]
+    : [];
+}
+
+/** Puts a text in double quotes, as `etcdctl txn` reads it. */
+const quoteText = (text: string): string => `"${text.replaceAll('"', '\\"')}"`;
+
+const typedBytesMax = 120;
+
+/**
+ * Returns the bytes as a short line that can be typed. Undefined when a terminal would not show them as they
+ * are.
+ */
+function toTypedText(bytes: Uint8Array): string | undefined {
+  if (bytes.length === 0 || bytes.length > typedBytesMax) {
+    return undefined;
+  }
+  const text = safeText(bytes);
+  const isSame = Buffer.compare(Buffer.from(text), bytes) === 0;
+  return isSame && !text.includes('\\') ? text : undefined;
+}
+
+/**
+ * Returns the same change as a command for etcdctl. There is none for a value that is secret, long or not
+ * text.
+ */
+function equivalentCommands(
+  { key, value, before, lease, isSecret }: WriteStep,
+  member: { readonly member: { readonly endpoint: string | undefined } } | undefined,
+): readonly TypedCommand[] {
+  const endpoint = member?.member.endpoint;
+  const name = toTypedText(key);
+  const written = value === undefined || isSecret ? undefined : toTypedText(value);
+  const isTyped = value === undefined || written !== undefined;
+  if (endpoint === undefined || name === undefined || !isTyped) {
+    return [];
+  }
+  const leased = lease === 'keep' ? '--ignore-lease ' : lease === 0n ? '' : `--lease=${hexLease(lease)} `;
+  const operation =
+    written === undefined
+      ? `del ${quoteText(name)}`
+      : `put ${leased}${quoteText(name)} ${quoteText(written)}`;
+  const compare = `mod(${quoteText(name)}) = "${before?.modRevision ?? 0}"`;
+  return [
+    {
+      program: 'etcdctl',
+      words: ['txn'],
+      settings: { endpoints: endpoint },
+      input: [compare, '', operation, '', ''],
+    },
+  ];
+}
+
+/** Says how to undo the change. A full cluster accepts a deletion, but not the put that undoes it. */
+function undoText(current: KeyValue | undefined, whileFull: boolean): string {
+  if (current === undefined) {
+    return 'Delete the key again.';
+  }
+  const when = whileFull
+    ? 'Cannot be undone while the NOSPACE alarm is active, and afterwards only'
+    : 'Can be undone';
+  return `${when} until rev ${formatNumber(current.modRevision)} is compacted: u in the value pane.`;
+}

@@ -1,0 +1,40 @@
+/** The step of a plan between adding a learner and promoting it. */
+
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { judgeJoining } from './new-member.js';
+import type { PlanStep } from './plan.js';
+
+interface WaitingPorts {
+  /** Looks at the cluster again. */
+  collect(): Promise<ClusterEvidence>;
+  pause(ms: number): Promise<void>;
+}
+
+const lookAgainMs = 1_000;
+
+/**
+ * Waits until a new member runs and has caught up. It waits without a limit, because somebody may have to set
+ * up the host first. `stop` ends the wait at any time, and nothing is half done then.
+ */
+export async function awaitMember(
+  { member, isAdded }: Extract<PlanStep, { readonly kind: 'await-member' }>,
+  { collect, pause }: WaitingPorts,
+  stop: AbortSignal,
+  onProgress: (progress: { readonly waitsFor: string; readonly ratio: number | undefined }) => void,
+): Promise<{ readonly outcome: 'done' | 'failed'; readonly message: string }> {
+  for (;;) {
+    const state = judgeJoining(await collect(), member, isAdded);
+    switch (state.kind) {
+      case 'ready':
+        return { outcome: 'done', message: state.text };
+      case 'removed':
+        return { outcome: 'failed', message: state.text };
+      case 'waiting':
+        if (stop.aborted) {
+          return { outcome: 'failed', message: `stopped waiting: ${state.text}` };
+        }
+        onProgress({ waitsFor: state.text, ratio: state.ratio });
+    }
+    await pause(lookAgainMs);
+  }
+}

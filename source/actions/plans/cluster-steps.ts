@@ -1,0 +1,172 @@
+/** The steps of plans for alarms, the test write, the comparison of data, and members. */
+
+import {
+  AlarmRequest_AlarmAction as AlarmAction,
+  AlarmType,
+  type HashKVResponse,
+} from '../../../proto/generated/etcdserverpb.js';
+import { formatNumber, hexId, hexLease } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { dropPeriod } from '../../base/text/sentence.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { formatList } from '../../triage/etcd/answering-members.js';
+import type { MembershipStep } from './membership-checks.js';
+import type { NewMember, PlanMember, PlanStep } from './plan.js';
+
+type Step<Kind extends PlanStep['kind']> = Extract<PlanStep, { readonly kind: Kind }>;
+
+/** The result of a step. `message` is one sentence of safe text. */
+interface Outcome {
+  readonly outcome: 'done' | 'failed';
+  readonly message: string;
+}
+
+/** Clears alarms of one kind and no other: that of one member, or all that are raised now. @throws EtcdError */
+export async function disarm(
+  { alarm, member }: Step<'disarm'>,
+  client: Pick<EtcdClient, 'maintenance'>,
+): Promise<Outcome> {
+  if (member !== undefined) {
+    return disarmMember(alarm, member, client);
+  }
+  const { alarms } = await client.maintenance.alarm({ action: AlarmAction.GET });
+  const raised = alarms.filter((each) => each.alarm === AlarmType[alarm]);
+  for (const { memberID: id } of raised) {
+    await disarmMember(alarm, { id, name: hexId(id) }, client);
+  }
+  return { outcome: 'done', message: `${alarm} ${raised.length === 0 ? 'was' : 'is'} disarmed` };
+}
+
+async function disarmMember(
+  alarm: Step<'disarm'>['alarm'],
+  member: Pick<PlanMember, 'id' | 'name'>,
+  { maintenance }: Pick<EtcdClient, 'maintenance'>,
+): Promise<Outcome> {
+  const request = { action: AlarmAction.DEACTIVATE, memberID: member.id, alarm: AlarmType[alarm] };
+  const { alarms } = await maintenance.alarm(request);
+  const done = alarms.length > 0 ? 'is disarmed' : 'was disarmed already';
+  return { outcome: 'done', message: `${alarm} of ${member.name} ${done}` };
+}
+
+/** The test key is removed by etcd after this time if etcdscope ends before it removes the key itself. */
+const testSeconds = 60;
+
+/** Writes a key that belongs to a lease, and revokes the lease, which removes the key. @throws EtcdError */
+export async function writeTestKey({ kv, lease }: Pick<EtcdClient, 'kv' | 'lease'>): Promise<Outcome> {
+  const { id } = await lease.grant({ ttl: testSeconds });
+  try {
+    await kv.put({ key: new TextEncoder().encode(`etcdscope-test-${hexLease(id)}`), lease: id });
+  } finally {
+    await lease.revoke(id);
+  }
+  return { outcome: 'done', message: 'a test key was written and removed: the cluster accepts writes' };
+}
+
+/** A member reads all its data for the hash, which takes minutes for a large database. */
+const hashTimeoutMs = 10 * 60_000;
+
+/** Fails unless all members hold the same data. @throws EtcdError */
+export async function compareData(
+  { members, revision }: Step<'compare-data'>,
+  { maintenance }: Pick<EtcdClient, 'maintenance'>,
+): Promise<Outcome> {
+  const hashes = await Promise.all(
+    members.map(({ endpoint }) => maintenance.hashKv(revision, { endpoint, timeoutMs: hashTimeoutMs })),
+  );
+  const namesByHash = new Map<string, readonly string[]>();
+  for (const [index, { name }] of members.entries()) {
+    const hash = hashText(hashes[index]);
+    namesByHash.set(hash, [...(namesByHash.get(hash) ?? []), name]);
+  }
+  const at = `at revision ${formatNumber(revision)}`;
+  if (namesByHash.size === 1) {
+    return { outcome: 'done', message: `all members hold the same data ${at}` };
+  }
+  const groups = [...namesByHash].map(([hash, names]) => `${formatList(names)} ${hash}`).join(', ');
+  return {
+    outcome: 'failed',
+    message: `members hold different data ${at}, so nothing was disarmed: ${groups}`,
+  };
+}
+
+/** Combines the hash with the last compaction, because hashes are only comparable after the same one. */
+function hashText(response: HashKVResponse | undefined): string {
+  return `${(response?.hash ?? 0).toString(16)}/${response?.compactRevision ?? 0}`;
+}
+
+/**
+ * Refusals that pass by themselves soon after another change. etcd refuses a change until all members have
+ * been connected for five seconds, and a promotion until the leader has heard from the learner.
+ */
+const passingRefusal = /unhealthy cluster|in sync with leader/u;
+const triesMax = 15;
+const tryAgainMs = 1_000;
+
+/** @throws EtcdError */
+export async function changeMembership(
+  step: MembershipStep,
+  client: Pick<EtcdClient, 'cluster'>,
+  pause: (ms: number) => Promise<void>,
+): Promise<Outcome> {
+  for (let left = triesMax; ; left -= 1) {
+    try {
+      return await changeOnce(step, client);
+    } catch (error) {
+      if (!(error instanceof EtcdError && passingRefusal.test(error.message))) {
+        throw error;
+      }
+      if (left === 0) {
+        return { outcome: 'failed', message: explainRefusal(step, error) };
+      }
+      await pause(tryAgainMs);
+    }
+  }
+}
+
+function explainRefusal({ kind }: MembershipStep, { message }: EtcdError): string {
+  const advice =
+    'a voting member is not connected to the others: bring it back, replace it or remove it first';
+  return kind === 'add-member' ? `${dropPeriod(safeText(message))}: ${advice}` : safeText(message);
+}
+
+async function changeOnce(step: MembershipStep, { cluster }: Pick<EtcdClient, 'cluster'>): Promise<Outcome> {
+  switch (step.kind) {
+    case 'remove-member':
+      await cluster.memberRemove(step.member.id, step.through && { endpoint: step.through.endpoint });
+      return { outcome: 'done', message: `${step.member.name} is removed` };
+    case 'promote-member':
+      return promote(step.member, cluster);
+    case 'add-member': {
+      const { name, peerUrl } = step.member;
+      const { member } = await cluster.memberAdd({ peerURLs: [peerUrl], isLearner: true });
+      const id = hexId(member?.id ?? 0n);
+      return {
+        outcome: 'done',
+        message: safeText(`${name} is added as learner ${id}: start it on its host`),
+      };
+    }
+    case 'update-member':
+      await cluster.memberUpdate({ id: step.member.id, peerURLs: [step.peerUrl] });
+      return {
+        outcome: 'done',
+        message: `${step.member.name} has the peer URL ${safeText(step.peerUrl)}: restart it with this URL`,
+      };
+  }
+}
+
+/** The tool that set up the host may have promoted the member meanwhile. */
+async function promote(planned: PlanMember | NewMember, cluster: EtcdClient['cluster']): Promise<Outcome> {
+  const { members } = await cluster.memberList();
+  const member = members.find(({ id, peerURLs }) =>
+    'id' in planned ? id === planned.id : peerURLs.includes(planned.peerUrl),
+  );
+  const name = safeText(planned.name);
+  if (member === undefined) {
+    return { outcome: 'failed', message: `${name} is not in the member list any more` };
+  }
+  if (member.isLearner) {
+    await cluster.memberPromote(member.id);
+  }
+  return { outcome: 'done', message: `${name} is a voting member` };
+}

@@ -1,0 +1,97 @@
+/** The plan and the checks of a compaction. */
+
+import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import {
+  describeMissingMembers,
+  findAnsweringLeader,
+  findAnsweringMembers,
+  memberLabel,
+} from '../../triage/etcd/answering-members.js';
+import type { Answer, ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findNewestBackup, saveCommand } from '../../triage/etcd/rules/backups.js';
+import { type DatedTarget, resolveTarget } from './compact-target.js';
+import { confirmationFor } from './confirmation.js';
+import { type MaintenancePlan, type PlanMember, type PlanResult, refusePlan } from './plan.js';
+import { checkCompact } from './plan-checks.js';
+
+/** The facts that a plan for a compaction needs. */
+export interface CompactFacts {
+  readonly evidence: ClusterEvidence;
+  /** The oldest revision that can still be read. */
+  readonly oldestRevision: Answer<number>;
+  /** The operator's name for the cluster. */
+  readonly contextName: string;
+}
+
+export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResult {
+  const { evidence, oldestRevision, contextName } = facts;
+  const members = listPlanMembers(evidence);
+  const first = findAnsweringLeader(evidence)?.member.endpoint ?? members[0]?.endpoint;
+  if (evidence.clusterId === undefined || first === undefined) {
+    return refusePlan(describeMissingMembers(evidence));
+  }
+  if (!oldestRevision.known) {
+    return refusePlan(`the oldest readable revision is not known: ${safeText(oldestRevision.why.message)}`);
+  }
+  const newest = Math.max(...findAnsweringMembers(evidence).map(({ status }) => status.revision));
+  const oldest = oldestRevision.value;
+  const resolved = resolveTarget(target, { oldest, newest });
+  if (resolved.kind !== 'revision') {
+    return resolved;
+  }
+  const { revision } = resolved;
+  return {
+    kind: 'plan',
+    plan: {
+      action: 'compact',
+      title: `Compact at revision ${formatNumber(revision)}`,
+      happens: [
+        `History from revision ${formatNumber(oldest)} to ${formatNumber(revision - 1)} is dropped: ${formatCount(revision - oldest, 'revision')}.`,
+        `Every key keeps its value; ${formatCount(newest - revision, 'newer revision')} stay readable.`,
+        ...(target.kind === 'keep-since'
+          ? [
+              `That revision was the newest about ${duration(target.ageMs)} ago, as far as the times of other data show.`,
+            ]
+          : []),
+        `Watches and lists that read older revisions fail and start again.`,
+        'The database file has room for new data then, but shrinks only when it is defragmented.',
+      ],
+      sameAs: [
+        {
+          program: 'etcdctl',
+          words: ['compact', String(revision), '--physical'],
+          settings: { endpoints: first },
+        },
+      ],
+      checks: checkCompact(evidence),
+      undo: 'Cannot be undone: the dropped history is gone, unless a snapshot holds it.',
+      backup: offerBackup(evidence),
+      confirmation: confirmationFor(contextName, evidence),
+      clusterId: evidence.clusterId,
+      steps: [{ kind: 'compact', revision, members }],
+    },
+  };
+}
+
+function offerBackup({ backups = [], lookedAtMs }: ClusterEvidence): MaintenancePlan['backup'] {
+  const directory = findNewestBackup(backups) ?? backups[0];
+  if (directory === undefined) {
+    return undefined;
+  }
+  const { newest } = directory;
+  const last =
+    newest === undefined
+      ? 'No good one was found'
+      : `The last good one is ${duration(Math.max(0, lookedAtMs - newest.savedAtMs))} old`;
+  return { text: `${last}. To save one first:`, command: saveCommand(directory) };
+}
+
+/** The members that answer, in the form that a plan needs. */
+export function listPlanMembers(evidence: ClusterEvidence): readonly PlanMember[] {
+  return findAnsweringMembers(evidence).flatMap(({ member, status }) =>
+    member.endpoint === undefined
+      ? []
+      : [{ id: status.memberId, name: memberLabel(member), endpoint: member.endpoint }],
+  );
+}

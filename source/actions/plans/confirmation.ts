@@ -1,0 +1,29 @@
+/** The confirmation of a plan. */
+
+import { hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+
+const loopbackAddress = /^(?:localhost|127\.[\d.]+|\[::1\])(?::(?<port>\d+))?$/iu;
+const usualPort = '2379';
+
+/** etcd's name for a member without a `--name`. */
+const unnamed = 'default';
+
+/**
+ * Returns the name that the operator types to confirm an action: that of the context, or the address of the
+ * cluster. Every master reaches its own etcd at 127.0.0.1:2379, so such an address does not say which cluster
+ * it is. The name of the cluster's first member replaces it, or the cluster's id when the members have no
+ * names. The result is never empty.
+ */
+export function confirmationFor(contextName: string, { clusterId, members }: ClusterEvidence): string {
+  const given = contextName.trim();
+  const loopback = loopbackAddress.exec(given);
+  if (given !== '' && loopback === null) {
+    return given;
+  }
+  const first = members.find(({ name }) => name !== '' && name !== unnamed);
+  const name = first === undefined ? hexId(clusterId ?? 0n) : safeText(first.name);
+  const port = loopback?.groups?.['port'] ?? usualPort;
+  return port === usualPort ? name : `${name}:${port}`;
+}

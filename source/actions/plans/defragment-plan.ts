@@ -1,0 +1,199 @@
+/** The plan and the checks of a defragmentation. */
+
+import { byteSize, duration, formatCount, hexId } from '../../base/text/quantities.js';
+import type { Limits } from '../../etcd/client/errors.js';
+import {
+  type AnsweringMember,
+  describeMissingMembers,
+  findAnsweringLeader,
+  findAnsweringMembers,
+  findVoters,
+  formatList,
+  memberLabel,
+} from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
+import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
+import type { TypedCommand } from '../../triage/etcd/typed-command.js';
+import { confirmationFor } from './confirmation.js';
+import { type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';
+import { checkDefragment, checkDiskRoom, checkReclaimableSpace } from './plan-checks.js';
+
+type DefragmentStep = Extract<PlanStep, { kind: 'defragment' | 'move-leader' }>;
+
+export interface DefragmentFacts {
+  readonly evidence: ClusterEvidence;
+  /** The operator's name for the cluster. */
+  readonly contextName: string;
+  /**
+   * The limits of this user, or undefined when there are none. etcd lets only root defragment, and would
+   * refuse others only after the confirmation.
+   */
+  readonly limits?: Limits | undefined;
+}
+
+/** The number of bytes that a member rewrites in a second, on a slow SSD. */
+const rewriteBytesPerSecond = 100 * 1000 ** 2;
+const pauseMinMs = 1_000;
+
+/**
+ * Estimates how long a member answers no requests while it is defragmented, in milliseconds. It copies the
+ * data in use into a new file.
+ */
+export function defragmentPauseMs({ dbSize, dbSizeInUse }: MemberStatus): number {
+  return Math.max(pauseMinMs, ((dbSizeInUse ?? dbSize) * 1000) / rewriteBytesPerSecond);
+}
+
+/**
+ * Plans to defragment one member at a time: followers first, and the leader last, after it has handed over
+ * the leadership.
+ */
+export function planDefragment(facts: DefragmentFacts, members: 'all' | ReadonlySet<bigint>): PlanResult {
+  const { evidence, contextName, limits } = facts;
+  if (limits !== undefined) {
+    return refusePlan(`only root may defragment: ${limits.inWords}`);
+  }
+  const learner = evidence.members.find(
+    ({ id, isLearner }) => isLearner && id !== undefined && members !== 'all' && members.has(id),
+  );
+  if (learner !== undefined) {
+    return refusePlan(
+      `${memberLabel(learner)} is a learner, and a learner refuses to be defragmented: promote it first`,
+    );
+  }
+  const chosen = orderMembers(evidence, members);
+  if (evidence.clusterId === undefined || chosen.length === 0) {
+    return refusePlan(describeMissingMembers(evidence));
+  }
+  const missing = members === 'all' ? 0 : members.size - chosen.length;
+  if (missing > 0) {
+    return refusePlan(`${formatCount(missing, 'chosen member')} ${missing === 1 ? 'does' : 'do'} not answer`);
+  }
+  const steps = planSteps(evidence, chosen);
+  const ids = new Set(chosen.map(({ status }) => status.memberId));
+  return {
+    kind: 'plan',
+    plan: {
+      action: 'defragment',
+      title: titleOf(chosen),
+      happens: describeEffects(chosen, steps),
+      sameAs: steps.map(etcdctlCommand),
+      checks: [
+        ...checkDefragment(evidence),
+        ...checkDiskRoom(evidence, steps),
+        ...checkReclaimableSpace(evidence, ids),
+      ],
+      undo: 'Cannot be undone, but no data is lost.',
+      confirmation: confirmationFor(contextName, evidence),
+      clusterId: evidence.clusterId,
+      steps,
+    },
+  };
+}
+
+function titleOf(chosen: readonly AnsweringMember[]): string {
+  const [only] = chosen;
+  return chosen.length === 1 && only !== undefined
+    ? `Defragment ${memberLabel(only.member)}`
+    : `Defragment ${formatCount(chosen.length, 'member')}`;
+}
+
+function orderMembers(
+  evidence: ClusterEvidence,
+  members: 'all' | ReadonlySet<bigint>,
+): readonly AnsweringMember[] {
+  const leader = findAnsweringLeader(evidence);
+  return findAnsweringMembers(evidence)
+    .filter(({ member, status }) => !member.isLearner && (members === 'all' || members.has(status.memberId)))
+    .toSorted((a, b) => Number(a.status === leader?.status) - Number(b.status === leader?.status));
+}
+
+function planSteps(evidence: ClusterEvidence, chosen: readonly AnsweringMember[]): readonly DefragmentStep[] {
+  const leader = findAnsweringLeader(evidence);
+  return chosen.flatMap((answer): readonly DefragmentStep[] => {
+    const member = toPlanMember(answer);
+    const defragment: DefragmentStep = {
+      kind: 'defragment',
+      member,
+      pauseMs: defragmentPauseMs(answer.status),
+    };
+    const successor = answer.status === leader?.status ? findSuccessor(evidence, answer) : undefined;
+    return successor === undefined
+      ? [defragment]
+      : [{ kind: 'move-leader', from: member, to: successor }, defragment];
+  });
+}
+
+/** The follower with the most complete log, else one that is connected and cannot be asked from this host. */
+export function findSuccessor(evidence: ClusterEvidence, leader: AnsweringMember): PlanMember | undefined {
+  const voterIds = new Set(findVoters(evidence).map(({ id }) => id));
+  const [best] = findAnsweringMembers(evidence)
+    .filter(({ member, status }) => status !== leader.status && voterIds.has(member.id))
+    .toSorted((a, b) => b.status.raftIndex - a.status.raftIndex);
+  if (best !== undefined) {
+    return toPlanMember(best);
+  }
+  const connected = findVoters(evidence).find(({ contact }) => contact?.isConnected === true);
+  return connected && { id: connected.id ?? 0n, name: memberLabel(connected), endpoint: '' };
+}
+
+function toPlanMember({ member, status }: AnsweringMember): PlanMember {
+  return { id: status.memberId, name: memberLabel(member), endpoint: member.endpoint ?? '' };
+}
+
+function describeEffects(
+  chosen: readonly AnsweringMember[],
+  steps: readonly DefragmentStep[],
+): readonly string[] {
+  const longestMs = Math.max(...chosen.map(({ status }) => defragmentPauseMs(status)));
+  const largest = Math.max(...chosen.map(({ status }) => status.dbSizeInUse ?? status.dbSize));
+  const who =
+    chosen.length === 1 ? formatList(chosen.map(({ member }) => memberLabel(member))) : 'Each member';
+  const freed = chosen.map((answer) => {
+    const bytes = reclaimableBytes(answer);
+    return `${memberLabel(answer.member)} ${bytes === undefined ? 'unknown' : byteSize(bytes)}`;
+  });
+  return [
+    ...(steps.length > 1 ? [`${describeOrder(steps)}.`] : []),
+    `${who} answers no requests while it works: about ${duration(longestMs)} for ${byteSize(largest)} in use.`,
+    `${who} needs about ${byteSize(largest)} of free disk space for the new file.`,
+    `Frees at least: ${freed.join(', ')}.`,
+  ];
+}
+
+/** Returns a text such as `m1, then m3, then the leader m2 after leadership moves to m1`. */
+export function describeOrder(steps: readonly PlanStep[]): string {
+  const parts = steps.flatMap((step, index) => {
+    if (step.kind !== 'defragment') {
+      return [];
+    }
+    const before = steps[index - 1];
+    return before?.kind === 'move-leader'
+      ? [`the leader ${step.member.name} after leadership moves to ${before.to.name}`]
+      : [step.member.name];
+  });
+  return parts.join(', then ');
+}
+
+function etcdctlCommand(step: DefragmentStep): TypedCommand {
+  switch (step.kind) {
+    case 'defragment': {
+      const seconds = Math.ceil(defragmentTimeoutMs(step.pauseMs) / 1000);
+      const settings = { endpoints: step.member.endpoint, 'command-timeout': `${seconds}s` };
+      return { program: 'etcdctl', words: ['defrag'], settings };
+    }
+    case 'move-leader':
+      return {
+        program: 'etcdctl',
+        words: ['move-leader', hexId(step.to.id)],
+        settings: { endpoints: step.from.endpoint },
+      };
+  }
+}
+
+/**
+ * The time to wait for the answer, in milliseconds. It is long, because a member continues to defragment,
+ * unseen, after the client gives up.
+ */
+export function defragmentTimeoutMs(pauseMs: number): number {
+  return Math.max(60_000, pauseMs * 20);
+}

@@ -1,0 +1,110 @@
+/** Decides whether freeing space needs a new snapshot. */
+
+import { access, constants, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { openDatabase } from '../../../node-core/bbolt/reader.js';
+import { decodeRevisionKey } from '../../../node-core/schema/revision-key.js';
+import { readFreeSpace } from '../../base/files/free-space.js';
+import { duration, hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { ArchiveError } from '../../etcd/snapshots/errors.js';
+import { openSnapshotFile, reasonOf, type SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { type RefusedPlan, refuseFile, refusePlan } from './plan.js';
+import type { SnapshotChoice } from './reclaim-plan.js';
+
+/** An older snapshot lacks too much of what was written since. */
+const ageMaxMs = 3_600_000;
+
+/**
+ * Looks for the snapshot that an interrupted run has saved. It is used again if it is complete, from this
+ * cluster and less than an hour old. Any other file is refused and not replaced, because it may hold the
+ * history that the interrupted run has dropped.
+ */
+export async function findSnapshot(
+  path: string,
+  evidence: ClusterEvidence,
+  nowMs: number,
+  signal: AbortSignal,
+): Promise<SnapshotChoice | RefusedPlan> {
+  try {
+    return await inspectFile(path, evidence, nowMs, signal);
+  } catch (error) {
+    if (error instanceof ArchiveError) {
+      return { ...refusePlan(safeText(error.message)), needsOtherFile: true };
+    }
+    throw error;
+  }
+}
+
+async function inspectFile(
+  path: string,
+  evidence: ClusterEvidence,
+  nowMs: number,
+  signal: AbortSignal,
+): Promise<SnapshotChoice | RefusedPlan> {
+  const savedAtMs = await readTime(path);
+  if (savedAtMs === undefined) {
+    return { kind: 'save', path, freeBytes: await readFreeBytes(dirname(path)) };
+  }
+  const ageMs = Math.max(0, nowMs - savedAtMs);
+  if (ageMs > ageMaxMs) {
+    return refuseFile(`${safeText(path)} exists already and is ${duration(ageMs)} old`);
+  }
+  try {
+    const file = await openSnapshotFile(path);
+    try {
+      await file.checkHash(signal);
+      return (await isFromCluster(file, evidence))
+        ? { kind: 'saved', path, ageMs, revision: await readRevision(file) }
+        : refuseFile(`${safeText(path)} is a snapshot of another cluster`);
+    } finally {
+      await file.close();
+    }
+  } catch (error) {
+    if (signal.aborted) {
+      throw error;
+    }
+    return refuseFile(`${safeText(path)} exists already and is not a complete snapshot`);
+  }
+}
+
+/** Undefined when there is no such file yet. @throws ArchiveError */
+async function readTime(path: string): Promise<number | undefined> {
+  try {
+    return (await stat(path)).mtimeMs;
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') {
+      return undefined;
+    }
+    throw new ArchiveError(`${path} cannot be read: ${reasonOf(error)}`);
+  }
+}
+
+/** @throws ArchiveError unless files can be created in the directory */
+async function readFreeBytes(directory: string): Promise<number> {
+  try {
+    await access(directory, constants.W_OK);
+    return (await readFreeSpace(directory)).freeBytes;
+  } catch (error) {
+    throw new ArchiveError(`${directory} cannot take a snapshot: ${reasonOf(error)}`);
+  }
+}
+
+/** The newest revision in the file. 0 when it has no keys. */
+async function readRevision({ database }: SnapshotFile): Promise<number> {
+  const bucket = await (await openDatabase(database)).findBucket('key');
+  const last = await bucket?.lastEntry();
+  return last === undefined ? 0 : decodeRevisionKey(last.key).main;
+}
+
+/** The ids of members are unique, so a common member shows a common cluster. */
+async function isFromCluster(file: SnapshotFile, { members }: ClusterEvidence): Promise<boolean> {
+  const bucket = await (await openDatabase(file.database)).findBucket('members');
+  for (const { id } of members) {
+    if (id !== undefined && (await bucket?.get(Buffer.from(hexId(id)))) !== undefined) {
+      return true;
+    }
+  }
+  return false;
+}

@@ -1,0 +1,199 @@
+import { formatCount, percent, shortDuration } from '../../../base/text/quantities.js';
+import { formatList } from '../../../triage/etcd/answering-members.js';
+import type { LoadFigures } from './load-figures.js';
+
+/**
+ * Reads the figures of a load test and of the members' metrics for the operator. Limits and advice are those of
+ * etcd's documentation (FAQ, tuning, hardware).
+ */
+
+/** How fast a member was during the test. A figure is undefined when the member does not have it. */
+export interface MemberSpeed {
+  /** Safe text. */
+  readonly name: string;
+  /** 99 of 100 writes to the log did not take longer, in milliseconds. The same holds for the other times. */
+  readonly logMs: number | undefined;
+  /** The same from the start of the member to that of the test. */
+  readonly logBeforeMs: number | undefined;
+  readonly databaseMs: number | undefined;
+  /** The slowest way to another member and back. */
+  readonly roundTripMs: number | undefined;
+  /** The processors that etcd used, such as 1.8. */
+  readonly processors: number | undefined;
+  /** Changes of leader that the member saw during the test. */
+  readonly elections: number;
+  /** The answer time before the test: mostly the way from here to the member and back. */
+  readonly idleMs: number;
+}
+
+/** The time until a majority of the members had half of the writes, in milliseconds. */
+export interface WritePath {
+  /** Writing the log. */
+  readonly logMs: number;
+  /** The way from the leader to another member and back. */
+  readonly roundTripMs: number;
+  /** The other member that would have the shortest way as the leader. Undefined when that is not known. */
+  readonly nearest: { readonly name: string; readonly roundTripMs: number } | undefined;
+}
+
+export interface LoadLimit {
+  /** `way` is the network between this host and the members, and `none` means that nothing was at its limit. */
+  readonly part: 'disk' | 'network' | 'way' | 'processors' | 'this-host' | 'none' | 'unknown';
+  /** Safe text. */
+  readonly text: string;
+  /** Advice, the best first. */
+  readonly help: readonly string[];
+}
+
+/** The limits of a disk that is fast enough for etcd. */
+const logMaxMs = 10;
+const databaseMaxMs = 25;
+/** Above this a program has no time left for more writes. */
+const busyMax = 0.8;
+/** A part that takes less than this part of a write is not what it waits for. */
+const shareMin = 0.3;
+/** Shorter round trips are those of a local network. */
+const roundTripMinMs = 5;
+
+/** The evidence of a load test. */
+export interface MeasuredLoad {
+  readonly figures: LoadFigures;
+  readonly members: readonly MemberSpeed[];
+  /** Undefined when the leader shows no metrics. */
+  readonly path: WritePath | undefined;
+  /** True when the cluster was fast enough. */
+  readonly isPassed: boolean;
+}
+
+/** Finds what a write waited for. */
+export function findLimit(load: MeasuredLoad): LoadLimit {
+  const { members } = load;
+  const limit = findSlowestPart(load);
+  const elections = Math.max(0, ...members.map((member) => member.elections));
+  return elections === 0 ? limit : { ...limit, help: [...limit.help, adviseElections(elections)] };
+}
+
+const adviseElections = (elections: number): string =>
+  `the cluster lost its leader ${formatCount(elections, 'time')} under this load. A longer --election-timeout on all members outlasts such pauses, but then it also takes longer to replace a leader that is gone`;
+
+/** How fast a member was, for any result. Safe text. */
+export function describeSpeed({
+  logMs,
+  logBeforeMs,
+  databaseMs,
+  roundTripMs,
+  processors,
+}: MemberSpeed): string {
+  const parts = [
+    logMs === undefined
+      ? ''
+      : `log ${shortDuration(logMs)}${logBeforeMs === undefined ? '' : ` (before ${shortDuration(logBeforeMs)})`}`,
+    databaseMs === undefined ? '' : `database ${shortDuration(databaseMs)}`,
+    roundTripMs === undefined ? '' : `round trips ${shortDuration(roundTripMs)}`,
+    processors === undefined ? '' : `${processors.toFixed(1)} processors`,
+  ].filter((part) => part !== '');
+  return parts.length === 0 ? 'no metrics' : parts.join(', ');
+}
+
+function findSlowestPart({ figures, members, path, isPassed }: MeasuredLoad): LoadLimit {
+  if (!isPassed && figures.busy > busyMax) {
+    return {
+      part: 'this-host',
+      text: `this host, not the cluster: etcdscope was busy for ${percent(figures.busy)} of the time`,
+      help: ['run the test on a host with a free processor, or take a smaller load'],
+    };
+  }
+  const disk = findSlowDisk(members);
+  if (isPassed) {
+    return disk ?? { part: 'none', text: describeNoLimit(members), help: [] };
+  }
+  return findSlowNetwork(figures, path) ?? findSlowWay(figures, members) ?? disk ?? judgeProcessors(members);
+}
+
+const describeNoLimit = (members: readonly MemberSpeed[]): string =>
+  members.some(({ logMs, databaseMs }) => logMs !== undefined || databaseMs !== undefined)
+    ? 'nothing was at its limit'
+    : 'no write waited long. The disks are not known: the metrics of the members cannot be read from here';
+
+const isAbove = (value: number | undefined, limit: number): boolean => value !== undefined && value > limit;
+
+function findSlowDisk(members: readonly MemberSpeed[]): LoadLimit | undefined {
+  const slow = members.filter(
+    ({ logMs, databaseMs }) => isAbove(logMs, logMaxMs) || isAbove(databaseMs, databaseMaxMs),
+  );
+  if (slow.length === 0) {
+    return undefined;
+  }
+  const isLogSlow = slow.some(({ logMs }) => isAbove(logMs, logMaxMs));
+  return {
+    part: 'disk',
+    text: `the disk of ${formatList(slow.map(({ name }) => name))}. etcd needs less than ${logMaxMs} ms for 99 of 100 writes to the log, and ${databaseMaxMs} ms for those to the database`,
+    help: [
+      'give etcd a faster disk (SSD), or one that no other program uses. No setting makes up for a slow one',
+      ...(isLogSlow
+        ? ['put the log on a disk of its own: --wal-dir']
+        : ['write the database less often: a longer --backend-batch-interval than the usual 100ms']),
+      'if it must share the disk, let it go first: ionice -c2 -n0 -p $(pgrep -x etcd)',
+    ],
+  };
+}
+
+function findSlowNetwork({ medianMs }: LoadFigures, path: WritePath | undefined): LoadLimit | undefined {
+  if (path === undefined || path.roundTripMs < Math.max(roundTripMinMs, path.logMs, medianMs * shareMin)) {
+    return undefined;
+  }
+  const { roundTripMs, nearest } = path;
+  const isNearer = nearest !== undefined && nearest.roundTripMs < roundTripMs / 2;
+  return {
+    part: 'network',
+    text: `the network between the members: each write waits for a majority, and that takes ${shortDuration(roundTripMs)} from the leader and back`,
+    help: [
+      ...(isNearer
+        ? [
+            `let ${nearest.name} lead, with etcdscope move-leader: it reaches a majority in ${shortDuration(nearest.roundTripMs)}`,
+          ]
+        : []),
+      'put the members nearer to each other, into one data centre',
+      'let the traffic of the peer port (2380) go before that of clients: tc, as in etcd’s tuning guide',
+      ...(roundTripMs > usualHeartbeatMs ? [adviseTimes(roundTripMs)] : []),
+    ],
+  };
+}
+
+const usualHeartbeatMs = 100;
+
+/** The heartbeat should be about a round trip, and the election timeout ten times as long. */
+function adviseTimes(roundTripMs: number): string {
+  const heartbeatMs = Math.min(5_000, Math.ceil(roundTripMs / 10) * 10);
+  return `against needless elections, not for speed, start all members with --heartbeat-interval=${heartbeatMs} --election-timeout=${heartbeatMs * 10}`;
+}
+
+function findSlowWay({ medianMs }: LoadFigures, members: readonly MemberSpeed[]): LoadLimit | undefined {
+  const idleMs = Math.min(...members.map((member) => member.idleMs));
+  return members.length === 0 || idleMs < roundTripMinMs || idleMs < medianMs * shareMin
+    ? undefined
+    : {
+        part: 'way',
+        text: `the way from this host to the members: they answer after ${shortDuration(idleMs)} even without load`,
+        help: ['run the test on the host of a member'],
+      };
+}
+
+/** Disks and networks are measured, so what is left is known only if they were. */
+function judgeProcessors(members: readonly MemberSpeed[]): LoadLimit {
+  if (members.every(({ logMs }) => logMs === undefined)) {
+    return {
+      part: 'unknown',
+      text: 'not known, because the metrics of the members cannot be read from here',
+      help: ['run the test on the host of a member, as root'],
+    };
+  }
+  return {
+    part: 'processors',
+    text: 'probably the processors, because disks and network are fast',
+    help: [
+      'give etcd a host of its own, or more processors: under heavy load it needs 8 to 16',
+      'let the processors run at full speed: the governor "performance"',
+    ],
+  };
+}

@@ -1,0 +1,54 @@
+/** Chooses the plan for a requested change of the members. */
+
+import { hexId } from '../../base/text/quantities.js';
+import {
+  type MembershipFacts,
+  planAddition,
+  planLeaderMove,
+  planPromotion,
+  planRemoval,
+  planUpdate,
+} from './membership-plan.js';
+import { parsePeerUrl } from './new-member.js';
+import { type NewMember, type PlanResult, refusePlan } from './plan.js';
+import { planReplacement } from './replacement-plan.js';
+
+/** A change of one member that an operator has chosen from a list. */
+export type MemberChange =
+  | { readonly kind: 'add'; readonly member: NewMember }
+  | { readonly kind: 'replace'; readonly id: bigint; readonly by: NewMember }
+  | { readonly kind: 'update'; readonly id: bigint; readonly peerUrl: string }
+  | { readonly kind: 'promote' | 'remove' | 'lead'; readonly id: bigint };
+
+/** New members are awaited and promoted in the same plan, so that no learner is forgotten. */
+export function planMemberChange(facts: MembershipFacts, change: MemberChange): PlanResult {
+  if (change.kind === 'add') {
+    return planAddition(facts, change.member, true);
+  }
+  const member = facts.evidence.members.find(({ id }) => id === change.id);
+  if (member === undefined) {
+    return refusePlan(`member ${hexId(change.id)} has left the cluster meanwhile`);
+  }
+  switch (change.kind) {
+    case 'replace':
+      return planReplacement(facts, member, change.by);
+    case 'update':
+      return planUpdate(facts, member, change.peerUrl);
+    case 'promote':
+      return planPromotion(facts, member, true);
+    case 'remove':
+      return planRemoval(facts, member);
+    case 'lead':
+      return planLeaderMove(facts, member);
+  }
+}
+
+/** Reads `m4 https://10.0.0.4:2380`. Undefined for another text. */
+export function parseNewMember(text: string): NewMember | undefined {
+  const [name = '', url = '', ...rest] = text.trim().split(/\s+/u);
+  const peerUrl = parsePeerUrl(url);
+  return peerUrl === undefined || rest.length > 0 || !isMemberName(name) ? undefined : { name, peerUrl };
+}
+
+/** Commas and equals signs separate the parts of `--initial-cluster`. */
+export const isMemberName = (name: string): boolean => /^[^\s=,]+$/u.test(name);

@@ -1,0 +1,234 @@
+/** Checks that keep the quorum while members change. They are made before the plan and before each step. */
+
+import { formatNumber } from '../../base/text/quantities.js';
+import {
+  describeMissingAnswer,
+  findAnsweringLeader,
+  findCutOffVoters,
+  findVoters,
+  formatList,
+  isRunning,
+  isUnstarted,
+  mayBeWell,
+  memberLabel,
+  quorumSize,
+} from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { findMembersInContact } from '../../triage/etcd/measured-members.js';
+import { raftLag, raftLagWarning } from '../../triage/etcd/rules/lag.js';
+import { learnerProgress } from '../../triage/etcd/rules/learner.js';
+import { findNewMember } from './new-member.js';
+import type { NewMember, PlanCheck, PlanMember, PlanStep } from './plan.js';
+import { cautionCheck, checkQuorum, failCheck, passCheck } from './plan-checks.js';
+
+/** A step that changes the member list. */
+export type MembershipStep = Extract<
+  PlanStep,
+  { readonly kind: 'remove-member' | 'promote-member' | 'add-member' | 'update-member' }
+>;
+
+export function checkMembership(evidence: ClusterEvidence, step: MembershipStep): readonly PlanCheck[] {
+  const common = checkQuorum(evidence);
+  switch (step.kind) {
+    case 'remove-member':
+      return [...common, ...checkRemoval(evidence, step.member)];
+    case 'promote-member':
+      return [...common, checkPromotion(evidence, step.member)];
+    case 'add-member':
+      return [...common, checkOtherNewMembers(evidence, step.member), ...checkSilentVoters(evidence)];
+    case 'update-member':
+      return [...common, checkUpdate(evidence, step.member)];
+  }
+}
+
+/** The voting members before and after one of them leaves. */
+interface Removal {
+  readonly voters: number;
+  readonly answer: number;
+  readonly left: number;
+  readonly leftAnswer: number;
+  readonly needed: number;
+}
+
+function measureRemoval(evidence: ClusterEvidence, id: bigint): Removal {
+  const voters = findVoters(evidence);
+  const left = voters.filter((each) => each.id !== id);
+  const count = (members: readonly MemberEvidence[]) => countSupporters(evidence, members);
+  return {
+    voters: voters.length,
+    answer: count(voters),
+    left: left.length,
+    leftAnswer: count(left),
+    needed: quorumSize(left.length),
+  };
+}
+
+/** Counts those that answer, and that have contact with the leader: only they form a quorum. */
+function countSupporters(evidence: ClusterEvidence, members: readonly MemberEvidence[]): number {
+  const cutOff = findCutOffVoters(evidence);
+  return members.filter((member) => isRunning(member) && !cutOff.includes(member)).length;
+}
+
+/** Says what a removal does to the quorum, as `2 of 3 voters answer; removing m3 leaves 2 of 2; …`. */
+function describeRemoval({ id, name }: PlanMember, evidence: ClusterEvidence): string {
+  const { voters, answer, left, leftAnswer, needed } = measureRemoval(evidence, id);
+  const spare = leftAnswer - needed;
+  const then =
+    spare < 0 ? `${needed} are needed` : spare === 0 ? 'then none may fail' : `then ${spare} may fail`;
+  return `${answer} of ${voters} voters answer; removing ${name} leaves ${leftAnswer} of ${left}; ${then}`;
+}
+
+function checkRemoval(evidence: ClusterEvidence, planned: PlanMember): readonly PlanCheck[] {
+  const { id, name } = planned;
+  const member = evidence.members.find((each) => each.id === id);
+  if (member === undefined || member.isLearner) {
+    return [passCheck(`${name} has no vote`)];
+  }
+  const { left, leftAnswer, needed } = measureRemoval(evidence, id);
+  if (left === 0) {
+    return [failCheck(`${name} is the only voting member`)];
+  }
+  const arithmetic = describeRemoval(planned, evidence);
+  return [
+    leftAnswer >= needed ? passCheck(arithmetic) : failCheck(arithmetic),
+    ...checkIsLost(evidence, member),
+  ];
+}
+
+/** Warns when the member may not be lost at all. */
+function checkIsLost(evidence: ClusterEvidence, member: MemberEvidence): readonly PlanCheck[] {
+  const name = memberLabel(member);
+  const { status } = member;
+  if (status.known) {
+    return [cautionCheck(`${name} still answers: it is not lost`)];
+  }
+  const contact = describeContact(evidence, member);
+  if (contact !== undefined) {
+    return [cautionCheck(contact)];
+  }
+  return mayBeWell(status.why)
+    ? [cautionCheck(`${name} may be well, it could not be asked: ${describeMissingAnswer(status)}`)]
+    : [];
+}
+
+/** True when the member answers, or others hear from it. */
+export function isBack(evidence: ClusterEvidence, { id }: PlanMember): boolean {
+  const member = evidence.members.find((each) => each.id === id);
+  return member !== undefined && (isRunning(member) || describeContact(evidence, member) !== undefined);
+}
+
+/** Says that a silent member runs, because others hear from it. Undefined when nothing shows that. */
+export function describeContact(evidence: ClusterEvidence, member: MemberEvidence): string | undefined {
+  if (member.contact?.isConnected === true) {
+    return `${memberLabel(member)} runs: it has a peer connection. Only this host cannot ask it`;
+  }
+  const names = findMembersInContact(evidence, member.id);
+  return names.length === 0
+    ? undefined
+    : `${memberLabel(member)} runs: ${formatList(names)} ${names.length === 1 ? 'hears' : 'hear'} from it. Only this host does not reach it`;
+}
+
+function checkPromotion(evidence: ClusterEvidence, planned: PlanMember | NewMember): PlanCheck {
+  const learner = findPlanned(evidence, planned);
+  const name = learner === undefined ? planned.name : memberLabel(learner);
+  if (learner !== undefined && !learner.isLearner) {
+    return passCheck(`${name} votes already`);
+  }
+  const progress = learner === undefined ? undefined : learnerProgress(evidence, learner);
+  if (progress === undefined) {
+    return failCheck(`the progress of ${name} is not known`);
+  }
+  return progress.isReady
+    ? passCheck(`${name} has caught up`)
+    : failCheck(`${name} is ${formatNumber(progress.entries)} entries behind the leader`);
+}
+
+export function findPlanned(
+  evidence: ClusterEvidence,
+  planned: PlanMember | NewMember,
+): MemberEvidence | undefined {
+  return 'id' in planned
+    ? evidence.members.find(({ id }) => id === planned.id)
+    : findNewMember(evidence, planned);
+}
+
+/** etcd accepts one learner at a time by default, and no new member while another has not started. */
+export function checkOtherNewMembers(evidence: ClusterEvidence, planned: NewMember): PlanCheck {
+  const own = findNewMember(evidence, planned);
+  const waiting = evidence.members.find(
+    (member) => member !== own && (member.isLearner || isUnstarted(member)),
+  );
+  if (waiting === undefined) {
+    return passCheck('no other member is being added');
+  }
+  const name = memberLabel(waiting);
+  return failCheck(
+    `${name} is being added: ${isUnstarted(waiting) ? 'start' : 'promote'} or remove it first`,
+  );
+}
+
+/**
+ * etcd adds no member while a voting one is not connected to the others. That is a caution, because a member
+ * that does not answer here may be connected.
+ */
+function checkSilentVoters(evidence: ClusterEvidence): readonly PlanCheck[] {
+  const silent = findSilentVoter(evidence);
+  return silent === undefined
+    ? []
+    : [cautionCheck(`${memberLabel(silent)} does not answer: if it is down, etcd adds no member`)];
+}
+
+/** Returns the first voting member that does not answer for a reason that may be its own. */
+export function findSilentVoter(evidence: ClusterEvidence): MemberEvidence | undefined {
+  return findVoters(evidence).find(({ status }) => !status.known && !mayBeWell(status.why));
+}
+
+/**
+ * A member is restarted to use its new URL, and is lost if the URL is wrong. The others have to do without it
+ * then, unless it is lost already.
+ */
+function checkUpdate(evidence: ClusterEvidence, { id, name }: PlanMember): PlanCheck {
+  const member = evidence.members.find((each) => each.id === id);
+  const voters = findVoters(evidence);
+  const needed = quorumSize(voters.length);
+  const others = countSupporters(
+    evidence,
+    voters.filter((each) => each !== member),
+  );
+  if (member?.isLearner === true || member === undefined || !isRunning(member) || voters.length === 1) {
+    return passCheck(`no quorum depends on ${name}`);
+  }
+  const text = `${others} of ${voters.length} voters answer without ${name}, ${needed} are needed while it restarts`;
+  return others >= needed ? passCheck(text) : failCheck(text);
+}
+
+/** Checks for handing the leadership to a member. */
+export function checkLeaderMove(evidence: ClusterEvidence, to: PlanMember): readonly PlanCheck[] {
+  const member = evidence.members.find(({ id }) => id === to.id);
+  const common = checkQuorum(evidence);
+  if (member === undefined || !isRunning(member)) {
+    return [...common, failCheck(`${to.name} does not answer`)];
+  }
+  if (member.isLearner) {
+    return [...common, failCheck(`${to.name} is a learner: promote it first`)];
+  }
+  if (findCutOffVoters(evidence).includes(member)) {
+    return [...common, failCheck(`${to.name} has no contact with the leader`)];
+  }
+  if (!member.status.known) {
+    return [...common, cautionCheck(`${to.name} is connected, but its lag cannot be read from this host`)];
+  }
+  const entries = raftLag(evidence, member.status.value) ?? 0;
+  return [
+    ...common,
+    entries < raftLagWarning
+      ? passCheck(`${to.name} has the whole log`)
+      : failCheck(`${to.name} is ${formatNumber(entries)} entries behind the leader`),
+  ];
+}
+
+/** Says who leads instead, when the leader is no longer the one of the plan. */
+export function findOtherLeader(evidence: ClusterEvidence, from: PlanMember): string | undefined {
+  const leader = findAnsweringLeader(evidence)?.member;
+  return leader === undefined || leader.id === from.id ? undefined : memberLabel(leader);
+}

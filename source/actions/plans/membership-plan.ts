@@ -1,0 +1,275 @@
+/** Plans for one change of the members. `replacement-plan.ts` has the one that makes several. */
+
+import { formatCount, hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { addsMembersItself } from '../../etcd/distributions/new-member.js';
+import {
+  describeMissingMembers,
+  findAnsweringLeader,
+  findVoters,
+  memberLabel,
+  quorumSize,
+} from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { findHostEtcd } from '../../triage/etcd/host.js';
+import { learnerProgress } from '../../triage/etcd/rules/learner.js';
+import type { TypedCommand } from '../../triage/etcd/typed-command.js';
+import { confirmationFor } from './confirmation.js';
+import { findSuccessor } from './defragment-plan.js';
+import { checkLeaderMove, checkMembership } from './membership-checks.js';
+import { describeStart, findNewMember, guessClientUrls, planJoining } from './new-member.js';
+import type { RememberedMember } from './new-member-log.js';
+import {
+  type MaintenancePlan,
+  type NewMember,
+  type PlanCheck,
+  type PlanMember,
+  type PlanResult,
+  type PlanStep,
+  refusePlan,
+} from './plan.js';
+import { cautionCheck, checkQuorum } from './plan-checks.js';
+
+export interface MembershipFacts {
+  readonly evidence: ClusterEvidence;
+  /** The operator's name for the cluster. */
+  readonly contextName: string;
+  /** New members that this host's audit log remembers, the newest first. */
+  readonly remembered: readonly RememberedMember[];
+}
+
+export function planRemoval(facts: MembershipFacts, member: MemberEvidence): PlanResult {
+  const { evidence } = facts;
+  const move = planHandOver(evidence, member);
+  // A successor that cannot be asked from this host has no endpoint.
+  const through = move?.to.endpoint === '' ? undefined : (move?.to ?? findOtherLeader(evidence, member));
+  const step = { kind: 'remove-member', member: toPlanMember(member), through } as const;
+  const left = findVoters(evidence).filter((each) => each !== member).length;
+  const survived = left - quorumSize(left);
+  return buildPlan(facts, {
+    action: 'remove-member',
+    title: `Remove ${memberLabel(member)}`,
+    happens: [
+      ...(move === undefined ? [] : [`Leadership moves from ${move.from.name} to ${move.to.name} first.`]),
+      `${memberLabel(member)} (${hexId(step.member.id)}) leaves the cluster for good. If it still runs, it stops.`,
+      `The cluster then has ${formatCount(left, 'voting member')} and survives ${formatCount(survived, 'failure')}.`,
+    ],
+    sameAs: [...(move === undefined ? [] : [moveCommand(move)]), removeCommand(step.member.id)],
+    checks: checkMembership(evidence, step),
+    undo: 'Cannot be undone: the member cannot come back with its old data directory. You can add a new, empty member.',
+    steps: move === undefined ? [step] : [move, step],
+  });
+}
+
+function findOtherLeader(evidence: ClusterEvidence, member: MemberEvidence): PlanMember | undefined {
+  const leader = findAnsweringLeader(evidence)?.member;
+  return leader === undefined || leader === member ? undefined : toPlanMember(leader);
+}
+
+type LeaderMove = Extract<PlanStep, { readonly kind: 'move-leader' }>;
+
+/** Without a hand-over, nothing could be written until the others have elected a new leader. */
+function planHandOver(evidence: ClusterEvidence, member: MemberEvidence): LeaderMove | undefined {
+  const leader = findAnsweringLeader(evidence);
+  const successor =
+    leader?.member === member && leader !== undefined ? findSuccessor(evidence, leader) : undefined;
+  return successor === undefined
+    ? undefined
+    : { kind: 'move-leader', from: toPlanMember(member), to: successor };
+}
+
+/** @param waits true to wait until the learner has caught up, instead of refusing to promote it */
+export function planPromotion(facts: MembershipFacts, learner: MemberEvidence, waits = false): PlanResult {
+  const { evidence } = facts;
+  const name = memberLabel(learner);
+  if (!learner.isLearner) {
+    return { kind: 'needless', reason: `${name} is a voting member already` };
+  }
+  if (waits && learnerProgress(evidence, learner)?.isReady !== true) {
+    return planWaitingPromotion(facts, learner);
+  }
+  const step = { kind: 'promote-member', member: toPlanMember(learner) } as const;
+  const voting = findVoters(evidence).length + 1;
+  const survived = voting - quorumSize(voting);
+  return buildPlan(facts, {
+    action: 'promote-member',
+    title: `Promote ${name}`,
+    happens: [
+      `The learner ${name} becomes a voting member.`,
+      `The cluster then has ${formatCount(voting, 'voting member')} and survives ${formatCount(survived, 'failure')}.`,
+    ],
+    sameAs: [promoteCommand(step.member.id)],
+    checks: checkMembership(evidence, step),
+    undo: 'A voting member cannot become a learner again: it can only be removed.',
+    steps: [step],
+  });
+}
+
+function planWaitingPromotion(facts: MembershipFacts, learner: MemberEvidence): PlanResult {
+  const { evidence } = facts;
+  const [peerUrl] = learner.peerUrls;
+  if (peerUrl === undefined) {
+    return refusePlan(`${memberLabel(learner)} has no peer URL: remove it, then add it again`);
+  }
+  const { member, clientUrls } = recallMember(facts, learner, peerUrl);
+  const { steps, happens, start } = planJoining(evidence, member, clientUrls);
+  return buildPlan(facts, {
+    action: 'promote-member',
+    title: `Promote ${safeText(member.name)} once it has caught up`,
+    happens,
+    sameAs: [promoteCommand(learner.id ?? 0n)],
+    checks: checkQuorum(evidence),
+    undo: 'Until it is promoted, remove it. A voting member cannot become a learner again.',
+    steps,
+    start,
+  });
+}
+
+/** Finds out the name and the client URLs of a member, which etcd does not know before it has started. */
+export function recallMember(
+  { evidence, remembered }: MembershipFacts,
+  { name, clientUrls }: MemberEvidence,
+  peerUrl: string,
+): { readonly member: NewMember; readonly clientUrls: readonly string[] } {
+  const known = remembered.find(({ member }) => member.peerUrl === peerUrl);
+  const [likely = []] = [clientUrls, known?.clientUrls ?? []].filter(({ length }) => length > 0);
+  return {
+    member: { name: name || (known?.member.name ?? makeUpName(evidence, peerUrl)), peerUrl },
+    clientUrls: likely.length > 0 ? likely : guessClientUrls(evidence, peerUrl),
+  };
+}
+
+function makeUpName({ members }: ClusterEvidence, peerUrl: string): string {
+  const host = /^\w+:\/\/(.+?)(?::\d+)?\/?$/u.exec(peerUrl)?.[1] ?? '';
+  const name = `member-${host.replaceAll(/\W+/gu, '-').replaceAll(/^-|-$/gu, '')}`;
+  return members.some((each) => each.name === name) ? `${name}-${members.length}` : name;
+}
+
+/**
+ * Plans to add a member as a learner, so that it does not cost the quorum if it never starts.
+ * @param waits true to wait until it has caught up, and to promote it then
+ */
+export function planAddition(facts: MembershipFacts, member: NewMember, waits = false): PlanResult {
+  const { evidence } = facts;
+  const { name, peerUrl } = member;
+  const taken = findNewMember(evidence, member);
+  if (taken !== undefined && waits && (taken.name === '' || taken.name === name)) {
+    // An earlier run has added it.
+    return planPromotion(facts, taken, true);
+  }
+  if (taken !== undefined) {
+    const isWaiting = taken.isLearner && taken.id !== undefined;
+    const next = isWaiting ? `go on with "etcdscope member promote ${hexId(taken.id)} --wait", or ` : '';
+    return refusePlan(`${memberLabel(taken)} has the peer URL ${safeText(peerUrl)}: ${next}remove it first`);
+  }
+  const sameName = evidence.members.find((each) => each.name === name);
+  if (sameName !== undefined) {
+    return refusePlan(`a member is called ${safeText(name)} already: choose another name, or replace it`);
+  }
+  const clientUrls = guessClientUrls(evidence, peerUrl);
+  const step = { kind: 'add-member', member } as const;
+  const joining = waits ? planJoining(evidence, member, clientUrls) : undefined;
+  return buildPlan(facts, {
+    action: 'add-member',
+    title: `Add ${safeText(name)} at ${safeText(peerUrl)}`,
+    happens: joining?.happens ?? [
+      'It joins as a learner: it receives all data, and has no vote until it is promoted.',
+      'Then start etcd on its host, with an empty data directory.',
+    ],
+    sameAs: [addCommand(member)],
+    checks: [...checkMembership(evidence, step), ...(waits ? [] : checkInstaller(evidence))],
+    undo: 'Remove the member again.',
+    steps: joining?.steps ?? [step],
+    start: joining?.start ?? describeStart(evidence, member, clientUrls),
+  });
+}
+
+function checkInstaller(evidence: ClusterEvidence): readonly PlanCheck[] {
+  return addsMembersItself(findHostEtcd(evidence)?.installation)
+    ? [cautionCheck('the tool that set up etcd here adds members itself when a host joins: use --wait')]
+    : [];
+}
+
+export function planUpdate(facts: MembershipFacts, member: MemberEvidence, peerUrl: string): PlanResult {
+  const { evidence } = facts;
+  const name = memberLabel(member);
+  if (member.peerUrls.length === 1 && member.peerUrls[0] === peerUrl) {
+    return { kind: 'needless', reason: `${name} has the peer URL ${safeText(peerUrl)} already` };
+  }
+  const taken = evidence.members.find((each) => each !== member && each.peerUrls.includes(peerUrl));
+  if (taken !== undefined) {
+    return refusePlan(`${memberLabel(taken)} has the peer URL ${safeText(peerUrl)}`);
+  }
+  const step = { kind: 'update-member', member: toPlanMember(member), peerUrl } as const;
+  const before = member.peerUrls.map((url) => safeText(url)).join(',');
+  return buildPlan(facts, {
+    action: 'update-member',
+    title: `Change the peer URL of ${name}`,
+    happens: [
+      `The other members reach ${name} at ${safeText(peerUrl)} from now on, instead of ${before}.`,
+      `Then restart ${name} with --initial-advertise-peer-urls and --listen-peer-urls for the new URL.`,
+    ],
+    sameAs: [
+      { program: 'etcdctl', words: ['member', 'update', hexId(step.member.id), `--peer-urls=${peerUrl}`] },
+    ],
+    checks: checkMembership(evidence, step),
+    undo: `Change it back to ${before}.`,
+    steps: [step],
+  });
+}
+
+export function planLeaderMove(facts: MembershipFacts, member: MemberEvidence): PlanResult {
+  const { evidence } = facts;
+  const leader = findAnsweringLeader(evidence);
+  if (leader === undefined) {
+    return refusePlan('no leader answers, so there is no leadership to move: see triage');
+  }
+  if (leader.member === member) {
+    return { kind: 'needless', reason: `${memberLabel(member)} is the leader already` };
+  }
+  const to = toPlanMember(member);
+  const step = { kind: 'move-leader', from: toPlanMember(leader.member), to } as const;
+  return buildPlan(facts, {
+    action: 'move-leader',
+    title: `Make ${to.name} the leader`,
+    happens: [`Leadership moves from ${step.from.name} to ${to.name}. Writes wait for a moment.`],
+    sameAs: [moveCommand(step)],
+    checks: checkLeaderMove(evidence, to),
+    undo: `Move it back to ${step.from.name}.`,
+    steps: [step],
+  });
+}
+
+const etcdctl = (...words: readonly string[]): TypedCommand => ({ program: 'etcdctl', words });
+
+export const removeCommand = (id: bigint): TypedCommand => etcdctl('member', 'remove', hexId(id));
+export const promoteCommand = (id: bigint): TypedCommand => etcdctl('member', 'promote', hexId(id));
+export const addCommand = ({ name, peerUrl }: NewMember): TypedCommand =>
+  etcdctl('member', 'add', name, '--learner', `--peer-urls=${peerUrl}`);
+
+const moveCommand = ({ from, to }: LeaderMove): TypedCommand => ({
+  program: 'etcdctl',
+  words: ['move-leader', hexId(to.id)],
+  settings: { endpoints: from.endpoint },
+});
+
+export function buildPlan(
+  { evidence, contextName }: MembershipFacts,
+  parts: Omit<MaintenancePlan, 'confirmation' | 'clusterId'>,
+): PlanResult {
+  if (evidence.clusterId === undefined) {
+    return refusePlan(describeMissingMembers(evidence));
+  }
+  return {
+    kind: 'plan',
+    plan: {
+      ...parts,
+      confirmation: confirmationFor(contextName, evidence),
+      clusterId: evidence.clusterId,
+    },
+  };
+}
+
+export function toPlanMember(member: MemberEvidence): PlanMember {
+  return { id: member.id ?? 0n, name: memberLabel(member), endpoint: member.endpoint ?? '' };
+}

@@ -1,0 +1,192 @@
+/** The way of a new member into the cluster: added, started on its host, caught up, promoted. */
+
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { defaultQuotaBytes } from '../../etcd/distributions/installation.js';
+import { addsMembersItself, describeNewHost } from '../../etcd/distributions/new-member.js';
+import {
+  describeMissingAnswer,
+  findAnsweringMembers,
+  findVoters,
+  isRunning,
+  isUnstarted,
+  memberLabel,
+  quorumSize,
+} from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
+import { learnerProgress } from '../../triage/etcd/rules/learner.js';
+import type { NewMember, PlanStep } from './plan.js';
+
+/** Finds the member by its peer URL, because etcd does not know its name before it has started. */
+export function findNewMember(
+  { members }: ClusterEvidence,
+  { peerUrl }: Pick<NewMember, 'peerUrl'>,
+): MemberEvidence | undefined {
+  return members.find(({ peerUrls }) => peerUrls.includes(peerUrl));
+}
+
+/** Returns undefined for a text that is no peer URL, such as `https://10.0.0.4:2380`. */
+export function parsePeerUrl(text: string): string | undefined {
+  return URL.canParse(text) && /^https?:\/\/[^/]+:\d+$/iu.test(text) ? text : undefined;
+}
+
+/** The steps that are left until the new member votes, and what they do. */
+export interface Joining {
+  readonly steps: readonly PlanStep[];
+  readonly happens: readonly string[];
+  readonly start: readonly string[];
+}
+
+/**
+ * Plans the steps that are left until the new member votes.
+ * @param without the id of a member that is removed before
+ */
+export function planJoining(
+  evidence: ClusterEvidence,
+  member: NewMember,
+  clientUrls: readonly string[],
+  without?: bigint,
+): Joining {
+  const found = findNewMember(evidence, member);
+  const isListed = found !== undefined && found.id !== without;
+  const isAdded = isListed || !addsMembersItself(findHostEtcd(evidence)?.installation);
+  const voters = findVoters(evidence).filter(({ id }) => id !== without && id !== found?.id).length + 1;
+  const name = safeText(member.name);
+  return {
+    steps: [
+      ...(isAdded && !isListed ? [{ kind: 'add-member', member } as const] : []),
+      { kind: 'await-member', member, isAdded },
+      { kind: 'promote-member', member },
+    ],
+    happens: [
+      ...(isListed ? [] : [describeAddition(member, isAdded)]),
+      'Shows what to start on its host, and waits until it has all data. You can stop the wait, and go on later.',
+      `Promotes ${name}: the cluster then has ${formatCount(voters, 'voting member')} and survives ${formatCount(voters - quorumSize(voters), 'failure')}.`,
+    ],
+    start: describeStart(evidence, member, clientUrls, without),
+  };
+}
+
+function describeAddition({ name, peerUrl }: NewMember, isAdded: boolean): string {
+  return isAdded
+    ? `Adds ${safeText(name)} at ${safeText(peerUrl)} as a learner: it receives all data, and has no vote yet.`
+    : `Waits for a new member at ${safeText(peerUrl)}: the tool that sets up its host adds it to etcd.`;
+}
+
+/** Returns the lines that start the new member. Its cluster has all members but the one that is removed. */
+export function describeStart(
+  evidence: ClusterEvidence,
+  member: NewMember,
+  clientUrls: readonly string[],
+  without?: bigint,
+): readonly string[] {
+  const found = findNewMember(evidence, member);
+  if (found !== undefined && found.id !== without && hasDataOnHost(evidence, found)) {
+    return [
+      `# ${safeText(member.name)} has its data directory on this host. If it does not start, see why: etcdscope triage`,
+    ];
+  }
+  const others = evidence.members.filter(
+    ({ id, peerUrls }) => id !== without && !peerUrls.includes(member.peerUrl),
+  );
+  const [running] = findAnsweringMembers({ ...evidence, members: others });
+  return describeNewHost(findHostEtcd(evidence), {
+    member: {
+      name: member.name,
+      peerUrls: [member.peerUrl],
+      clientUrls,
+      quotaBytes: findQuotaFlag(evidence),
+    },
+    cluster: [
+      ...others.flatMap((each) => each.peerUrls.map((url) => `${each.name}=${url}`)),
+      `${member.name}=${member.peerUrl}`,
+    ],
+    otherHost: hostOf(running?.member.peerUrls[0] ?? ''),
+    version: running?.status.version,
+  });
+}
+
+/** True for this host's member after a rejoin, which needs no flags. */
+function hasDataOnHost(evidence: ClusterEvidence, member: MemberEvidence): boolean {
+  const stored = evidence.host?.stored;
+  const isStored = stored?.known === true && stored.value?.memberId === member.id;
+  return member === findMemberOnHost(evidence) && (isStored || member.status.known);
+}
+
+/**
+ * Returns the `--quota-backend-bytes` of a new member: the largest quota that a member reports, unless that is etcd's
+ * default. A member whose quota is smaller than the database raises NOSPACE, which stops the writes of all.
+ */
+export function findQuotaFlag(evidence: ClusterEvidence): number | undefined {
+  const quotas = findAnsweringMembers(evidence).map(({ status }) => status.quota);
+  if (quotas.some(({ kind }) => kind === 'none')) {
+    return -1;
+  }
+  const largest = Math.max(0, ...quotas.map((quota) => (quota.kind === 'reported' ? quota.bytes : 0)));
+  return largest === 0 || largest === defaultQuotaBytes ? undefined : largest;
+}
+
+/** Returns the host of a URL. */
+export const hostOf = (url: string): string => /^\w+:\/\/(.+?)(?::\d+)?\/?$/u.exec(url)?.[1] ?? 'ADDRESS';
+
+/** Works out the client URL of a new member: its own host, with the scheme and the port of the others. */
+export function guessClientUrls({ members }: ClusterEvidence, peerUrl: string): readonly string[] {
+  const host = hostOf(peerUrl);
+  const likely = members
+    .flatMap(({ clientUrls }) => clientUrls.slice(0, 1))
+    .map((url) => url.replace(hostOf(url), () => host));
+  const free = likely.find((url) => !members.some(({ clientUrls }) => clientUrls.includes(url)));
+  return [free ?? `${/^\w+/u.exec(likely[0] ?? peerUrl)?.[0]}://${host}:${portOf(peerUrl) - 1}`];
+}
+
+const portOf = (url: string): number => Number(/:(\d+)\/?$/u.exec(url)?.[1] ?? 2380);
+
+/** The state of a new member on its way. */
+export type JoiningState =
+  | { readonly kind: 'ready'; readonly text: string }
+  /** `ratio` is the part of the log that it has. Undefined before it answers. */
+  | { readonly kind: 'waiting'; readonly text: string; readonly ratio: number | undefined }
+  /** Somebody has removed it. */
+  | { readonly kind: 'removed'; readonly text: string };
+
+export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdded: boolean): JoiningState {
+  const found = findNewMember(evidence, member);
+  const name = safeText(member.name);
+  const wait = (text: string, ratio?: number): JoiningState => ({ kind: 'waiting', text, ratio });
+  if (!evidence.membership.known) {
+    return wait(`the member list cannot be read: ${describeMissingAnswer(evidence.membership)}`);
+  }
+  if (found === undefined) {
+    return isAdded
+      ? { kind: 'removed', text: `${name} is not in the member list any more` }
+      : wait(`no member has joined at ${safeText(member.peerUrl)} yet`);
+  }
+  if (isUnstarted(found)) {
+    return wait(`${name} has not started yet`);
+  }
+  if (!found.status.known && isRunning(found)) {
+    // Its progress cannot be read from this host. k0s promotes its learners itself.
+    return found.isLearner
+      ? wait(
+          `${memberLabel(found)} runs as a learner, and cannot be asked from this host: waiting for its promotion`,
+        )
+      : { kind: 'ready', text: `${memberLabel(found)} is connected and votes` };
+  }
+  if (!found.status.known) {
+    return wait(
+      `${memberLabel(found)} has started, but does not answer: ${describeMissingAnswer(found.status)}`,
+    );
+  }
+  if (!found.isLearner) {
+    return { kind: 'ready', text: `${memberLabel(found)} runs` };
+  }
+  const progress = learnerProgress(evidence, found);
+  if (progress === undefined) {
+    return wait('the leader does not answer');
+  }
+  const text = `${memberLabel(found)} is ${formatNumber(progress.entries)} entries behind the leader`;
+  return progress.isReady
+    ? { kind: 'ready', text: `${memberLabel(found)} has caught up` }
+    : wait(text, progress.ratio);
+}

@@ -1,0 +1,211 @@
+/** Checks that must pass before a plan runs, and again before each of its steps. */
+
+import { byteSize } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import {
+  describeMissingAnswer,
+  findAnsweringMembers,
+  findCutOffVoters,
+  findLeader,
+  findVoters,
+  formatList,
+  memberLabel,
+} from '../../triage/etcd/answering-members.js';
+import { findDefects, findFixedVersion } from '../../triage/etcd/defects.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
+import { judgeData } from '../../triage/etcd/rules/data.js';
+import { findDataDisk } from '../../triage/etcd/rules/disk-space.js';
+import { judgeApplyLag, judgeRaftLag } from '../../triage/etcd/rules/lag.js';
+import { measureMargin } from '../../triage/etcd/rules/quorum.js';
+import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
+import type { PlanCheck, PlanStep } from './plan.js';
+
+export const passCheck = (text: string): PlanCheck => ({ result: 'passed', text });
+export const cautionCheck = (text: string): PlanCheck => ({ result: 'caution', text });
+export const failCheck = (text: string): PlanCheck => ({ result: 'failed', text });
+
+/**
+ * Checks for a change that goes through the Raft log: it needs a leader and a quorum, but not every member.
+ */
+export function checkQuorum(evidence: ClusterEvidence): readonly PlanCheck[] {
+  return [...checkCluster(evidence), checkLeader(evidence), checkQuorumRead(evidence)];
+}
+
+export function checkCompact(evidence: ClusterEvidence): readonly PlanCheck[] {
+  return [...checkQuorum(evidence), checkCorruptAlarm(evidence)];
+}
+
+/** Checks for writing a key. A full database accepts only deletions. */
+export function checkWrite(evidence: ClusterEvidence, isDeletion: boolean): readonly PlanCheck[] {
+  const gates = checkCompact(evidence);
+  return isDeletion ? gates : [...gates, checkSpace(evidence)];
+}
+
+/**
+ * Checks for defragmentation. It takes a member out of service for a while, and the other voting members must
+ * keep the quorum. Learners do not count.
+ */
+export function checkDefragment(evidence: ClusterEvidence): readonly PlanCheck[] {
+  return [
+    ...checkCluster(evidence),
+    ...checkRunning(evidence),
+    checkLeader(evidence),
+    checkQuorumRead(evidence),
+    checkQuorumMargin(evidence),
+    checkLag(evidence),
+    checkCorruptAlarm(evidence),
+    ...checkDefects(evidence),
+  ];
+}
+
+/** Fails when this host's member is to be defragmented, and its disk has no room for the copy: etcd would exit. */
+export function checkDiskRoom(evidence: ClusterEvidence, steps: readonly PlanStep[]): readonly PlanCheck[] {
+  const disk = findDataDisk(evidence);
+  if (
+    disk === undefined ||
+    !steps.some((step) => step.kind === 'defragment' && step.member.id === disk.member.id)
+  ) {
+    return [];
+  }
+  const name = memberLabel(disk.member);
+  return [
+    disk.freeBytes >= disk.defragmentBytes
+      ? passCheck(`room for the copy on the disk of ${name}`)
+      : failCheck(
+          `${name} needs ${byteSize(disk.defragmentBytes)} for a copy of its database, and ${safeText(disk.directory)} has ${byteSize(disk.freeBytes)} free: make room there`,
+        ),
+  ];
+}
+
+/** The other voters must run. For one that cannot be asked from this host, its peer connection shows that. */
+function checkRunning(evidence: ClusterEvidence): readonly PlanCheck[] {
+  const connected = findVoters(evidence).filter(({ contact }) => contact?.isConnected === true);
+  const others = checkAnswers({
+    ...evidence,
+    members: evidence.members.filter((each) => !connected.includes(each)),
+  });
+  return connected.length === 0 || others.result === 'failed'
+    ? [others]
+    : [
+        cautionCheck(
+          `${formatList(connected.map(memberLabel))}: connected, but only etcdscope on a member's own host can see its lag and defragment it`,
+        ),
+      ];
+}
+
+/** Fails while it is not clear which of several clusters is the real one. */
+function checkCluster({ isUndecided }: ClusterEvidence): readonly PlanCheck[] {
+  return isUndecided ? [failCheck('it is not clear which cluster is the real one: see triage')] : [];
+}
+
+function checkLeader(evidence: ClusterEvidence): PlanCheck {
+  const leader = findLeader(findAnsweringMembers(evidence).map(({ status }) => status));
+  return leader === undefined ? failCheck('no leader') : passCheck('a leader');
+}
+
+function checkQuorumRead({ quorumRead }: ClusterEvidence): PlanCheck {
+  return quorumRead.known
+    ? passCheck('linearizable reads work')
+    : failCheck(`no linearizable read: ${describeMissingAnswer(quorumRead)}`);
+}
+
+export function checkCorruptAlarm(evidence: ClusterEvidence): PlanCheck {
+  if (hasAlarm(evidence, 'CORRUPT')) {
+    return failCheck('a CORRUPT alarm: members hold different data');
+  }
+  return judgeData(evidence).some(({ severity }) => severity === 'critical')
+    ? failCheck('members hold different data')
+    : passCheck('no corruption alarm');
+}
+
+function checkSpace(evidence: ClusterEvidence): PlanCheck {
+  return hasAlarm(evidence, 'NOSPACE')
+    ? failCheck('a NOSPACE alarm: the cluster takes no writes')
+    : passCheck('room to write');
+}
+
+export function checkAnswers(evidence: ClusterEvidence): PlanCheck {
+  if (!evidence.membership.known) {
+    return failCheck(`the members are not known: ${describeMissingAnswer(evidence.membership)}`);
+  }
+  const stray = evidence.members.find(({ status }) => !status.known && status.why.reason === 'other-cluster');
+  if (stray !== undefined) {
+    return failCheck(`${memberLabel(stray)} runs as another cluster`);
+  }
+  const cutOff = findCutOffVoters(evidence);
+  if (cutOff.length > 0) {
+    return failCheck(
+      `${formatList(cutOff.map(memberLabel))} ${cutOff.length === 1 ? 'has' : 'have'} no contact with the leader`,
+    );
+  }
+  const silent = findVoters(evidence).filter(({ status }) => !status.known);
+  return silent.length > 0
+    ? failCheck(describeSilence(silent.map(memberLabel)))
+    : passCheck('all voting members answer');
+}
+
+const describeSilence = (names: readonly string[]): string =>
+  names.length === 1
+    ? `${names[0]} does not answer: start it, or replace it first`
+    : `${formatList(names)} do not answer: start them first`;
+
+/**
+ * With one or two voters, the others cannot keep the quorum. That is a caution, because there is no other way
+ * to defragment such a cluster.
+ */
+function checkQuorumMargin(evidence: ClusterEvidence): PlanCheck {
+  const margin = measureMargin(evidence);
+  if (findVoters(evidence).length < 3) {
+    return cautionCheck('the whole cluster stops for that time');
+  }
+  return margin.spare < 1
+    ? failCheck('no member can be spared now')
+    : passCheck('the other members keep the quorum');
+}
+
+function checkLag(evidence: ClusterEvidence): PlanCheck {
+  const voting = { ...evidence, members: findVoters(evidence) };
+  const leader = findLeader(findAnsweringMembers(voting).map(({ status }) => status));
+  // `checkRunning` has a caution for a leader that cannot be asked from this host.
+  const isLeaderUnasked = voting.members.some(({ id, contact }) => id === leader?.id && contact?.isConnected);
+  const verdicts = [...(isLeaderUnasked ? [] : judgeRaftLag(voting)), ...judgeApplyLag(voting)];
+  const bad = verdicts.find(({ severity }) => severity !== 'ok');
+  return bad === undefined ? passCheck('no lag') : failCheck(bad.title);
+}
+
+/**
+ * Returns cautions for bugs of this version. The other checks make sure that no member is far behind, so that
+ * none receives a database while it is defragmented.
+ */
+function checkDefects(evidence: ClusterEvidence): readonly PlanCheck[] {
+  const all = findAnsweringMembers(evidence);
+  const versions = new Set(all.map(({ status }) => status.version));
+  return [...versions].flatMap((version) => {
+    const known = findDefects(version, evidence.members).filter((each) => each.isOfDefragmentation);
+    if (known.length === 0) {
+      return [];
+    }
+    const faults = known.map(({ what }) => what).join(', and ');
+    return [cautionCheck(`in ${safeText(version)} ${faults}; fixed in ${findFixedVersion(known)}`)];
+  });
+}
+
+/**
+ * Warns when defragmentation frees too little for the pause it costs. Only the plan makes this check, because
+ * each step leaves less to free.
+ */
+export function checkReclaimableSpace(
+  evidence: ClusterEvidence,
+  ids: ReadonlySet<bigint>,
+): readonly PlanCheck[] {
+  const chosen = findAnsweringMembers(evidence).filter(({ status }) => ids.has(status.memberId));
+  const bytes = chosen.map(reclaimableBytes);
+  if (bytes.some((each) => each === undefined)) {
+    return [];
+  }
+  const total = bytes.reduce<number>((sum, each) => sum + (each ?? 0), 0);
+  return total < worthwhileBytes ? [cautionCheck(`only ${byteSize(total)} can be freed`)] : [];
+}
+
+const worthwhileBytes = 10 * 1000 ** 2;

@@ -1,0 +1,263 @@
+import type { TypedCommand } from '../../triage/etcd/typed-command.js';
+
+/**
+ * An action that changes a cluster: its effects, checks and steps. The operator confirms it before anything
+ * is done. All text is safe for a terminal.
+ */
+export interface MaintenancePlan {
+  readonly action:
+    | 'compact'
+    | 'defragment'
+    | 'disarm'
+    | 'reclaim'
+    | 'remove-member'
+    | 'promote-member'
+    | 'add-member'
+    | 'check-perf'
+    | 'update-member'
+    | 'replace-member'
+    | 'move-leader'
+    | 'put'
+    | 'delete'
+    | 'undelete'
+    | 'copy'
+    | 'rescue'
+    | 'rejoin';
+  /** A short text such as `Defragment 3 members`. */
+  readonly title: string;
+  /** The state of the cluster that makes the action useful, one text each. Missing when nothing is said. */
+  readonly found?: readonly string[];
+  /** The effects, one sentence each: the order, the pause, the cost. */
+  readonly happens: readonly string[];
+  /** Commands that do the same by hand. Empty when there are none. */
+  readonly sameAs: readonly TypedCommand[];
+  readonly checks: readonly PlanCheck[];
+  /** Says how to undo the action, or what is lost. */
+  readonly undo: string;
+  /** The age of the last backup, and the command that saves one first. Missing when no directory of backups is known. */
+  readonly backup?: { readonly text: string; readonly command: TypedCommand } | undefined;
+  /** The text that the operator types to confirm. */
+  readonly confirmation: string;
+  /** The cluster that the plan is for. No step runs on another one. */
+  readonly clusterId: bigint;
+  readonly steps: readonly PlanStep[];
+  /**
+   * The lines that start a new member on its host, to be copied as they stand. The operator types them while
+   * the plan waits, or after it. Missing when nothing has to be started.
+   */
+  readonly start?: readonly string[];
+  /**
+   * The lines to type next, to be copied as they stand: after the plan is done, or in its place if a check fails.
+   */
+  readonly next?: readonly string[];
+  /** The member that is replaced. The audit log keeps it, so that an interrupted replacement can go on. */
+  readonly replacement?: Replacement;
+  /** The change of a value. Missing when no value changes. */
+  readonly preview?: PlanPreview;
+}
+
+/** The change of a value, as the lines of a diff. */
+export interface PlanPreview {
+  /** Safe text, bounded. */
+  readonly lines: readonly string[];
+  /** True when the lines are shown only on request. */
+  readonly isSecret: boolean;
+}
+
+/**
+ * `caution` lets the plan run, but the operator should know about it. `failed` keeps the plan from running.
+ */
+export interface PlanCheck {
+  readonly result: 'passed' | 'caution' | 'failed';
+  readonly text: string;
+}
+
+export type PlanStep =
+  /** Saves a snapshot of the member in a file on this host, and checks it. */
+  | { readonly kind: 'save-snapshot'; readonly path: string; readonly member: PlanMember }
+  | {
+      readonly kind: 'compact';
+      readonly revision: number;
+      /** Members whose file sizes are read before and after. */
+      readonly members: readonly PlanMember[];
+    }
+  | {
+      readonly kind: 'defragment';
+      readonly member: PlanMember;
+      /** The estimated time in which the member answers no request, in milliseconds. */
+      readonly pauseMs: number;
+    }
+  | { readonly kind: 'move-leader'; readonly from: PlanMember; readonly to: PlanMember }
+  /**
+   * The member may have been removed. Id 0 stands for an alarm that names no member. Without a member, the
+   * alarms of this kind are cleared that are raised when the step begins.
+   */
+  | {
+      readonly kind: 'disarm';
+      readonly alarm: 'NOSPACE' | 'CORRUPT';
+      readonly member: PlanMember | undefined;
+    }
+  /** Writes a new key and removes it again, which shows that the cluster accepts writes. */
+  | { readonly kind: 'test-write' }
+  /** Each member hashes all its data up to the revision. The run ends if the hashes differ. */
+  | {
+      readonly kind: 'compare-data';
+      readonly revision: number;
+      readonly members: readonly PlanMember[];
+    }
+  | {
+      readonly kind: 'remove-member';
+      readonly member: PlanMember;
+      /** The member to ask. One that removes itself may stop before it answers. */
+      readonly through?: PlanMember | undefined;
+    }
+  /** A new member has no id before it is added. Its peer URL stands for it. */
+  | { readonly kind: 'promote-member'; readonly member: PlanMember | NewMember }
+  /** Changes the URL at which the other members reach this one. */
+  | { readonly kind: 'update-member'; readonly member: PlanMember; readonly peerUrl: string }
+  /** Adds a learner. */
+  | { readonly kind: 'add-member'; readonly member: NewMember }
+  /** Waits until the new member runs and has caught up. The operator starts it meanwhile. */
+  | {
+      readonly kind: 'await-member';
+      readonly member: NewMember;
+      /** False when the tool that sets up the new host adds the member. */
+      readonly isAdded: boolean;
+    }
+  | CopyStep
+  | DataStep
+  | LoadStep
+  | RestoreKeysStep
+  | WriteStep;
+
+/**
+ * Copies keys from another cluster, and compares both at the end. The plan brings the work along, because a run knows
+ * only the cluster that is changed.
+ */
+export interface CopyStep {
+  readonly kind: 'copy-keys';
+  /** The copied keys, for the audit log. Safe text. */
+  readonly details: Readonly<Record<string, string | number>>;
+  /** @param stop ends the copy, with the comparison */
+  readonly copy: (
+    stop: AbortSignal,
+    onProgress: (text: string) => void,
+  ) => Promise<{
+    readonly outcome: 'done' | 'failed';
+    readonly mayBeApplied?: boolean;
+    readonly message: string;
+  }>;
+}
+
+/**
+ * Replaces the data directory of this host's stopped member. The step makes its own checks, because there may be no
+ * cluster that responds.
+ */
+export interface DataStep {
+  readonly kind: 'replace-data';
+  /** For the audit log. Safe text. */
+  readonly details: Readonly<Record<string, string | number>>;
+  /** @param stop ends the step, unless the directories are being swapped */
+  readonly replace: CopyStep['copy'];
+}
+
+/** Writes keys at a constant rate for a while, measures that, and removes the keys. */
+export interface LoadStep {
+  readonly kind: 'load-test';
+  /** The name by which etcdctl knows the load. */
+  readonly load: 's' | 'm' | 'l' | 'xl';
+  readonly perSecond: number;
+  /** The writes that may be under way at the same time. */
+  readonly writers: number;
+  readonly durationMs: number;
+  /** All keys are below it. Not safe text. */
+  readonly prefix: string;
+  readonly members: readonly PlanMember[];
+}
+
+/** Creates deleted keys again. Those that exist meanwhile are left as they are. */
+export interface RestoreKeysStep {
+  readonly kind: 'restore-keys';
+  /** Few enough for one transaction. */
+  readonly keys: readonly KeyToRestore[];
+}
+
+export interface KeyToRestore {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+  /** 0 for no lease. */
+  readonly lease: bigint;
+}
+
+export interface NewMember {
+  /** The `--name` of the new member, which etcd learns only when the member starts. Not safe text. */
+  readonly name: string;
+  /** Not safe text. */
+  readonly peerUrl: string;
+}
+
+/** A member that is replaced by a new one. Not safe text. */
+export interface Replacement {
+  readonly old: { readonly id: bigint; readonly name: string };
+  readonly member: NewMember;
+  /** The client URLs that the new member advertises. */
+  readonly clientUrls: readonly string[];
+}
+
+/** Writes or deletes one key, unless it has changed since the plan was made. */
+export interface WriteStep {
+  readonly kind: 'write';
+  readonly key: Uint8Array;
+  /** The new value. Undefined to delete the key. */
+  readonly value: Uint8Array | undefined;
+  /** The key as it is now. Undefined when it does not exist. */
+  readonly before: StoredBefore | undefined;
+  /** `keep` keeps the key's lease. A number sets another one, and 0 removes it. */
+  readonly lease: 'keep' | bigint;
+  /** True when the audit log must not hold anything from which the value could be guessed, such as a hash. */
+  readonly isSecret: boolean;
+}
+
+export interface StoredBefore {
+  readonly modRevision: number;
+  readonly value: Uint8Array;
+}
+
+export interface PlanMember {
+  readonly id: bigint;
+  /** Safe text. */
+  readonly name: string;
+  /** The URL at which the member is asked. Not safe text. */
+  readonly endpoint: string;
+}
+
+/** A plan, or the reason why there is none, in one sentence. */
+export type PlanResult =
+  | { readonly kind: 'plan'; readonly plan: MaintenancePlan }
+  /** The cluster is already in the wanted state. */
+  | { readonly kind: 'needless'; readonly reason: string }
+  | {
+      readonly kind: 'refused';
+      readonly reason: string;
+      /** True when it helps to name another file for the snapshot. */
+      readonly needsOtherFile?: boolean;
+    };
+
+export type RefusedPlan = Extract<PlanResult, { readonly kind: 'refused' }>;
+
+export function refusePlan(reason: string): RefusedPlan {
+  return { kind: 'refused', reason };
+}
+
+/** @param reason says what is wrong with the file of the snapshot */
+export function refuseFile(reason: string): RefusedPlan {
+  return { kind: 'refused', reason: `${reason}: name a new file`, needsOtherFile: true };
+}
+
+export function failedChecks(checks: readonly PlanCheck[]): readonly PlanCheck[] {
+  return checks.filter(({ result }) => result === 'failed');
+}
+
+export function canRun(plan: MaintenancePlan): boolean {
+  return plan.steps.length > 0 && failedChecks(plan.checks).length === 0;
+}

@@ -1,0 +1,302 @@
+/**
+ * Plans to free space: snapshot, compaction, defragmentation, disarming NOSPACE, a test write. Each step is
+ * planned only if the state of the cluster needs it. So a plan that is made after an interrupted run has the
+ * steps that are left.
+ */
+
+import { byteSize, duration, formatCount, formatNumber, percent } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import {
+  type AnsweringMember,
+  describeMissingMembers,
+  findAnsweringLeader,
+  findAnsweringMembers,
+  formatList,
+  memberLabel,
+} from '../../triage/etcd/answering-members.js';
+import type { Answer, ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
+import { measureQuotaUse, reclaimableBytes } from '../../triage/etcd/rules/storage.js';
+import { listPlanMembers } from './compact-plan.js';
+import { type DatedTarget, resolveTarget } from './compact-target.js';
+import { confirmationFor } from './confirmation.js';
+import { type DefragmentFacts, describeOrder, planDefragment } from './defragment-plan.js';
+import { checkDisarm } from './disarm-plan.js';
+import {
+  type PlanCheck,
+  type PlanResult,
+  type PlanStep,
+  type RefusedPlan,
+  refuseFile,
+  refusePlan,
+} from './plan.js';
+import { cautionCheck, checkDefragment, checkDiskRoom, failCheck, passCheck } from './plan-checks.js';
+
+/** The snapshot that is saved before anything is dropped. */
+export type SnapshotChoice =
+  | {
+      readonly kind: 'save';
+      readonly path: string;
+      /** The free space on the disk of the file. */
+      readonly freeBytes: number;
+    }
+  /** An earlier run has saved it. */
+  | {
+      readonly kind: 'saved';
+      readonly path: string;
+      readonly ageMs: number;
+      /** The newest revision in it. */
+      readonly revision: number;
+    }
+  /** The operator does not want one. */
+  | { readonly kind: 'none' };
+
+export interface ReclaimFacts extends DefragmentFacts {
+  /** The oldest revision that can still be read. */
+  readonly oldestRevision: Answer<number>;
+  /** The keys that take most of the space, one sentence each. Safe text. Empty when not known. */
+  readonly usage: readonly string[];
+  readonly snapshot: SnapshotChoice;
+}
+
+export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResult {
+  const { evidence, contextName, limits, oldestRevision, snapshot } = facts;
+  if (limits !== undefined) {
+    return refusePlan(`only root may free space: ${limits.inWords}`);
+  }
+  if (evidence.clusterId === undefined || findAnsweringMembers(evidence).length === 0) {
+    return refusePlan(describeMissingMembers(evidence));
+  }
+  if (!oldestRevision.known) {
+    return refusePlan(`the oldest readable revision is not known: ${safeText(oldestRevision.why.message)}`);
+  }
+  const compaction = planCompaction(evidence, oldestRevision.value, target);
+  if (compaction !== undefined && snapshot.kind === 'saved' && snapshot.revision < compaction.revision) {
+    return refuseFile(
+      `${safeText(snapshot.path)} exists already, and lacks history that is dropped: it ends at revision ${formatNumber(snapshot.revision)}`,
+    );
+  }
+  const defragmentation = planDefragmentation(facts, compaction !== undefined);
+  if (defragmentation.kind === 'refused') {
+    return defragmentation;
+  }
+  const defragment = defragmentation.steps;
+  const isFull = hasAlarm(evidence, 'NOSPACE');
+  const changes: readonly PlanStep[] = [...(compaction?.steps ?? []), ...defragment];
+  const save = changes.length === 0 ? [] : planSnapshot(evidence, snapshot);
+  const steps: readonly PlanStep[] = [
+    ...save,
+    ...changes,
+    ...(isFull
+      ? ([{ kind: 'disarm', alarm: 'NOSPACE', member: undefined }, { kind: 'test-write' }] as const)
+      : []),
+  ];
+  const found = [...describeFiles(evidence), ...facts.usage];
+  if (steps.length === 0) {
+    return {
+      kind: 'needless',
+      reason: `there is nothing to free: no NOSPACE alarm, ${describeHistory(evidence, oldestRevision.value)}, and little free space in the files (${describeFiles(evidence).join('; ')})`,
+    };
+  }
+  return {
+    kind: 'plan',
+    plan: {
+      action: 'reclaim',
+      title: 'Free space',
+      found: [...found, ...describeProgress(evidence, compaction === undefined, defragment, isFull)],
+      happens: [
+        ...describeSnapshot(snapshot, save),
+        ...(compaction?.happens ?? []),
+        ...describeDefragment(evidence, defragment),
+        ...(isFull ? ['Disarms NOSPACE, then writes a test key and removes it again.'] : []),
+      ],
+      // The plans of the single actions show their commands. Together these would hide the rest.
+      sameAs: [],
+      checks: [
+        ...(changes.length === 0 ? checkDisarm(evidence, 'NOSPACE') : checkDefragment(evidence)),
+        ...checkDiskRoom(evidence, steps),
+        ...checkSnapshot(evidence, snapshot, changes),
+      ],
+      undo:
+        compaction === undefined
+          ? 'Cannot be undone, but no data is lost.'
+          : 'Cannot be undone: the dropped history is gone, unless a snapshot holds it.',
+      confirmation: confirmationFor(contextName, evidence),
+      clusterId: evidence.clusterId,
+      steps,
+    },
+  };
+}
+
+interface Compaction {
+  /** History before it is dropped. */
+  readonly revision: number;
+  readonly steps: readonly PlanStep[];
+  readonly happens: readonly string[];
+}
+
+/** Fewer revisions are not worth a defragmentation of all members, unless the cluster is full. */
+const worthwhileRevisions = 100;
+const worthwhilePart = 0.1;
+
+/**
+ * Undefined when there is no history to drop, or so little that a run has just dropped the rest. A full
+ * cluster needs every bit.
+ */
+function planCompaction(
+  evidence: ClusterEvidence,
+  oldest: number,
+  target: DatedTarget,
+): Compaction | undefined {
+  const newest = findNewestRevision(evidence);
+  const resolved = resolveTarget(target, { oldest, newest });
+  if (resolved.kind !== 'revision') {
+    return undefined;
+  }
+  const { revision } = resolved;
+  const dropped = revision - oldest;
+  const kept = newest - revision;
+  if (!hasAlarm(evidence, 'NOSPACE') && dropped <= Math.max(worthwhileRevisions, kept * worthwhilePart)) {
+    return undefined;
+  }
+  return {
+    revision,
+    steps: [{ kind: 'compact', revision, members: listPlanMembers(evidence) }],
+    happens: [
+      `Drops the history before revision ${formatNumber(revision)}: ${formatCount(dropped, 'revision')}. Every key keeps its value, and ${formatCount(kept, 'newer revision')} stay readable.`,
+    ],
+  };
+}
+
+const findNewestRevision = (evidence: ClusterEvidence): number =>
+  Math.max(...findAnsweringMembers(evidence).map(({ status }) => status.revision));
+
+type DefragmentSteps = { readonly kind: 'steps'; readonly steps: readonly PlanStep[] } | RefusedPlan;
+
+/** A compaction leaves free pages in all files. Without one, only some files may have them. */
+function planDefragmentation(facts: ReclaimFacts, isCompacted: boolean): DefragmentSteps {
+  const voting = findAnsweringMembers(facts.evidence).filter(({ member }) => !member.isLearner);
+  const largestBytes = Math.max(...voting.map(({ status }) => status.dbSize));
+  const chosen = voting.filter((answer) => isCompacted || isFragmented(answer, largestBytes));
+  if (chosen.length === 0) {
+    return { kind: 'steps', steps: [] };
+  }
+  const planned = planDefragment(facts, new Set(chosen.map(({ status }) => status.memberId)));
+  return planned.kind === 'plan' ? { kind: 'steps', steps: planned.plan.steps } : refusePlan(planned.reason);
+}
+
+const fragmentedMinBytes = 1000 ** 2;
+const fragmentedMinPart = 0.1;
+const nearlyFullPart = 0.8;
+const sameSizePart = 0.9;
+
+/**
+ * True when a member needs a defragmentation without a compaction before it. In a full cluster its free pages
+ * do not say so, because a member counts the pages that a compaction freed only at its next write. There a
+ * large file is one that was not defragmented yet. `largestBytes` is the largest file of all members.
+ */
+function isFragmented(answer: AnsweringMember, largestBytes: number): boolean {
+  const { status } = answer;
+  if (status.alarms.some(({ alarm }) => alarm === 'NOSPACE')) {
+    const use = measureQuotaUse(answer);
+    return use === undefined || use.assumed
+      ? status.dbSize >= largestBytes * sameSizePart
+      : use.ratio >= nearlyFullPart;
+  }
+  const free = reclaimableBytes(answer) ?? status.dbSize;
+  return free >= fragmentedMinBytes && free >= status.dbSize * fragmentedMinPart;
+}
+
+/** Takes the snapshot from a follower, because the leader has more to do. */
+function planSnapshot(evidence: ClusterEvidence, snapshot: SnapshotChoice): readonly PlanStep[] {
+  if (snapshot.kind !== 'save') {
+    return [];
+  }
+  const leader = findAnsweringLeader(evidence);
+  const voting = { ...evidence, members: evidence.members.filter(({ isLearner }) => !isLearner) };
+  const members = listPlanMembers(voting);
+  const member = members.find(({ id }) => id !== leader?.status.memberId) ?? members[0];
+  return member === undefined ? [] : [{ kind: 'save-snapshot', path: snapshot.path, member }];
+}
+
+function checkSnapshot(
+  evidence: ClusterEvidence,
+  snapshot: SnapshotChoice,
+  changes: readonly PlanStep[],
+): readonly PlanCheck[] {
+  if (changes.length === 0) {
+    return [];
+  }
+  switch (snapshot.kind) {
+    case 'save': {
+      const needed = Math.max(...findAnsweringMembers(evidence).map(({ status }) => status.dbSize));
+      const text = `${byteSize(snapshot.freeBytes)} free for a snapshot of ${byteSize(needed)}`;
+      return [snapshot.freeBytes > needed ? passCheck(text) : failCheck(`only ${text}: name another disk`)];
+    }
+    case 'saved':
+      return [passCheck('the snapshot is complete')];
+    case 'none':
+      return [cautionCheck('no snapshot is saved before: if something goes wrong, there is no way back')];
+  }
+}
+
+function describeSnapshot(snapshot: SnapshotChoice, [save]: readonly PlanStep[]): readonly string[] {
+  return snapshot.kind === 'save' && save?.kind === 'save-snapshot'
+    ? [`Saves a snapshot of ${save.member.name} as ${safeText(snapshot.path)}, and checks its SHA-256.`]
+    : snapshot.kind === 'saved'
+      ? [`Keeps the snapshot ${safeText(snapshot.path)}, which is ${duration(snapshot.ageMs)} old.`]
+      : [];
+}
+
+function describeDefragment(evidence: ClusterEvidence, steps: readonly PlanStep[]): readonly string[] {
+  const pauses = steps.flatMap((step) => (step.kind === 'defragment' ? [step.pauseMs] : []));
+  if (pauses.length === 0) {
+    return [];
+  }
+  const largest = Math.max(
+    ...findAnsweringMembers(evidence).map(({ status }) => status.dbSizeInUse ?? status.dbSize),
+  );
+  return [
+    `Defragments ${describeOrder(steps)}.`,
+    `Each answers no requests for up to about ${duration(Math.max(...pauses))}, and needs up to ${byteSize(largest)} of free disk space.`,
+  ];
+}
+
+/** Returns a text a member, such as `m1: 2.1 GB, 99 % of its quota, 400 MB free inside`. */
+function describeFiles(evidence: ClusterEvidence): readonly string[] {
+  return findAnsweringMembers(evidence).map((answer) => {
+    const use = measureQuotaUse(answer);
+    const free = reclaimableBytes(answer);
+    const parts = [
+      byteSize(answer.status.dbSize),
+      ...(use === undefined || use.assumed ? [] : [`${percent(use.ratio)} of its quota`]),
+      ...(free === undefined ? [] : [`${byteSize(free)} free inside`]),
+    ];
+    return `${memberLabel(answer.member)}: ${parts.join(', ')}`;
+  });
+}
+
+function describeHistory(evidence: ClusterEvidence, oldest: number): string {
+  return `history from revision ${formatNumber(oldest)} to ${formatNumber(findNewestRevision(evidence))}`;
+}
+
+/** Says what is in order already, so that an operator who starts again sees where the last run ended. */
+function describeProgress(
+  evidence: ClusterEvidence,
+  isCompacted: boolean,
+  defragment: readonly PlanStep[],
+  isFull: boolean,
+): readonly string[] {
+  const left = new Set(defragment.flatMap((step) => (step.kind === 'defragment' ? [step.member.id] : [])));
+  const defragmented = findAnsweringMembers(evidence)
+    .filter(({ member, status }) => !member.isLearner && !left.has(status.memberId))
+    .map(({ member }) => memberLabel(member));
+  const done = [
+    ...(isCompacted ? ['old history is dropped'] : []),
+    ...(defragmented.length === 0
+      ? []
+      : [`${formatList(defragmented)} ${defragmented.length === 1 ? 'is' : 'are'} defragmented`]),
+    ...(isFull ? [] : ['no NOSPACE alarm']),
+  ];
+  return done.length === 0 ? [] : [`In order already: ${done.join(', ')}.`];
+}

@@ -1,0 +1,232 @@
+/** The guide for a cluster that has lost its quorum. It says what is left and what to type, and changes nothing. */
+
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import {
+  isManagedByDistribution,
+  type ProcedureStep,
+} from '../../etcd/distributions/procedures/procedure.js';
+import {
+  type AnsweringMember,
+  describeMissingAnswer,
+  findAnsweringMembers,
+  findVoters,
+  formatList,
+  isUnstarted,
+  mayBeWell,
+  memberLabel,
+} from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { commandsOf, findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
+import { accidentAdvice, mayBeAccident } from '../../triage/etcd/host-member.js';
+import { isQuorumLost, measureMargin } from '../../triage/etcd/rules/quorum.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { formatSteps } from './recovery-steps.js';
+import { describeWays, describeWaysBack, describeWayToRejoin, type RecoveryWay } from './recovery-ways.js';
+
+export interface RecoveryGuide {
+  /** `unknown` when members answer but do not agree, or when none answers. */
+  readonly quorum: 'held' | 'lost' | 'unknown';
+  /** One sentence, such as `the quorum is lost: 1 of 3 voting members answers, 2 are needed`. */
+  readonly title: string;
+  /** Each member with its data, or the reason why it does not answer. */
+  readonly members: readonly string[];
+  /** The answering member with the newest data. Undefined when none answers. */
+  readonly best: string | undefined;
+  /** Things to try before anything is given up, one sentence each. Empty when nothing is lost. */
+  readonly first: readonly string[];
+  /** At most one. */
+  readonly ways: readonly RecoveryWay[];
+}
+
+export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags): RecoveryGuide {
+  const margin = measureMargin(evidence);
+  const answers = `${margin.answer} of ${formatCount(margin.voters, 'voting member')} ${margin.answer === 1 ? 'answers' : 'answer'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
+  const best = findNewestMember(evidence);
+  const common = { members: describeMembers(evidence, best), best: best && memberLabel(best.member) };
+  const without = findClusterWithoutHost(evidence);
+  const rejoin = without === undefined ? [] : [describeWayToRejoin(without, flags)];
+  if (evidence.quorumRead.known) {
+    const title = `nothing has to be recovered: a quorum works together (${answers})`;
+    const needsTriage =
+      rejoin.length === 0 &&
+      (margin.answer < margin.voters || (evidence.host?.formerMembers ?? []).length > 0);
+    const triage = `Not every member is part of it: ${commandText(etcdscopeCommand('triage'), flags)}`;
+    const first = [...(mayBeAccident(evidence) ? [accidentAdvice] : []), ...(needsTriage ? [triage] : [])];
+    return {
+      ...common,
+      quorum: 'held',
+      title,
+      first,
+      ways: rejoin.length > 0 ? rejoin : describeWaysBack(evidence),
+    };
+  }
+  const doubt = findDoubt(evidence, best, answers);
+  if (doubt !== undefined) {
+    return { ...common, quorum: 'unknown', ...doubt, ways: rejoin };
+  }
+  return {
+    ...common,
+    quorum: best === undefined ? 'unknown' : 'lost',
+    title: best === undefined ? 'no member answers' : `the quorum is lost: ${answers}`,
+    first: describeFirstSteps(evidence),
+    ways: describeWays(evidence, best?.member, flags),
+  };
+}
+
+/** Returns the members of a cluster that responds, and that this host's data is no part of. */
+function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | undefined {
+  const { host, otherClusters, clusterId, members, membership } = evidence;
+  if (
+    host?.etcd === undefined ||
+    host.stored?.known !== true ||
+    isManagedByDistribution(host.etcd.installation)
+  ) {
+    return undefined;
+  }
+  const stored = host.stored.value;
+  const isListed = stored?.clusterId === clusterId && members.some(({ id }) => id === stored?.memberId);
+  const isKnown = stored === undefined || stored.clusterId !== undefined;
+  if (membership.known && !isListed && isKnown && (evidence.quorumRead.known || evidence.isUndecided)) {
+    return findAnsweringMembers(evidence).map(({ member }) => member.name);
+  }
+  return evidence.quorumRead.known
+    ? undefined
+    : otherClusters.find((other) => other.clusterId !== stored?.clusterId)?.memberNames;
+}
+
+/** Returns the reason why a quorum may exist although no read has shown one. No new cluster is offered then. */
+function findDoubt(
+  evidence: ClusterEvidence,
+  best: AnsweringMember | undefined,
+  answers: string,
+): Pick<RecoveryGuide, 'title' | 'first'> | undefined {
+  const wait = 'Do not recover anything yet.';
+  if (evidence.isUndecided || evidence.otherClusters.length > 0) {
+    return {
+      title: 'some members run another cluster than the others',
+      first: [
+        `${wait} After a rescue, the others join the new cluster. If it was begun by accident, stop its members.`,
+      ],
+    };
+  }
+  // A learner begins no election, so it names its last leader for ever.
+  const led = findAnsweringMembers(evidence).find(
+    ({ member, status }) => status.leader !== undefined && !member.isLearner,
+  );
+  if (led !== undefined) {
+    return {
+      title: `${memberLabel(led.member)} has a leader, but no read was answered (${answers})`,
+      first: [
+        `${wait} Run this again in a few seconds. If that stays so, the cluster works: run etcdscope triage on another host.`,
+      ],
+    };
+  }
+  const unasked = findVoters(evidence).filter(({ status }) => !status.known && mayBeWell(status.why));
+  const { spare } = measureMargin(evidence);
+  if (unasked.length > 0 && spare + unasked.length >= 0) {
+    return {
+      title: `${formatList(unasked.map(memberLabel))} could not be asked, and may have a quorum`,
+      first: [`${wait} Run etcdscope triage: here it says why, and on their hosts how they are.`],
+    };
+  }
+  if (best !== undefined && !isQuorumLost(evidence)) {
+    return {
+      title: `enough members answer (${answers}), but they do not agree on a leader`,
+      first: [
+        `${wait} Read the log on their hosts: ${commandsOf(evidence).log}`,
+        'Check that the members reach each other on the peer port, usually 2380.',
+      ],
+    };
+  }
+  return areMembersKnown(evidence) ? undefined : describeUnknownMembers(evidence);
+}
+
+/** The configuration of kubeadm's first master names no other member, so only a list or the data is complete. */
+const areMembersKnown = ({ knownFrom, members }: ClusterEvidence): boolean =>
+  knownFrom.includes('cluster') || knownFrom.includes('data') || members.some(({ status }) => status.known);
+
+function describeUnknownMembers(evidence: ClusterEvidence): Pick<RecoveryGuide, 'title' | 'first'> {
+  const installation = findHostEtcd(evidence)?.installation;
+  const unreadable = evidence.host?.stored && describeMissingAnswer(evidence.host.stored);
+  const backup =
+    installation !== undefined && isManagedByDistribution(installation)
+      ? `restore a backup as the manual of ${installation.kind} says`
+      : 'continue from a backup on one host: etcdscope rescue BACKUP';
+  return {
+    title: 'no member answers, and this host has no data that names the members',
+    first: [
+      ...(unreadable === undefined ? [] : [`On this host, ${unreadable}`]),
+      'Other members may have a quorum. Run etcdscope triage as root on each other host of the cluster, or name them with --endpoints.',
+      `Only if no host has data, ${backup}`,
+    ],
+  };
+}
+
+/**
+ * Finds the member with the newest data. The revision counts first, because it is what a snapshot of the
+ * member has. The term does not count: a member that was cut off raises it without any new data.
+ */
+function findNewestMember(evidence: ClusterEvidence): AnsweringMember | undefined {
+  return findAnsweringMembers(evidence).toSorted(
+    (a, b) =>
+      // A learner may be far behind, and cannot go on alone.
+      Number(a.member.isLearner) - Number(b.member.isLearner) ||
+      b.status.revision - a.status.revision ||
+      b.status.raftIndex - a.status.raftIndex,
+  )[0];
+}
+
+function describeMembers(evidence: ClusterEvidence, best: AnsweringMember | undefined): readonly string[] {
+  const stored = evidence.host?.stored?.known === true ? evidence.host.stored.value?.revision : undefined;
+  return evidence.members.map((member) => {
+    const { status } = member;
+    const name = `${memberLabel(member)}${member.isLearner ? ', a learner' : ''}`;
+    if (!status.known) {
+      const isOwn = stored !== undefined && member === findMemberOnHost(evidence);
+      const reason = isUnstarted(member)
+        ? 'it was added, and has never started'
+        : describeMissingAnswer(status);
+      return `${name}: ${reason}${isOwn ? ` Its database here has revision ${formatNumber(stored)}.` : ''}`;
+    }
+    const { revision, raftIndex, term } = status.value;
+    const data = `revision ${formatNumber(revision)}, raft index ${formatNumber(raftIndex)}, term ${formatNumber(term)}`;
+    return `${name}: ${data}${member === best?.member ? ' (the newest data that answers)' : ''}`;
+  });
+}
+
+function describeFirstSteps(evidence: ClusterEvidence): readonly string[] {
+  const silent = findVoters(evidence).filter((member) => !member.status.known && !isUnstarted(member));
+  const names = formatList(silent.map(memberLabel));
+  const start =
+    silent.length === 0
+      ? 'If the member that was added can be started, with --initial-cluster-state=existing, do that: nothing is lost then.'
+      : `If ${names} can be started on the old data, do that: nothing is lost then. To see why one is down: ${commandsOf(evidence).log}`;
+  return evidence.members.length === 1
+    ? [start]
+    : [
+        'Perhaps it is this host that is cut off. Run etcdscope triage on the other hosts before you make a new cluster.',
+        start,
+        'A new cluster is for members whose hosts or disks are lost permanently. Make it on the host with the highest revision. Writes of the last moment before the failure may be missing.',
+      ];
+}
+
+/** A step and its place in the guide. */
+export interface PlacedStep extends ProcedureStep {
+  /** Such as `step 2`. */
+  readonly name: string;
+}
+
+export const listRecoverySteps = ({ ways }: RecoveryGuide): readonly PlacedStep[] =>
+  ways.flatMap(({ steps }) => steps).map((step, at) => ({ ...step, name: `step ${at + 1}` }));
+
+/** The whole guide as lines. Commands stand at the margin, so that they can be copied as they are. */
+export function recoveryLines({ title, members, first, ways }: RecoveryGuide): readonly string[] {
+  const section = (heading: string, lines: readonly string[]): readonly string[] =>
+    lines.length === 0 ? [] : ['', `# ${heading}`, ...lines.map((line) => `#   ${line}`)];
+  return [
+    `# ${title}`,
+    ...members.map((line) => `#   ${line}`),
+    ...section('First', first),
+    ...ways.flatMap((way) => ['', `# Then: ${way.title}`, '', ...formatSteps(way.steps)]),
+  ];
+}

@@ -1,0 +1,84 @@
+/** The lines that `recover`, `rescue` and `rejoin` print. They only run etcdscope, and stop and start a service. */
+
+import { safeText } from '../../base/text/safe-text.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
+import { chain } from '../../etcd/distributions/procedures/script.js';
+import { serviceControl } from '../../etcd/distributions/service-control.js';
+import { commandText, etcdscopeCommand, noCommandFlags } from '../../triage/etcd/typed-command.js';
+
+/** Commands stand at the margin, so that they can be copied as they are. */
+export const formatSteps = (steps: readonly ProcedureStep[]): readonly string[] =>
+  steps.flatMap(({ text, lines }, at) => [...(at === 0 ? [] : ['']), `# ${at + 1}. ${text}:`, ...lines]);
+
+/** A shell reads all commands of a chain before the first asks anything, so pasted lines confirm nothing. */
+const chainCommands = (commands: readonly (string | undefined)[]): readonly string[] =>
+  chain(...commands.filter((command) => command !== undefined));
+
+export interface StoppedRun {
+  /** The etcdscope command that needs the member stopped. */
+  readonly command: string;
+  /**
+   * True to check first, by a dry run. Lines that are pasted again later then stop no member of a cluster that works.
+   */
+  readonly isGuarded: boolean;
+  /** A command for the member that runs again. */
+  readonly afterStart?: string;
+}
+
+/** Returns the lines that stop this host's member, run a command, and start the member again. */
+export function runWhileStopped(
+  etcd: HostEtcd | undefined,
+  { command, isGuarded, afterStart }: StoppedRun,
+): readonly string[] {
+  const control = etcd && serviceControl(etcd);
+  if (control === undefined) {
+    return ['# Stop etcd first, and start it as before afterwards.', command];
+  }
+  const stop =
+    etcd?.parkedManifest === undefined ? [isGuarded ? `${command} --dry-run` : undefined, control.stop] : [];
+  return chainCommands([...stop, command, control.start, afterStart]);
+}
+
+/** Returns the lines that start this host's member, which does not run. */
+export function startLines(etcd: HostEtcd | undefined, afterStart?: string): readonly string[] {
+  const control = etcd && serviceControl(etcd);
+  if (control === undefined) {
+    return ['# Start etcd with the flags that it had.', ...chainCommands([afterStart])];
+  }
+  // After failed starts, the kubelet waits up to five minutes, unless the manifest leaves and comes back.
+  return chainCommands([isStartedByKubelet(etcd) ? control.stop : undefined, control.start, afterStart]);
+}
+
+/** True for a static pod whose manifest is in its place. */
+export const isStartedByKubelet = (etcd: HostEtcd | undefined): boolean =>
+  etcd !== undefined && 'manifest' in etcd.installation && etcd.parkedManifest === undefined;
+
+/** A command for another host finds its cluster there, so it gets none of this session's flags. */
+export const commandElsewhere = (...words: readonly string[]): string =>
+  commandText(etcdscopeCommand(...words), noCommandFlags);
+
+export interface FormerMember {
+  /** Safe text. */
+  readonly label: string;
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+}
+
+/**
+ * Returns the step that brings a member of the old cluster into the rescued one.
+ * @param rescuedUrls the peer URLs of the rescued member, which a host without data may not know
+ */
+export function describeRejoining(
+  { label, name, peerUrls: [peerUrl] }: FormerMember,
+  rescuedUrls: readonly string[],
+): ProcedureStep {
+  const addition = commandElsewhere('member', 'add', name || 'NAME', peerUrl ?? 'PEER_URL', '--wait');
+  return {
+    text: `On the host of ${label}, if it still exists: have it join the new cluster`,
+    lines: [
+      commandElsewhere('rejoin', ...rescuedUrls.slice(0, 1)),
+      safeText(`# For a new host in its place, on a member that runs: ${addition}`),
+    ],
+  };
+}

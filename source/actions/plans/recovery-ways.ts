@@ -1,0 +1,143 @@
+/** The steps of the guide for a lost quorum. */
+
+import { safeText } from '../../base/text/safe-text.js';
+import type { MemberAddress } from '../../etcd/distributions/etcd-settings.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import { findRecoveryProcedure, type ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
+import { findVoters, formatList, memberLabel } from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../../triage/etcd/host.js';
+import { findDownMember, listStartCommands } from '../../triage/etcd/host-member.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { findQuotaFlag, guessClientUrls } from './new-member.js';
+import { commandElsewhere, describeRejoining, runWhileStopped } from './recovery-steps.js';
+
+/** One way to bring the cluster back. */
+export interface RecoveryWay {
+  readonly title: string;
+  readonly steps: readonly ProcedureStep[];
+}
+
+/** False when this host's member is known to have no data. */
+function mayHaveData({ host }: ClusterEvidence): boolean {
+  return host?.stored?.known !== true || host.stored.value !== undefined;
+}
+
+/** @param best the member with the newest data among those that respond */
+export function describeWays(
+  evidence: ClusterEvidence,
+  best: MemberEvidence | undefined,
+  flags: CommandFlags,
+): readonly RecoveryWay[] {
+  const etcd = findHostEtcd(evidence);
+  const own = findMemberOnHost(evidence);
+  const local = mayHaveData(evidence) ? own : undefined;
+  // A learner may be far behind.
+  const survivor = best === undefined || (best.isLearner && local !== undefined) ? local : best;
+  const managed = etcd && describeManagedWay(evidence, etcd, survivor ?? own);
+  if (managed !== undefined) {
+    return [managed];
+  }
+  const checks = findVoters(evidence)
+    .filter((member) => member !== own && !member.status.known && member.peerUrls.length > 0)
+    .map((member) => ({
+      text: `On the host of ${memberLabel(member)}, if it still exists: see whether it can be started. If a quorum works then, stop here`,
+      lines: [commandElsewhere('triage')],
+    }));
+  const down = findDownMember(evidence);
+  const starting =
+    down === undefined || down.isRunning
+      ? []
+      : listStartCommands(down).map((each) => commandText(each, flags));
+  const start =
+    starting.length === 0
+      ? []
+      : [{ text: 'Here: start the member of this host on its data', lines: starting }];
+  if (survivor === undefined || findVoters(evidence).every((voter) => voter === survivor)) {
+    return [
+      { title: 'Start what is left', steps: [...start, ...checks, describeLastResort(evidence, flags)] },
+    ];
+  }
+  const name = memberLabel(survivor);
+  const others = evidence.members.filter((member) => member !== survivor && member.peerUrls.length > 0);
+  const rescue =
+    survivor === own
+      ? {
+          text: `Here: make ${name} a new cluster of one. The first command refuses while a quorum is possible`,
+          lines: runWhileStopped(etcd, {
+            command: commandText(etcdscopeCommand('rescue'), flags),
+            isGuarded: true,
+          }),
+        }
+      : {
+          text: `On the host of ${name}: make it a new cluster of one. This says how to stop it first`,
+          lines: [commandElsewhere('rescue')],
+        };
+  const rejoining = others.map((member) =>
+    describeRejoining({ ...member, label: memberLabel(member) }, survivor.peerUrls),
+  );
+  return [
+    {
+      title: `Start what is left, or else continue with ${name} alone`,
+      steps: [...start, ...checks, rescue, ...rejoining],
+    },
+  ];
+}
+
+/** Only comments: the operator has to choose the backup, and to know that no host has newer data. */
+function describeLastResort(evidence: ClusterEvidence, flags: CommandFlags): ProcedureStep {
+  const format = (...words: readonly string[]): string =>
+    `# ${commandText(etcdscopeCommand(...words), flags)}`;
+  return evidence.host?.etcd !== undefined && mayHaveData(evidence)
+    ? {
+        text: 'Here: only if etcd does not start on its data, build a new directory from that data, or from a backup',
+        lines: [format('rescue'), format('rescue', 'BACKUP')],
+      }
+    : {
+        text: 'On one host of the cluster: only if no host has data, continue from a backup',
+        lines: [`# ${commandElsewhere('rescue', 'BACKUP')}`],
+      };
+}
+
+function describeManagedWay(
+  evidence: ClusterEvidence,
+  etcd: HostEtcd,
+  survivor: MemberEvidence | undefined,
+): RecoveryWay | undefined {
+  const toAddress = ({
+    name,
+    peerUrls,
+    clientUrls,
+  }: Pick<MemberEvidence, 'name' | 'peerUrls' | 'clientUrls'>): MemberAddress => ({
+    name,
+    peerUrls,
+    clientUrls: clientUrls.length > 0 ? clientUrls : guessClientUrls(evidence, peerUrls[0] ?? ''),
+    quotaBytes: findQuotaFlag(evidence),
+  });
+  const procedure = findRecoveryProcedure(etcd, {
+    survivor: toAddress(survivor ?? { ...etcd, name: etcd.name ?? '' }),
+    isSurvivorHere: survivor === findMemberOnHost(evidence),
+    others: evidence.members.filter((each) => each !== survivor && each.peerUrls.length > 0).map(toAddress),
+  });
+  return procedure && { title: `${procedure.title} (${safeText(procedure.manual)})`, steps: procedure.steps };
+}
+
+/** Returns the way for this host's member into a cluster that runs without it. */
+export const describeWayToRejoin = (memberNames: readonly string[], flags: CommandFlags): RecoveryWay => ({
+  title: `Join the cluster of ${formatList(memberNames.map(safeText))}`,
+  steps: [
+    {
+      text: 'Here: this compares the data of both sides, and says how to stop etcd first',
+      lines: [commandText(etcdscopeCommand('rejoin'), flags)],
+    },
+  ],
+});
+
+/** Returns the steps that are left after a rescue on this host. */
+export function describeWaysBack(evidence: ClusterEvidence): readonly RecoveryWay[] {
+  const rescuedUrls = findMemberOnHost(evidence)?.peerUrls ?? [];
+  const steps = listAbsentMembers(evidence).map((member) =>
+    describeRejoining({ ...member, label: safeText(member.name || member.peerUrls.join()) }, rescuedUrls),
+  );
+  return steps.length === 0 ? [] : [{ title: 'Bring back the members from before the rescue', steps }];
+}

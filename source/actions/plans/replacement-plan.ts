@@ -1,0 +1,215 @@
+/**
+ * Plans to replace a lost member: remove it, add the new one as a learner, wait until it has caught up,
+ * promote it. Only the steps that the cluster still needs are planned. So a plan that is made after an
+ * interrupted run has the steps that are left.
+ */
+
+import { hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import {
+  describeMissingAnswer,
+  isRunning,
+  isUnstarted,
+  memberLabel,
+} from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import {
+  checkMembership,
+  checkOtherNewMembers,
+  describeContact,
+  findSilentVoter,
+} from './membership-checks.js';
+import {
+  addCommand,
+  buildPlan,
+  type MembershipFacts,
+  promoteCommand,
+  recallMember,
+  removeCommand,
+  toPlanMember,
+} from './membership-plan.js';
+import { findNewMember, guessClientUrls, planJoining } from './new-member.js';
+import {
+  type NewMember,
+  type PlanCheck,
+  type PlanResult,
+  type PlanStep,
+  type Replacement,
+  refusePlan,
+} from './plan.js';
+import { checkQuorum, failCheck } from './plan-checks.js';
+
+/**
+ * @param lost the member to replace, or its replacement if that is a learner already
+ * @param by its replacement. Undefined for the same name and peer URL
+ */
+export function planReplacement(
+  facts: MembershipFacts,
+  lost: MemberEvidence,
+  by: NewMember | undefined,
+): PlanResult {
+  const name = memberLabel(lost);
+  const [peerUrl] = lost.peerUrls;
+  if (peerUrl === undefined) {
+    return refusePlan(`${name} has no peer URL: remove it, then add the new member`);
+  }
+  if (lost.isLearner && (by === undefined || by.peerUrl === peerUrl)) {
+    const { member, clientUrls } = recallMember(facts, lost, peerUrl);
+    return resumeReplacement(facts, { old: { id: 0n, name: member.name }, member, clientUrls });
+  }
+  const member = by ?? { name: lost.name, peerUrl };
+  if (member.name === '') {
+    return refusePlan(
+      `${name} has never started, so its name is not known: remove it, then add the new member`,
+    );
+  }
+  if (!isRunning(lost)) {
+    return planFromStart(facts, lost, describeReplacement(facts.evidence, lost, member));
+  }
+  return member.peerUrl === peerUrl
+    ? { kind: 'needless', reason: `${name} answers and votes: it is not lost` }
+    : refusePlan(
+        `${name} still answers. To move it to another host, add the new member first, promote it, and then remove ${name}`,
+      );
+}
+
+/**
+ * Plans the rest of a replacement whose lost member is not in the cluster any more. Undefined when nothing
+ * shows what was to replace it.
+ * @param name the name or the id of the lost member, or the name of its replacement
+ */
+export function planInterrupted(
+  facts: MembershipFacts,
+  name: string,
+  by: NewMember | undefined,
+): PlanResult | undefined {
+  const { evidence, remembered } = facts;
+  if (by !== undefined) {
+    const old = { id: 0n, name };
+    const clientUrls = guessClientUrls(evidence, by.peerUrl);
+    return resumeReplacement(facts, { old, member: by, clientUrls });
+  }
+  const known = remembered.find(
+    ({ old, member }) =>
+      old !== undefined && (old.name === name || hexId(old.id) === name || member.name === name),
+  );
+  return known?.old === undefined ? undefined : resumeReplacement(facts, { ...known, old: known.old });
+}
+
+function describeReplacement(
+  evidence: ClusterEvidence,
+  { id = 0n, name, peerUrls, clientUrls }: MemberEvidence,
+  member: NewMember,
+): Replacement {
+  const isSame = peerUrls.includes(member.peerUrl) && clientUrls.length > 0;
+  return {
+    old: { id, name },
+    member,
+    clientUrls: isSame ? clientUrls : guessClientUrls(evidence, member.peerUrl),
+  };
+}
+
+function planFromStart(facts: MembershipFacts, lost: MemberEvidence, replacement: Replacement): PlanResult {
+  const { evidence } = facts;
+  const { member, clientUrls } = replacement;
+  const other = findNewMember(evidence, member);
+  if (other !== undefined && other !== lost && !other.isLearner) {
+    return refusePlan(
+      `${memberLabel(other)} has the peer URL ${safeText(member.peerUrl)} and votes: only remove ${memberLabel(lost)}`,
+    );
+  }
+  const remove = { kind: 'remove-member', member: toPlanMember(lost) } as const;
+  const joining = planJoining(evidence, member, clientUrls, lost.id);
+  const own = checkOthers(evidence, lost, member);
+  const name = memberLabel(lost);
+  return buildPlan(facts, {
+    action: 'replace-member',
+    title: titleOf(replacement),
+    found: [`${name} does not answer: ${describeMissingAnswer(lost.status)}`],
+    happens: [
+      `Removes ${name} (${hexId(remove.member.id)}) for good. Make sure that it does not run any more.`,
+      ...joining.happens,
+    ],
+    sameAs: [removeCommand(remove.member.id), ...sameAsAddition(joining.steps, member)],
+    checks: [
+      // A caution for a removal may be a failure here.
+      ...checkMembership(evidence, remove).filter(({ text }) => !own.some((check) => check.text === text)),
+      ...own,
+    ],
+    undo: `${name} cannot come back with its old data. The new member can be removed again.`,
+    steps: [remove, ...joining.steps],
+    start: joining.start,
+    replacement,
+  });
+}
+
+/** Plans the rest of a replacement whose lost member is removed already. */
+function resumeReplacement(facts: MembershipFacts, replacement: Replacement): PlanResult {
+  const { evidence } = facts;
+  const { member, clientUrls } = replacement;
+  const found = findNewMember(evidence, member);
+  const name = safeText(member.name);
+  if (found !== undefined && !found.isLearner && !isUnstarted(found)) {
+    return isRunning(found)
+      ? { kind: 'needless', reason: `${memberLabel(found)} answers and votes: the replacement is finished` }
+      : refusePlan(
+          `${memberLabel(found)} votes, but does not answer: ${describeMissingAnswer(found.status)}`,
+        );
+  }
+  const joining = planJoining(evidence, member, clientUrls);
+  const add = joining.steps.find((step) => step.kind === 'add-member');
+  return buildPlan(facts, {
+    action: 'replace-member',
+    title: titleOf(replacement),
+    found: [`${safeText(replacement.old.name)} is removed already. ${describeProgress(found, name)}`],
+    happens: joining.happens,
+    sameAs: [
+      ...sameAsAddition(joining.steps, member),
+      ...(found?.id === undefined ? [] : [promoteCommand(found.id)]),
+    ],
+    checks: add === undefined ? checkQuorum(evidence) : checkMembership(evidence, add),
+    undo: `${name} can be removed again.`,
+    steps: joining.steps,
+    start: joining.start,
+    replacement,
+  });
+}
+
+function describeProgress(found: MemberEvidence | undefined, name: string): string {
+  if (found === undefined) {
+    return `${name} is not added yet.`;
+  }
+  return isUnstarted(found) ? `${name} is added, and has not started yet.` : `${name} is a learner.`;
+}
+
+function titleOf({ old, member }: Replacement): string {
+  const name = safeText(old.name);
+  return member.name === old.name ? `Replace ${name}` : `Replace ${name} by ${safeText(member.name)}`;
+}
+
+const sameAsAddition = (steps: readonly PlanStep[], member: NewMember) =>
+  steps.some(({ kind }) => kind === 'add-member') ? [addCommand(member)] : [];
+
+/**
+ * The lost member would be removed by the time that etcd refuses the new one, so this is checked before.
+ */
+function checkOthers(
+  evidence: ClusterEvidence,
+  lost: MemberEvidence,
+  member: NewMember,
+): readonly PlanCheck[] {
+  const others = { ...evidence, members: evidence.members.filter((each) => each !== lost) };
+  const silent = findSilentVoter(others);
+  const contact = describeContact(evidence, lost);
+  return [
+    ...(contact === undefined ? [] : [failCheck(contact)]),
+    checkOtherNewMembers(others, member),
+    ...(silent === undefined
+      ? []
+      : [
+          failCheck(
+            `${memberLabel(silent)} does not answer either, and etcd adds no member then: bring it back or remove it first`,
+          ),
+        ]),
+  ];
+}

@@ -1,0 +1,67 @@
+/** The step of a plan that writes deleted keys back. */
+
+import {
+  Compare,
+  Compare_CompareResult as CompareResult,
+  Compare_CompareTarget as CompareTarget,
+  PutRequest,
+  RangeRequest,
+  RequestOp,
+} from '../../../proto/generated/etcdserverpb.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { keyText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import type { KeyToRestore, RestoreKeysStep } from './plan.js';
+
+/** Somebody else may create a key between two attempts, but hardly so often. */
+const attemptsMax = 5;
+
+/**
+ * Creates deleted keys again, all in one transaction. Keys that exist meanwhile are left out of it.
+ * @throws EtcdError
+ */
+export async function restoreKeys(
+  { keys }: RestoreKeysStep,
+  { kv }: Pick<EtcdClient, 'kv'>,
+): Promise<{ readonly outcome: 'done' | 'failed'; readonly message: string }> {
+  let missing = keys;
+  for (let attempt = 0; attempt < attemptsMax && missing.length > 0; attempt += 1) {
+    const { succeeded, responses, header } = await kv.txn({
+      compare: missing.map(({ key }) =>
+        Compare.create({
+          key,
+          result: CompareResult.EQUAL,
+          target: CompareTarget.VERSION,
+          version: 0,
+        }),
+      ),
+      success: missing.map(({ key, value, lease }) =>
+        RequestOp.create({ requestPut: PutRequest.create({ key, value, lease }) }),
+      ),
+      failure: missing.map(({ key }) =>
+        RequestOp.create({ requestRange: RangeRequest.create({ key, countOnly: true }) }),
+      ),
+    });
+    if (succeeded) {
+      const existing = keys.length - missing.length;
+      const left =
+        existing === 0 ? '' : `; ${formatCount(existing, 'key')} existed again, and stayed as they are`;
+      const revision = formatNumber(header?.revision ?? 0);
+      return { outcome: 'done', message: `${nameKeys(missing)} restored at rev ${revision}${left}` };
+    }
+    missing = missing.filter((_, index) => responses[index]?.responseRange?.count === 0);
+  }
+  return missing.length === 0
+    ? { outcome: 'done', message: `nothing was written: ${nameKeys(keys)} existed again` }
+    : { outcome: 'failed', message: 'other writers create the same keys; nothing was written' };
+}
+
+function nameKeys(keys: readonly KeyToRestore[]): string {
+  const [first] = keys;
+  return first !== undefined && keys.length === 1 ? keyText(first.key) : formatCount(keys.length, 'key');
+}
+
+/** Details for the audit log. The names are there, because a log of changes is useless without them. */
+export function describeRestoredKeys({ keys }: RestoreKeysStep): Readonly<Record<string, string | number>> {
+  return { count: keys.length, keys: keys.map(({ key }) => keyText(key)).join(' ') };
+}

@@ -1,0 +1,63 @@
+/** Decides where a backup comes from. */
+
+import {
+  type AnsweringMember,
+  describeMissingMembers,
+  findAnsweringMembers,
+  findLeader,
+  findVoters,
+  quorumSize,
+} from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
+import { raftLag, raftLagWarning } from '../../triage/etcd/rules/lag.js';
+
+/** The member that sends a snapshot, or the reason why none may. */
+export type SnapshotSource =
+  | {
+      readonly kind: 'member';
+      readonly answer: AnsweringMember;
+      readonly endpoint: string;
+      /** The reason why the newest changes may be missing, as a clause. Undefined when all is well. */
+      readonly doubt: string | undefined;
+    }
+  | { readonly kind: 'none'; readonly reason: string };
+
+/**
+ * Chooses the member to ask for a snapshot: a follower that is up to date, because reading a whole database slows the
+ * leader down for all. A member without contact to the leader is asked only when the cluster has no quorum. Then the
+ * one with the newest data is asked.
+ */
+export function chooseSnapshotSource(evidence: ClusterEvidence): SnapshotSource {
+  if (evidence.isUndecided) {
+    return {
+      kind: 'none',
+      reason:
+        'the endpoints belong to several clusters, and none has a majority: name one member in --endpoints',
+    };
+  }
+  const voters = findAnsweringMembers(evidence).filter(({ member }) => !member.isLearner);
+  const leader = findLeader(voters.map(({ status }) => status));
+  const connected = voters.filter(
+    ({ status }) => status.leader !== undefined && status.leader === leader?.id && !hasCorruptData(status),
+  );
+  // The linearizable read may have failed only because an isolated member was asked for it.
+  const isMajority = connected.length >= quorumSize(findVoters(evidence).length);
+  const isSure = connected.length > 0 && (isMajority || evidence.quorumRead.known);
+  const rank = ({ status }: AnsweringMember): number =>
+    (raftLag(evidence, status) ?? 0) >= raftLagWarning ? 2 : Number(status.memberId === leader?.id);
+  const [chosen] = isSure
+    ? connected.toSorted((a, b) => rank(a) - rank(b) || a.status.latencyMs - b.status.latencyMs)
+    : voters.toSorted((a, b) => b.status.appliedIndex - a.status.appliedIndex);
+  if (chosen?.member.endpoint === undefined) {
+    return { kind: 'none', reason: describeMissingMembers(evidence) };
+  }
+  return {
+    kind: 'member',
+    answer: chosen,
+    endpoint: chosen.member.endpoint,
+    doubt: isSure ? undefined : 'no healthy majority answers, so the newest changes may be missing',
+  };
+}
+
+const hasCorruptData = ({ alarms, memberId }: MemberStatus): boolean =>
+  alarms.some((each) => each.alarm === 'CORRUPT' && each.memberId === memberId);

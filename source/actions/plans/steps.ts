@@ -1,0 +1,282 @@
+/** Performs the steps of a plan, and measures what they did. */
+
+import type * as etcd from '../../../proto/generated/etcdserverpb.js';
+import { byteSize, formatNumber, hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { awaitMember } from './await-member.js';
+import { changeMembership, compareData, disarm, writeTestKey } from './cluster-steps.js';
+import { defragmentTimeoutMs } from './defragment-plan.js';
+import type { LoadFigures } from './load/load-figures.js';
+import { testLoad } from './load/test-load.js';
+import type { PlanMember, PlanStep } from './plan.js';
+import { restoreKeys } from './restore-keys-step.js';
+import { performWrite, type WriteOutcome } from './write-step.js';
+
+/** The sizes of a member's file before and after a step. */
+export interface SizeChange {
+  readonly member: string;
+  readonly before: FileSizes;
+  readonly after: FileSizes;
+}
+
+/** Joins the changes of each member: from its size before the first step to that after the last. */
+export function joinSizes(steps: readonly Pick<StepOutcome, 'sizes'>[]): readonly SizeChange[] {
+  const joined = new Map<string, SizeChange>();
+  for (const change of steps.flatMap(({ sizes }) => sizes)) {
+    joined.set(change.member, { ...change, before: joined.get(change.member)?.before ?? change.before });
+  }
+  return [...joined.values()];
+}
+
+/** Sizes in bytes. `inUse` is undefined when the server does not report it. */
+export interface FileSizes {
+  readonly dbSize: number;
+  readonly inUse: number | undefined;
+}
+
+export interface StepOutcome {
+  readonly outcome: 'done' | 'failed';
+  /** True for a failed write that etcd may have applied. */
+  readonly mayBeApplied?: boolean;
+  readonly message: string;
+  readonly sizes: readonly SizeChange[];
+  /** The time that the server took. 0 when it was not asked to do anything. */
+  readonly durationMs: number;
+  /** The result of writing a key. Missing for other steps. */
+  readonly write?: WriteOutcome;
+  /** The figures of a load test. Missing for other steps. */
+  readonly load?: LoadFigures;
+}
+
+/** The part of a step that is done, in bytes. */
+export interface StepBytes {
+  readonly doneBytes: number;
+  readonly ofBytes: number;
+  /** The progress in better words than bytes, where the step has them. Safe text. */
+  readonly inWords?: string;
+}
+
+/** The reason why a step waits, in one sentence of safe text. */
+export interface StepWait {
+  readonly waitsFor: string;
+  /** The part that is done, from 0 to 1. Undefined when it is not known. */
+  readonly ratio: number | undefined;
+}
+
+export type StepReport = StepBytes | StepWait;
+
+interface StepPorts {
+  readonly client: Pick<EtcdClient, 'kv' | 'maintenance' | 'cluster' | 'lease' | 'openBulkConnection'>;
+  /** Looks at the cluster again. */
+  collect(): Promise<ClusterEvidence>;
+  /** Wall time in milliseconds. */
+  nowMs(): number;
+  pause(ms: number): Promise<void>;
+}
+
+/**
+ * @param stop ends a step in the middle if that leaves nothing half done
+ * @throws EtcdError when the server refuses or does not answer, and ArchiveError when a file cannot be written
+ */
+export async function performStep(
+  step: PlanStep,
+  ports: StepPorts,
+  stop: AbortSignal,
+  onProgress: (progress: StepReport) => void,
+): Promise<StepOutcome> {
+  switch (step.kind) {
+    case 'save-snapshot':
+      return measureStep(ports, () => save(step, ports, stop, onProgress));
+    case 'test-write':
+      return measureStep(ports, () => writeTestKey(ports.client));
+    case 'load-test':
+      return measureStep(ports, () => testLoad(step, ports, stop, onProgress));
+    case 'copy-keys':
+      return measureStep(ports, () =>
+        step.copy(stop, (inWords) => onProgress({ doneBytes: 0, ofBytes: 0, inWords })),
+      );
+    case 'replace-data':
+      return measureStep(ports, () =>
+        step.replace(stop, (inWords) => onProgress({ doneBytes: 0, ofBytes: 0, inWords })),
+      );
+    case 'restore-keys':
+      return measureStep(ports, () => restoreKeys(step, ports.client));
+    case 'compact':
+      return compact(step, ports);
+    case 'defragment':
+      return defragment(step, ports);
+    case 'move-leader':
+      return moveLeader(step, ports);
+    case 'write':
+      return writeKey(step, ports);
+    case 'disarm':
+      return measureStep(ports, () => disarm(step, ports.client));
+    case 'compare-data':
+      return measureStep(ports, () => compareData(step, ports.client));
+    case 'remove-member':
+    case 'promote-member':
+    case 'add-member':
+    case 'update-member':
+      return measureStep(ports, () => changeMembership(step, ports.client, (ms) => ports.pause(ms)));
+    case 'await-member':
+      return measureStep(ports, () => awaitMember(step, ports, stop, onProgress));
+  }
+}
+
+async function measureStep(
+  { nowMs }: StepPorts,
+  perform: () => Promise<Pick<StepOutcome, 'outcome' | 'message' | 'load'>>,
+): Promise<StepOutcome> {
+  const startedMs = nowMs();
+  const outcome = await perform();
+  return { ...outcome, sizes: [], durationMs: nowMs() - startedMs };
+}
+
+async function save(
+  { path, member }: Extract<PlanStep, { kind: 'save-snapshot' }>,
+  { client }: StepPorts,
+  signal: AbortSignal,
+  onProgress: (progress: StepBytes) => void,
+): Promise<Pick<StepOutcome, 'outcome' | 'message'>> {
+  const chunks = client.maintenance.snapshot({ endpoint: member.endpoint, signal });
+  const bytes = await saveSnapshot(chunks, path, ({ receivedBytes, remainingBytes }) =>
+    onProgress({ doneBytes: receivedBytes, ofBytes: receivedBytes + remainingBytes }),
+  );
+  const message = `snapshot saved as ${safeText(path)}: ${byteSize(bytes)}, SHA-256 checked`;
+  return { outcome: 'done', message };
+}
+
+/** A server needs minutes for a large history, and continues when the client stops waiting. */
+const compactTimeoutMs = 10 * 60_000;
+
+/** A member counts freed pages only when it commits its next batch. etcd commits ten times a second. */
+const commitPauseMs = 300;
+
+async function compact(
+  { revision, members }: Extract<PlanStep, { kind: 'compact' }>,
+  ports: StepPorts,
+): Promise<StepOutcome> {
+  const { client } = ports;
+  const before = await Promise.all(members.map((member) => readSizes(client, member)));
+  const startedMs = ports.nowMs();
+  await client.kv.compact({ revision, physical: true }, { timeoutMs: compactTimeoutMs });
+  const durationMs = ports.nowMs() - startedMs;
+  await ports.pause(commitPauseMs);
+  const after = await Promise.all(members.map((member) => readSizes(client, member)));
+  return {
+    outcome: 'done',
+    message: `history before revision ${formatNumber(revision)} is dropped`,
+    sizes: members.flatMap((member, index) => sizeChange(member, before[index], after[index])),
+    durationMs,
+  };
+}
+
+async function defragment(
+  { member, pauseMs }: Extract<PlanStep, { kind: 'defragment' }>,
+  ports: StepPorts,
+): Promise<StepOutcome> {
+  const { client } = ports;
+  const before = await readStatus(client, member);
+  if (before.header?.memberId !== member.id) {
+    return refuseWrongMember(member, before);
+  }
+  const startedMs = ports.nowMs();
+  await client.maintenance.defragment({
+    endpoint: member.endpoint,
+    timeoutMs: defragmentTimeoutMs(pauseMs),
+  });
+  const durationMs = ports.nowMs() - startedMs;
+  const sizes = sizeChange(member, sizesIn(before), await readSizes(client, member));
+  return { outcome: 'done', message: defragmentedText(member, sizes[0]), sizes, durationMs };
+}
+
+function defragmentedText(member: PlanMember, change: SizeChange | undefined): string {
+  if (change === undefined) {
+    return `${member.name} is defragmented, but its new size is not known`;
+  }
+  const freed = Math.max(0, change.before.dbSize - change.after.dbSize);
+  return `${member.name} freed ${byteSize(freed)}`;
+}
+
+async function moveLeader(
+  { from, to }: Extract<PlanStep, { kind: 'move-leader' }>,
+  ports: StepPorts,
+): Promise<StepOutcome> {
+  const { client } = ports;
+  const status = await readStatus(client, from);
+  if (status.header?.memberId !== from.id) {
+    return refuseWrongMember(from, status);
+  }
+  if (status.leader !== from.id) {
+    return { outcome: 'done', message: `${from.name} is not the leader any more`, sizes: [], durationMs: 0 };
+  }
+  const startedMs = ports.nowMs();
+  await client.maintenance.moveLeader(to.id, { endpoint: from.endpoint });
+  const durationMs = ports.nowMs() - startedMs;
+  const message = `leadership moved from ${from.name} to ${to.name}`;
+  return { outcome: 'done', message, sizes: [], durationMs };
+}
+
+async function writeKey(
+  step: Extract<PlanStep, { kind: 'write' }>,
+  { client, nowMs }: StepPorts,
+): Promise<StepOutcome> {
+  const startedMs = nowMs();
+  const { message, write: outcome } = await performWrite(step, client);
+  const durationMs = nowMs() - startedMs;
+  return {
+    outcome: outcome.kind === 'written' ? 'done' : 'failed',
+    message,
+    sizes: [],
+    durationMs,
+    write: outcome,
+  };
+}
+
+function refuseWrongMember(member: PlanMember, status: etcd.StatusResponse): StepOutcome {
+  const other = hexId(status.header?.memberId ?? 0n);
+  return {
+    outcome: 'failed',
+    message: `the endpoint of ${member.name} now reaches member ${other}; nothing was done to it`,
+    sizes: [],
+    durationMs: 0,
+  };
+}
+
+function readStatus(
+  client: Pick<EtcdClient, 'maintenance'>,
+  member: PlanMember,
+): Promise<etcd.StatusResponse> {
+  return client.maintenance.status({ endpoint: member.endpoint });
+}
+
+/** Returns undefined when the member does not answer, because an unknown size must not fail the step. */
+async function readSizes(
+  client: Pick<EtcdClient, 'maintenance'>,
+  member: PlanMember,
+): Promise<FileSizes | undefined> {
+  try {
+    return sizesIn(await readStatus(client, member));
+  } catch (error) {
+    if (error instanceof EtcdError) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+function sizesIn({ dbSize, dbSizeInUse }: etcd.StatusResponse): FileSizes {
+  return { dbSize, inUse: dbSizeInUse === 0 ? undefined : dbSizeInUse };
+}
+
+function sizeChange(
+  member: PlanMember,
+  before: FileSizes | undefined,
+  after: FileSizes | undefined,
+): readonly SizeChange[] {
+  return before === undefined || after === undefined ? [] : [{ member: member.name, before, after }];
+}

@@ -1,0 +1,133 @@
+import { byteSize, formatCount, formatNumber, hexLease } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import { describeMissingMembers } from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { confirmationFor } from './confirmation.js';
+import { type KeyToRestore, type PlanCheck, type PlanResult, type PlanStep, refusePlan } from './plan.js';
+import { cautionCheck, checkWrite, failCheck } from './plan-checks.js';
+
+/** Plans to write deleted keys back as they were. */
+
+export interface UndeleteFacts {
+  readonly evidence: ClusterEvidence;
+  /** The operator's name for the cluster. */
+  readonly contextName: string;
+  /** The deleted keys, with the leases that they had. */
+  readonly keys: readonly KeyToRestore[];
+  /** Those of the leases that still exist. */
+  readonly livingLeases: ReadonlySet<bigint>;
+  /** The revision that the values are from. Undefined when each is of its own. */
+  readonly revision: number | undefined;
+  /** The number of keys that an API server of Kubernetes keeps. */
+  readonly objects: number;
+  /** Objects that were already marked for deletion, by their keys. Safe text. */
+  readonly marked: readonly string[];
+  /** The namespaces of these objects that Kubernetes is still deleting. */
+  readonly terminating: readonly string[];
+  /** The number of keys that exist again. They are left as they are. */
+  readonly again: number;
+}
+
+/** etcd takes 128 operations in a transaction, and 1.5 MB in a request. */
+const stepKeysMax = 100;
+const stepBytesMax = 1_000_000;
+
+const previewLinesMax = 300;
+
+export function planUndelete(facts: UndeleteFacts): PlanResult {
+  const { evidence, contextName, keys, livingLeases } = facts;
+  if (evidence.clusterId === undefined) {
+    return refusePlan(describeMissingMembers(evidence));
+  }
+  const [first] = keys;
+  if (first === undefined) {
+    return { kind: 'needless', reason: 'nothing is missing' };
+  }
+  const restored = keys.map((each) => ({ ...each, lease: livingLeases.has(each.lease) ? each.lease : 0n }));
+  return {
+    kind: 'plan',
+    plan: {
+      action: 'undelete',
+      title: `Restore ${keys.length === 1 ? keyText(first.key) : formatCount(keys.length, 'deleted key')}`,
+      happens: describeEffects(facts),
+      sameAs: [],
+      checks: [...checkWrite(evidence, false), ...checkObjects(facts)],
+      undo: keys.length === 1 ? 'Delete the key again.' : 'Delete the keys again.',
+      confirmation: confirmationFor(contextName, evidence),
+      clusterId: evidence.clusterId,
+      steps: splitKeys(restored),
+      preview: { lines: listKeys(keys), isSecret: false },
+    },
+  };
+}
+
+function describeEffects(facts: UndeleteFacts): readonly string[] {
+  const { keys, livingLeases, revision, again } = facts;
+  const bytes = keys.reduce((sum, { value }) => sum + value.length, 0);
+  const [it, was] = keys.length === 1 ? ['The key is', 'it was'] : ['The keys are', 'they were'];
+  const when =
+    revision === undefined ? `as ${was} before the deletion` : `as ${was} at rev ${formatNumber(revision)}`;
+  const lost = new Set(
+    keys.map(({ lease }) => lease).filter((lease) => lease !== 0n && !livingLeases.has(lease)),
+  );
+  const [lease] = lost;
+  const leases =
+    lost.size === 1 && lease !== undefined ? `Lease ${hexLease(lease)} is` : `${lost.size} leases are`;
+  return [
+    `${it} created again ${when}, byte for byte: ${byteSize(bytes)}.`,
+    'A key that exists by then stays as it is.',
+    ...(lost.size === 0 ? [] : [`${leases} gone, so such keys stay until they are deleted.`]),
+    ...(again === 0 ? [] : [`Left out, because they exist again: ${formatCount(again, 'key')}.`]),
+  ];
+}
+
+/** Objects come back with their old uid, behind the back of the API server. */
+function checkObjects({ objects, marked, terminating }: UndeleteFacts): readonly PlanCheck[] {
+  const [first] = marked;
+  return [
+    ...(objects === 0
+      ? []
+      : [
+          cautionCheck(
+            `this bypasses the API server for ${formatCount(objects, 'object')}: controllers see them as new, but with the old uid; what belongs to an owner that is gone is deleted again; kubectl apply is the safe way`,
+          ),
+        ]),
+    ...terminating.map((name) =>
+      cautionCheck(
+        `namespace ${safeText(name)} is still being deleted, so Kubernetes deletes these objects again: wait until it is gone`,
+      ),
+    ),
+    ...(first === undefined
+      ? []
+      : [
+          failCheck(
+            `${formatCount(marked.length, 'object')} would come back half deleted, such as ${first}: choose an earlier moment`,
+          ),
+        ]),
+  ];
+}
+
+function splitKeys(keys: readonly KeyToRestore[]): readonly PlanStep[] {
+  const steps: KeyToRestore[][] = [];
+  let bytes = 0;
+  for (const each of keys) {
+    const last = steps.at(-1);
+    const size = each.key.length + each.value.length;
+    if (last === undefined || last.length === stepKeysMax || bytes + size > stepBytesMax) {
+      steps.push([each]);
+      bytes = size;
+    } else {
+      last.push(each);
+      bytes += size;
+    }
+  }
+  return steps.map((some) => ({ kind: 'restore-keys', keys: some }));
+}
+
+function listKeys(keys: readonly KeyToRestore[]): readonly string[] {
+  const lines = keys
+    .slice(0, previewLinesMax)
+    .map(({ key, value }) => `+ ${keyText(key)}  ${byteSize(value.length)}`);
+  const more = keys.length - lines.length;
+  return more > 0 ? [...lines, `… ${formatCount(more, 'more key')}`] : lines;
+}

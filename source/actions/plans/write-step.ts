@@ -1,0 +1,97 @@
+/** The step of a plan that changes one key. */
+
+import { createHash } from 'node:crypto';
+import {
+  Compare,
+  Compare_CompareResult as CompareResult,
+  Compare_CompareTarget as CompareTarget,
+  DeleteRangeRequest,
+  PutRequest,
+  RangeRequest,
+  RequestOp,
+  type TxnRequest,
+} from '../../../proto/generated/etcdserverpb.js';
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { formatNumber } from '../../base/text/quantities.js';
+import { keyText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import type { WriteStep } from './plan.js';
+
+/**
+ * The result of writing a key. `conflict` means that nothing was written, because the key is not as the plan
+ * expects. `found` is the key as it is now, or undefined when it does not exist.
+ */
+export type WriteOutcome =
+  | { readonly kind: 'written'; readonly revision: number }
+  | { readonly kind: 'conflict'; readonly found: KeyValue | undefined; readonly revision: number };
+
+/**
+ * Writes or deletes a key by compare and swap: the transaction changes it only if it still has the revision
+ * that the plan expects. Otherwise it returns the key as it is now.
+ * @throws EtcdError
+ */
+export async function performWrite(
+  step: WriteStep,
+  client: Pick<EtcdClient, 'kv'>,
+): Promise<{ readonly message: string; readonly write: WriteOutcome }> {
+  const name = keyText(step.key);
+  const { succeeded, responses, header } = await client.kv.txn(buildTransaction(step));
+  const revision = header?.revision ?? 0;
+  if (!succeeded) {
+    const found = responses[0]?.responseRange?.kvs[0];
+    return { message: conflictText(name, found), write: { kind: 'conflict', found, revision } };
+  }
+  const done = step.value === undefined ? 'is deleted' : 'is written';
+  return {
+    message: `${name} ${done} at rev ${formatNumber(revision)}`,
+    write: { kind: 'written', revision },
+  };
+}
+
+function conflictText(name: string, found: KeyValue | undefined): string {
+  const now = found === undefined ? 'no longer exists' : `changed at rev ${formatNumber(found.modRevision)}`;
+  return `${name} ${now}, so nothing was written`;
+}
+
+function buildTransaction(step: WriteStep): Partial<TxnRequest> {
+  const { key } = step;
+  const compare = Compare.create({
+    key,
+    result: CompareResult.EQUAL,
+    target: CompareTarget.MOD,
+    modRevision: step.before?.modRevision ?? 0,
+  });
+  const look = RequestOp.create({ requestRange: RangeRequest.create({ key }) });
+  return { compare: [compare], success: [buildWriteRequest(step)], failure: [look] };
+}
+
+function buildWriteRequest({ key, value, lease }: WriteStep): RequestOp {
+  if (value === undefined) {
+    return RequestOp.create({ requestDeleteRange: DeleteRangeRequest.create({ key }) });
+  }
+  const leased = lease === 'keep' ? { ignoreLease: true } : { lease };
+  return RequestOp.create({ requestPut: PutRequest.create({ key, value, ...leased }) });
+}
+
+export function writeAction({ value }: WriteStep): 'put' | 'delete' {
+  return value === undefined ? 'delete' : 'put';
+}
+
+/** Details for the audit log: sizes, hashes and revisions identify a value without showing it. */
+export function writeDetails(
+  { key, value, before, isSecret }: WriteStep,
+  outcome: WriteOutcome | undefined,
+): Readonly<Record<string, string | number>> {
+  const hashField = (name: string, bytes: Uint8Array | undefined) =>
+    bytes === undefined || isSecret ? {} : { [name]: createHash('sha256').update(bytes).digest('hex') };
+  return {
+    key: keyText(key),
+    expected_revision: before?.modRevision ?? 0,
+    ...(outcome?.kind === 'written' ? { revision: outcome.revision } : {}),
+    ...(outcome?.kind === 'conflict' ? { found_revision: outcome.found?.modRevision ?? 0 } : {}),
+    ...(before === undefined ? {} : { size_before: before.value.length }),
+    ...(value === undefined ? {} : { size: value.length }),
+    ...hashField('sha256_before', before?.value),
+    ...hashField('sha256', value),
+  };
+}

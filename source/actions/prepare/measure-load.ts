@@ -1,0 +1,60 @@
+import { addHostReport } from '../../triage/collect/host-report.js';
+import { MetricsReader } from '../../triage/collect/metrics-reader.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findLimit, type LoadLimit, type MemberSpeed } from '../plans/load/find-limit.js';
+import { judgeFigures, type LoadFigures } from '../plans/load/load-figures.js';
+import { measureSpeeds, measureWritePath } from '../plans/load/member-speeds.js';
+import { failedChecks, type LoadStep, type PlanCheck } from '../plans/plan.js';
+import { collectPlanEvidence, type PlanningPorts } from './prepare-plan.js';
+
+/** The result of a load test, with the reason for it. */
+export interface JudgedLoad {
+  readonly step: LoadStep;
+  readonly figures: LoadFigures;
+  readonly checks: readonly PlanCheck[];
+  readonly isPassed: boolean;
+  readonly limit: LoadLimit;
+  readonly speeds: readonly MemberSpeed[];
+}
+
+/** Reads how fast the members are right before a load test and after it, and finds out what limited the writes. */
+export class LoadMeter {
+  readonly #ports: PlanningPorts;
+  readonly #metrics: MetricsReader;
+  #before: ClusterEvidence | undefined;
+
+  constructor(ports: PlanningPorts) {
+    this.#ports = ports;
+    this.#metrics = new MetricsReader(ports);
+  }
+
+  /** Call it right before the test. */
+  async begin(): Promise<void> {
+    this.#before = await this.#look();
+  }
+
+  /** Call it right after the test. */
+  async judge(step: LoadStep, figures: LoadFigures): Promise<JudgedLoad> {
+    const after = await this.#look();
+    const looks = [this.#before ?? after, after] as const;
+    const checks = judgeFigures(figures, step);
+    const isPassed = failedChecks(checks).length === 0;
+    const speeds = measureSpeeds(...looks);
+    const limit = findLimit({ figures, members: speeds, path: measureWritePath(...looks), isPassed });
+    return { step, figures, checks, isPassed, limit, speeds };
+  }
+
+  async #look(): Promise<ClusterEvidence> {
+    const evidence = await collectPlanEvidence(this.#ports);
+    const withHost = await addHostReport(evidence, undefined, this.#ports.readHost);
+    return this.#metrics.addMetrics(withHost, { isNow: true });
+  }
+}
+
+/** Returns the result in a few words, such as `fast enough for load m`. */
+export function describeVerdict({ step, figures, isPassed }: JudgedLoad): string {
+  if (figures.failure !== undefined) {
+    return `writes fail under load ${step.load}`;
+  }
+  return isPassed ? `fast enough for load ${step.load}` : `too slow for load ${step.load}`;
+}

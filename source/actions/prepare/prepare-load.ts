@@ -1,0 +1,33 @@
+import { fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { dropPeriod } from '../../base/text/sentence.js';
+import { addHostReport } from '../../triage/collect/host-report.js';
+import { captureAnswer } from '../../triage/collect/status.js';
+import { type ExistingKeys, planLoad } from '../plans/load/load-plan.js';
+import type { LoadWish } from '../plans/load/load-wish.js';
+import { type PlanResult, refusePlan } from '../plans/plan.js';
+import { collectPlanEvidence, type PlanningPorts } from './prepare-plan.js';
+
+/** Looks at the cluster and below the prefix, and plans a load test. */
+export async function prepareLoad(
+  ports: PlanningPorts,
+  wish: LoadWish,
+  contextName: string,
+): Promise<PlanResult> {
+  const evidence = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
+  const existing = await captureAnswer(findExistingKeys(ports, wish.prefix));
+  return existing.known
+    ? planLoad({ evidence, contextName, existing: existing.value }, wish)
+    : refusePlan(dropPeriod(safeText(existing.why.message)));
+}
+
+/** Reads one key at most. */
+async function findExistingKeys({ client, signal }: PlanningPorts, prefix: string): Promise<ExistingKeys> {
+  const from = fromBytes(Buffer.from(prefix));
+  const range = { key: rangeStart(from), rangeEnd: rangeEnd(prefixEnd(from)) };
+  const options = signal === undefined ? {} : { signal };
+  const { kvs, count } = await client.kv.range({ ...range, limit: 1, keysOnly: true }, options);
+  const lease = kvs[0]?.lease ?? 0n;
+  const ttl = lease === 0n ? undefined : (await client.lease.timeToLive({ id: lease }, options)).ttl;
+  return { count, leftSeconds: ttl === undefined ? undefined : Math.max(0, ttl) };
+}

@@ -1,0 +1,203 @@
+// Prepares the plan of an action: it reads the cluster’s state, so that the checks are made on the present.
+
+import { safeText } from '../../base/text/safe-text.js';
+import { dropPeriod } from '../../base/text/sentence.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
+import { findMoment, type MomentPorts } from '../../keyspace/history/find-moment.js';
+import type { RevisionClock } from '../../keyspace/history/revision-clock.js';
+import { describeLargestKinds } from '../../keyspace/largest-kinds.js';
+import { collectEvidence } from '../../triage/collect/evidence.js';
+import { addHostReport, type ReadHost } from '../../triage/collect/host-report.js';
+import { MetricsReader } from '../../triage/collect/metrics-reader.js';
+import { buildNoAnswer, captureAnswer } from '../../triage/collect/status.js';
+import {
+  describeMissingMembers,
+  findAnsweringMembers,
+  findVoters,
+} from '../../triage/etcd/answering-members.js';
+import type { Answer, ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { revisionsToKeep } from '../../triage/etcd/rules/repair-commands.js';
+import { planCompact } from '../plans/compact-plan.js';
+import type { CompactTarget, DatedTarget } from '../plans/compact-target.js';
+import { planDefragment } from '../plans/defragment-plan.js';
+import { type AlarmKind, planDisarm } from '../plans/disarm-plan.js';
+import type { MembershipFacts } from '../plans/membership-plan.js';
+import { findRememberedMembers } from '../plans/new-member-log.js';
+import { type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
+import { planReclaim, type SnapshotChoice } from '../plans/reclaim-plan.js';
+
+/** The I/O that planning needs. */
+export interface PlanningPorts {
+  readonly client: EtcdClient;
+  readonly signal?: AbortSignal;
+  /** Reads this host's files. They may have the quota, which members before 3.6 do not report. */
+  readonly readHost?: ReadHost | undefined;
+  /** Wall time in milliseconds. */
+  nowMs(): number;
+}
+
+/** The I/O for a plan that drops history. The clock and the reads find the revision of a time. */
+export interface HistoryPorts extends PlanningPorts, Pick<MomentPorts, 'registryRoots' | 'reads'> {
+  /** Times of revisions that were seen while this program ran. */
+  readonly clock?: RevisionClock;
+  /** Adds the backups that this user and this host know. */
+  readonly addBackups?: (evidence: ClusterEvidence) => Promise<ClusterEvidence>;
+}
+
+/** Looks at the cluster, finds the oldest readable revision, and plans a compaction. */
+export async function prepareCompact(
+  ports: HistoryPorts,
+  target: CompactTarget,
+  contextName: string,
+): Promise<PlanResult> {
+  const look = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
+  const evidence = (await ports.addBackups?.(look)) ?? look;
+  const oldestRevision = await findOldestRevision(ports, evidence);
+  const dated = await dateTarget(ports, target);
+  return 'reason' in dated ? dated : planCompact({ evidence, oldestRevision, contextName }, dated);
+}
+
+/** The revision of a time is an estimate. */
+async function dateTarget(
+  ports: HistoryPorts,
+  target: CompactTarget,
+): Promise<DatedTarget | Exclude<PlanResult, { kind: 'plan' }>> {
+  if (target.kind !== 'keep-time') {
+    return target;
+  }
+  const { ageMs } = target;
+  const nowMs = ports.nowMs();
+  const found = await captureAnswer(
+    findMoment({ kind: 'time', atMs: nowMs - ageMs }, { clock: [], ...ports, nowMs }),
+  );
+  if (!found.known) {
+    return refusePlan(safeText(found.why.message));
+  }
+  if (found.value.kind === 'moment') {
+    return { kind: 'keep-since', ageMs, revision: found.value.moment.revision };
+  }
+  const reason = dropPeriod(safeText(found.value.reason));
+  return found.value.isCompacted
+    ? { kind: 'needless', reason: `there is nothing to drop: ${reason}` }
+    : refusePlan(reason);
+}
+
+/** The operator’s choices for freeing space. */
+export interface ReclaimWish {
+  /** Undefined to keep as much history as triage advises. */
+  readonly target: CompactTarget | undefined;
+  /** The file for the snapshot. Undefined to save none. */
+  readonly snapshotPath: string | undefined;
+}
+
+/** Looks at the cluster and at the snapshot's file, and plans the steps that are left to free space. */
+export async function prepareReclaim(
+  ports: HistoryPorts,
+  { target, snapshotPath }: ReclaimWish,
+  contextName: string,
+): Promise<PlanResult> {
+  const [limits, collected] = await Promise.all([ports.client.auth.limits(), collectPlanEvidence(ports)]);
+  const evidence = await addHostReport(collected, undefined, ports.readHost);
+  const [oldestRevision, dated, usage] = await Promise.all([
+    findOldestRevision(ports, evidence),
+    dateTarget(ports, target ?? { kind: 'keep', revisions: revisionsToKeep(evidence) }),
+    describeLargestKinds(ports),
+  ]);
+  if ('reason' in dated && dated.kind === 'refused') {
+    return dated;
+  }
+  const snapshot = await chooseSnapshot(ports, evidence, snapshotPath);
+  if (snapshot.kind === 'refused') {
+    return snapshot;
+  }
+  const facts = { evidence, contextName, limits, oldestRevision, usage, snapshot };
+  // Nothing older than that time is left, so all history is kept.
+  return planReclaim(facts, 'reason' in dated ? { kind: 'revision', revision: 0 } : dated);
+}
+
+async function chooseSnapshot(
+  { nowMs, signal = new AbortController().signal }: PlanningPorts,
+  evidence: ClusterEvidence,
+  path: string | undefined,
+): Promise<SnapshotChoice | RefusedPlan> {
+  if (path === undefined) {
+    return { kind: 'none' };
+  }
+  // Reading a database takes code that the inspector does not need at its start.
+  const { findSnapshot } = await import('../plans/find-snapshot.js');
+  return findSnapshot(path, evidence, nowMs(), signal);
+}
+
+export async function prepareDefragment(ports: PlanningPorts, contextName: string): Promise<PlanResult> {
+  const [limits, look] = await Promise.all([ports.client.auth.limits(), collectPlanEvidence(ports)]);
+  const evidence = await addHostReport(look, undefined, ports.readHost);
+  return planDefragment({ evidence, contextName, limits }, 'all');
+}
+
+export async function prepareDisarm(
+  ports: PlanningPorts,
+  alarm: AlarmKind,
+  contextName: string,
+): Promise<PlanResult> {
+  const evidence = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
+  return planDisarm({ evidence, contextName }, alarm);
+}
+
+interface MembershipPorts extends PlanningPorts {
+  readonly readAuditLog: () => Promise<string>;
+  pause(ms: number): Promise<unknown>;
+}
+
+/**
+ * Looks at the cluster, at this host and at the end of the audit log, for a plan that changes the members.
+ */
+export async function collectMembershipFacts(
+  ports: MembershipPorts,
+  contextName: string,
+): Promise<MembershipFacts> {
+  const [look, log] = await Promise.all([collectPlanEvidence(ports), ports.readAuditLog()]);
+  const evidence = await addMetrics(ports, await addHostReport(look, undefined, ports.readHost));
+  const remembered = findRememberedMembers(log, evidence.clusterId ?? 0n);
+  return { evidence, contextName, remembered };
+}
+
+/** The time in which a member sends a heartbeat, or answers one. k3s and RKE2 send two a second. */
+const heartbeatMs = 1_200;
+
+/**
+ * Adds metrics if a voting member is silent. They show whether the others hear from it, and then it is not
+ * lost. Before etcd 3.6, they also have the quota that a new member needs.
+ */
+async function addMetrics(ports: MembershipPorts, evidence: ClusterEvidence): Promise<ClusterEvidence> {
+  const metrics = new MetricsReader(ports);
+  if (findVoters(evidence).every(({ status }) => status.known)) {
+    const lacksQuota = findAnsweringMembers(evidence).some(
+      ({ status }) => status.quota.kind === 'not-reported',
+    );
+    return lacksQuota ? metrics.addMetrics(evidence) : evidence;
+  }
+  const { members } = await metrics.addMetrics(evidence);
+  if (!members.some((member) => member.metrics.known)) {
+    return evidence;
+  }
+  await ports.pause(heartbeatMs);
+  return metrics.addMetrics(evidence, { isNow: true });
+}
+
+/** Looks at the cluster again, because a plan must rest on its present state and not on the last refresh. */
+export function collectPlanEvidence(ports: PlanningPorts): Promise<ClusterEvidence> {
+  return collectEvidence(ports.client, undefined, () => ports.nowMs(), ports.signal);
+}
+
+/** Searches up to a revision that every member has, because any of them may answer. */
+async function findOldestRevision(
+  { client, signal }: PlanningPorts,
+  evidence: ClusterEvidence,
+): Promise<Answer<number>> {
+  const revisions = findAnsweringMembers(evidence).map(({ status }) => status.revision);
+  if (revisions.length === 0) {
+    return buildNoAnswer('not-asked', describeMissingMembers(evidence));
+  }
+  return captureAnswer(findOldestReadableRevision(client, Math.min(...revisions), signal));
+}

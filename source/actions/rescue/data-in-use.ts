@@ -1,0 +1,40 @@
+/** Finds out whether an etcd uses a data directory. */
+
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { FileLockedError, lockFile } from '../../../node-core/ports/file-lock.js';
+import { errorCode } from '../../base/files/error-code.js';
+import type { DataDirectories } from './swap.js';
+
+const databaseOf = ({ data }: DataDirectories): string => join(data, 'member', 'snap', 'db');
+
+/**
+ * True while an etcd holds the lock of the database, also a frozen one or one in a container. The lock is not kept: an
+ * etcd that waited for it would continue with the old database and the new log.
+ */
+export async function isDatabaseLocked(directories: DataDirectories): Promise<boolean> {
+  try {
+    await (await lockFile(databaseOf(directories))).release();
+    return false;
+  } catch (error) {
+    if (error instanceof FileLockedError || errorCode(error) !== undefined) {
+      return error instanceof FileLockedError;
+    }
+    throw error;
+  }
+}
+
+/** Returns a text that changes when etcd starts on the data, because it writes to its database then. */
+export function fingerprintData(directories: DataDirectories): string {
+  const wal = directories.wal ?? join(directories.data, 'member', 'wal');
+  const hasLog = statSync(wal, { throwIfNoEntry: false }) !== undefined;
+  const segments = hasLog ? readdirSync(wal).filter((name) => name.endsWith('.wal')) : [];
+  return [databaseOf(directories), ...segments.map((name) => join(wal, name))]
+    .map((path) => statSync(path, { bigint: true, throwIfNoEntry: false }))
+    .map((stats) => `${stats?.ino}:${stats?.size}:${stats?.mtimeNs}`)
+    .join();
+}
+
+/** The size of the database in bytes; 0 without one. */
+export const measureDatabase = (directories: DataDirectories): number =>
+  statSync(databaseOf(directories), { throwIfNoEntry: false })?.size ?? 0;

@@ -1,0 +1,61 @@
+/** The checks of this host that a rescue and a rejoin share. */
+
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { readFreeSpace } from '../../base/files/free-space.js';
+import { byteSize } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { PlanCheck } from '../plans/plan.js';
+import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
+import { isStartedByKubelet } from '../plans/recovery-steps.js';
+import type { LocalMember } from './local-member.js';
+import { canGiveOwnership } from './ownership.js';
+import type { Situation } from './situation.js';
+
+/** @param isDryRun a dry run only warns, so that it can decide whether etcd is stopped at all */
+export function checkStopped({ own, isInUse, member }: Situation, isDryRun: boolean): PlanCheck {
+  if (isInUse) {
+    return (isDryRun ? cautionCheck : failCheck)(`${own.label} runs on this host: stop it first`);
+  }
+  return isStartedByKubelet(member.etcd)
+    ? cautionCheck(
+        `${own.label} is stopped, but its manifest is in place: if the kubelet starts it meanwhile, nothing is swapped`,
+      )
+    : passCheck(`${own.label} is stopped`);
+}
+
+/** etcd reserves this much for each segment of its log. */
+const segmentBytes = 64_000_000;
+
+/** @param dataBytes the room that the new data needs while it is built, without its log */
+export async function checkDisk(
+  { directories: { data, wal }, ownership }: LocalMember,
+  dataBytes: number,
+): Promise<readonly PlanCheck[]> {
+  const needs =
+    wal === undefined
+      ? [[data, dataBytes + segmentBytes] as const]
+      : ([
+          [data, dataBytes],
+          [wal, segmentBytes],
+        ] as const);
+  const room = await Promise.all(needs.map(([directory, bytes]) => checkRoom(directory, bytes)));
+  return canGiveOwnership(ownership)
+    ? room
+    : [...room, failCheck(`the data belongs to ${ownership.user}: run etcdscope as root, or as that user`)];
+}
+
+async function checkRoom(directory: string, bytes: number): Promise<PlanCheck> {
+  let existing = directory;
+  while (!existsSync(existing)) {
+    existing = dirname(existing);
+  }
+  const { freeBytes } = await readFreeSpace(existing);
+  const text = `${safeText(directory)} has ${byteSize(freeBytes)} free`;
+  return freeBytes >= bytes
+    ? passCheck(text)
+    : failCheck(`${text}, and ${byteSize(bytes)} are needed: free some space there`);
+}
+
+/** True when each start of this member throws all others out of its cluster. */
+export const forcesNewCluster = ({ etcd }: LocalMember): boolean => etcd?.forceNewClusterIn !== undefined;

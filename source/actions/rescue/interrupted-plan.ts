@@ -1,0 +1,34 @@
+import { safeText } from '../../base/text/safe-text.js';
+import { type MaintenancePlan, type PlanResult, refusePlan } from '../plans/plan.js';
+import { passCheck } from '../plans/plan-checks.js';
+import { formatSteps, startLines } from '../plans/recovery-steps.js';
+import type { LocalMember } from './local-member.js';
+import { createFinishingStep } from './replace-data.js';
+
+/** Plans the rest of a swap that the host's end has interrupted. The new data was proven and confirmed before. */
+export function planInterruptedSwap(
+  action: Extract<MaintenancePlan['action'], 'rescue' | 'rejoin'>,
+  { name, directories, etcd }: LocalMember,
+  obstacle: string | undefined,
+): PlanResult {
+  const data = safeText(directories.data);
+  if (obstacle !== undefined) {
+    return refusePlan(`the swap of ${data} was interrupted, and cannot be finished: ${obstacle}`);
+  }
+  return {
+    kind: 'plan',
+    plan: {
+      action,
+      title: `Finish the interrupted swap of ${data}`,
+      found: [`${data} has neither its old data nor the new one in place.`],
+      happens: ['Completes the renames. The old data stays in a directory whose name begins with "before-".'],
+      sameAs: [],
+      checks: [passCheck('the new data was complete before the swap began')],
+      undo: 'Stop etcd, and exchange the new data with the old.',
+      confirmation: safeText(name),
+      clusterId: 0n,
+      steps: [createFinishingStep(directories)],
+      next: formatSteps([{ text: 'Here: start etcd, unless it runs by now', lines: startLines(etcd) }]),
+    },
+  };
+}

@@ -1,0 +1,216 @@
+/** Finds the cluster that a rejoin leads into, reads what its plan needs, and gives the plan its step. */
+
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { realDisk } from '../../../node-core/ports/real-disk.js';
+import { createWal } from '../../../node-core/wal/open.js';
+import { Metadata } from '../../../proto/generated/etcdserverpb.js';
+import { hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { errorMessage } from '../../etcd/client/error-message.js';
+import { countKeys } from '../../local/served-data.js';
+import { collectEvidence } from '../../triage/collect/evidence.js';
+import { isUnstarted } from '../../triage/etcd/answering-members.js';
+import { findRescuedRevision } from '../../triage/etcd/rescued-cluster.js';
+import { newestRevision } from '../../triage/etcd/rules/same-cluster.js';
+import { sharesUrl } from '../../triage/host/merge-members.js';
+import type { DataStep, PlanResult } from '../plans/plan.js';
+import { fingerprintData } from './data-in-use.js';
+import { RescueError } from './errors.js';
+import { checkDisk } from './host-checks.js';
+import { planInterruptedSwap } from './interrupted-plan.js';
+import type { LocalMember, MemberOptions } from './local-member.js';
+import { isRunning, joinMembers, memberAt } from './probe-members.js';
+import { findListed, planRejoin, type RejoinFacts } from './rejoin-plan.js';
+import { rememberCluster } from './remember-cluster.js';
+import { createDataStep, nameKeptDirectory } from './replace-data.js';
+import { namesOf } from './rescue-checks.js';
+import { describeKept } from './rescue-plan.js';
+import {
+  listKnownMembers,
+  locateStoppedMember,
+  probeSituation,
+  type RescuePorts,
+  type Situation,
+} from './situation.js';
+import { type DataFacts, readDataFacts, wholeLogOf } from './source-data.js';
+import { type DataDirectories, isSwapInterrupted } from './swap.js';
+
+export interface RejoinRequest extends MemberOptions {
+  /** The peer URL of a member of the cluster to join. A host without data may know none. */
+  readonly peerUrl: string | undefined;
+  readonly acceptsLoss: boolean;
+  readonly isDryRun: boolean;
+  /** The arguments that make this request again, for the lines that are printed. */
+  readonly again: readonly string[];
+}
+
+/**
+ * Finds the members that have a leader, apart from this host's.
+ * @throws RescueError if there are none, or if they belong to several clusters
+ */
+export async function findClusterToJoin(
+  request: RejoinRequest,
+  ports: RescuePorts,
+): Promise<{ readonly situation: Situation; readonly endpoints: readonly string[] }> {
+  const member = await locateStoppedMember(ports, request);
+  const situation = await probeUntilLed(member, request.peerUrl, ports);
+  const led = situation.others.filter(({ hasLeader }) => hasLeader);
+  const unasked = situation.others.filter((each) => isRunning(each) && each.endpoint === undefined);
+  if (led.length === 0) {
+    throw new RescueError(
+      unasked.length === 0
+        ? 'no other member has a leader, so there is no cluster to join: start the rescued member first, name a member of it (etcdscope rejoin PEER_URL), or run etcdscope recover'
+        : `${namesOf(unasked)}: etcd runs there, but does not serve this client: run etcdscope triage`,
+    );
+  }
+  if (new Set(led.map(({ clusterId }) => clusterId)).size > 1) {
+    const clusters = led.map(({ label, clusterId }) => `${label} in ${hexId(clusterId ?? 0n)}`).join(', ');
+    throw new RescueError(
+      `the other members run several clusters (${clusters}): stop those of the wrong one first`,
+    );
+  }
+  return { situation, endpoints: led.flatMap(({ endpoint }) => endpoint ?? []) };
+}
+
+/** The kubelet needs a while to start a member that was just rescued. */
+const startMs = 30_000;
+const retryMs = 500;
+
+/** Probes all members. If one is named, this waits for it while its host is up. */
+async function probeUntilLed(
+  member: LocalMember,
+  peerUrl: string | undefined,
+  ports: RescuePorts,
+): Promise<Situation> {
+  const known = joinMembers(
+    await listKnownMembers(member, ports),
+    peerUrl === undefined ? [] : [memberAt(peerUrl)],
+  );
+  const untilMs = performance.now() + startMs;
+  for (;;) {
+    const situation = await probeSituation(member, known, ports);
+    const named = situation.others.find((each) => sharesUrl(each.member.peerUrls, [peerUrl ?? '']));
+    // A member of the old cluster has not been rescued yet.
+    const isStarting =
+      named?.port === 'closed' ||
+      (named?.port === 'open' &&
+        (named.clusterId === undefined || findRescuedRevision(named.clusterId) !== undefined));
+    if (!isStarting || situation.others.some(({ hasLeader }) => hasLeader) || performance.now() > untilMs) {
+      return situation;
+    }
+    ports.onProgress(`waiting until ${named.label} has a leader`);
+    await pause(retryMs, undefined, { signal: ports.signal });
+  }
+}
+
+/** @param ports has a client of the cluster to join */
+export async function prepareRejoin(
+  situation: Situation,
+  request: RejoinRequest,
+  ports: RescuePorts,
+): Promise<PlanResult> {
+  const { client, nowMs, signal } = ports;
+  const { member } = situation;
+  if (await isSwapInterrupted(member.directories)) {
+    return planInterruptedSwap('rejoin', member, undefined);
+  }
+  const fingerprint = fingerprintData(member.directories);
+  const { ownData, damage, sample = [] } = await readOwnData(situation, ports);
+  const evidence = await collectEvidence(client, undefined, nowMs, signal);
+  // A user without the right to read all keys may still change members.
+  const counted = await countKeys(client, 0, signal).catch(() => undefined);
+  signal.throwIfAborted();
+  const facts: RejoinFacts = {
+    ...request,
+    ownData,
+    damage,
+    sharesKeys: await sharesAnyKey(client, sample, signal).catch(() => undefined),
+    situation,
+    evidence,
+    clusterData: counted ?? { revision: newestRevision(evidence) },
+    keptName: nameKeptDirectory('rejoin', nowMs()),
+    diskChecks: await checkDisk(member, 0),
+    commandFlags: ports.commandFlags,
+  };
+  return { kind: 'plan', plan: planRejoin(facts, createRejoinStep(facts, fingerprint, client, ports)) };
+}
+
+async function readOwnData(
+  { member, own, isInUse }: Situation,
+  ports: RescuePorts,
+): Promise<Pick<RejoinFacts, 'ownData' | 'damage'> & Partial<Pick<DataFacts, 'sample'>>> {
+  const { directories, stored, damage } = member;
+  // A learner that has not started yet has a log, but no members and no database.
+  if (isInUse || stored === undefined || stored.members.length === 0) {
+    return { ownData: own.revision === undefined ? undefined : { revision: own.revision }, damage };
+  }
+  try {
+    const data = await readDataFacts(directories.data, wholeLogOf(directories), ports);
+    return { ownData: data, damage: undefined, sample: data.sample };
+  } catch (error) {
+    ports.signal.throwIfAborted();
+    return { ownData: undefined, damage: safeText(errorMessage(error)) };
+  }
+}
+
+/** True if the cluster has one of these keys from the same write. Undefined without any key. */
+async function sharesAnyKey(
+  { kv }: EtcdClient,
+  sample: DataFacts['sample'],
+  signal: AbortSignal,
+): Promise<boolean | undefined> {
+  for (const { key, modRevision, value } of sample) {
+    const [found] = (await kv.range({ key }, { signal })).kvs;
+    if (found?.modRevision === modRevision && Buffer.compare(found.value, value) === 0) {
+      return true;
+    }
+  }
+  return sample.length === 0 ? undefined : false;
+}
+
+function createRejoinStep(
+  facts: RejoinFacts,
+  fingerprint: string,
+  client: EtcdClient,
+  ports: RescuePorts,
+): DataStep {
+  const { situation, keptName, evidence, clusterData } = facts;
+  const { member } = situation;
+  const clusterId = evidence.clusterId ?? 0n;
+  const members = joinMembers(evidence.members, [situation.own.member]);
+  return createDataStep({
+    member,
+    keptName,
+    fingerprint,
+    details: { data_dir: safeText(member.directories.data), kept: describeKept(member, keptName) },
+    build: async (staged, { signal }) => {
+      const now = await collectEvidence(client, undefined, ports.nowMs, signal);
+      const listed = findListed(now, member);
+      if (now.clusterId !== clusterId || listed?.id === undefined || !isUnstarted(listed)) {
+        throw new RescueError('the member list has changed meanwhile: run the command again');
+      }
+      await writeEmptyLog(staged, listed.id, clusterId);
+      return `${safeText(member.name)} is ready to start as member ${hexId(listed.id)} of cluster ${hexId(clusterId)}`;
+    },
+    afterSwap: () => rememberCluster({ clusterId, revision: clusterData.revision }, members, ports),
+  });
+}
+
+/**
+ * Writes what a new member has right after it has joined: a log with the two ids. etcd ignores its `--initial-*`
+ * flags once there is a log, and the leader sends all the rest.
+ */
+async function writeEmptyLog(
+  { data, wal }: DataDirectories,
+  nodeID: bigint,
+  clusterID: bigint,
+): Promise<void> {
+  const member = join(data, 'member');
+  await realDisk.makeDirectory(join(member, 'snap'));
+  await (
+    await createWal(realDisk, wal ?? join(member, 'wal'), Metadata.encode({ nodeID, clusterID }))
+  ).close();
+  await realDisk.syncDirectory(member);
+}

@@ -1,0 +1,128 @@
+/**
+ * Finds out which members of a cluster run. It asks each one by itself, whichever cluster it belongs to by now, and
+ * needs no quorum, no password and no valid client certificate.
+ */
+
+import { compareNaturally } from '../../base/text/natural-order.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { isLoopbackUrl } from '../../etcd/connect/endpoint.js';
+import type { KnownMember } from '../../etcd/distributions/known-members.js';
+import { answerTimeoutMs, askStatus } from '../../triage/collect/status.js';
+import { sharesUrl } from '../../triage/host/merge-members.js';
+import {
+  type PeerTls,
+  type PortState,
+  probePort,
+  readPeerCluster,
+  readPeerRevision,
+} from '../../triage/host/peer-port.js';
+
+export interface ProbedMember {
+  /** Safe text. */
+  readonly label: string;
+  readonly member: KnownMember;
+  /** `open` for each member that runs. */
+  readonly port: PortState;
+  /** The client URL at which it has responded. */
+  readonly endpoint?: string | undefined;
+  /** Always false for a learner, which begins no election, and so names its last leader for ever. */
+  readonly hasLeader: boolean;
+  readonly clusterId?: bigint | undefined;
+  readonly revision?: number | undefined;
+}
+
+export const isRunning = ({ port }: ProbedMember): boolean => port === 'open';
+
+/** A member of which only this URL is known. Its peer port tells the rest. */
+export const memberAt = (peerUrl: string): KnownMember => ({
+  id: undefined,
+  name: '',
+  peerUrls: [peerUrl],
+  clientUrls: [],
+  isLearner: false,
+});
+
+/** Loopback client URLs say nothing, because all members may advertise the same. */
+export function isSameMember(one: KnownMember, other: KnownMember): boolean {
+  return one.peerUrls.length > 0 && other.peerUrls.length > 0
+    ? sharesUrl(one.peerUrls, other.peerUrls)
+    : sharesUrl(one.clientUrls, other.clientUrls);
+}
+
+/** Joins lists of members. The first list that has a member names it, and all give their client URLs. */
+export function joinMembers(...lists: readonly (readonly KnownMember[])[]): readonly KnownMember[] {
+  const joined: KnownMember[] = [];
+  for (const member of lists.flat()) {
+    const index = joined.findIndex((each) => isSameMember(each, member));
+    const first = joined[index] ?? member;
+    const clientUrls = [...new Set([...first.clientUrls, ...member.clientUrls])];
+    joined[index < 0 ? joined.length : index] = { ...first, name: first.name || member.name, clientUrls };
+  }
+  return joined.toSorted((one, other) => compareNaturally(one.name, other.name));
+}
+
+export interface ProbePorts {
+  readonly client: EtcdClient;
+  readonly peerTls: PeerTls;
+  readonly signal: AbortSignal;
+  nowMs(): number;
+}
+
+const hashTimeoutMs = 120_000;
+
+/** @param isLocal true for this host's member: only its loopback URLs lead to it */
+export async function probeMember(
+  member: KnownMember,
+  isLocal: boolean,
+  ports: ProbePorts,
+): Promise<ProbedMember> {
+  const { client, signal } = ports;
+  const { name, peerUrls } = member;
+  const label = safeText(name || peerUrls[0] || member.clientUrls[0] || '');
+  const isOnThisHost = isLocal || peerUrls.every(isLoopbackUrl);
+  // A password must not be sent without TLS if the operator has asked for TLS.
+  const needsTls = client.endpoints.some((url) => url.startsWith('https:'));
+  const canAsk = (url: string): boolean =>
+    (isOnThisHost || !isLoopbackUrl(url)) && (!needsTls || url.startsWith('https:'));
+  const clientUrls = member.clientUrls.filter(canAsk);
+  const options = { tls: ports.peerTls, timeoutMs: answerTimeoutMs(client), signal };
+  const urls = [...peerUrls, ...clientUrls];
+  const states = await Promise.all(urls.map((url) => probePort(url, options.timeoutMs)));
+  const isOpen = (url: string): boolean => states[urls.indexOf(url)] === 'open';
+  const port = (['open', 'closed'] as const).find((state) => states.includes(state)) ?? 'unreachable';
+  const silent = { label, member, port, hasLeader: false } as const;
+  const served = await askAny(clientUrls.filter(isOpen), ports);
+  const peerUrl = peerUrls.find(isOpen);
+  const cluster =
+    served === undefined && peerUrl !== undefined ? await readPeerCluster(peerUrl, options) : undefined;
+  signal.throwIfAborted();
+  if (cluster === undefined || peerUrl === undefined) {
+    return { ...silent, ...served };
+  }
+  // This host may know no client URL of the member, or an old one.
+  const advertised = cluster.members.find((each) => sharesUrl(each.peerUrls, peerUrls))?.clientUrls ?? [];
+  const elsewhere = await askAny(
+    advertised.filter((url) => canAsk(url) && !clientUrls.includes(url)),
+    ports,
+  );
+  if (elsewhere?.clusterId === cluster.clusterId) {
+    return { ...silent, ...elsewhere };
+  }
+  const revision = await readPeerRevision(peerUrl, { ...options, timeoutMs: hashTimeoutMs });
+  signal.throwIfAborted();
+  return { ...silent, clusterId: cluster.clusterId, revision };
+}
+
+/** Returns the status at the first of these client URLs that responds. */
+async function askAny(endpoints: readonly string[], { client, nowMs, signal }: ProbePorts) {
+  const responses = endpoints.map(async (endpoint) => {
+    const status = await askStatus(client, endpoint, nowMs, signal);
+    if (!status.known) {
+      return [];
+    }
+    const { clusterId, revision, leader, isLearner } = status.value;
+    return [{ endpoint, clusterId, revision, hasLeader: leader !== undefined && !isLearner }];
+  });
+  return (await Promise.all(responses)).flat().at(0);
+}

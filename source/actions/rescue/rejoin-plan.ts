@@ -1,0 +1,247 @@
+/** The plan of a rejoin: this host's member begins again, empty, in the cluster that the others run. */
+
+import { formatNumber, hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { dropPeriod } from '../../base/text/sentence.js';
+import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
+import { findVoters, formatList, isUnstarted, memberLabel } from '../../triage/etcd/answering-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { findRescuedRevision } from '../../triage/etcd/rescued-cluster.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { sharesUrl } from '../../triage/host/merge-members.js';
+import { checkMembership, findSilentVoter } from '../plans/membership-checks.js';
+import {
+  type DataStep,
+  failedChecks,
+  type MaintenancePlan,
+  type PlanCheck,
+  type PlanStep,
+} from '../plans/plan.js';
+import { cautionCheck, checkQuorum, failCheck, passCheck } from '../plans/plan-checks.js';
+import { formatSteps, runWhileStopped, startLines } from '../plans/recovery-steps.js';
+import { checkStopped, forcesNewCluster } from './host-checks.js';
+import type { LocalMember } from './local-member.js';
+import { describeKept, describeSettings } from './rescue-plan.js';
+import type { Situation } from './situation.js';
+import { describeData } from './source-data.js';
+
+interface Amount {
+  readonly revision: number;
+  /** Undefined when only the revision is known. */
+  readonly keys?: number | undefined;
+}
+
+export interface RejoinFacts {
+  readonly situation: Situation;
+  /** The cluster to join. */
+  readonly evidence: ClusterEvidence;
+  readonly clusterData: Amount;
+  /** Undefined when the member has no data, or none that can be read now. */
+  readonly ownData: Amount | undefined;
+  /** The reason why the member's data cannot be used. Safe text. */
+  readonly damage: string | undefined;
+  /** Whether the cluster has any of the member's first keys unchanged. Undefined when that was not checked. */
+  readonly sharesKeys: boolean | undefined;
+  readonly acceptsLoss: boolean;
+  readonly keptName: string;
+  readonly diskChecks: readonly PlanCheck[];
+  readonly isDryRun: boolean;
+  /** The arguments that run this rejoin again. */
+  readonly again: readonly string[];
+  readonly commandFlags: CommandFlags;
+}
+
+/** Finds the place of this host's member in the member list. It may be that of its old data, or of an earlier run. */
+export const findListed = (
+  { members }: ClusterEvidence,
+  { peerUrls }: LocalMember,
+): MemberEvidence | undefined => members.find((each) => sharesUrl(each.peerUrls, peerUrls));
+
+export function planRejoin(facts: RejoinFacts, step: DataStep): MaintenancePlan {
+  const { situation, evidence, keptName } = facts;
+  const { member, own } = situation;
+  const listed = findListed(evidence, member);
+  const isMember = isListedWithItsData(facts);
+  const changes = isMember ? [] : listChanges(listed, member);
+  const checks = isMember
+    ? [failCheck(`${own.label} is a member of this cluster with the data that it has, so it needs no rejoin`)]
+    : [
+        checkStopped(situation, facts.isDryRun),
+        ...checkCluster(facts, changes),
+        ...checkData(facts),
+        ...facts.diskChecks,
+      ];
+  const voters = formatList(
+    findVoters(evidence)
+      .filter((each) => each !== listed)
+      .map(memberLabel),
+  );
+  return {
+    action: 'rejoin',
+    title: `Join ${own.label} to the cluster of ${voters}`,
+    found: [
+      `Cluster ${hexId(evidence.clusterId ?? 0n)} has ${describeAmount(facts.clusterData)}.`,
+      `${safeText(member.directories.data)} ${describeOwnData(facts)}.`,
+    ],
+    happens: [
+      ...changes.map(({ kind }) =>
+        kind === 'remove-member'
+          ? `Removes ${own.label} (${hexId(listed?.id ?? 0n)}), which cannot continue without its data.`
+          : `Adds ${own.label} as a learner, which has no vote yet.`,
+      ),
+      `Writes an empty data directory ${describeSettings(member)}. etcd joins with it, whatever its --initial-cluster says.`,
+      ...(hasData(facts)
+        ? [
+            `The old data stays in ${describeKept(member, keptName)}. Writes that only it has are not in the cluster.`,
+          ]
+        : []),
+    ],
+    sameAs: [],
+    checks,
+    undo: 'Stop etcd here, and remove the learner with etcdscope member remove.',
+    confirmation: own.label,
+    clusterId: evidence.clusterId ?? 0n,
+    steps: [...changes, step],
+    next: formatSteps(describeNext(facts, isMember, failedChecks(checks).length)),
+  };
+}
+
+const hasData = ({ situation, damage }: RejoinFacts): boolean =>
+  situation.member.stored !== undefined || damage !== undefined;
+
+const describeAmount = ({ revision, keys }: Amount): string =>
+  keys === undefined ? `revision ${formatNumber(revision)}` : describeData({ revision, keys });
+
+function describeOwnData(facts: RejoinFacts): string {
+  const { ownData, damage, situation } = facts;
+  if (damage !== undefined || !hasData(facts)) {
+    return damage === undefined ? 'has no data' : `cannot be read: ${dropPeriod(damage)}`;
+  }
+  const cluster = hexId(situation.member.stored?.clusterId ?? 0n);
+  return `has ${ownData === undefined ? 'data' : describeAmount(ownData)} of cluster ${cluster}`;
+}
+
+/** The operator may know better than the ids that a stopped member's data has diverged. */
+function isListedWithItsData(facts: RejoinFacts): boolean {
+  const { situation, evidence, damage, acceptsLoss, ownData, clusterData } = facts;
+  const { stored } = situation.member;
+  const isSame =
+    stored?.clusterId === evidence.clusterId && evidence.members.some(({ id }) => id === stored?.memberId);
+  const isAhead = !situation.isInUse && (ownData?.revision ?? 0) > clusterData.revision;
+  return (
+    findListed(evidence, situation.member)?.status.known === true ||
+    (isSame && damage === undefined && !isAhead && !acceptsLoss)
+  );
+}
+
+type Change = Extract<PlanStep, { readonly kind: 'remove-member' | 'add-member' }>;
+
+/** A member that has started has a log in the leader's memory. Only one that never did can begin empty. */
+function listChanges(
+  listed: MemberEvidence | undefined,
+  { name, peerUrls: [peerUrl = ''], stored }: LocalMember,
+): readonly Change[] {
+  const addition = { kind: 'add-member', member: { name, peerUrl } } as const;
+  if (listed === undefined) {
+    return [addition];
+  }
+  const member = { id: listed.id ?? 0n, name: safeText(name), endpoint: '' };
+  return isUnstarted(listed) && stored?.memberId !== listed.id
+    ? []
+    : [{ kind: 'remove-member', member }, addition];
+}
+
+function checkCluster(
+  { evidence, situation }: RejoinFacts,
+  changes: readonly Change[],
+): readonly PlanCheck[] {
+  const listed = findListed(evidence, situation.member);
+  const without = { ...evidence, members: evidence.members.filter((each) => each !== listed) };
+  const silent = changes.length === 0 ? undefined : findSilentVoter(without);
+  const all = [
+    ...checkQuorum(evidence),
+    ...changes.flatMap((change) =>
+      checkMembership(change.kind === 'add-member' ? without : evidence, change).slice(
+        checkQuorum(evidence).length,
+      ),
+    ),
+  ];
+  return silent === undefined
+    ? all
+    : [
+        ...all,
+        failCheck(`etcd adds no member while ${memberLabel(silent)} is down: start or remove that one first`),
+      ];
+}
+
+/**
+ * A cluster that was begun by accident is healthy, too, and with the same flags it even has the same id. It must not take
+ * the place of the only real data.
+ */
+function checkData(facts: RejoinFacts): readonly PlanCheck[] {
+  const { ownData, acceptsLoss, situation } = facts;
+  const forced = forcesNewCluster(situation.member)
+    ? [
+        failCheck(
+          'force-new-cluster is set for this member, so it would begin a cluster of its own: remove that setting',
+        ),
+      ]
+    : [];
+  if (!hasData(facts)) {
+    return [
+      ...forced,
+      cautionCheck('the data directory is empty: if only its disk is not mounted, mount that instead'),
+    ];
+  }
+  if (ownData === undefined) {
+    return forced;
+  }
+  const loss = describeLoss(facts, ownData);
+  if (loss === undefined) {
+    return [...forced, passCheck('nothing shows writes that only this member has')];
+  }
+  const advice =
+    'To keep this data, stop that cluster, then start or rescue this member. To give it up, add --accept-loss';
+  return [...forced, acceptsLoss ? cautionCheck(loss) : failCheck(`${loss}. ${advice}`)];
+}
+
+function describeLoss(
+  { clusterData, evidence, sharesKeys, situation }: RejoinFacts,
+  own: Amount,
+): string | undefined {
+  const isOther = situation.member.stored?.clusterId !== evidence.clusterId;
+  const rescued = isOther ? findRescuedRevision(evidence.clusterId) : undefined;
+  if (rescued !== undefined) {
+    return own.revision > rescued
+      ? `the cluster was rescued from data up to revision ${formatNumber(rescued)}, and this member has later writes, up to ${formatNumber(own.revision)}`
+      : undefined;
+  }
+  const accident = 'so that cluster may have been begun by accident';
+  if (
+    own.revision > clusterData.revision ||
+    (own.keys ?? 0) > 2 * (clusterData.keys ?? Number.POSITIVE_INFINITY)
+  ) {
+    return `this member has ${describeAmount(own)}, more than the cluster, ${accident}`;
+  }
+  return sharesKeys === false ? `the cluster has none of this member's first keys, ${accident}` : undefined;
+}
+
+function describeNext(facts: RejoinFacts, isMember: boolean, failures: number): readonly ProcedureStep[] {
+  const { situation, again, commandFlags, isDryRun } = facts;
+  const { etcd, peerUrls } = situation.member;
+  const format = (...words: readonly string[]): string =>
+    commandText(etcdscopeCommand(...words), commandFlags);
+  const promotion = format('member', 'promote', peerUrls[0] ?? '', '--wait');
+  if (isMember) {
+    return [{ text: 'Here: see what it needs', lines: [format('triage')] }];
+  }
+  if (failures === 0) {
+    return [
+      { text: 'Here: start etcd, and promote it once it has caught up', lines: startLines(etcd, promotion) },
+    ];
+  }
+  const run = { command: format(...again), isGuarded: true, afterStart: promotion };
+  return situation.isInUse && !isDryRun && failures === 1
+    ? [{ text: 'Here: stop etcd, rejoin, start it, and promote it', lines: runWhileStopped(etcd, run) }]
+    : [];
+}

@@ -1,0 +1,37 @@
+import { stateDirectory } from '../../base/files/state-directory.js';
+import { userHome } from '../../base/files/user-home.js';
+import type { KnownMember } from '../../etcd/distributions/known-members.js';
+import { isLoopback } from '../../triage/etcd/answering-members.js';
+import { plainUrl } from '../../triage/etcd/host.js';
+import { KnownClusters } from '../../triage/host/known-clusters.js';
+import type { RescuePorts } from './situation.js';
+
+const openMemory = ({ environment }: RescuePorts) =>
+  new KnownClusters(stateDirectory(environment, userHome()));
+
+/** Returns the newest revision that this user has seen of the cluster with these peer URLs, or 0. */
+export const recallRevision = async (peerUrls: readonly string[], ports: RescuePorts): Promise<number> =>
+  (await openMemory(ports).findByPeer(peerUrls.map(plainUrl)))?.revision ?? 0;
+
+/** Accepts the cluster that the operator has just chosen. Triage would otherwise report it as an accident. */
+export async function rememberCluster(
+  { clusterId, revision }: { readonly clusterId: bigint; readonly revision: number },
+  members: readonly KnownMember[],
+  ports: RescuePorts,
+): Promise<void> {
+  const peerUrls = members.flatMap((member) => member.peerUrls);
+  const peers = [...new Set(peerUrls.filter((url) => !isLoopback(url)).map(plainUrl))];
+  if (peers.length > 0) {
+    const endpoints = ports.client.endpoints.map(plainUrl);
+    const cluster = {
+      peers,
+      members,
+      endpoints,
+      clusterId,
+      revision,
+      seenAtMs: ports.nowMs(),
+      backups: undefined,
+    };
+    await openMemory(ports).remember(cluster);
+  }
+}

@@ -1,0 +1,119 @@
+/** The step that a rescue and a rejoin share: build new data next to the old, check once more, and swap. */
+
+import { DirectoryLockedError } from '../../../node-core/ports/lock.js';
+import { makeDirectory } from '../../../node-core/ports/make-directory.js';
+import { realLocker } from '../../../node-core/ports/real-lock.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { dropPeriod } from '../../base/text/sentence.js';
+import { errorMessage } from '../../etcd/client/error-message.js';
+import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
+import type { DataStep } from '../plans/plan.js';
+import { fingerprintData, isDatabaseLocked } from './data-in-use.js';
+import { RescueError } from './errors.js';
+import type { LocalMember } from './local-member.js';
+import { applyOwnership, claimForOwner } from './ownership.js';
+import {
+  type DataDirectories,
+  finishSwap,
+  listDirectories,
+  removeWork,
+  stagedDirectories,
+  swapData,
+} from './swap.js';
+
+export interface Replacement {
+  readonly member: LocalMember;
+  /** The name of the directory that gets the old data. */
+  readonly keptName: string;
+  /** The old data as the plan saw it. */
+  readonly fingerprint: string;
+  readonly details: DataStep['details'];
+  /** Builds and proves the new data, and checks the other members. @returns a sentence about the result */
+  build(staged: DataDirectories, task: Task): Promise<string>;
+  /** Called once the new data is in its place. A failure is ignored. */
+  afterSwap(): Promise<void>;
+}
+
+/** Such as `before-rescue-20260102T030405Z`. */
+export const nameKeptDirectory = (action: 'rescue' | 'rejoin', nowMs: number): string =>
+  `before-${action}-${new Date(nowMs).toISOString().replaceAll(/[-:]|\.\d+/gu, '')}`;
+
+export function createDataStep(replacement: Replacement): DataStep {
+  const { member, keptName, fingerprint, details } = replacement;
+  const { directories, ownership } = member;
+  const requireUnused = (): void => {
+    if (fingerprintData(directories) !== fingerprint) {
+      throw new RescueError(
+        'etcd has run on the data since the plan was made: stop it, and run the command again',
+      );
+    }
+  };
+  return createStep(directories, details, async (task) => {
+    requireUnused();
+    await removeWork(directories);
+    const staged = stagedDirectories(directories);
+    const message = await replacement.build(staged, task);
+    for (const directory of listDirectories(staged)) {
+      await applyOwnership(directory, ownership);
+    }
+    for (const directory of listDirectories(directories)) {
+      await claimForOwner(directory, ownership);
+    }
+    await requireStopped(directories);
+    task.signal.throwIfAborted();
+    await swapData(directories, keptName, requireUnused);
+    await replacement.afterSwap().catch(() => undefined);
+    return message;
+  });
+}
+
+/** Completes the renames of a run whose host went down among them. */
+export const createFinishingStep = (directories: DataDirectories): DataStep =>
+  createStep(directories, { data_dir: safeText(directories.data) }, async () => {
+    await requireStopped(directories);
+    await finishSwap(directories);
+    return 'the new data is in its place';
+  });
+
+async function requireStopped(directories: DataDirectories): Promise<void> {
+  if (await isDatabaseLocked(directories)) {
+    throw new RescueError('etcd was started meanwhile: stop it, and run the command again');
+  }
+}
+
+function createStep(
+  directories: DataDirectories,
+  details: DataStep['details'],
+  work: (task: Task) => Promise<string>,
+): DataStep {
+  const workAlone = async (task: Task): Promise<string> => {
+    for (const directory of listDirectories(directories)) {
+      await makeDirectory(directory);
+    }
+    const lock = await realLocker.acquire(directories.data);
+    try {
+      return await work(task);
+    } finally {
+      // The next run removes what cannot be removed now.
+      await removeWork(directories).catch(() => undefined);
+      await lock.release();
+    }
+  };
+  return {
+    kind: 'replace-data',
+    details,
+    replace: (signal, onProgress) =>
+      workAlone({ signal, onProgress }).then(
+        (message) => ({ outcome: 'done', message }),
+        (error: unknown) => ({ outcome: 'failed', message: describeFailure(error, directories) }),
+      ),
+  };
+}
+
+function describeFailure(error: unknown, { data }: DataDirectories): string {
+  const reason =
+    error instanceof DirectoryLockedError
+      ? 'another etcdscope works on it: wait until that has ended'
+      : dropPeriod(errorMessage(error));
+  return safeText(`${data} is as it was: ${reason}`);
+}

@@ -1,0 +1,155 @@
+/** Decides from the state of all members whether this one may begin a new cluster. */
+
+import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
+import { formatList, quorumSize } from '../../triage/etcd/answering-members.js';
+import type { PlanCheck } from '../plans/plan.js';
+import { cautionCheck, passCheck } from '../plans/plan-checks.js';
+import { isRunning, type ProbedMember } from './probe-members.js';
+import type { Situation } from './situation.js';
+
+/** The data that the new cluster would have. */
+export interface RescueSource {
+  readonly isSnapshot: boolean;
+  /** Undefined while it could not be read. */
+  readonly revision: number | undefined;
+}
+
+/** A reason against the rescue, and the command that helps. */
+export interface Obstacle {
+  readonly text: string;
+  readonly command: 'triage' | 'recover' | 'rejoin';
+  /** The member on whose host to type it. Missing for this host. */
+  readonly on?: ProbedMember;
+}
+
+export const namesOf = (members: readonly ProbedMember[]): string =>
+  formatList(members.map(({ label }) => label));
+
+const isVoter = ({ member }: ProbedMember): boolean => !member.isLearner;
+
+export const countVoters = ({ own, others }: Situation): number => [own, ...others].filter(isVoter).length;
+
+/** Returns the first reason why a new cluster must not be made here. A member that runs is never taken for lost. */
+export function findObstacle(situation: Situation, source: RescueSource): Obstacle | undefined {
+  const { member, own, others } = situation;
+  const running = others.filter(isRunning);
+  const ownCluster = member.stored?.clusterId;
+  const foreign = running.find(
+    ({ clusterId }) => ownCluster !== undefined && (clusterId ?? ownCluster) !== ownCluster,
+  );
+  if (foreign !== undefined) {
+    return {
+      text: `${foreign.label} runs in another cluster (${hexId(foreign.clusterId ?? 0n)})${atRevision(foreign)}, and there must never be two: join that one, or stop it if it was begun by accident`,
+      command: 'rejoin',
+    };
+  }
+  const led = [own, ...others].filter(({ hasLeader }) => hasLeader);
+  if (led.length > 0) {
+    return { text: describeWorking(led, source, member.stored?.revision ?? 0), command: 'triage' };
+  }
+  const [first] = running;
+  if (source.isSnapshot && first !== undefined) {
+    return {
+      text: `${first.label} still runs${atRevision(first)}: continue with its data, or stop etcd on all hosts to go back to the snapshot`,
+      command: 'recover',
+      on: first,
+    };
+  }
+  return findPossibleQuorum(situation) ?? findNewerMember(running, source.revision ?? own.revision);
+}
+
+const atRevision = ({ revision }: ProbedMember): string =>
+  revision === undefined ? '' : ` at revision ${formatNumber(revision)}`;
+
+function describeWorking(
+  led: readonly ProbedMember[],
+  { isSnapshot }: RescueSource,
+  ownRevision: number,
+): string {
+  const newest = led.toSorted((one, other) => (other.revision ?? 0) - (one.revision ?? 0))[0];
+  const works = `the cluster works: ${namesOf(led)} ${led.length === 1 ? 'has' : 'have'} a leader${newest === undefined ? '' : atRevision(newest)}`;
+  if (!isSnapshot && (newest?.revision ?? 0) < ownRevision) {
+    return `${works}, but this member has revision ${formatNumber(ownRevision)}. If they have lost their data and begun again, stop etcd there first`;
+  }
+  return isSnapshot
+    ? `${works}. To go back to the snapshot on purpose, stop etcd on all hosts first`
+    : `${works}, so nothing has to be rescued`;
+}
+
+function findPossibleQuorum(situation: Situation): Obstacle | undefined {
+  const { own, others, isInUse } = situation;
+  const running = others.filter(isRunning).filter(isVoter);
+  const voters = countVoters(situation);
+  const together = isVoter(own) ? [own, ...running] : running;
+  if (running.length === 0 || together.length < quorumSize(voters)) {
+    return undefined;
+  }
+  const advice =
+    isInUse || !isVoter(own)
+      ? 'find out why they do not work together, and restart one that hangs'
+      : `start ${own.label} on its data`;
+  return {
+    text: `${namesOf(running)} ${running.length === 1 ? 'runs' : 'run'}, and ${namesOf(together)} are a quorum of ${formatCount(voters, 'voting member')}: ${advice}`,
+    command: 'triage',
+  };
+}
+
+function findNewerMember(
+  running: readonly ProbedMember[],
+  revision: number | undefined,
+): Obstacle | undefined {
+  const [newest] = running.toSorted((one, other) => (other.revision ?? 0) - (one.revision ?? 0));
+  return newest !== undefined && revision !== undefined && (newest.revision ?? 0) > revision
+    ? {
+        text: `${newest.label} has newer data${atRevision(newest)}, and this member ends at ${formatNumber(revision)}: rescue that one`,
+        command: 'recover',
+        on: newest,
+      }
+    : undefined;
+}
+
+/** Says what is known about the others once there is no obstacle. Silence does not show that a member is lost. */
+export function checkOthers(situation: Situation): readonly PlanCheck[] {
+  const { others, member } = situation;
+  if (others.length === 0) {
+    return [
+      member.stored === undefined
+        ? cautionCheck(
+            'no other member is known, but without data of its own this host cannot tell: make sure that none runs',
+          )
+        : passCheck('the cluster has no other member'),
+    ];
+  }
+  const closed = others.filter(({ port }) => port === 'closed');
+  const unreachable = others.filter(({ port }) => port === 'unreachable');
+  const untold = others.filter((each) => isRunning(each) && each.revision === undefined);
+  const caution = (members: readonly ProbedMember[], text: string) =>
+    members.length === 0 ? [] : [cautionCheck(`${namesOf(members)}: ${text}`)];
+  return [
+    passCheck('no quorum responds'),
+    ...caution(
+      closed,
+      'the host is up, but etcd does not run there. If it can be started on its data, do that instead: nothing is lost then',
+    ),
+    ...caution(
+      unreachable,
+      'not reached. If only this host is cut off, the cluster still works there, and you would have two',
+    ),
+    ...caution(untold, 'runs, but does not tell its revision, so it may have newer data'),
+  ];
+}
+
+/** One line for each other member. */
+export const describeOthers = ({ others }: Situation): readonly string[] =>
+  others.map((each) => `${each.label}${each.member.isLearner ? ', a learner,' : ''} ${describeState(each)}.`);
+
+function describeState(probed: ProbedMember): string {
+  switch (probed.port) {
+    case 'open':
+      return `runs${atRevision(probed)}`;
+    case 'closed':
+      return 'refuses connections';
+    case 'unreachable':
+      return 'cannot be reached';
+  }
+}

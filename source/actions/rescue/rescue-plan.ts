@@ -1,0 +1,208 @@
+/** The plan of a rescue: its texts, its checks, and what to type next. */
+
+import { join } from 'node:path';
+import { duration, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
+import { quorumSize } from '../../triage/etcd/answering-members.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { type DataStep, failedChecks, type MaintenancePlan, type PlanCheck } from '../plans/plan.js';
+import { cautionCheck, failCheck } from '../plans/plan-checks.js';
+import {
+  commandElsewhere,
+  describeRejoining,
+  formatSteps,
+  runWhileStopped,
+  startLines,
+} from '../plans/recovery-steps.js';
+import { checkStopped, forcesNewCluster } from './host-checks.js';
+import type { LocalMember } from './local-member.js';
+import { checkOthers, countVoters, describeOthers, namesOf, type Obstacle } from './rescue-checks.js';
+import type { Situation } from './situation.js';
+import { type DataFacts, describeData } from './source-data.js';
+import { keptDirectories, listDirectories } from './swap.js';
+
+export interface RescueFacts {
+  readonly situation: Situation;
+  readonly obstacle: Obstacle | undefined;
+  readonly snapshot: string | undefined;
+  /** The data that the new cluster gets. Undefined when it was not read, because etcd runs or there is an obstacle. */
+  readonly source: DataFacts | undefined;
+  /** The member's own data, if it was read. */
+  readonly ownData: DataFacts | undefined;
+  readonly bumpRevision: number;
+  readonly keptName: string;
+  readonly diskChecks: readonly PlanCheck[];
+  readonly isDryRun: boolean;
+  /** The arguments that run this rescue again. */
+  readonly again: readonly string[];
+  readonly commandFlags: CommandFlags;
+  readonly nowMs: number;
+}
+
+/** Each write is on a quorum, so only a member that is in every quorum has all of them. */
+export function mayLackWrites(situation: Situation, isSnapshot: boolean): boolean {
+  const voters = countVoters(situation);
+  return isSnapshot || situation.own.member.isLearner || quorumSize(voters) < voters;
+}
+
+export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan {
+  const { situation, obstacle, keptName } = facts;
+  const { member, own } = situation;
+  const checks =
+    obstacle === undefined
+      ? [
+          checkStopped(situation, facts.isDryRun),
+          ...checkOthers(situation),
+          ...checkSource(facts),
+          ...facts.diskChecks,
+        ]
+      : [failCheck(obstacle.text)];
+  return {
+    action: 'rescue',
+    title: `Rescue ${own.label} as a new cluster of one`,
+    found: [...describeSources(facts), ...describeOthers(situation)],
+    happens: describeEffects(facts),
+    sameAs: [],
+    checks,
+    undo: describeUndo(member, keptName),
+    confirmation: own.label,
+    clusterId: member.stored?.clusterId ?? 0n,
+    steps: [step],
+    next: formatSteps(
+      failedChecks(checks).length === 0 ? describeAfterwards(situation) : describeInstead(facts),
+    ),
+  };
+}
+
+function describeSources({ situation, snapshot, source, ownData, nowMs }: RescueFacts): readonly string[] {
+  const { member, own } = situation;
+  const describe = (name: string, data: DataFacts | undefined): readonly string[] =>
+    data === undefined
+      ? []
+      : [
+          `${safeText(name)} has ${describeData(data)}, written ${duration(Math.max(0, nowMs - data.writtenMs))} ago.`,
+        ];
+  return [
+    ...(snapshot === undefined ? [] : describe(snapshot, source)),
+    ...describe(member.directories.data, ownData),
+    ...(own.revision === undefined ? [] : [`${own.label} runs at revision ${formatNumber(own.revision)}.`]),
+  ];
+}
+
+function describeEffects(facts: RescueFacts): readonly string[] {
+  const { situation, snapshot, source, bumpRevision, keptName } = facts;
+  const { member, own, others } = situation;
+  const from = snapshot === undefined ? 'the database and the whole log of this member' : safeText(snapshot);
+  const after =
+    source === undefined ? 'of the last moment' : `after revision ${formatNumber(source.revision)}`;
+  return [
+    `Builds a new data directory from ${from}, ${describeSettings(member)}.`,
+    'Proves it: a trial member must serve the same revision, keys and HashKV.',
+    `Asks the other members once more, then swaps the directories. The old data stays in ${describeKept(member, keptName)}.`,
+    others.length === 0
+      ? `${own.label} then starts with a new cluster id.`
+      : `${own.label} then starts as a cluster of one with a new id. Do this on one host only. ${namesOf(others)} must not start on the old data: they join with etcdscope rejoin.`,
+    ...(mayLackWrites(situation, snapshot !== undefined)
+      ? [`Writes ${after} may be missing, even if clients were told that they succeeded.`]
+      : []),
+    ...(bumpRevision === 0
+      ? []
+      : [
+          `Raises the revision by ${formatNumber(bumpRevision)} and drops the history, so that clients that watch read everything again.`,
+        ]),
+  ];
+}
+
+export function describeSettings({ name, peerUrls, directories: { wal }, ownership }: LocalMember): string {
+  const log = wal === undefined ? '' : `, with its log in ${wal}`;
+  return safeText(`for ${name} at ${peerUrls.join()}${log}, owned by ${ownership.user}`);
+}
+
+export const describeKept = ({ directories }: LocalMember, keptName: string): string =>
+  safeText(listDirectories(keptDirectories(directories, keptName)).join(' and '));
+
+function describeUndo({ directories: { data, wal }, stored, damage }: LocalMember, keptName: string): string {
+  if (stored === undefined && damage === undefined) {
+    return 'There is no old data to go back to.';
+  }
+  const log = wal === undefined ? '' : `, and the .wal files of ${wal} with those of ${join(wal, keptName)}`;
+  return safeText(
+    `Stop etcd, and exchange ${join(data, 'member')} with ${join(data, keptName, 'member')}${log}. Writes to the new cluster are lost then.`,
+  );
+}
+
+function checkSource({ situation, snapshot, source, ownData }: RescueFacts): readonly PlanCheck[] {
+  const { member, others } = situation;
+  const isOlder =
+    snapshot !== undefined && source !== undefined && (ownData?.revision ?? 0) > source.revision;
+  return [
+    ...(isOlder
+      ? [
+          cautionCheck(
+            `this host has newer data than the snapshot, up to revision ${formatNumber(ownData?.revision ?? 0)}: without a snapshot, rescue continues with that`,
+          ),
+        ]
+      : []),
+    ...(source?.keys === 0
+      ? [cautionCheck('this data has no keys: look for another member with data, or a backup')]
+      : []),
+    ...(snapshot === undefined && others.length === 0
+      ? [cautionCheck('a single member needs no quorum: unless etcd fails on this data, just start it')]
+      : []),
+    ...(member.etcd?.settings?.get('enable-v2') === 'true'
+      ? [
+          cautionCheck(
+            'this etcd serves the v2 API, whose keys are not carried over: they stay only in the old data',
+          ),
+        ]
+      : []),
+    ...(forcesNewCluster(member)
+      ? [
+          cautionCheck(
+            'force-new-cluster is set for this member: remove it, or each restart throws the other members out',
+          ),
+        ]
+      : []),
+  ];
+}
+
+function describeAfterwards({ member, others }: Situation): readonly ProcedureStep[] {
+  return [
+    { text: 'Here: start etcd, unless it runs by now', lines: startLines(member.etcd) },
+    ...others.map(({ label, member: other }) => describeRejoining({ ...other, label }, member.peerUrls)),
+  ];
+}
+
+function describeInstead({
+  situation,
+  obstacle,
+  again,
+  commandFlags,
+}: RescueFacts): readonly ProcedureStep[] {
+  if (obstacle?.on !== undefined) {
+    return [
+      {
+        text: `On the host of ${obstacle.on.label}: continue there`,
+        lines: [commandElsewhere(obstacle.command)],
+      },
+    ];
+  }
+  if (obstacle !== undefined) {
+    return [
+      {
+        text: 'Here: in place of a rescue',
+        lines: [commandText(etcdscopeCommand(obstacle.command), commandFlags)],
+      },
+    ];
+  }
+  const command = commandText(etcdscopeCommand(...again), commandFlags);
+  return situation.isInUse
+    ? [
+        {
+          text: 'Here: stop etcd, rescue, and start it',
+          lines: runWhileStopped(situation.member.etcd, { command, isGuarded: true }),
+        },
+      ]
+    : [];
+}

@@ -1,0 +1,63 @@
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { formatCount } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import type { NeedlessReason } from '../../kubernetes/objects/made-again.js';
+import { countKinds } from './apply-file.js';
+import type { Restoration } from './restore-objects.js';
+
+/** Says what a restoration leaves out or changes. All texts are safe for a terminal. */
+
+const needlessTexts: Readonly<Record<NeedlessReason, string>> = {
+  'made-again': 'Kubernetes makes them again',
+  finished: 'they have finished, and would run a second time',
+  'storage-gone': 'their storage was deleted with them',
+};
+
+/** Longer lists are cut. `-w json` has all of them. */
+const namesMax = 5;
+
+function listNames(keys: readonly ByteString[]): string {
+  const names = keys.slice(0, namesMax).map((key) => keyText(toBytes(key)));
+  const more = keys.length - names.length;
+  return more === 0 ? names.join(', ') : `${names.join(', ')} and ${more} more`;
+}
+
+/** Returns one sentence for each group of objects that is left out. */
+export function describeLeftOut({ needless, again, unreadable }: Restoration): readonly string[] {
+  const reasons = [...new Set(needless.map(({ reason }) => reason))];
+  const different = again.filter(({ differs }) => differs !== false).map(({ key }) => key);
+  const same = again.length - different.length;
+  const problems = [...new Set(unreadable.map(({ problem }) => problem))];
+  return [
+    ...reasons.map((reason) => {
+      const kinds = needless.filter((each) => each.reason === reason).map(({ kind }) => kind);
+      return `Left out: ${countKinds(kinds)}; ${needlessTexts[reason]}.`;
+    }),
+    ...(different.length === 0
+      ? []
+      : [`Not touched, but now different from what was deleted: ${listNames(different)}.`]),
+    ...(same === 0 ? [] : [`Exists again as before: ${formatCount(same, 'key')}.`]),
+    ...problems.map((problem) => {
+      const keys = unreadable.filter((each) => each.problem === problem).map(({ key }) => key);
+      return `No YAML for ${listNames(keys)}: ${safeText(problem)}. It can only be written back as it was.`;
+    }),
+  ];
+}
+
+/** Returns what somebody should know before the objects are created again, one line each. */
+export function describeRemarks({ objects, terminating }: Restoration): readonly string[] {
+  const defined = new Set(objects.filter(({ kind }) => kind.kind === definitionKind).map(({ name }) => name));
+  const isNewKind = objects.some(({ kind }) => defined.has(`${kind.plural}.${kind.group}`));
+  return [
+    ...terminating.map(
+      (name) =>
+        `namespace ${safeText(name)} is still being deleted, and kubectl can create nothing in it: apply when it is gone. If it stays, etcdscope kube triage says why`,
+    ),
+    ...(isNewKind ? ['a new kind takes a moment: if kubectl does not find it, run the command again'] : []),
+    ...objects.flatMap(({ kind, name, remarks }) =>
+      remarks.map((remark) => safeText(`${kind.singular} ${name} ${remark}`)),
+    ),
+  ];
+}
+
+const definitionKind = 'CustomResourceDefinition';

@@ -1,0 +1,44 @@
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { LostRequest } from './find-lost.js';
+import { findNamespaceScope, findRevisionBeforeDeletion } from './namespace-scope.js';
+import { KeysAtRevision } from './past-keys.js';
+import type { PresentPorts } from './present-objects.js';
+
+/** The deleted keys that an operator wants back. */
+export type LostWish =
+  | { readonly kind: 'key'; readonly key: ByteString }
+  | { readonly kind: 'prefix'; readonly prefix: ByteString }
+  /** Everything below the prefix that this revision deleted. */
+  | { readonly kind: 'deletion'; readonly revision: number; readonly prefix: ByteString }
+  /** A namespace of Kubernetes with everything in it. `root` is that of the registry. */
+  | { readonly kind: 'namespace'; readonly namespace: string; readonly root: ByteString };
+
+/**
+ * Finds the keys and the revision that a wish means. Rejects with an EtcdError.
+ * @param revision the state that the operator chose. Undefined for the last value of each key
+ */
+export async function resolveWish(
+  wish: LostWish,
+  revision: number | undefined,
+  ports: PresentPorts,
+): Promise<Omit<LostRequest, 'isAgreed'>> {
+  const openPast = (at: number | undefined) =>
+    at === undefined ? undefined : new KeysAtRevision(at, ports.reads);
+  switch (wish.kind) {
+    case 'key':
+      return { scope: { kind: 'key', key: wish.key }, past: openPast(revision) };
+    case 'prefix':
+      return { scope: { kind: 'ranges', prefixes: [wish.prefix], keys: [] }, past: openPast(revision) };
+    case 'deletion':
+      return {
+        scope: { kind: 'ranges', prefixes: [wish.prefix], keys: [] },
+        past: openPast(wish.revision - 1),
+        isNextOnly: true,
+      };
+    case 'namespace': {
+      const { root, namespace } = wish;
+      const before = revision ?? (await findRevisionBeforeDeletion(root, namespace, ports));
+      return { scope: await findNamespaceScope(root, namespace, before, ports), past: openPast(before) };
+    }
+  }
+}

@@ -1,0 +1,268 @@
+/** Turns the deleted keys of an API server into objects for `kubectl apply`. */
+
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { describeValue, type KubeObject, type KubeValue } from '../../kubernetes/codec/describe.js';
+import { groupOf } from '../../kubernetes/codec/kind-path.js';
+import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
+import { yamlText } from '../../kubernetes/codec/print-yaml.js';
+import { isInternalDirectory } from '../../kubernetes/codec/registry-children.js';
+import { isRegistryKey, registryKey } from '../../kubernetes/codec/registry-key.js';
+import { textAt } from '../../kubernetes/codec/tree.js';
+import { creationRank, type PresentObjects, toApplyForm } from '../../kubernetes/objects/apply-form.js';
+import { KindCatalog } from '../../kubernetes/objects/catalog.js';
+import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
+import type { ObjectKind } from '../../kubernetes/objects/kind.js';
+import { findNeedlessReason, type NeedlessReason } from '../../kubernetes/objects/made-again.js';
+import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
+import type { FoundKeys, RecreatedKey } from './find-lost.js';
+import type { StoredKey } from './past-keys.js';
+import { type PresentPorts, readPresentObjects } from './present-objects.js';
+import { findTerminating } from './terminating.js';
+
+export interface RestoredObject {
+  readonly key: ByteString;
+  readonly kind: ObjectKind;
+  readonly namespace: string;
+  readonly name: string;
+  /** In the form for `kubectl apply`. */
+  readonly object: KubeObject;
+  /** Phrases about differences to the deleted object. Not safe text. */
+  readonly remarks: readonly string[];
+}
+
+export interface Restoration {
+  /** In an order in which they can be created. */
+  readonly objects: readonly RestoredObject[];
+  /** Objects that are left out, because nobody misses them. */
+  readonly needless: readonly { readonly reason: NeedlessReason; readonly kind: ObjectKind }[];
+  /** Objects that only their keys can restore, such as encrypted ones. `problem` is not safe text. */
+  readonly unreadable: readonly { readonly key: ByteString; readonly problem: string }[];
+  /** Deleted objects that exist again. `differs` is undefined when they were not compared. */
+  readonly again: readonly { readonly key: ByteString; readonly differs: boolean | undefined }[];
+  /** Keys in which an API server keeps its own data. It writes them again. */
+  readonly internal: readonly ByteString[];
+  /** Keys that no API server keeps. */
+  readonly plain: readonly StoredKey[];
+  /** Namespaces of the objects that are still being deleted. Not safe text. */
+  readonly terminating: readonly string[];
+}
+
+export interface RestoreOptions {
+  /** True to restore also what nobody misses. */
+  readonly withNeedless: boolean;
+}
+
+interface FoundObject {
+  readonly key: ByteString;
+  readonly kind: ObjectKind;
+  readonly object: KubeObject;
+}
+
+/** Larger groups would keep the event loop busy. */
+const decodedAtOnce = 50;
+
+/** Rejects with an EtcdError. */
+export async function restoreObjects(
+  { lost: gone, leaving, again: recreated }: Extract<FoundKeys, { kind: 'found' }>,
+  ports: PresentPorts,
+  { withNeedless }: RestoreOptions,
+): Promise<Restoration> {
+  const lost = [...gone, ...leaving];
+  const keepers = lost.map(findKeeper);
+  const [plain = [], kept = [], own = []] = (['nobody', 'object', 'server'] as const).map((keeper) =>
+    lost.filter((_, index) => keepers[index] === keeper),
+  );
+  const internal = own.map(({ key }) => key);
+  const root = kept.map(({ key, value }) => registryKey(key, value)?.root).find((each) => each !== undefined);
+  if (root === undefined) {
+    const again = recreated.map(compareBytes);
+    return { objects: [], needless: [], unreadable: [], again, internal, plain, terminating: [] };
+  }
+  const described: (readonly [ByteString, KubeValue])[] = [];
+  for (const [index, { key, value }] of kept.entries()) {
+    if (index % decodedAtOnce === 0) {
+      await ports.reads.pause?.();
+    }
+    described.push([key, describePrintable(value)]);
+  }
+  const catalog = await readKinds(root, described, ports);
+  const found = described.flatMap(([key, value]) =>
+    value.kind === 'object' && value.isKnownKind
+      ? [{ key, kind: findKind(catalog, root, key, value), object: value }]
+      : [],
+  );
+  const unreadable = described.flatMap(([key, value]) => explainUnreadable(key, value));
+  const objects = new Map(found.map(({ key, object }) => [key, object]));
+  const existing = await readPresentObjects(root, catalog, objects, ports);
+  const returning = new Set(found.map(({ object }) => textAt(object.tree, 'metadata', 'uid')));
+  const reasonOf = ({ kind, object }: Omit<FoundObject, 'key'>): NeedlessReason | undefined =>
+    findNeedlessReason(kind, object.tree, (uid) => existing.owners.has(uid) || returning.has(uid));
+  const isWanted = (each: FoundObject): boolean => withNeedless || reasonOf(each) === undefined;
+  const volumes = found.filter((each) => each.object.objectKind === 'PersistentVolume' && isWanted(each));
+  const present = { ...existing, returningVolumes: new Set(volumes.map(({ object }) => object.name)) };
+  return {
+    objects: found
+      .filter(isWanted)
+      .map((each) => restoreObject(each, present))
+      .toSorted((one, other) => creationRank(one.kind) - creationRank(other.kind)),
+    needless: found.flatMap((each) => {
+      const reason = isWanted(each) ? undefined : reasonOf(each);
+      return reason === undefined ? [] : [{ reason, kind: each.kind }];
+    }),
+    unreadable,
+    again: recreated
+      .filter(({ key, values }) => findKeeper({ key, value: values?.past.value }) !== 'server')
+      .flatMap((each) => compareAgain(each, { catalog, root, present, reasonOf })),
+    internal,
+    plain,
+    terminating: await findTerminating(root, found.flatMap(namespaceOf), ports),
+  };
+}
+
+/** A Namespace counts as its own. */
+const namespaceOf = ({ object }: FoundObject): string | readonly never[] =>
+  (object.objectKind === 'Namespace' ? object.name : object.namespace) || [];
+
+/** Says whether a key holds an object of an API server, the server's own data, or neither. */
+function findKeeper({
+  key,
+  value,
+}: {
+  readonly key: ByteString;
+  readonly value: Uint8Array | undefined;
+}): 'nobody' | 'object' | 'server' {
+  if (!isRegistryKey(key, value)) {
+    return 'nobody';
+  }
+  const place = registryKey(key, value);
+  return place === undefined || isInternalDirectory(place.resource) ? 'server' : 'object';
+}
+
+/** Only larger values can be too large to print, because of their indentation. In bytes. */
+const surelyPrintable = 50_000;
+
+/** No API server stores an object that is too deep to be printed, but others might. */
+function describePrintable(value: Uint8Array): KubeValue {
+  const described = describeValue(value);
+  if (value.length <= surelyPrintable || described.kind !== 'object') {
+    return described;
+  }
+  try {
+    yamlText(described.tree);
+    return described;
+  } catch (error) {
+    if (error instanceof TooLargeError) {
+      return { kind: 'malformed', reason: error.message };
+    }
+    throw error;
+  }
+}
+
+/**
+ * Returns the keys to write back in place of the objects: with their old identity, and what cannot be decoded.
+ */
+export function chooseKeys(
+  lost: readonly StoredKey[],
+  { objects, unreadable, plain }: Restoration,
+  { withNeedless }: RestoreOptions,
+): readonly StoredKey[] {
+  const chosen = new Set([...objects, ...unreadable, ...plain].map(({ key }) => key));
+  return withNeedless ? lost : lost.filter(({ key }) => chosen.has(key));
+}
+
+/** The kinds that exist now, and those whose definitions were deleted, too. */
+async function readKinds(
+  root: ByteString,
+  described: readonly (readonly [ByteString, KubeValue])[],
+  { client, signal }: PresentPorts,
+): Promise<KindCatalog> {
+  const now = await readCatalog(new EtcdObjects(client, root), signal);
+  const deleted = described.flatMap(([, value]) =>
+    value.kind === 'object' && value.objectKind === 'CustomResourceDefinition' ? [value.tree] : [],
+  );
+  return deleted.length === 0
+    ? now
+    : new KindCatalog([...now.kinds.flatMap(({ definition }) => definition ?? []), ...deleted]);
+}
+
+/** A kind whose definition is gone is described by the object itself and by its key. */
+function findKind(
+  { kinds }: KindCatalog,
+  root: ByteString,
+  key: ByteString,
+  { apiVersion, objectKind, namespace }: KubeObject,
+): ObjectKind {
+  const path = key.slice(root.length);
+  const known = kinds.find(({ directory }) => path.startsWith(directory));
+  if (known !== undefined) {
+    return known;
+  }
+  const parts = path.split('/').slice(0, namespace === '' ? -1 : -2);
+  return {
+    group: groupOf(apiVersion),
+    version: apiVersion.slice(apiVersion.indexOf('/') + 1),
+    kind: objectKind,
+    plural: parts.at(-1) ?? '',
+    singular: objectKind.toLowerCase(),
+    shortNames: [],
+    categories: [],
+    isNamespaced: namespace !== '',
+    directory: `${parts.join('/')}/`,
+  };
+}
+
+function restoreObject({ key, kind, object }: FoundObject, present: PresentObjects): RestoredObject {
+  const { tree, remarks } = toApplyForm(kind, object, present);
+  const { namespace, name } = object;
+  return { key, kind, namespace, name, remarks, object: { ...object, tree } };
+}
+
+function explainUnreadable(key: ByteString, value: KubeValue): Restoration['unreadable'] {
+  switch (value.kind) {
+    case 'object':
+      return value.isKnownKind
+        ? []
+        : [{ key, problem: `${value.apiVersion} ${value.objectKind} is no kind that can be decoded` }];
+    case 'encrypted':
+      return [{ key, problem: `encrypted at rest with ${value.provider}, key ${value.keyName}` }];
+    case 'malformed':
+      return [{ key, problem: value.reason }];
+    case 'json':
+    case 'text':
+    case 'binary':
+      return [{ key, problem: 'its value is no object' }];
+  }
+}
+
+const compareBytes = ({ key, values }: RecreatedKey): Restoration['again'][number] => ({
+  key,
+  differs: values && Buffer.compare(values.past.value, values.present.value) !== 0,
+});
+
+/** Two objects differ when `kubectl apply` would change something, and not only by their uid. */
+function compareAgain(
+  recreated: RecreatedKey,
+  {
+    catalog,
+    root,
+    present,
+    reasonOf,
+  }: {
+    readonly catalog: KindCatalog;
+    readonly root: ByteString;
+    readonly present: PresentObjects;
+    readonly reasonOf: (each: Omit<FoundObject, 'key'>) => NeedlessReason | undefined;
+  },
+): Restoration['again'] {
+  const { key, values } = recreated;
+  const [past, now] = [values?.past, values?.present].map((each) => each && describeValue(each.value));
+  if (past?.kind !== 'object' || now?.kind !== 'object') {
+    return [compareBytes(recreated)];
+  }
+  const kind = findKind(catalog, root, key, past);
+  if (reasonOf({ kind, object: past }) !== undefined) {
+    return [];
+  }
+  const [one, other] = [past, now].map((object) => yamlText(toApplyForm(kind, object, present).tree));
+  return [{ key, differs: one !== other }];
+}

@@ -1,0 +1,218 @@
+import type * as authpb from '../../../proto/generated/authpb.js';
+import type * as etcd from '../../../proto/generated/etcdserverpb.js';
+import type * as mvccpb from '../../../proto/generated/mvccpb.js';
+import type { ConnectOptions } from '../connect/options.js';
+import type { EtcdError, Limits } from './errors.js';
+
+/** A client URL, such as `https://10.0.0.1:2379`. */
+export type Endpoint = string;
+
+export interface CallOptions {
+  readonly signal?: AbortSignal;
+  /** Milliseconds; the client's command timeout when left out. */
+  readonly timeoutMs?: number;
+  /** Sends the call only to this member. Without it, the call goes to a healthy member and fails over. */
+  readonly endpoint?: Endpoint;
+  /** Allows the call even while the endpoints belong to two clusters. Triage needs that to report them. */
+  readonly anyCluster?: boolean;
+  /**
+   * Does not ask what the user may do instead when the call is refused. Set this for calls that repeat often.
+   */
+  readonly unexplained?: boolean;
+}
+
+export type ConnectionState =
+  | { readonly kind: 'connecting' }
+  | { readonly kind: 'ready'; readonly endpoint: Endpoint }
+  /** No endpoint answers; the client keeps trying. `sinceMs` is wall time. */
+  | { readonly kind: 'down'; readonly error: EtcdError; readonly sinceMs: number };
+
+export interface WatchOptions {
+  readonly key: Uint8Array;
+  readonly rangeEnd?: Uint8Array;
+  /** 0 or absent: start with the next change. */
+  readonly startRevision?: number;
+  readonly prevKv?: boolean;
+  readonly filters?: readonly etcd.WatchCreateRequest_FilterType[];
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * The messages of a watch, in order. After an interruption the client resumes at the next revision by itself.
+ */
+export type WatchMessage =
+  /** The server has created the watch. All changes after `revision` will follow. */
+  | { readonly kind: 'created'; readonly revision: number; readonly endpoint: Endpoint }
+  /**
+   * All changes of one or more whole revisions. `revision` is the last of them; `receivedMs` is wall time.
+   */
+  | {
+      readonly kind: 'events';
+      readonly revision: number;
+      readonly events: readonly mvccpb.Event[];
+      readonly receivedMs: number;
+    }
+  /** All changes up to `revision` were delivered. */
+  | { readonly kind: 'progress'; readonly revision: number }
+  /** The stream broke. The client tries again and resumes at `nextRevision`. */
+  | { readonly kind: 'interrupted'; readonly error: EtcdError; readonly nextRevision: number }
+  /** Changes from `fromRevision` to `toRevision` are gone: they were compacted before they could be read. */
+  | { readonly kind: 'hole'; readonly fromRevision: number; readonly toRevision: number }
+  /**
+   * The server refuses this watch. When rights or a login are missing, the client asks again now and then,
+   * and `created` follows once it succeeds. After any other reason, such as an impossible range, no message
+   * follows.
+   */
+  | { readonly kind: 'refused'; readonly error: EtcdError };
+
+export interface WatchSubscription {
+  /** Ends the watch; no message comes afterwards. */
+  cancel(): void;
+}
+
+export interface KvApi {
+  range(request: Partial<etcd.RangeRequest>, options?: CallOptions): Promise<etcd.RangeResponse>;
+  /**
+   * Reads a range in chunks, as fast as the caller takes them. Do not set a `limit`, because the server would
+   * count the keys after it, too; stop reading instead. Only the last chunk has the revision. Rejects as
+   * `unimplemented` before etcd 3.7, without a request once the member was asked on this connection.
+   */
+  rangeStream(request: Partial<etcd.RangeRequest>, options?: CallOptions): AsyncIterable<etcd.RangeResponse>;
+  put(request: Partial<etcd.PutRequest>, options?: CallOptions): Promise<etcd.PutResponse>;
+  deleteRange(
+    request: Partial<etcd.DeleteRangeRequest>,
+    options?: CallOptions,
+  ): Promise<etcd.DeleteRangeResponse>;
+  txn(request: Partial<etcd.TxnRequest>, options?: CallOptions): Promise<etcd.TxnResponse>;
+  compact(request: Partial<etcd.CompactionRequest>, options?: CallOptions): Promise<etcd.CompactionResponse>;
+}
+
+export interface LeaseApi {
+  grant(request: Partial<etcd.LeaseGrantRequest>, options?: CallOptions): Promise<etcd.LeaseGrantResponse>;
+  revoke(id: bigint, options?: CallOptions): Promise<etcd.LeaseRevokeResponse>;
+  keepAliveOnce(id: bigint, options?: CallOptions): Promise<etcd.LeaseKeepAliveResponse>;
+  timeToLive(
+    request: Partial<etcd.LeaseTimeToLiveRequest>,
+    options?: CallOptions,
+  ): Promise<etcd.LeaseTimeToLiveResponse>;
+  list(options?: CallOptions): Promise<etcd.LeaseLeasesResponse>;
+}
+
+export interface ClusterApi {
+  memberList(
+    request?: Partial<etcd.MemberListRequest>,
+    options?: CallOptions,
+  ): Promise<etcd.MemberListResponse>;
+  memberAdd(request: Partial<etcd.MemberAddRequest>, options?: CallOptions): Promise<etcd.MemberAddResponse>;
+  memberRemove(id: bigint, options?: CallOptions): Promise<etcd.MemberRemoveResponse>;
+  memberUpdate(
+    request: Partial<etcd.MemberUpdateRequest>,
+    options?: CallOptions,
+  ): Promise<etcd.MemberUpdateResponse>;
+  memberPromote(id: bigint, options?: CallOptions): Promise<etcd.MemberPromoteResponse>;
+}
+
+/** Calls about one member name it in `options.endpoint`. */
+export interface MaintenanceApi {
+  alarm(request: Partial<etcd.AlarmRequest>, options?: CallOptions): Promise<etcd.AlarmResponse>;
+  status(options?: CallOptions): Promise<etcd.StatusResponse>;
+  defragment(options?: CallOptions): Promise<etcd.DefragmentResponse>;
+  hash(options?: CallOptions): Promise<etcd.HashResponse>;
+  hashKv(revision: number, options?: CallOptions): Promise<etcd.HashKVResponse>;
+  moveLeader(targetId: bigint, options?: CallOptions): Promise<etcd.MoveLeaderResponse>;
+  /** The chunks of a backend file, its SHA-256 last; ends with an error when the stream breaks. */
+  snapshot(options?: CallOptions): AsyncIterable<etcd.SnapshotResponse>;
+}
+
+export interface AuthApi {
+  /**
+   * Reads what the roles of this client's user allow. undefined when nothing limits the user, or the server
+   * does not say. Each request is an entry in the Raft log, so call this before a change, not to browse.
+   */
+  limits(): Promise<Limits | undefined>;
+  status(options?: CallOptions): Promise<etcd.AuthStatusResponse>;
+  enable(options?: CallOptions): Promise<etcd.AuthEnableResponse>;
+  disable(options?: CallOptions): Promise<etcd.AuthDisableResponse>;
+  userAdd(
+    request: Partial<etcd.AuthUserAddRequest>,
+    options?: CallOptions,
+  ): Promise<etcd.AuthUserAddResponse>;
+  userGet(name: string, options?: CallOptions): Promise<etcd.AuthUserGetResponse>;
+  userList(options?: CallOptions): Promise<etcd.AuthUserListResponse>;
+  userDelete(name: string, options?: CallOptions): Promise<etcd.AuthUserDeleteResponse>;
+  userChangePassword(
+    request: Partial<etcd.AuthUserChangePasswordRequest>,
+    options?: CallOptions,
+  ): Promise<etcd.AuthUserChangePasswordResponse>;
+  userGrantRole(user: string, role: string, options?: CallOptions): Promise<etcd.AuthUserGrantRoleResponse>;
+  userRevokeRole(user: string, role: string, options?: CallOptions): Promise<etcd.AuthUserRevokeRoleResponse>;
+  roleAdd(name: string, options?: CallOptions): Promise<etcd.AuthRoleAddResponse>;
+  roleGet(name: string, options?: CallOptions): Promise<etcd.AuthRoleGetResponse>;
+  roleList(options?: CallOptions): Promise<etcd.AuthRoleListResponse>;
+  roleDelete(name: string, options?: CallOptions): Promise<etcd.AuthRoleDeleteResponse>;
+  roleGrantPermission(
+    role: string,
+    permission: authpb.Permission,
+    options?: CallOptions,
+  ): Promise<etcd.AuthRoleGrantPermissionResponse>;
+  roleRevokePermission(
+    request: Partial<etcd.AuthRoleRevokePermissionRequest>,
+    options?: CallOptions,
+  ): Promise<etcd.AuthRoleRevokePermissionResponse>;
+}
+
+/** The certificate that a member shows in a TLS handshake. Dates are wall time in milliseconds. */
+export interface ServedCertificate {
+  readonly subject: string;
+  readonly issuer: string;
+  readonly validFromMs: number;
+  readonly validToMs: number;
+}
+
+/** Sends calls with very little processor time, but says only whether they were answered. */
+export interface BulkConnection {
+  /**
+   * Sends a call of one message, which must be smaller than 16 kB. `end` is called once: with false when the server
+   * refuses the call or the connection breaks. The usual client finds out why.
+   */
+  call(path: string, message: Uint8Array, end: (isAnswered: boolean) => void): void;
+  /** Ends all calls. */
+  close(): void;
+}
+
+/**
+ * A client of one etcd cluster. Every promise rejects with an EtcdError. `close` ends all calls and watches.
+ */
+export interface EtcdClient {
+  readonly endpoints: readonly Endpoint[];
+  /** True for a server that has no other clients, such as that of a file. */
+  readonly isPrivate?: boolean;
+  /** Undefined unless the endpoints are those of this host's member. */
+  readonly readKnownMembers?: ConnectOptions['readKnownMembers'];
+  /** The timeout of calls that set none. */
+  readonly commandTimeoutMs: number;
+  readonly connection: ConnectionState;
+  onConnection(listener: (state: ConnectionState) => void): () => void;
+  readonly kv: KvApi;
+  readonly lease: LeaseApi;
+  readonly cluster: ClusterApi;
+  readonly maintenance: MaintenanceApi;
+  readonly auth: AuthApi;
+  /** Starts a watch. Messages come one after the other, the first after this call has returned. */
+  watch(options: WatchOptions, listener: (message: WatchMessage) => void): WatchSubscription;
+  /** undefined on a connection without TLS. */
+  servedCertificate(endpoint: Endpoint, signal?: AbortSignal): Promise<ServedCertificate | undefined>;
+  /**
+   * Opens a connection of its own to one member, for very many small calls. Rejects with the error of the socket,
+   * or with an EtcdError when the login fails.
+   */
+  openBulkConnection(endpoint: Endpoint, signal: AbortSignal): Promise<BulkConnection>;
+  /**
+   * Reads the text of `/metrics` at the URL of a member, or at one of its `--listen-metrics-urls`. No other call
+   * is needed before, and none waits for it.
+   */
+  metricsPage(url: string, options?: Pick<CallOptions, 'signal' | 'timeoutMs'>): Promise<string>;
+  /** Wall time since when the connection to this endpoint has lasted. undefined without one. */
+  connectedSinceMs(endpoint: Endpoint): number | undefined;
+  close(): void;
+}

@@ -1,0 +1,427 @@
+/** The way of one call to the cluster. */
+
+import { AuthService } from '../../../proto/generated/etcdserverpb.js';
+import type { MethodDefinition } from '../../../proto/wire.js';
+import type { UserCredentials } from '../connect/options.js';
+import type { CallOptions, Endpoint } from './api.js';
+import { type Attempt, attemptUnaryCall, callMetadata } from './attempt.js';
+import {
+  type CallFailure,
+  classifyCallFailure,
+  describeUncertainty,
+  internalError,
+  isServiceError,
+} from './call-failure.js';
+import { type CallPolicy, quorumReadPolicy } from './call-policy.js';
+import { ClusterCheck } from './cluster-check.js';
+import type { ClientEnvironment } from './environment.js';
+import { EtcdError, type Limits, UnknownOutcomeError } from './errors.js';
+import { describeGrants, grantsPolicy, isLimited, readGrants } from './grants.js';
+import type { Identities } from './identities.js';
+import type { ReadyEndpoint } from './link.js';
+import type { Pool } from './pool.js';
+import { LoginFailed, TokenSource } from './token-source.js';
+
+export interface CallerParts {
+  readonly pool: Pool;
+  readonly identities: Identities;
+  readonly user: UserCredentials | undefined;
+  readonly commandTimeoutMs: number;
+  readonly environment: ClientEnvironment;
+  /** Aborted when the client is closed. */
+  readonly closed: AbortSignal;
+}
+
+/** The state of one call during all its attempts. */
+interface CallState {
+  readonly policy: CallPolicy;
+  readonly options: CallOptions;
+  readonly timeoutMs: number;
+  /** Wall time. */
+  readonly deadlineMs: number;
+  /** Aborted by the caller, when the client is closed, or at the deadline. */
+  readonly signal: AbortSignal;
+  readonly tried: Set<Endpoint>;
+  renewed: boolean;
+  /** Wall time since when every attempt reached a member without a leader, or a learner. */
+  leaderlessSinceMs: number | undefined;
+  /** Number of times that the connection broke during the call. */
+  breaks: number;
+  pauseMs: number;
+}
+
+type Send<Response> = (attempt: Attempt) => Promise<Response>;
+interface FailedAttempt {
+  readonly failure: CallFailure;
+  readonly token: string | undefined;
+}
+
+const firstPauseMs = 50;
+const longestPauseMs = 500;
+/**
+ * The server gets a later deadline than the client. If it gave up first, that would look like a cancellation.
+ */
+const serverSlackMs = 500;
+/**
+ * Limits for repeating a call whose connection broke. A stale connection breaks at once. One that breaks
+ * later, or again and again, may mean that the request crashes members, so it is not sent to the next.
+ */
+const repeatWithinMs = 1_000;
+const repeatsMax = 2;
+/** Longest wait for a leader. An election takes a second or two. */
+const electionMs = 2_500;
+const loginPolicy = quorumReadPolicy('login');
+/** How long the roles that explain a refusal are kept. Many refusals often come together. */
+const grantsLastMs = 5_000;
+
+/** Makes calls: picks an endpoint, logs in, and repeats the call when that is safe. */
+export class Caller {
+  readonly tokens: TokenSource;
+  readonly #parts: CallerParts;
+  readonly #check: ClusterCheck;
+  /** The grants of the user that were read last. */
+  #grants: { readonly untilMs: number; readonly answer: ReturnType<typeof readGrants> } | undefined;
+
+  constructor(parts: CallerParts) {
+    this.#parts = parts;
+    this.#check = new ClusterCheck(parts.pool, parts.identities);
+    this.tokens = new TokenSource((at) => this.#logIn(at), parts.environment);
+  }
+
+  /** Aborted when the client is closed. */
+  get closed(): AbortSignal {
+    return this.#parts.closed;
+  }
+
+  callUnary<Request, Response>(
+    definition: MethodDefinition<Request, Response>,
+    request: Partial<Request>,
+    policy: CallPolicy,
+    options: CallOptions = {},
+  ): Promise<Response> {
+    return this.call(policy, options, (attempt) => attemptUnaryCall(definition, request, attempt));
+  }
+
+  /** Sends a call until it is answered, finally refused, or out of time. */
+  async call<Response>(policy: CallPolicy, options: CallOptions, send: Send<Response>): Promise<Response> {
+    try {
+      return await this.#callInTime(policy, options, send);
+    } catch (error) {
+      const isPlain = policy === grantsPolicy || options.unexplained === true;
+      throw isPlain || !(error instanceof EtcdError) ? error : await this.explainRefusal(error);
+    }
+  }
+
+  /**
+   * Adds to a `permission-denied` error what the user may do instead. Returns every other error unchanged.
+   * @param asks - false: use the roles that were read last, and send no request
+   */
+  async explainRefusal(error: EtcdError, asks = true): Promise<EtcdError> {
+    if (error.kind !== 'permission-denied') {
+      return error;
+    }
+    const limits = await this.#readRoles(asks);
+    if (limits === undefined) {
+      return error;
+    }
+    const message = `${error.message} ${limits.inWords}`;
+    return new EtcdError(error.kind, message, error.detail, error.endpoint, limits.grants);
+  }
+
+  /**
+   * Reads what the user's roles allow. undefined when nothing limits the user, or the server does not say.
+   */
+  async readLimits(): Promise<Limits | undefined> {
+    if (this.#parts.user === undefined) {
+      return undefined;
+    }
+    return (await isLimited((...asked) => this.callUnary(...asked))) ? this.#readRoles() : undefined;
+  }
+
+  async #readRoles(asks = true): Promise<Limits | undefined> {
+    const { user, environment } = this.#parts;
+    if (user === undefined) {
+      return undefined;
+    }
+    const nowMs = environment.nowMs();
+    if (asks && (this.#grants === undefined || nowMs >= this.#grants.untilMs)) {
+      const answer = readGrants((...asked) => this.callUnary(...asked), user.name);
+      this.#grants = { untilMs: nowMs + grantsLastMs, answer };
+    }
+    const grants = await this.#grants?.answer;
+    return grants && { grants, inWords: describeGrants(user.name, grants) };
+  }
+
+  async #callInTime<Response>(
+    policy: CallPolicy,
+    options: CallOptions,
+    send: Send<Response>,
+  ): Promise<Response> {
+    const { environment, commandTimeoutMs, closed } = this.#parts;
+    const timeoutMs = options.timeoutMs ?? commandTimeoutMs;
+    const ending = new AbortController();
+    const end = () => ending.abort();
+    const stopTimer = environment.after(timeoutMs, end);
+    const sources = [closed, ...(options.signal === undefined ? [] : [options.signal])];
+    for (const source of sources) {
+      source.addEventListener('abort', end);
+    }
+    if (sources.some((source) => source.aborted)) {
+      end();
+    }
+    try {
+      return await this.#sendUntilAnswered(send, {
+        policy,
+        options,
+        timeoutMs,
+        deadlineMs: environment.nowMs() + timeoutMs,
+        signal: ending.signal,
+        tried: new Set(),
+        renewed: false,
+        leaderlessSinceMs: undefined,
+        breaks: 0,
+        pauseMs: firstPauseMs,
+      });
+    } finally {
+      stopTimer();
+      for (const source of sources) {
+        source.removeEventListener('abort', end);
+      }
+    }
+  }
+
+  async #sendUntilAnswered<Response>(send: Send<Response>, state: CallState): Promise<Response> {
+    let lastError: EtcdError | undefined;
+    for (;;) {
+      const at = await this.#pick(state, lastError);
+      const sentMs = this.#parts.environment.nowMs();
+      const outcome = await this.#attempt(at, send, state);
+      if ('response' in outcome) {
+        return outcome.response;
+      }
+      lastError = outcome.failure.error;
+      if (!(await this.#mayTryAgain(at, sentMs, outcome, state))) {
+        throw lastError;
+      }
+    }
+  }
+
+  async #pick(state: CallState, lastError: EtcdError | undefined): Promise<ReadyEndpoint> {
+    try {
+      return await this.#parts.pool.pick({
+        endpoint: state.options.endpoint,
+        avoid: state.tried,
+        signal: state.signal,
+      });
+    } catch (error) {
+      throw state.signal.aborted ? this.#abortError(state, undefined, lastError) : error;
+    }
+  }
+
+  async #attempt<Response>(
+    at: ReadyEndpoint,
+    send: Send<Response>,
+    state: CallState,
+  ): Promise<FailedAttempt | { readonly response: Response }> {
+    let token: string | undefined;
+    let policy = loginPolicy;
+    try {
+      token = await unlessAborted(this.tokens.getToken(at), state.signal);
+      policy = state.policy;
+      await this.#check.checkBeforeCall(at, state);
+      const response = await send({
+        ...at,
+        metadata: callMetadata(policy, token),
+        deadlineMs: state.deadlineMs + serverSlackMs,
+        signal: state.signal,
+      });
+      this.#check.checkResponse(at, response, state.options);
+      return { response };
+    } catch (error) {
+      return { failure: this.#readFailure(error, at.endpoint, policy, state), token };
+    }
+  }
+
+  /** @param policy that of the login when the login failed, else that of the call */
+  #readFailure(error: unknown, endpoint: Endpoint, policy: CallPolicy, state: CallState): CallFailure {
+    if (error instanceof LoginFailed) {
+      return error.failure;
+    }
+    if (error instanceof EtcdError) {
+      // A member of the chosen cluster may have the answer.
+      return { error, remedy: error.kind === 'other-cluster' ? 'elsewhere-if-repeatable' : 'none' };
+    }
+    if (state.signal.aborted) {
+      return { error: this.#abortError({ ...state, policy }, endpoint, undefined), remedy: 'none' };
+    }
+    return isServiceError(error)
+      ? classifyCallFailure(error, policy, endpoint)
+      : { error: internalError(error, policy, endpoint), remedy: 'none' };
+  }
+
+  /** Prepares another attempt. Returns false when there may be none. */
+  async #mayTryAgain(
+    at: ReadyEndpoint,
+    sentMs: number,
+    failed: FailedAttempt,
+    state: CallState,
+  ): Promise<boolean> {
+    switch (failed.failure.remedy) {
+      case 'none':
+        this.#leaveIfSilent(at, failed.failure, state.deadlineMs - sentMs >= state.timeoutMs / 2);
+        return false;
+      case 'renew-token':
+        return this.#renewToken(at, failed.token, state);
+      case 'elsewhere':
+        return this.#mayWaitForVoter(failed.failure, state) && this.#goElsewhere(at, state);
+      case 'elsewhere-if-repeatable':
+        return this.#mayRepeat(failed.failure, sentMs, state) && this.#goElsewhere(at, state);
+    }
+  }
+
+  /**
+   * Limits the wait for a leader or a voting member, so that the real reason is reported long before the
+   * timeout. With a single endpoint, a learner is reported at once.
+   */
+  #mayWaitForVoter({ error }: CallFailure, state: CallState): boolean {
+    if (error.kind === 'learner' && this.#parts.pool.isOne) {
+      return false;
+    }
+    if (error.kind !== 'no-leader' && error.kind !== 'learner') {
+      state.leaderlessSinceMs = undefined;
+      return true;
+    }
+    const nowMs = this.#parts.environment.nowMs();
+    state.leaderlessSinceMs ??= nowMs;
+    return nowMs - state.leaderlessSinceMs < electionMs;
+  }
+
+  #mayRepeat(failure: CallFailure, sentMs: number, state: CallState): boolean {
+    if (failure.error.kind !== 'unreachable') {
+      return state.policy.repeatable;
+    }
+    state.breaks += 1;
+    const tookMs = this.#parts.environment.nowMs() - sentMs;
+    return state.policy.repeatable && tookMs < repeatWithinMs && state.breaks <= repeatsMax;
+  }
+
+  /**
+   * Sends the next calls to another member when this one did not answer.
+   * @param hadTime false when the call spent most of its time waiting for a connection
+   */
+  #leaveIfSilent(at: ReadyEndpoint, failure: CallFailure, hadTime: boolean): void {
+    if (failure.error.kind === 'timeout' && hadTime) {
+      this.#parts.pool.leaveSilent(at.endpoint);
+    }
+  }
+
+  async #renewToken(at: ReadyEndpoint, refused: string | undefined, state: CallState): Promise<boolean> {
+    if (this.#parts.user === undefined || state.renewed) {
+      return false;
+    }
+    state.renewed = true;
+    try {
+      await unlessAborted(this.tokens.renewToken(refused, at), state.signal);
+      return true;
+    } catch (error) {
+      throw this.#readFailure(error, at.endpoint, loginPolicy, state).error;
+    }
+  }
+
+  async #goElsewhere(at: ReadyEndpoint, state: CallState): Promise<boolean> {
+    if (state.options.endpoint !== undefined) {
+      return false;
+    }
+    const { pool, environment } = this.#parts;
+    pool.demote(at.endpoint);
+    state.tried.add(at.endpoint);
+    if (pool.hasOtherReady(state.tried)) {
+      return true;
+    }
+    state.tried.clear();
+    if (environment.nowMs() + state.pauseMs >= state.deadlineMs) {
+      return false;
+    }
+    await this.#pause(state);
+    return true;
+  }
+
+  #pause(state: CallState): Promise<void> {
+    const pauseMs = state.pauseMs;
+    state.pauseMs = Math.min(2 * pauseMs, longestPauseMs);
+    return new Promise((resolve) => {
+      const end = () => {
+        stopTimer();
+        state.signal.removeEventListener('abort', end);
+        resolve();
+      };
+      const stopTimer = this.#parts.environment.after(pauseMs, end);
+      state.signal.addEventListener('abort', end);
+    });
+  }
+
+  #abortError(state: CallState, endpoint: Endpoint | undefined, lastError: EtcdError | undefined): EtcdError {
+    const { policy, options, timeoutMs } = state;
+    if (this.#parts.closed.aborted || options.signal?.aborted === true) {
+      return new EtcdError('cancelled', `${policy.verb} was cancelled.`, 'aborted', endpoint);
+    }
+    if (lastError !== undefined) {
+      return lastError;
+    }
+    const bound = `${timeoutMs / 1000} s`;
+    if (endpoint === undefined) {
+      const message =
+        options.endpoint === undefined
+          ? `${policy.verb} found no connection to the cluster within ${bound}: check the endpoints.`
+          : `${policy.verb} at ${options.endpoint} found no connection within ${bound}: the server there does not answer.`;
+      return new EtcdError('unreachable', message, 'no connection', options.endpoint);
+    }
+    const advice = `give it more time with --command-timeout, or check the load of the member${describeUncertainty(policy)}`;
+    const message = `${policy.verb} at ${endpoint} got no answer within ${bound}: ${advice}.`;
+    return new (policy.repeatable ? EtcdError : UnknownOutcomeError)(
+      'timeout',
+      message,
+      'deadline exceeded',
+      endpoint,
+    );
+  }
+
+  /** @throws LoginFailed */
+  async #logIn(at: ReadyEndpoint): Promise<string | undefined> {
+    const { user, commandTimeoutMs, environment, closed } = this.#parts;
+    if (user === undefined) {
+      return undefined;
+    }
+    try {
+      const response = await attemptUnaryCall(AuthService.authenticate, user, {
+        ...at,
+        metadata: callMetadata(loginPolicy, undefined),
+        deadlineMs: environment.nowMs() + commandTimeoutMs,
+        signal: closed,
+      });
+      return response.token;
+    } catch (error) {
+      if (!isServiceError(error)) {
+        throw error;
+      }
+      if (error.details === 'etcdserver: authentication is not enabled') {
+        return undefined;
+      }
+      throw new LoginFailed(classifyCallFailure(error, loginPolicy, at.endpoint));
+    }
+  }
+}
+
+/**
+ * Stops waiting for a promise when `signal` aborts. The work goes on, because other calls may wait for it.
+ */
+function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal.reason);
+    signal.addEventListener('abort', abort, { once: true });
+    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+    if (signal.aborted) {
+      abort();
+    }
+  });
+}

@@ -1,0 +1,46 @@
+import { KVService, type TxnRequest } from '../../../proto/generated/etcdserverpb.js';
+import type { KvApi } from './api.js';
+import { type CallPolicy, localReadPolicy, quorumReadPolicy, writePolicy } from './call-policy.js';
+import type { Caller } from './caller.js';
+import { RangeStreams } from './range-stream.js';
+
+/** The calls of etcd's KV service. */
+export function kvApi(caller: Caller): KvApi {
+  const streams = new RangeStreams(caller);
+  return {
+    range: (request, options) => {
+      const policy = request.serializable === true ? localReadPolicy('get') : quorumReadPolicy('get');
+      return caller.callUnary(KVService.range, request, { ...policy, inEveryEtcd: true }, options);
+    },
+    rangeStream: (request, options) => streams.read(request, options),
+    put: (request, options) => caller.callUnary(KVService.put, request, writePolicy('put'), options),
+    deleteRange: (request, options) =>
+      caller.callUnary(KVService.deleteRange, request, writePolicy('delete'), options),
+    txn: (request, options) => caller.callUnary(KVService.txn, request, txnPolicy(request), options),
+    compact: (request, options) =>
+      caller.callUnary(KVService.compact, request, writePolicy('compact'), options),
+  };
+}
+
+function txnPolicy(request: Partial<TxnRequest>): CallPolicy {
+  if (!onlyReads(request)) {
+    return writePolicy('txn');
+  }
+  return isLocal(request) ? localReadPolicy('txn') : quorumReadPolicy('txn');
+}
+
+/**
+ * Returns true when one member answers the transaction alone. In etcd, it does if all its ranges are
+ * serializable.
+ */
+function isLocal({ success = [], failure = [] }: Partial<TxnRequest>): boolean {
+  return [...success, ...failure].every(({ requestRange }) => requestRange?.serializable === true);
+}
+
+/** Returns true when neither branch can change anything, nested transactions included. */
+function onlyReads(request: Partial<TxnRequest>): boolean {
+  return [...(request.success ?? []), ...(request.failure ?? [])].every(
+    ({ requestRange, requestTxn }) =>
+      requestRange !== undefined || (requestTxn !== undefined && onlyReads(requestTxn)),
+  );
+}

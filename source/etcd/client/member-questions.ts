@@ -1,0 +1,87 @@
+/** The calls that the client makes for its own decisions. */
+
+import { ClusterService, MaintenanceService } from '../../../proto/generated/etcdserverpb.js';
+import { type Attempt, attemptUnaryCall, callMetadata } from './attempt.js';
+import { classifyCallFailure, isServiceError } from './call-failure.js';
+import { localReadPolicy } from './call-policy.js';
+import type { ListedMember } from './cluster-vote.js';
+import type { ClientEnvironment } from './environment.js';
+import type { Identity } from './identities.js';
+import type { ReadyEndpoint } from './link.js';
+import type { TokenSource } from './token-source.js';
+
+export interface MemberQuestionsParts {
+  /** Returns undefined when no user is configured. */
+  tokens(): TokenSource | undefined;
+  readonly environment: ClientEnvironment;
+  /** Timeout of each request, in milliseconds. */
+  readonly timeoutMs: number;
+  /** Aborted when the client is closed. */
+  readonly closed: AbortSignal;
+}
+
+const policy = localReadPolicy('status');
+
+/**
+ * Asks a member about itself. This comes before the choice of the cluster, so it does not go through
+ * `Caller`.
+ */
+export class MemberQuestions {
+  readonly #parts: MemberQuestionsParts;
+
+  constructor(parts: MemberQuestionsParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Reads the ids of the cluster and the member. undefined when the member refuses, or does not answer in
+   * time.
+   */
+  async identify(at: ReadyEndpoint): Promise<Identity | undefined> {
+    const response = await this.#ask(at, (attempt) =>
+      attemptUnaryCall(MaintenanceService.status, {}, attempt),
+    );
+    if (response?.header === undefined) {
+      return undefined;
+    }
+    const { clusterId, memberId, revision } = response.header;
+    return { clusterId, memberId, revision, isServing: response.leader !== 0n && !response.isLearner };
+  }
+
+  /** Reads the member list that this member has. Empty when it refuses, or does not answer in time. */
+  async listMembers(at: ReadyEndpoint): Promise<readonly ListedMember[]> {
+    const response = await this.#ask(at, (attempt) =>
+      attemptUnaryCall(ClusterService.memberList, {}, attempt),
+    );
+    return response?.members ?? [];
+  }
+
+  /**
+   * Logs in if the member asks for it: etcd 3.6.16 answers neither request without a login while
+   * authentication is on.
+   */
+  async #ask<Response>(
+    at: ReadyEndpoint,
+    send: (attempt: Attempt) => Promise<Response>,
+  ): Promise<Response | undefined> {
+    const { environment, timeoutMs, closed } = this.#parts;
+    const deadlineMs = environment.nowMs() + timeoutMs;
+    const ask = (token: string | undefined) =>
+      send({ ...at, metadata: callMetadata(policy, token), deadlineMs, signal: closed });
+    const tokens = this.#parts.tokens();
+    const token = tokens?.latest;
+    try {
+      return await ask(token);
+    } catch (error) {
+      const isLoginWanted =
+        isServiceError(error) && classifyCallFailure(error, policy, at.endpoint).remedy === 'renew-token';
+      if (!isLoginWanted || tokens === undefined) {
+        return undefined;
+      }
+    }
+    return tokens
+      .renewToken(token, at)
+      .then(ask)
+      .catch(() => undefined);
+  }
+}

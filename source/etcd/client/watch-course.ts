@@ -1,0 +1,127 @@
+import type { WatchCreateRequest, WatchResponse } from '../../../proto/generated/etcdserverpb.js';
+import type { Event } from '../../../proto/generated/mvccpb.js';
+import type { Endpoint, WatchMessage, WatchOptions } from './api.js';
+import type { EtcdError } from './errors.js';
+
+/**
+ * The progress of one watch: its last message, and the revision to resume at. Pure: responses in, messages
+ * out. `nextRevision` moves only after a whole batch, so that an interruption between fragments neither loses
+ * nor repeats events.
+ */
+export class WatchCourse {
+  readonly #options: WatchOptions;
+  /** 0: start with the next change. The server's answer then gives the revision. */
+  #nextRevision: number;
+  /** The start revision of the latest request. */
+  #askedFrom = 0;
+  #fragments: Event[] = [];
+  #lastReport: 'nothing' | 'created' | 'interrupted' | 'refused' = 'nothing';
+
+  constructor(options: WatchOptions) {
+    this.#options = options;
+    this.#nextRevision = options.startRevision ?? 0;
+  }
+
+  /**
+   * Creates the request that starts or resumes the watch, on any stream.
+   * @param inFragments allows batches in parts, which costs etcd time that grows with the square of their
+   * events
+   */
+  createRequest(watchId: bigint, inFragments = false): Partial<WatchCreateRequest> {
+    this.#askedFrom = this.#nextRevision;
+    const { key, rangeEnd, prevKv, filters } = this.#options;
+    return {
+      key,
+      ...(rangeEnd === undefined ? {} : { rangeEnd }),
+      filters: [...(filters ?? [])],
+      prevKv: prevKv === true,
+      startRevision: this.#nextRevision,
+      progressNotify: true,
+      fragment: inFragments,
+      watchId,
+    };
+  }
+
+  receiveCreation(response: WatchResponse, endpoint: Endpoint): readonly WatchMessage[] {
+    if (this.#nextRevision === 0) {
+      this.#nextRevision = revisionOf(response) + 1;
+    }
+    if (this.#lastReport === 'created') {
+      return [];
+    }
+    this.#lastReport = 'created';
+    return [{ kind: 'created', revision: this.#nextRevision - 1, endpoint }];
+  }
+
+  /** Takes an answer without `created` and `canceled`: events, a part of them, or progress. */
+  receiveResponse(response: WatchResponse, receivedMs: number): readonly WatchMessage[] {
+    if (response.events.length === 0 && this.#fragments.length === 0) {
+      return this.receiveProgress(revisionOf(response));
+    }
+    const asked = this.#withoutOlder(response.events);
+    const events = this.#fragments.length === 0 ? asked : this.#fragments.concat(asked);
+    if (response.fragment) {
+      this.#fragments = events;
+      return [];
+    }
+    this.#fragments = [];
+    const last = events.at(-1);
+    if (last === undefined) {
+      return [];
+    }
+    const revision = last.kv?.modRevision ?? revisionOf(response);
+    this.#nextRevision = revision + 1;
+    return [{ kind: 'events', revision, events, receivedMs }];
+  }
+
+  /**
+   * Drops events that are older than the watch. A member that lags behind and is then restored from a
+   * snapshot repeats them (etcd before 3.4.25 and 3.5.8: "watch response traveling back in time").
+   */
+  #withoutOlder(events: Event[]): Event[] {
+    const isOlder = (event: Event) => event.kv !== undefined && event.kv.modRevision < this.#askedFrom;
+    return events.some(isOlder) ? events.filter((event) => !isOlder(event)) : events;
+  }
+
+  /** Takes the news that all changes up to `revision` were delivered. */
+  receiveProgress(revision: number): readonly WatchMessage[] {
+    this.#nextRevision = Math.max(this.#nextRevision, revision + 1);
+    return [{ kind: 'progress', revision }];
+  }
+
+  /**
+   * Takes the news that revisions up to `compactRevision` are compacted. Puts at that revision itself can
+   * still be read, but its deletions are gone, so it belongs to the hole (etcd: keyIndex.doCompact drops its
+   * tombstones).
+   */
+  receiveCompaction(compactRevision: number): readonly WatchMessage[] {
+    const fromRevision = this.#nextRevision;
+    this.#nextRevision = compactRevision + 1;
+    return [{ kind: 'hole', fromRevision, toRevision: compactRevision }];
+  }
+
+  /** Takes the news that the stream broke, and drops an unfinished batch. */
+  interrupt(error: EtcdError): readonly WatchMessage[] {
+    this.#fragments = [];
+    if (this.#lastReport === 'interrupted' || this.#lastReport === 'refused') {
+      return [];
+    }
+    this.#lastReport = 'interrupted';
+    return [{ kind: 'interrupted', error, nextRevision: this.#nextRevision }];
+  }
+
+  /** Marks the watch as refused. Interruptions are not reported until it is created. */
+  markRefused(): void {
+    this.#fragments = [];
+    this.#lastReport = 'refused';
+  }
+
+  /** Drops an unfinished batch when the client itself moves to another stream. */
+  dropFragments(): void {
+    this.#fragments = [];
+  }
+}
+
+export function revisionOf(response: WatchResponse): number {
+  return response.header?.revision ?? 0;
+}

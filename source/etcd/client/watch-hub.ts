@@ -1,0 +1,369 @@
+/** Lets watches outlast a lost connection. */
+
+import { MaintenanceService } from '../../../proto/generated/etcdserverpb.js';
+import type { WatchMessage, WatchOptions, WatchSubscription } from './api.js';
+import { classifyCallFailure, classifyRefusal, internalError, isServiceError } from './call-failure.js';
+import { localReadPolicy } from './call-policy.js';
+import type { Caller } from './caller.js';
+import type { ClientEnvironment } from './environment.js';
+import { EtcdError, type EtcdErrorKind } from './errors.js';
+import type { ReadyEndpoint } from './link.js';
+import type { Pool } from './pool.js';
+import { answersProgressInOrder } from './progress-requests.js';
+import { LoginFailed } from './token-source.js';
+import { WatchCourse } from './watch-course.js';
+import { type Watch, WatchStream, watchPolicy } from './watch-stream.js';
+
+export interface WatchHubParts {
+  readonly pool: Pool;
+  readonly caller: Caller;
+  readonly environment: ClientEnvironment;
+  readonly haveUser: boolean;
+  /** Aborted when the client is closed. */
+  readonly closed: AbortSignal;
+}
+
+const firstPauseMs = 100;
+const longestPauseMs = 2_000;
+/**
+ * Pause before a refused watch is requested again. The request is cheap, because it adds nothing to the Raft
+ * log.
+ */
+const askAgainMs = 5_000;
+
+/** Errors that a retry does not fix. */
+const permanentErrors: ReadonlySet<EtcdErrorKind> = new Set([
+  'not-etcd',
+  'unimplemented',
+  'permission-denied',
+  'unauthenticated',
+  'invalid-argument',
+  'other-cluster',
+]);
+
+/** Errors that a change of roles, users or authentication can fix. */
+const rightsErrors: ReadonlySet<EtcdErrorKind> = new Set(['permission-denied', 'unauthenticated']);
+
+/** Keeps all watches of a client on one stream, and moves them to a new one when it breaks. */
+export class WatchHub {
+  readonly #parts: WatchHubParts;
+  readonly #watches = new Set<Watch>();
+  /** Refused watches that are no longer on the stream, and are about to get the reason. */
+  readonly #leaving = new Set<Watch>();
+  /** Refused watches that know the reason: rights or a login are missing. They are requested again. */
+  readonly #refused = new Set<Watch>();
+  #stream: WatchStream | undefined;
+  #opening = false;
+  /** True once a batch was larger than an answer may be. */
+  #inFragments = false;
+  #pauseMs = 0;
+  #stopTimer: () => void = () => {};
+  #stopAskingAgain: () => void = () => {};
+  #lastId = 0n;
+
+  constructor(parts: WatchHubParts) {
+    this.#parts = parts;
+    parts.pool.onConnection((state) => {
+      if (state.kind === 'ready') {
+        this.#openAfter(0);
+      }
+    });
+    parts.pool.onSilence((endpoint) => this.#leaveSilent(endpoint));
+  }
+
+  watch(options: WatchOptions, listener: (message: WatchMessage) => void): WatchSubscription {
+    const cancel = () => this.#drop(watch);
+    const watch = openWatch(options, listener, cancel);
+    if (watch.ended) {
+      return { cancel };
+    }
+    this.#watches.add(watch);
+    if (this.#stream === undefined) {
+      this.#openAfter(0);
+    } else {
+      this.#stream.add(watch);
+    }
+    return { cancel };
+  }
+
+  close(): void {
+    for (const watch of [...this.#watches, ...this.#leaving, ...this.#refused]) {
+      this.#drop(watch);
+    }
+  }
+
+  #drop(watch: Watch): void {
+    watch.end();
+    this.#leaving.delete(watch);
+    this.#refused.delete(watch);
+    if (this.#refused.size === 0) {
+      this.#stopAskingAgain();
+    }
+    this.#leave(watch);
+  }
+
+  #leave(watch: Watch): void {
+    this.#watches.delete(watch);
+    this.#stream?.remove(watch);
+    if (this.#watches.size === 0) {
+      this.#stopTimer();
+      this.#stream?.close();
+      this.#stream = undefined;
+    }
+  }
+
+  #openAfter(pauseMs: number): void {
+    this.#stopTimer();
+    this.#stopTimer = this.#parts.environment.after(pauseMs, () => void this.#open());
+  }
+
+  async #open(): Promise<void> {
+    const { pool, caller, closed } = this.#parts;
+    if (this.#opening || this.#stream !== undefined || this.#watches.size === 0 || closed.aborted) {
+      return;
+    }
+    this.#opening = true;
+    try {
+      const at = await pool.pick({ signal: closed });
+      const token = await caller.tokens.getToken(at);
+      this.#start(at, token);
+    } catch (error) {
+      this.#handleOpenFailure(error);
+    } finally {
+      this.#opening = false;
+    }
+  }
+
+  /** Waits for a cluster that is down. Repeats a failed login only if it may succeed. */
+  #handleOpenFailure(error: unknown): void {
+    if (this.#parts.closed.aborted) {
+      return;
+    }
+    if (error instanceof LoginFailed) {
+      this.#handleInterruption(error.failure.error);
+    } else if (error instanceof EtcdError && !permanentErrors.has(error.kind)) {
+      this.#reportInterruption(error);
+    } else if (error instanceof EtcdError) {
+      this.#handleInterruption(error);
+    } else {
+      this.#handleInterruption(internalError(error, watchPolicy, 'the cluster'));
+    }
+  }
+
+  #start(at: ReadyEndpoint, token: string | undefined): void {
+    if (this.#watches.size === 0 || this.#parts.closed.aborted) {
+      return;
+    }
+    const stream = new WatchStream({
+      at,
+      token,
+      environment: this.#parts.environment,
+      inFragments: this.#inFragments,
+      nextId: () => {
+        this.#lastId += 1n;
+        return this.#lastId;
+      },
+      onRefused: (watch, reason) => this.#receiveRefusal(watch, reason, stream),
+      onEnd: (error) => this.#handleStreamEnd(error, stream),
+    });
+    this.#stream = stream;
+    for (const watch of this.#watches) {
+      stream.add(watch);
+    }
+    void this.#requestProgress(stream);
+  }
+
+  async #requestProgress(stream: WatchStream): Promise<void> {
+    const options = { endpoint: stream.at.endpoint, signal: this.#parts.closed };
+    const status = await this.#parts.caller
+      .callUnary(MaintenanceService.status, {}, localReadPolicy('status'), options)
+      .catch(() => undefined);
+    if (status !== undefined && answersProgressInOrder(status.version) && this.#stream === stream) {
+      stream.requestProgress();
+    }
+  }
+
+  #handleStreamEnd(cause: unknown, stream: WatchStream): void {
+    if (this.#stream !== stream) {
+      return;
+    }
+    this.#stream = undefined;
+    if (stream.productive) {
+      this.#pauseMs = 0;
+    }
+    const { endpoint } = stream.at;
+    const error = describeEnd(cause, endpoint);
+    if (error.kind === 'too-large' && !this.#inFragments) {
+      this.#inFragments = true;
+      this.#abandon(stream);
+      this.#openAfter(0);
+      return;
+    }
+    this.#parts.pool.demote(endpoint);
+    this.#handleInterruption(error);
+  }
+
+  /**
+   * Leaves a member that does not answer. The connection to a frozen member stays open until keepalives fail.
+   */
+  #leaveSilent(endpoint: string): void {
+    const stream = this.#stream;
+    if (stream?.at.endpoint !== endpoint) {
+      return;
+    }
+    stream.close();
+    this.#stream = undefined;
+    const message = `watch left ${endpoint}: the member does not answer.`;
+    this.#reportInterruption(new EtcdError('timeout', message, 'silent', endpoint));
+    this.#openAfter(0);
+  }
+
+  /**
+   * Logs in again when that may help. etcd 3.4 says `permission denied` even when the login has only expired.
+   */
+  #receiveRefusal(watch: Watch, reason: string, stream: WatchStream): void {
+    const { error, remedy } = classifyRefusal(reason, watchPolicy, stream.at.endpoint);
+    const mayHaveExpired = error.kind === 'permission-denied' && watch.refusedFor === undefined;
+    const loginMayHelp = remedy === 'renew-token' || mayHaveExpired;
+    if (this.#parts.haveUser && loginMayHelp && !watch.loginRenewed) {
+      watch.loginRenewed = true;
+      void this.#moveToNewLogin(stream);
+    } else if (permanentErrors.has(error.kind)) {
+      this.#refuse(watch, error);
+    } else {
+      this.#abandon(stream);
+      this.#handleInterruption(error);
+    }
+  }
+
+  /** Logs in again and opens a new stream, because a stream keeps its first token. */
+  async #moveToNewLogin(stream: WatchStream): Promise<void> {
+    this.#abandon(stream);
+    this.#opening = true;
+    try {
+      await this.#parts.caller.tokens.renewToken(stream.token, stream.at);
+      this.#openAfter(0);
+    } catch (error) {
+      this.#handleOpenFailure(error);
+    } finally {
+      this.#opening = false;
+    }
+  }
+
+  #abandon(stream: WatchStream): void {
+    stream.close();
+    this.#stream = undefined;
+    for (const watch of this.#watches) {
+      watch.course.dropFragments();
+    }
+  }
+
+  #handleInterruption(error: EtcdError): void {
+    if (permanentErrors.has(error.kind)) {
+      for (const watch of [...this.#watches]) {
+        this.#refuse(watch, error);
+      }
+      return;
+    }
+    this.#reportInterruption(error);
+    const pauseMs = this.#pauseMs;
+    this.#pauseMs = Math.min(Math.max(2 * pauseMs, firstPauseMs), longestPauseMs);
+    this.#openAfter(pauseMs);
+  }
+
+  #reportInterruption(error: EtcdError): void {
+    for (const watch of [...this.#watches]) {
+      watch.deliver(watch.course.interrupt(error));
+    }
+  }
+
+  /**
+   * Reports a refusal once, after asking what the user may do instead. The watch leaves the list at once, so
+   * that a stream that opens meanwhile does not request it.
+   */
+  #refuse(watch: Watch, error: EtcdError): void {
+    this.#leaving.add(watch);
+    this.#leave(watch);
+    watch.course.markRefused();
+    const isNews = watch.refusedFor?.detail !== error.detail;
+    void this.#parts.caller.explainRefusal(error, isNews).then((explained) => {
+      if (watch.refusedFor?.message !== explained.message) {
+        watch.refusedFor = explained;
+        watch.deliver([{ kind: 'refused', error: explained }]);
+      }
+      this.#leaving.delete(watch);
+      if (watch.ended || !rightsErrors.has(error.kind)) {
+        this.#drop(watch);
+      } else {
+        this.#keepRefused(watch);
+      }
+    });
+  }
+
+  #keepRefused(watch: Watch): void {
+    if (this.#refused.size === 0) {
+      this.#stopAskingAgain = this.#parts.environment.after(askAgainMs, () => this.#askAgain());
+    }
+    this.#refused.add(watch);
+  }
+
+  #askAgain(): void {
+    const asking = [...this.#refused];
+    this.#refused.clear();
+    for (const watch of asking) {
+      watch.loginRenewed = false;
+      this.#watches.add(watch);
+    }
+    const stream = this.#stream;
+    if (stream !== undefined && stream.token === this.#parts.caller.tokens.latest) {
+      for (const watch of asking) {
+        stream.add(watch);
+      }
+      return;
+    }
+    if (stream !== undefined) {
+      this.#abandon(stream);
+    }
+    this.#openAfter(0);
+  }
+}
+
+/** Explains why a stream ended. `cause` is undefined if the server ended it without an error. */
+function describeEnd(cause: unknown, endpoint: string): EtcdError {
+  if (isServiceError(cause)) {
+    return classifyCallFailure(cause, watchPolicy, endpoint).error;
+  }
+  if (cause !== undefined) {
+    return internalError(cause, watchPolicy, endpoint);
+  }
+  const message = `watch at ${endpoint} was cut off: the server ended the stream.`;
+  return new EtcdError('unreachable', message, 'end', endpoint);
+}
+
+function openWatch(
+  options: WatchOptions,
+  listener: (message: WatchMessage) => void,
+  cancel: () => void,
+): Watch {
+  let ended = options.signal?.aborted === true;
+  options.signal?.addEventListener('abort', cancel);
+  return {
+    course: new WatchCourse(options),
+    loginRenewed: false,
+    refusedFor: undefined,
+    get ended() {
+      return ended;
+    },
+    deliver: (messages) => {
+      for (const message of messages) {
+        if (!ended) {
+          listener(message);
+        }
+      }
+    },
+    end: () => {
+      ended = true;
+      options.signal?.removeEventListener('abort', cancel);
+    },
+  };
+}

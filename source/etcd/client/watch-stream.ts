@@ -1,0 +1,248 @@
+/** Speaks the watch protocol with one member. */
+
+import type { ClientDuplexStream } from '@grpc/grpc-js';
+import {
+  WatchCreateRequest,
+  WatchProgressRequest,
+  type WatchRequest,
+  type WatchResponse,
+  WatchService,
+} from '../../../proto/generated/etcdserverpb.js';
+import type { WatchMessage } from './api.js';
+import { callMetadata, serializer } from './attempt.js';
+import { quorumReadPolicy } from './call-policy.js';
+import type { ClientEnvironment } from './environment.js';
+import type { EtcdError } from './errors.js';
+import type { ReadyEndpoint } from './link.js';
+import { limitReadTurns } from './read-turns.js';
+import { revisionOf, type WatchCourse } from './watch-course.js';
+
+/**
+ * The policy of the stream. It ends with `no leader` when the member loses its leader, instead of staying
+ * silent.
+ */
+export const watchPolicy = { ...quorumReadPolicy('watch'), inEveryEtcd: true };
+
+/** One watch of a caller, until it is cancelled. */
+export interface Watch {
+  readonly course: WatchCourse;
+  readonly ended: boolean;
+  /** True after a new login because of a refusal. The next refusal is final. */
+  loginRenewed: boolean;
+  /** The refusal that was reported. undefined once the watch is created. */
+  refusedFor: EtcdError | undefined;
+  deliver(messages: readonly WatchMessage[]): void;
+  /** Ends the watch. No message follows. */
+  end(): void;
+}
+
+export interface WatchStreamParts {
+  readonly at: ReadyEndpoint;
+  readonly token: string | undefined;
+  readonly environment: ClientEnvironment;
+  /** Requests batches in fragments, because a whole one was larger than an answer may be. */
+  readonly inFragments: boolean;
+  /** Returns an id that this client has never used, so that a late answer cannot reach another watch. */
+  nextId(): bigint;
+  /** Called when the server refuses a watch. `reason` is the server's text. */
+  onRefused(watch: Watch, reason: string): void;
+  onEnd(error: unknown): void;
+}
+
+/** A watch that the server has created. */
+interface Live {
+  readonly watch: Watch;
+  /** Number of progress requests that had been sent when the watch was created. */
+  readonly createdAfterRequests: number;
+}
+
+const noWatchId = -1n;
+const progressEveryMs = 30_000;
+
+/**
+ * One gRPC stream with many watches. They are created one by one, because a refusal does not name its watch.
+ */
+export class WatchStream {
+  readonly #parts: WatchStreamParts;
+  readonly #stream: ClientDuplexStream<Partial<WatchRequest>, Buffer>;
+  readonly #queue: Watch[] = [];
+  readonly #live = new Map<bigint, Live>();
+  #creating: { readonly id: bigint; readonly watch: Watch } | undefined;
+  #progressRequests = 0;
+  #progressAnswers = 0;
+  #stopTimer: () => void = () => {};
+  #closed = false;
+  /** True once a watch was created on this stream. */
+  productive = false;
+
+  constructor(parts: WatchStreamParts) {
+    this.#parts = parts;
+    this.#stream = parts.at.client.makeBidiStreamRequest(
+      WatchService.watch.path,
+      serializer(WatchService.watch.request),
+      // Decoded when its turn comes: the objects of waiting messages would cost the garbage collector much.
+      (response) => response,
+      callMetadata(watchPolicy, parts.token),
+    );
+    limitReadTurns(this.#stream);
+    this.#stream.on('data', (response: Buffer) => this.#decode(response));
+    this.#stream.on('error', (error) => this.#end(error));
+    this.#stream.on('end', () => this.#end(undefined));
+  }
+
+  get at(): ReadyEndpoint {
+    return this.#parts.at;
+  }
+
+  get token(): string | undefined {
+    return this.#parts.token;
+  }
+
+  add(watch: Watch): void {
+    this.#queue.push(watch);
+    this.#createNext();
+  }
+
+  /** Cancels an ended watch at the server. */
+  remove(watch: Watch): void {
+    for (const [id, live] of this.#live) {
+      if (live.watch === watch) {
+        this.#live.delete(id);
+        this.#send({ cancelRequest: { watchId: id } });
+      }
+    }
+  }
+
+  /**
+   * Asks regularly up to which revision all changes were sent. Call this only where `answersProgressInOrder`.
+   */
+  requestProgress(): void {
+    this.#stopTimer = this.#parts.environment.after(progressEveryMs, () => {
+      if (this.#live.size > 0) {
+        this.#progressRequests += 1;
+        this.#send({ progressRequest: WatchProgressRequest.create() });
+      }
+      this.requestProgress();
+    });
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#stopTimer();
+    this.#stream.cancel();
+  }
+
+  #end(error: unknown): void {
+    if (!this.#closed) {
+      this.close();
+      this.#parts.onEnd(error);
+    }
+  }
+
+  #send(request: Partial<WatchRequest>): void {
+    if (!this.#closed) {
+      this.#stream.write(request);
+    }
+  }
+
+  #createNext(): void {
+    if (this.#creating !== undefined) {
+      return;
+    }
+    const watch = this.#queue.shift();
+    if (watch === undefined) {
+      return;
+    }
+    if (watch.ended) {
+      this.#createNext();
+      return;
+    }
+    const id = this.#parts.nextId();
+    this.#creating = { id, watch };
+    this.#send({
+      createRequest: WatchCreateRequest.create(watch.course.createRequest(id, this.#parts.inFragments)),
+    });
+  }
+
+  #decode(bytes: Buffer): void {
+    if (this.#closed) {
+      return;
+    }
+    let response: WatchResponse;
+    try {
+      response = WatchService.watch.response.decode(bytes);
+    } catch (error) {
+      this.#end(error);
+      return;
+    }
+    this.#receive(response);
+  }
+
+  #receive(response: WatchResponse): void {
+    const creating = this.#creating;
+    const refused = response.canceled && response.watchId === noWatchId;
+    if (creating !== undefined && (response.created || refused)) {
+      this.#creating = undefined;
+      this.#receiveCreation(response, creating.id, creating.watch);
+      this.#createNext();
+    } else if (response.watchId === noWatchId) {
+      this.#receiveProgressForAll(response);
+    } else {
+      this.#receiveFor(response);
+    }
+  }
+
+  #receiveCreation(response: WatchResponse, id: bigint, watch: Watch): void {
+    if (response.canceled) {
+      this.#receiveCancellation(response, watch);
+      return;
+    }
+    this.productive = true;
+    if (watch.ended) {
+      this.#send({ cancelRequest: { watchId: id } });
+      return;
+    }
+    watch.loginRenewed = false;
+    watch.refusedFor = undefined;
+    this.#live.set(id, { watch, createdAfterRequests: this.#progressRequests });
+    watch.deliver(watch.course.receiveCreation(response, this.#parts.at.endpoint));
+  }
+
+  #receiveFor(response: WatchResponse): void {
+    const live = this.#live.get(response.watchId);
+    if (live === undefined) {
+      return;
+    }
+    if (response.canceled) {
+      this.#live.delete(response.watchId);
+      this.#receiveCancellation(response, live.watch);
+    } else {
+      live.watch.deliver(live.watch.course.receiveResponse(response, this.#parts.environment.nowMs()));
+    }
+  }
+
+  #receiveCancellation(response: WatchResponse, watch: Watch): void {
+    if (watch.ended) {
+      return;
+    }
+    if (response.compactRevision > 0) {
+      watch.deliver(watch.course.receiveCompaction(response.compactRevision));
+      this.add(watch);
+    } else {
+      this.#parts.onRefused(watch, response.cancelReason);
+    }
+  }
+
+  /**
+   * Answers come in the order of the requests, but a request is not always answered. So the n-th answer
+   * belongs to the n-th request or a later one, and holds for the watches that were created before that.
+   */
+  #receiveProgressForAll(response: WatchResponse): void {
+    this.#progressAnswers += 1;
+    for (const { watch, createdAfterRequests } of this.#live.values()) {
+      if (createdAfterRequests < this.#progressAnswers) {
+        watch.deliver(watch.course.receiveProgress(revisionOf(response)));
+      }
+    }
+  }
+}

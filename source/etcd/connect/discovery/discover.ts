@@ -1,0 +1,203 @@
+/** The entry of discovery: tries each place where etcd may be installed. */
+
+import type { HostEtcd } from '../../distributions/installation.js';
+import { ConnectionError } from '../connection-error.js';
+import type { ConnectionFlagName } from '../flags.js';
+import { formatDay } from '../pem-files.js';
+import { type ClientChoice, chooseClient, findPairProblems } from './choose-client-certificate.js';
+import { chooseServer, type ServerChoice } from './choose-server.js';
+import { type CertificateFiles, readDiskCertificates } from './disk-certificates.js';
+import { probePlace } from './forced-cluster.js';
+import type { HostFiles } from './host-files.js';
+import { ignoreUnreadable } from './optional-files.js';
+import { apiServer } from './places/api-server.js';
+import { rke1, talos } from './places/certificates-only.js';
+import { k0s } from './places/k0s.js';
+import { kubeadm, parkedPod } from './places/kubeadm.js';
+import { openshift } from './places/openshift.js';
+import { k3s, rke2 } from './places/rancher.js';
+import { defaultService, service } from './places/service.js';
+import { canonical, microk8s } from './places/snap.js';
+import type { Place, Sighting } from './sighting.js';
+
+/** An etcd that this host's files lead to. */
+export interface FoundEtcd {
+  /** The installation that runs it, in a word or two: `kubeadm`. */
+  readonly source: string;
+  /** `found kubeadm manifest /etc/…/etcd.yaml, using the healthcheck-client certificate` */
+  readonly sentence: string;
+  /** Sentences that say why less privileged certificates were not used. */
+  readonly passedOver: readonly string[];
+  readonly endpoints: readonly string[];
+  /** Other members, to ask when the one on this host does not answer. */
+  readonly otherEndpoints: readonly string[];
+  /** Values for other connection flags. Paths are as this process sees them. */
+  readonly settings: ReadonlyMap<ConnectionFlagName, string>;
+}
+
+/** A place that was searched in vain, with sentences that say why. */
+export interface Attempt {
+  readonly source: string;
+  /** False when the host has no files of it. */
+  readonly isThere: boolean;
+  readonly problems: readonly string[];
+}
+
+export interface Discovery {
+  readonly found: FoundEtcd | undefined;
+  /** The places that did not lead to an etcd, in the order of the search. */
+  readonly attempts: readonly Attempt[];
+  /** The certificate files of every etcd that was seen, to report when they expire. */
+  readonly files: CertificateFiles;
+  /** The member on this host: the one that the connection uses, else the first that was seen. */
+  readonly etcd: HostEtcd | undefined;
+}
+
+export interface DiscoveryInputs {
+  readonly host: HostFiles;
+  /** Wall time, to recognize expired certificates. */
+  readonly nowMs: number;
+  /** True when the operator gave a client certificate, so that none has to be found. */
+  readonly clientIsGiven: boolean;
+  /** True when the operator gave a CA file, or turned verification off. */
+  readonly authorityIsGiven: boolean;
+}
+
+/** The places in the order of the search. The first that leads to an etcd is used. */
+const places: readonly Place[] = [
+  kubeadm,
+  k3s,
+  rke2,
+  openshift,
+  k0s,
+  rke1,
+  talos,
+  service,
+  parkedPod,
+  microk8s,
+  canonical,
+  apiServer,
+  defaultService,
+];
+
+/** Looks for an etcd in the files of a host. Reads a few dozen small files, and runs no program. */
+export async function discover(inputs: DiscoveryInputs): Promise<Discovery> {
+  const attempts: Attempt[] = [];
+  let files: CertificateFiles = { certificates: [], problems: [] };
+  let etcd: HostEtcd | undefined;
+  for (const place of places) {
+    try {
+      const sighting = await probePlace(place, inputs.host);
+      if (sighting === undefined) {
+        attempts.push({ source: place.source, isThere: false, problems: [`nothing at ${place.looksAt}.`] });
+        continue;
+      }
+      files = joinFiles(files, await readCertificateFiles(sighting, inputs));
+      etcd ??= sighting.etcd;
+      const reached = await chooseConnection(sighting, inputs);
+      if (!('problems' in reached)) {
+        return { found: reached, attempts, files, etcd: sighting.etcd };
+      }
+      attempts.push(reached);
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) {
+        throw error;
+      }
+      attempts.push({ source: place.source, isThere: true, problems: [error.message] });
+    }
+  }
+  return { found: undefined, attempts, files, etcd };
+}
+
+/** Finds the member on this host without reading its certificates. undefined when this user can see none. */
+export async function findMember(host: HostFiles): Promise<HostEtcd | undefined> {
+  for (const place of places) {
+    const sighting = await ignoreUnreadable(probePlace(place, host));
+    if (sighting?.etcd !== undefined) {
+      return sighting.etcd;
+    }
+  }
+  return undefined;
+}
+
+async function readCertificateFiles(
+  sighting: Sighting,
+  { host, nowMs }: DiscoveryInputs,
+): Promise<CertificateFiles> {
+  const { certificates, problems } = await readDiskCertificates(sighting, host);
+  return { certificates, problems: [...problems, ...(await findPairProblems(sighting, host, nowMs))] };
+}
+
+function joinFiles(one: CertificateFiles, other: CertificateFiles): CertificateFiles {
+  return {
+    certificates: [...one.certificates, ...other.certificates],
+    problems: [...one.problems, ...other.problems],
+  };
+}
+
+async function chooseConnection(sighting: Sighting, inputs: DiscoveryInputs): Promise<FoundEtcd | Attempt> {
+  const { host, nowMs, authorityIsGiven } = inputs;
+  const server = await chooseServer(
+    authorityIsGiven ? { ...sighting, authorities: [] } : sighting,
+    host,
+    nowMs,
+  );
+  const wantsClient = isSecure(server) && sighting.clients !== undefined && !inputs.clientIsGiven;
+  const client = wantsClient ? await chooseClient(sighting, host, nowMs) : undefined;
+  if (client !== undefined && client.pair === undefined) {
+    return { source: sighting.source, isThere: true, problems: listProblems(sighting, client) };
+  }
+  return {
+    source: sighting.source,
+    sentence: `found ${sighting.evidence}, ${usedText(server, client, inputs)}`,
+    passedOver: client?.passedOver ?? [],
+    endpoints: server.endpoints,
+    // A server name belongs to one member, so no other member can be verified with it.
+    otherEndpoints: server.serverName === undefined ? sighting.otherEndpoints : [],
+    settings: await readSettings(server, client, host),
+  };
+}
+
+const isSecure = ({ endpoints }: ServerChoice): boolean => endpoints[0]?.startsWith('https:') === true;
+
+function listProblems({ evidence }: Sighting, { passedOver }: ClientChoice): readonly string[] {
+  return passedOver.length > 0
+    ? [`found ${evidence}, but no usable client certificate:`, ...passedOver]
+    : [`found ${evidence}, which asks for a client certificate but names none: give --cert and --key.`];
+}
+
+const soonMs = 30 * 86_400_000;
+
+function usedText(server: ServerChoice, client: ClientChoice | undefined, inputs: DiscoveryInputs): string {
+  if (!isSecure(server)) {
+    return `using ${server.endpoints.join(', ')} without TLS`;
+  }
+  if (client?.pair === undefined) {
+    return `using ${inputs.clientIsGiven ? 'the given client certificate' : 'no client certificate'}`;
+  }
+  const { name, validToMs } = client.pair;
+  const ends =
+    validToMs - inputs.nowMs < soonMs
+      ? `, which expires on ${formatDay(new Date(validToMs).toISOString())}`
+      : '';
+  return `using the ${name} certificate${ends}`;
+}
+
+async function readSettings(
+  { authority, serverName }: ServerChoice,
+  client: ClientChoice | undefined,
+  host: HostFiles,
+): Promise<ReadonlyMap<ConnectionFlagName, string>> {
+  const settings = new Map<ConnectionFlagName, string>();
+  if (authority !== undefined) {
+    settings.set('cacert', await host.actualPath(authority));
+  }
+  if (serverName !== undefined) {
+    settings.set('tls-server-name', serverName);
+  }
+  if (client?.pair !== undefined) {
+    settings.set('cert', await host.actualPath(client.pair.certificate));
+    settings.set('key', await host.actualPath(client.pair.key));
+  }
+  return settings;
+}

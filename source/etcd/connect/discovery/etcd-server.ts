@@ -1,0 +1,212 @@
+/** Interprets the flags of an etcd that was found on this host. */
+
+import { posix } from 'node:path';
+import {
+  clientRenewal,
+  defaultQuotaBytes,
+  type HostEtcd,
+  type Installation,
+} from '../../distributions/installation.js';
+import { formatEndpointUrl, isLoopbackUrl, parseEndpointUrl } from '../endpoint.js';
+import type { HostPath } from './host-path.js';
+import type { Settings } from './settings.js';
+import { directoryOf } from './shell-words.js';
+import { maskSettings } from './shown-settings.js';
+import type { ClientPair, Sighting } from './sighting.js';
+
+/** Facts about an etcd that its settings do not contain. */
+export interface ServerContext {
+  readonly source: string;
+  readonly evidence: string;
+  readonly installation: Installation;
+  /** Maps a path in the settings to the host's path, because a pod sees files under other names. */
+  readonly hostPath: HostPath;
+  /** Client certificates with less privilege than the server's own. */
+  readonly clients: readonly ClientPair[];
+  /** True when etcd's real settings are not known, and these are the usual ones. */
+  readonly isGuess?: boolean;
+  readonly user?: string | undefined;
+  readonly parkedManifest?: string | undefined;
+}
+
+/** Works out from etcd's settings how to connect to it. */
+export function createSighting(settings: Settings, context: ServerContext): Sighting {
+  const path = (name: string): string | undefined => {
+    const value = settings.get(name);
+    return value === undefined ? undefined : context.hostPath(value);
+  };
+  const [certificate, clientAuthority] = [findServingCertificate(settings, path), path('trusted-ca-file')];
+  const authorities = [clientAuthority, path('peer-trusted-ca-file'), certificate];
+  // etcd: ClientAuth is required as soon as there is a trusted CA, whatever client-cert-auth says.
+  const asks = clientAuthority !== undefined || settings.get('client-cert-auth') === 'true';
+  const { source, evidence } = context;
+  return {
+    source,
+    evidence,
+    etcd: createHostEtcd(settings, context),
+    members: 'here',
+    endpoints: listOwnEndpoints(settings),
+    otherEndpoints: listOtherMembers(settings),
+    servingCertificate: certificate,
+    authorities: [...new Set(authorities.filter((each) => each !== undefined))],
+    clientAuthority,
+    clients: asks
+      ? [...context.clients, ...listOwnPairs(settings, context)].map((pair) => ({
+          ...pair,
+          renewal: pair.renewal ?? clientRenewal(context.installation),
+        }))
+      : undefined,
+  };
+}
+
+function createHostEtcd(settings: Settings, context: ServerContext): HostEtcd {
+  const { installation, isGuess = false, hostPath, user, parkedManifest } = context;
+  // etcd's defaults are the name `default` and the directory `NAME.etcd`. k0s sets both itself.
+  const hasDefaults = !isGuess && installation.kind !== 'k0s';
+  const name = settings.get('name') || (hasDefaults ? 'default' : undefined);
+  const findDirectory = (path: string | undefined): string | undefined => {
+    const onHost = path ? hostPath(path) : '';
+    return onHost.startsWith('/') ? posix.resolve(onHost) : undefined;
+  };
+  return {
+    installation,
+    name,
+    dataDirectory: findDirectory(settings.get('data-dir') || (hasDefaults ? `${name}.etcd` : undefined)),
+    walDirectory: findDirectory(settings.get('wal-dir')),
+    user,
+    parkedManifest,
+    peerUrls: splitUrls(settings.get('initial-advertise-peer-urls') ?? ''),
+    clientUrls: listOwnEndpoints(settings),
+    metricsUrls: ['listen-metrics-urls', 'listen-client-http-urls'].flatMap((name) =>
+      splitUrls(settings.get(name) ?? ''),
+    ),
+    quotaBytes: isGuess && !settings.has('quota-backend-bytes') ? undefined : parseQuota(settings),
+    ...(isGuess ? {} : { settings: maskSettings(settings) }),
+  };
+}
+
+/** Parses the quota in bytes. In etcd, 0 means the default, and a negative number means no quota. */
+export function parseQuota(settings: Settings): HostEtcd['quotaBytes'] {
+  const bytes = Number(settings.get('quota-backend-bytes') ?? 0);
+  if (Number.isNaN(bytes)) {
+    return undefined;
+  }
+  return bytes < 0 ? 'none' : bytes || defaultQuotaBytes;
+}
+
+/** The path of the server's certificate. With `--auto-tls` etcd creates one below its data directory. */
+function findServingCertificate(
+  settings: Settings,
+  path: (name: string) => string | undefined,
+): string | undefined {
+  const directory = path('data-dir');
+  const isMadeByItself = settings.get('auto-tls') === 'true' && directory !== undefined;
+  return path('cert-file') ?? (isMadeByItself ? `${directory}/fixtures/client/cert.pem` : undefined);
+}
+
+/** The member's own server and peer certificates, which may also work as client certificates. */
+function listOwnPairs(settings: Settings, { hostPath, installation }: ServerContext): readonly ClientPair[] {
+  return (['server', 'peer'] as const).flatMap((role) => {
+    const prefix = role === 'server' ? '' : 'peer-';
+    const certificate = settings.get(`${prefix}cert-file`);
+    const key = settings.get(`${prefix}key-file`);
+    return certificate === undefined || key === undefined
+      ? []
+      : [
+          {
+            name: role,
+            certificate: hostPath(certificate),
+            key: hostPath(key),
+            renewal: clientRenewal(installation, `etcd-${role}`),
+          },
+        ];
+  });
+}
+
+const defaultListenUrl = 'http://localhost:2379';
+
+/** The client URLs of this host's member. Loopback comes first, because it needs no network. */
+function listOwnEndpoints(settings: Settings): readonly string[] {
+  const listening = splitUrls(settings.get('listen-client-urls') ?? defaultListenUrl);
+  return [
+    ...new Set([
+      ...listening.filter(isLoopbackUrl),
+      ...listening.filter((url) => !isLoopbackUrl(url)),
+      ...splitUrls(settings.get('advertise-client-urls') ?? ''),
+    ]),
+  ];
+}
+
+/** Splits a comma-separated list of URLs. Addresses that mean "all interfaces" become loopback. */
+export function splitUrls(list: string): readonly string[] {
+  return list.split(',').flatMap((text) => {
+    const address = parseEndpointUrl(text.trim());
+    const isEverywhere = address?.host === '0.0.0.0' || address?.host === '::';
+    return address === undefined
+      ? []
+      : [formatEndpointUrl({ ...address, host: isEverywhere ? '127.0.0.1' : address.host })];
+  });
+}
+
+/**
+ * Guesses the client URLs of the other members: the hosts of `--initial-cluster`, with the client port of
+ * this one. Only done with TLS, where certificates show who answers.
+ */
+function listOtherMembers(settings: Settings): readonly string[] {
+  const [advertised] = splitUrls(settings.get('advertise-client-urls') ?? '');
+  const own = advertised === undefined ? undefined : parseEndpointUrl(advertised);
+  if (own?.secure !== true) {
+    return [];
+  }
+  const urls = (settings.get('initial-cluster') ?? '').split(',').flatMap((member) => {
+    const peer = parseEndpointUrl(member.slice(member.indexOf('=') + 1).trim());
+    return peer === undefined || peer.host === own.host ? [] : [{ ...own, host: peer.host }];
+  });
+  return [...new Set(urls.map(formatEndpointUrl))];
+}
+
+/** Lists pairs `NAME.crt` and `NAME.key` in the directory of the server's certificate. */
+export function listPairsNextTo(
+  certificate: string | undefined,
+  names: readonly string[],
+  renewal?: (name: string) => string | undefined,
+): readonly ClientPair[] {
+  const directory = certificate === undefined ? undefined : directoryOf(certificate);
+  return directory === undefined
+    ? []
+    : names.map((name) => ({
+        name,
+        certificate: `${directory}/${name}.crt`,
+        key: `${directory}/${name}.key`,
+        renewal: renewal?.(name),
+      }));
+}
+
+/** An etcd that a program on this host is configured to use. */
+export interface UsedEtcd {
+  readonly source: string;
+  readonly evidence: string;
+  readonly endpoints: readonly string[];
+  readonly authority: string | undefined;
+  readonly certificate: string | undefined;
+  readonly key: string | undefined;
+  /** The name of the client certificate in messages. */
+  readonly clientName: string;
+}
+
+export function createRemoteSighting(used: UsedEtcd): Sighting {
+  const { source, evidence, endpoints, authority, certificate, key, clientName } = used;
+  return {
+    source,
+    evidence,
+    etcd: undefined,
+    members: 'elsewhere',
+    endpoints,
+    otherEndpoints: [],
+    servingCertificate: undefined,
+    authorities: authority === undefined ? [] : [authority],
+    clientAuthority: undefined,
+    clients:
+      certificate === undefined || key === undefined ? undefined : [{ name: clientName, certificate, key }],
+  };
+}

@@ -1,0 +1,43 @@
+/** Finds `force-new-cluster` in the files from which a member is started. */
+
+import type { HostEtcd } from '../../distributions/installation.js';
+import type { HostFiles } from './host-files.js';
+import { ignoreUnreadable } from './optional-files.js';
+import { readRancherFlags } from './rancher-flags.js';
+import { settingsFromArguments } from './settings.js';
+import type { Place, Sighting } from './sighting.js';
+
+const flag = 'force-new-cluster';
+/** The flag or its variable, in a line that is no comment. */
+const mention = /^(?![ \t]*[#;]).*force[-_]new[-_]cluster(?![-_])/imu;
+
+/** Probes a place, and adds to its member the files that set the flag. @throws ConnectionError */
+export async function probePlace(place: Place, host: HostFiles): Promise<Sighting | undefined> {
+  const paths = new Set<string>();
+  const read: HostFiles['read'] = (path) => {
+    paths.add(path);
+    return host.read(path);
+  };
+  const sighting = await place.look({ ...host, read });
+  if (sighting?.etcd === undefined || !(await isForced(sighting.etcd, host))) {
+    return sighting;
+  }
+  const forceNewClusterIn: string[] = [];
+  for (const path of paths) {
+    const text = await host.read(path).catch(() => '');
+    if (mention.test(text.toString()) && !path.endsWith('/db/etcd/config')) {
+      forceNewClusterIn.push(path);
+    }
+  }
+  return { ...sighting, etcd: { ...sighting.etcd, forceNewClusterIn } };
+}
+
+/** k3s and RKE2 write etcd's configuration at each start, so only the flags that they are given count. */
+async function isForced({ installation: { kind }, settings }: HostEtcd, host: HostFiles): Promise<boolean> {
+  const flags =
+    kind === 'k3s' || kind === 'rke2' ? await ignoreUnreadable(readRancherFlags(host, kind)) : undefined;
+  const passed = flags?.listValues('etcd-arg').map((text) => text.replace(/^-*/u, '--'));
+  const value = (passed === undefined ? settings : settingsFromArguments(passed))?.get(flag);
+  // The spellings of false in Go's flags and in YAML 1.1.
+  return value !== undefined && !/^(?:|0|f|false|n|no|off)$/iu.test(value);
+}

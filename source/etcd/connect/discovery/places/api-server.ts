@@ -1,0 +1,61 @@
+/** Finds etcd through the settings of the API server. */
+
+import type { HostEtcd } from '../../../distributions/installation.js';
+import { findApiServer } from '../api-server.js';
+import { createRemoteSighting, parseQuota, splitUrls } from '../etcd-server.js';
+import type { HostFiles } from '../host-files.js';
+import { ignoreUnreadable } from '../optional-files.js';
+import type { Place, Sighting } from '../sighting.js';
+import { findStaticPod, manifestDirectory } from '../static-pod.js';
+
+const source = 'API server';
+
+/** An etcd that only the API server's flags name: it runs on another host, or leaves no files on this one. */
+export const apiServer: Place = {
+  source,
+  looksAt: `${manifestDirectory}/kube-apiserver.yaml and kube-apiserver.service`,
+  look,
+};
+
+async function look(host: HostFiles): Promise<Sighting | undefined> {
+  const found = await findApiServer(host);
+  const endpoints = splitUrls(found?.settings.get('etcd-servers') ?? '');
+  if (found === undefined || endpoints.length === 0) {
+    return undefined;
+  }
+  const path = (flag: string): string | undefined => {
+    const value = found.settings.get(flag);
+    return value === undefined ? undefined : found.hostPath(value);
+  };
+  const used = createRemoteSighting({
+    source,
+    evidence: found.evidence,
+    endpoints,
+    authority: path('etcd-cafile'),
+    certificate: path('etcd-certfile'),
+    key: path('etcd-keyfile'),
+    clientName: "API server's",
+  });
+  return { ...used, etcd: await findKopsMember(host, used) };
+}
+
+/**
+ * Finds a member that kops runs. Its manager writes etcd's flags, and passes its own `ETCD_*` variables on.
+ */
+async function findKopsMember(
+  host: HostFiles,
+  { authorities: [authority], endpoints }: Sighting,
+): Promise<HostEtcd | undefined> {
+  const manager = await ignoreUnreadable(findStaticPod(host, 'etcd-manager', 'kops'));
+  const isKops = manager !== undefined || /^(\/etc)?\/srv\/kubernetes\//u.test(authority ?? '');
+  return isKops
+    ? {
+        installation: { kind: 'kops', backupStore: manager?.settings.get('backup-store') },
+        name: undefined,
+        peerUrls: [],
+        clientUrls: endpoints,
+        metricsUrls: [],
+        quotaBytes: manager && parseQuota(manager.settings),
+      }
+    : undefined;
+}

@@ -1,0 +1,77 @@
+import type { Installation } from '../../../distributions/installation.js';
+import { createSighting } from '../etcd-server.js';
+import { type HostFiles, listNames } from '../host-files.js';
+import { sameOnHost } from '../host-path.js';
+import type { ClientPair, Place, Sighting } from '../sighting.js';
+
+/** Installations whose files on the host are only etcd's certificates, not its settings. */
+
+interface Certificates {
+  readonly directory: string;
+  readonly authority: string;
+  /** From the least to the most privileged. */
+  readonly clients: readonly ClientPair[];
+}
+
+/** RKE1 runs etcd in a Docker container. The member's certificate is named like `kube-etcd-10-0-0-1.pem`. */
+export const rke1: Place = createPlace(
+  'RKE1',
+  '/etc/kubernetes/ssl',
+  { kind: 'rke1' },
+  async (host, directory) => {
+    const members = (await listNames(host, directory)).filter((name) =>
+      /^kube-etcd-.*(?<!-key)\.pem$/u.test(name),
+    );
+    const clients = members.length === 0 ? [] : ['kube-node.pem', ...members];
+    return {
+      directory,
+      authority: `${directory}/kube-ca.pem`,
+      clients: clients.map((file) => {
+        const name = file.replace(/\.pem$/u, '');
+        return { name, certificate: `${directory}/${file}`, key: `${directory}/${name}-key.pem` };
+      }),
+    };
+  },
+);
+
+/** Talos starts etcd itself. Its disk is visible from a pod. */
+export const talos: Place = createPlace(
+  'Talos',
+  '/system/secrets/etcd',
+  { kind: 'talos' },
+  async (host, directory) => {
+    const pair = { name: 'admin', certificate: `${directory}/admin.crt`, key: `${directory}/admin.key` };
+    return {
+      directory,
+      authority: `${directory}/ca.crt`,
+      clients: (await host.exists(pair.certificate)) ? [pair] : [],
+    };
+  },
+);
+
+function createPlace(
+  source: string,
+  directory: string,
+  installation: Installation,
+  find: (host: HostFiles, directory: string) => Promise<Certificates>,
+): Place {
+  const look = async (host: HostFiles): Promise<Sighting | undefined> => {
+    const { authority, clients } = await find(host, directory);
+    if (clients.length === 0) {
+      return undefined;
+    }
+    const settings = new Map([
+      ['listen-client-urls', 'https://127.0.0.1:2379'],
+      ['trusted-ca-file', authority],
+    ]);
+    return createSighting(settings, {
+      source,
+      evidence: `${source} certificates in ${directory}`,
+      installation,
+      hostPath: sameOnHost,
+      isGuess: true,
+      clients,
+    });
+  };
+  return { source, looksAt: directory, look };
+}

@@ -1,0 +1,121 @@
+import type { RancherServer, UnitFlag } from '../../distributions/installation.js';
+import { readNamedText } from '../pem-files.js';
+import { parseEnvironmentFile } from './environment-file.js';
+import { type HostFiles, listNames } from './host-files.js';
+import { ignoreMissing } from './optional-files.js';
+import { readYamlFile } from './settings.js';
+import { baseName, type Variables } from './shell-words.js';
+import { findService } from './system-service.js';
+import { selectUnitFlags } from './unit-flags.js';
+import type { YamlValue } from './yaml/yaml-value.js';
+
+/** The flags of k3s or RKE2, from its unit, its configuration files and its variables. */
+export class RancherFlags {
+  readonly server: RancherServer;
+  readonly #values: ReadonlyMap<string, readonly string[]>;
+  readonly #variables: Variables;
+  readonly #prefix: string;
+
+  constructor(
+    values: ReadonlyMap<string, readonly string[]>,
+    variables: Variables,
+    name: string,
+    server: RancherServer,
+  ) {
+    this.server = server;
+    this.#values = values;
+    this.#variables = variables;
+    this.#prefix = `${name.toUpperCase()}_`;
+  }
+
+  /** Returns the value of a flag (`--data-dir`), else of its variable (`K3S_DATA_DIR`). An empty one is not set. */
+  get(flag: string): string | undefined {
+    const variable = this.#prefix + flag.toUpperCase().replaceAll('-', '_');
+    return this.#values.get(flag)?.at(-1) || this.#variables.get(variable) || undefined;
+  }
+
+  /** Returns every value of a flag that can be given more than once. */
+  listValues(flag: string): readonly string[] {
+    return this.#values.get(flag) ?? [];
+  }
+}
+
+/** @throws ConnectionError when a file cannot be read or understood. */
+export async function readRancherFlags(host: HostFiles, name: 'k3s' | 'rke2'): Promise<RancherFlags> {
+  const service = await findService(host, name, (args) => args[0] === 'server');
+  const typed = parseFlags(service?.args ?? []);
+  const variables = service?.variables ?? (await readUsualVariables(host, name));
+  const path =
+    typed.get('config')?.at(-1) ??
+    variables.get(`${name.toUpperCase()}_CONFIG_FILE`) ??
+    `/etc/rancher/${name}/config.yaml`;
+  const names = (await listNames(host, `${path}.d`)).filter((each) => /\.ya?ml$/u.test(each));
+  const values = new Map<string, readonly string[]>();
+  const filesWithServer: string[] = [];
+  for (const file of [path, ...names.map((each) => `${path}.d/${each}`)]) {
+    const content = await ignoreMissing(readYamlFile(host, { value: file, source: name }));
+    mergeFile(values, content);
+    if (content instanceof Map && content.has('server')) {
+      filesWithServer.push(file);
+    }
+  }
+  // Flags on the command line override those in files, and both override variables.
+  const merged = new Map([...values, ...typed]);
+  const usualUnit = name === 'k3s' ? name : 'rke2-server';
+  return new RancherFlags(merged, variables, name, {
+    unit: service === undefined ? usualUnit : baseName(service.path).replace(/\.service$/u, ''),
+    configFile: path,
+    filesWithServer,
+    unitFlags: selectUnitFlags([
+      ...[...typed].flatMap(([flag, each]) => each.map((value) => [flag, value] as const)),
+      ...listVariableFlags(variables, name).filter(([flag]) => !merged.has(flag)),
+    ]),
+  });
+}
+
+function listVariableFlags(variables: Variables, name: string): readonly UnitFlag[] {
+  const flags = { CONFIG_FILE: 'config', DATA_DIR: 'data-dir', NODE_NAME: 'node-name' };
+  return Object.entries(flags).flatMap(([variable, flag]) => {
+    const value = variables.get(`${name.toUpperCase()}_${variable}`);
+    return value ? [[flag, value] as const] : [];
+  });
+}
+
+/** Reads the variables from their usual files on a host without systemd, such as one with OpenRC. */
+async function readUsualVariables(host: HostFiles, name: 'k3s' | 'rke2'): Promise<Variables> {
+  const unit = name === 'k3s' ? name : 'rke2-server';
+  const paths = [
+    `/etc/default/${unit}`,
+    `/etc/sysconfig/${unit}`,
+    `/etc/systemd/system/${unit}.service.env`,
+    `/etc/rancher/${name}/${name}.env`,
+  ];
+  const texts = await Promise.all(
+    paths.map((value) => ignoreMissing(readNamedText({ value, source: name }, 'file', host.read))),
+  );
+  return parseEnvironmentFile(texts.join('\n'));
+}
+
+/** Adds the flags of a file. They override earlier ones, unless a `+` after the name adds to them. */
+function mergeFile(values: Map<string, readonly string[]>, file: YamlValue | undefined): void {
+  for (const [key, value] of file instanceof Map ? file : []) {
+    const name = key.replace(/\+$/u, '');
+    const texts = (Array.isArray(value) ? value : [value]).filter((each) => typeof each === 'string');
+    values.set(name, key === name ? texts : [...(values.get(name) ?? []), ...texts]);
+  }
+}
+
+function parseFlags(args: readonly string[]): ReadonlyMap<string, readonly string[]> {
+  const flags = new Map<string, readonly string[]>();
+  for (const [index, word] of args.entries()) {
+    const [, name, value] = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/su.exec(word) ?? [];
+    if (name === undefined) {
+      continue;
+    }
+    const next = args[index + 1];
+    const given = value ?? (next === undefined || next.startsWith('-') ? 'true' : next);
+    const long = name === 'd' ? 'data-dir' : name === 'c' ? 'config' : name;
+    flags.set(long, [...(flags.get(long) ?? []), given]);
+  }
+  return flags;
+}

@@ -1,0 +1,53 @@
+import type { HostEtcd } from '../../distributions/installation.js';
+import type { HostFiles } from './host-files.js';
+
+/** A client certificate for etcd and its key, as paths on the host. */
+export interface ClientPair {
+  /** The name that operators know: `healthcheck-client`. */
+  readonly name: string;
+  readonly certificate: string;
+  readonly key: string;
+  /** The command line that renews an expired one. */
+  readonly renewal?: string | undefined;
+}
+
+/** An etcd that a host's files describe, and how to connect to it. */
+export interface Sighting {
+  /** The installation that runs it, in a word or two: `kubeadm`. */
+  readonly source: string;
+  /**
+   * The file that describes it, as it follows "found": `kubeadm manifest
+   * /etc/kubernetes/manifests/etcd.yaml`.
+   */
+  readonly evidence: string;
+  /** The member that runs on this host; undefined when etcd runs elsewhere. */
+  readonly etcd: HostEtcd | undefined;
+  /**
+   * `here`: `endpoints` are URLs of this host's member, the best first. `elsewhere`: they are one of each
+   * member.
+   */
+  readonly members: 'here' | 'elsewhere';
+  readonly endpoints: readonly string[];
+  /** URLs of other members, to ask when this host's member does not answer. */
+  readonly otherEndpoints: readonly string[];
+  /** The certificate that the member shows to clients; undefined when it is not known. */
+  readonly servingCertificate: string | undefined;
+  /** CA files that may have signed the serving certificate, the most likely first. */
+  readonly authorities: readonly string[];
+  /** The CA file that must have signed client certificates; undefined when it is not known. */
+  readonly clientAuthority: string | undefined;
+  /** Client certificates, the least privileged first; undefined when the member asks for none. */
+  readonly clients: readonly ClientPair[] | undefined;
+}
+
+/** A kind of installation, and how to find its etcd. */
+export interface Place {
+  readonly source: string;
+  /** The paths that are searched, for messages. */
+  readonly looksAt: string;
+  /**
+   * Looks for the installation. undefined when the host has no files of it.
+   * @throws ConnectionError when its files cannot be read or understood.
+   */
+  look(host: HostFiles): Promise<Sighting | undefined>;
+}

@@ -1,0 +1,57 @@
+import type { KnownMembers } from '../distributions/known-members.js';
+
+/** The options of a connection, after flags, variables and files were read. */
+export interface ConnectOptions {
+  readonly endpoints: readonly string[];
+  /**
+   * Other members that this host's files name. When they are given, even an empty list, the client goes to
+   * other members of the cluster while none of the endpoints serves. Without them it uses only the endpoints.
+   */
+  readonly otherMembers?: readonly string[] | undefined;
+  /** Reads the members that this host knows, when its own does not serve. Never rejects. */
+  readonly readKnownMembers?: (() => Promise<KnownMembers>) | undefined;
+  /**
+   * Unix socket of a server that this program started on a file. All connections go there, and the endpoint is
+   * only the file's name.
+   */
+  readonly socketPath?: string | undefined;
+  readonly tls: TlsOptions | undefined;
+  /**
+   * Reads the files of `tls` again, because they may be renewed during a session. Rejects when they cannot be
+   * read.
+   */
+  readonly rereadTls?: () => Promise<TlsOptions | undefined>;
+  readonly user: UserCredentials | undefined;
+  readonly dialTimeoutMs: number;
+  readonly commandTimeoutMs: number;
+  readonly keepaliveTimeMs: number;
+  readonly keepaliveTimeoutMs: number;
+}
+
+/** The contents of PEM files. `skipVerify` is true only when the operator asked for it. */
+export interface TlsOptions {
+  readonly ca: Buffer | undefined;
+  readonly certificate: Buffer | undefined;
+  readonly key: Buffer | undefined;
+  readonly serverName: string | undefined;
+  readonly skipVerify: boolean;
+}
+
+/** A user and password. Never put them into a log or an error. */
+export interface UserCredentials {
+  readonly name: string;
+  readonly password: string;
+}
+
+/** Members that this program started on loopback. */
+export function localConnection(...endpoints: readonly string[]): ConnectOptions {
+  return {
+    endpoints,
+    tls: undefined,
+    user: undefined,
+    dialTimeoutMs: 2_000,
+    commandTimeoutMs: 5_000,
+    keepaliveTimeMs: 10_000,
+    keepaliveTimeoutMs: 6_000,
+  };
+}

@@ -1,0 +1,157 @@
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { plainPem, textOfFile } from '../../../node-core/ports/text-file.js';
+import { errorCode } from '../../base/files/error-code.js';
+import { ConnectionError, type ConnectionFault } from './connection-error.js';
+import type { Setting } from './flags.js';
+
+/** A path, and the flag, variable or file that names it. */
+export interface NamedFile extends Pick<Setting, 'value' | 'source'> {
+  /** How to renew it when it has expired, if that is known. */
+  readonly renewal?: string | undefined;
+}
+
+/** Rejects as `fs.readFile` does, with an error whose `code` says why. */
+export type ReadFile = (path: string) => Promise<Buffer>;
+
+const certificateBlock = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/gu;
+
+/** Reads a file that a flag, a saved context or a file of the host names. @throws ConnectionError */
+export async function readNamedFile(setting: NamedFile, what: string, readFile: ReadFile): Promise<Buffer> {
+  if (setting.value === '') {
+    throw new ConnectionError(`${setting.source} is empty: give the path of the ${what}.`);
+  }
+  try {
+    return await readFile(setting.value);
+  } catch (error) {
+    const { text, fault } = describeReadError(error);
+    throw new ConnectionError(`${what} ${setting.value} (${setting.source}) ${text}`, fault);
+  }
+}
+
+/** Reads a text file in UTF-8 or UTF-16. @throws ConnectionError */
+export async function readNamedText(setting: NamedFile, what: string, readFile: ReadFile): Promise<string> {
+  return textOfFile(await readNamedFile(setting, what, readFile));
+}
+
+/** @throws ConnectionError */
+async function readNamedPem(setting: NamedFile, what: string, readFile: ReadFile): Promise<Buffer> {
+  return plainPem(await readNamedFile(setting, what, readFile));
+}
+
+/** The reason that a file cannot be read, as the end of a sentence that names the file. */
+export function describeReadError(error: unknown): {
+  readonly text: string;
+  readonly fault: ConnectionFault;
+} {
+  const code = errorCode(error) ?? '';
+  switch (code) {
+    case 'ENOENT':
+    case 'ENOTDIR':
+      return { text: 'does not exist: check the path.', fault: 'missing' };
+    case 'EACCES':
+    case 'EPERM':
+      return { text: 'may not be read by this user: run with sudo.', fault: 'forbidden' };
+    case 'EISDIR':
+      return { text: 'is a directory: give the file in it.', fault: 'other' };
+    default: {
+      const why = error instanceof Error ? error.message : String(error);
+      return { text: `cannot be read (${why}): check the path.`, fault: 'other' };
+    }
+  }
+}
+
+/** Reads the authorities to trust. Expired ones are an error only when none is valid. */
+export async function readAuthorities(
+  setting: NamedFile,
+  readFile: ReadFile,
+  nowMs: number,
+): Promise<Buffer> {
+  const bytes = await readNamedPem(setting, 'CA file', readFile);
+  const certificates = parseCertificates(bytes, setting, 'CA file');
+  const [first] = certificates;
+  if (first !== undefined && certificates.every((certificate) => isExpired(certificate, nowMs))) {
+    throw new ConnectionError(
+      `CA file ${setting.value} (${setting.source}) expired on ${formatDay(first.validTo)}: give the cluster's current CA.`,
+      'expired',
+    );
+  }
+  return bytes;
+}
+
+export interface ClientCertificate {
+  readonly certificate: Buffer;
+  readonly key: Buffer;
+}
+
+/** Reads a certificate and its key, and checks that they match and are valid now. @throws ConnectionError */
+export async function readClientCertificate(
+  certificateSetting: NamedFile,
+  keySetting: NamedFile,
+  readFile: ReadFile,
+  nowMs: number,
+): Promise<ClientCertificate> {
+  const certificate = await readNamedPem(certificateSetting, 'client certificate', readFile);
+  const key = await readNamedPem(keySetting, 'private key', readFile);
+  const [leaf] = parseCertificates(certificate, certificateSetting, 'client certificate');
+  if (leaf?.checkPrivateKey(parsePrivateKey(key, keySetting)) === false) {
+    throw new ConnectionError(
+      `private key ${keySetting.value} (${keySetting.source}) does not belong to the certificate ${certificateSetting.value}: give the two files of one pair.`,
+      'mismatch',
+    );
+  }
+  if (leaf !== undefined && isExpired(leaf, nowMs)) {
+    throw new ConnectionError(
+      `client certificate ${certificateSetting.value} (${certificateSetting.source}) expired on ${formatDay(leaf.validTo)}: ${certificateSetting.renewal ?? 'renew it, or give another'}.`,
+      'expired',
+    );
+  }
+  if (leaf !== undefined && Date.parse(leaf.validFrom) > nowMs) {
+    throw new ConnectionError(
+      `client certificate ${certificateSetting.value} (${certificateSetting.source}) is not valid before ${formatDay(leaf.validFrom)}: check this machine's clock.`,
+      'not-yet-valid',
+    );
+  }
+  return { certificate, key };
+}
+
+/** Parses every certificate of a PEM file. The owner's own comes first. */
+export function parseCertificates(
+  bytes: Buffer,
+  setting: NamedFile,
+  what: string,
+): readonly X509Certificate[] {
+  const blocks = textOfFile(bytes).match(certificateBlock) ?? [];
+  try {
+    if (blocks.length > 0) {
+      return blocks.map((block) => new X509Certificate(block));
+    }
+  } catch {
+    // Reported below, like a file without any certificate.
+  }
+  throw new ConnectionError(
+    `${what} ${setting.value} (${setting.source}) holds no PEM certificate: give a file with -----BEGIN CERTIFICATE----- in it.`,
+  );
+}
+
+function parsePrivateKey(bytes: Buffer, setting: NamedFile): KeyObject {
+  const where = `private key ${setting.value} (${setting.source})`;
+  if (bytes.includes('ENCRYPTED')) {
+    throw new ConnectionError(`${where} has a passphrase: give a key without one, which etcdctl needs, too.`);
+  }
+  try {
+    return createPrivateKey(bytes);
+  } catch {
+    throw new ConnectionError(
+      `${where} holds no PEM private key: give a file with -----BEGIN … PRIVATE KEY----- in it.`,
+    );
+  }
+}
+
+function isExpired(certificate: X509Certificate, nowMs: number): boolean {
+  return Date.parse(certificate.validTo) < nowMs;
+}
+
+/** Formats a certificate's time as a day: `2026-03-01`. */
+export function formatDay(time: string): string {
+  return new Date(Date.parse(time)).toISOString().slice(0, 10);
+}

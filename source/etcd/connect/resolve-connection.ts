@@ -1,0 +1,272 @@
+/** Chooses between flags, variables, a saved context and discovery on this host. */
+
+import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { etcdCommands, type HostEtcd } from '../distributions/installation.js';
+import { ConnectionError } from './connection-error.js';
+import { findContext, type SavedContexts, toConnectionDefaults } from './contexts/saved-context.js';
+import { findRegistryPlaces, type RegistryPlaces } from './discovery/api-server.js';
+import { type Attempt, type Discovery, discover, type FoundEtcd, findMember } from './discovery/discover.js';
+import type { CertificateFiles } from './discovery/disk-certificates.js';
+import type { HostFiles } from './discovery/host-files.js';
+import { isLoopbackUrl } from './endpoint.js';
+import {
+  type ConnectionDefaults,
+  type ConnectionFlagName,
+  type Environment,
+  findSetting,
+  type GivenFlags,
+} from './flags.js';
+import { hasGivenEndpoints } from './parse-connection.js';
+
+/** The protocol of the server on 127.0.0.1:2379, if there is one. */
+export type LoopbackAnswer = 'plain' | 'tls' | 'silence';
+
+export interface ResolveInputs {
+  readonly flags: GivenFlags;
+  readonly env: Environment;
+  /** `--context` */
+  readonly contextName: string | undefined;
+  /** Wall time, to recognize expired certificates. */
+  readonly nowMs: number;
+  /** Opens this host's files. Each result shows them as they are at that time. */
+  readonly openHost: () => HostFiles;
+  readonly readContexts: () => Promise<SavedContexts>;
+  /** Tries to connect to 127.0.0.1:2379 for a moment. */
+  readonly askLoopback: () => Promise<LoopbackAnswer>;
+  /** Returns true when the endpoint accepts connections. Tries for a moment. */
+  readonly acceptsConnections: (endpoint: string) => Promise<boolean>;
+}
+
+/** The facts in this host's files about its etcd. */
+export interface HostReport {
+  /** The certificate files of etcd and its clients; undefined when the connection was not found by this host's files. */
+  readonly certificateFiles: CertificateFiles | undefined;
+  /** The member on this host. It may belong to another cluster than the one that is connected to. */
+  readonly etcd: HostEtcd | undefined;
+}
+
+/** The connection to make, and how it was found. */
+export interface Resolved {
+  /** Values for flags that are neither given nor set by a variable. undefined when none are needed. */
+  readonly ground: ConnectionDefaults | undefined;
+  /** The variables that apply to this connection. */
+  readonly env: Environment;
+  /** The name of the saved context. undefined when the cluster is called by its endpoint. */
+  readonly contextName: string | undefined;
+  /** The source as the inspector shows it: `flags`, `context`, `kubeadm`. */
+  readonly source: string;
+  /** Sentences about choices that the program made for the operator. */
+  readonly notes: readonly string[];
+  /**
+   * Other members, when this host's files led to the cluster. The client uses them while this host's member
+   * is down. undefined: it uses only the endpoints.
+   */
+  readonly otherMembers?: readonly string[] | undefined;
+  /** The member on this host, when the endpoints are its own. */
+  readonly ownMember?: HostEtcd | undefined;
+  readonly readHost: () => Promise<HostReport>;
+  /**
+   * The prefix under which this host's API server keeps its objects, `/k8s/`. undefined when it is not known.
+   */
+  readonly registryRoot?: string | undefined;
+}
+
+/**
+ * Finds the cluster to connect to. Uses the first of these that is set: --context, --endpoints,
+ * ETCDCTL_ENDPOINTS, the current context, the files of this host, 127.0.0.1:2379 if it answers. `--endpoints`
+ * overrides those of a `--context`.
+ * @throws ConnectionError that lists everything that was tried, when nothing was found.
+ */
+export async function resolveConnection(inputs: ResolveInputs): Promise<Resolved> {
+  if (inputs.contextName !== undefined) {
+    return resolveContext(inputs, inputs.contextName);
+  }
+  if (hasGivenEndpoints(inputs.flags, inputs.env)) {
+    const source = inputs.flags.has('endpoints') ? 'flags' : 'environment';
+    return {
+      ground: undefined,
+      env: inputs.env,
+      contextName: undefined,
+      source,
+      notes: [],
+      readHost: () => readUnusedHost(inputs),
+    };
+  }
+  const saved = await inputs.readContexts();
+  if (saved.current !== undefined) {
+    const { current } = saved;
+    return {
+      ground: toConnectionDefaults(current, findContext(saved, current)),
+      env: inputs.env,
+      contextName: current,
+      source: 'context',
+      notes: [`using the saved context ${current}`],
+      readHost: () => readUnusedHost(inputs),
+    };
+  }
+  return searchHost(inputs);
+}
+
+/** The flags that name the cluster and the user. */
+export const ofCluster: readonly ConnectionFlagName[] = [
+  'endpoints',
+  'cacert',
+  'cert',
+  'key',
+  'insecure-skip-tls-verify',
+  'insecure-transport',
+  'user',
+];
+
+/**
+ * Uses the context that was typed, and ignores the shell's variables, because they belong to another cluster.
+ */
+async function resolveContext(inputs: ResolveInputs, name: string): Promise<Resolved> {
+  const ground = toConnectionDefaults(name, findContext(await inputs.readContexts(), name));
+  const exported = ofCluster.flatMap((flag) => findSetting(flag, new Map(), inputs.env)?.source ?? []);
+  const asksPassword = ground.values.has('user') && !ground.values.has('password-file');
+  const ignored = new Set(asksPassword ? exported : [...exported, 'ETCDCTL_PASSWORD']);
+  const env = Object.fromEntries(Object.entries(inputs.env).filter(([variable]) => !ignored.has(variable)));
+  const isElsewhere = inputs.flags.has('endpoints');
+  return {
+    ground,
+    env,
+    // Other endpoints may lead to another cluster, and a confirmation must not call that by this name.
+    contextName: isElsewhere ? undefined : name,
+    source: isElsewhere ? `context ${name}, --endpoints` : 'context',
+    readHost: () => readUnusedHost(inputs),
+    notes: exported.length === 0 ? [] : [`context ${name} is used, not ${exported.join(', ')}`],
+  };
+}
+
+async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
+  const isGiven = (...names: readonly ConnectionFlagName[]): boolean =>
+    names.some((name) => findSetting(name, inputs.flags, inputs.env) !== undefined);
+  const discoverOn = (host: HostFiles) =>
+    discover({
+      host,
+      nowMs: inputs.nowMs,
+      clientIsGiven: isGiven('cert', 'key'),
+      authorityIsGiven: isGiven('cacert', 'insecure-skip-tls-verify'),
+    });
+  const host = inputs.openHost();
+  const [discovery, registry] = await Promise.all([discoverOn(host), findRegistryPlaces(host)]);
+  let latest: Discovery | undefined = discovery;
+  const readHost = async (): Promise<HostReport> => {
+    // The first call returns what was just read.
+    const { files, etcd } = latest ?? (await discoverOn(inputs.openHost()));
+    latest = undefined;
+    return { certificateFiles: files, etcd };
+  };
+  const found = {
+    env: inputs.env,
+    contextName: undefined,
+    readHost,
+    registryRoot: registry.root,
+  };
+  if (discovery.found !== undefined) {
+    return {
+      ...found,
+      ownMember: discovery.etcd,
+      ...(await resolveEndpoints(discovery.found, discovery.etcd, registry, inputs)),
+    };
+  }
+  const wantsTls = isGiven('cacert', 'cert', 'insecure-skip-tls-verify', 'tls-server-name');
+  const answer = await inputs.askLoopback();
+  if (answer !== (wantsTls ? 'tls' : 'plain')) {
+    throw new ConnectionError(describeNothingFound(discovery, describeLoopbackProblem(answer)));
+  }
+  const endpoint = `${wantsTls ? 'https' : 'http'}://${loopback}`;
+  const ground: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };
+  const notes = [...listObstacles(discovery), `found an etcd that answers at ${endpoint}`];
+  return { ...found, ground, source: 'loopback', notes, otherMembers: [] };
+}
+
+/**
+ * Reads the member on this host when the connection does not come from this host's files. It may belong to
+ * another cluster, so its name and loopback URLs are left out: they could match a member there.
+ */
+async function readUnusedHost({ openHost }: ResolveInputs): Promise<HostReport> {
+  const etcd = await findMember(openHost());
+  return {
+    certificateFiles: undefined,
+    etcd: etcd && {
+      ...etcd,
+      name: undefined,
+      peerUrls: etcd.peerUrls.filter((url) => !isLoopbackUrl(url)),
+    },
+  };
+}
+
+/**
+ * Adds the other members to the endpoints when this host's member is down, because that is when operators
+ * look.
+ */
+async function resolveEndpoints(
+  { source, settings, sentence, passedOver, endpoints, otherEndpoints }: FoundEtcd,
+  etcd: HostEtcd | undefined,
+  { elsewhere }: RegistryPlaces,
+  { acceptsConnections }: ResolveInputs,
+): Promise<Pick<Resolved, 'ground' | 'source' | 'notes' | 'otherMembers'>> {
+  const [own] = endpoints;
+  const others = otherEndpoints.filter((endpoint) => !endpoints.includes(endpoint));
+  const isDown = own !== undefined && etcd !== undefined && !(await acceptsConnections(own));
+  const asked = isDown ? [...endpoints, ...others] : endpoints;
+  const { status, log } = etcdCommands(etcd?.installation);
+  return {
+    ground: { source, values: new Map([...settings, ['endpoints', asked.join(',')]]) },
+    source,
+    // A server name belongs to one member, so no other member can be verified with it.
+    otherMembers: settings.has('tls-server-name') ? undefined : others,
+    notes: [
+      sentence,
+      ...passedOver.map((reason) => `  not used: ${reason}`),
+      ...(isDown ? [`  ${own} accepts no connections; see why: ${status}; its log: ${log}`] : []),
+      ...(isDown && others.length > 0 ? [`  so other members are used: ${others.join(', ')}`] : []),
+      ...elsewhere.map(
+        ({ resource, endpoints: urls }) =>
+          `  ${resource} are in another etcd: etcdscope ${flagsText(settings, urls)}`,
+      ),
+    ],
+  };
+}
+
+/** The flags that connect to other endpoints in the same way. */
+function flagsText(settings: FoundEtcd['settings'], endpoints: readonly string[]): string {
+  const flags = [['endpoints', endpoints.join(',')], ...settings];
+  return flags.map(([name, value]) => `--${name} ${shellWord(value ?? '')}`).join(' ');
+}
+
+const loopback = '127.0.0.1:2379';
+
+function describeLoopbackProblem(answer: LoopbackAnswer): string {
+  switch (answer) {
+    case 'plain':
+      return 'it speaks without TLS, but certificates were given: leave them out to use it.';
+    case 'tls':
+      return 'it speaks TLS: give --cacert, --cert and --key.';
+    case 'silence':
+      return 'no etcd answers.';
+  }
+}
+
+/** The problems of installations that exist on this host, but could not be used. */
+function listObstacles({ attempts }: Discovery): readonly string[] {
+  return attempts.filter(({ isThere }) => isThere).flatMap(({ problems }) => problems);
+}
+
+function describeNothingFound({ attempts }: Discovery, ofLoopback: string): string {
+  const given: readonly Attempt[] = [
+    { source: '--endpoints', isThere: false, problems: ['not given, and no ETCDCTL_ENDPOINTS.'] },
+    { source: '--context', isThere: false, problems: ['not given, and no saved context is in use.'] },
+  ];
+  const last: Attempt = { source: loopback, isThere: false, problems: [ofLoopback] };
+  const tried = [...given, ...attempts, last].flatMap(({ source, problems }) =>
+    problems.map((problem, index) => `  ${(index === 0 ? source : '').padEnd(loopback.length)}  ${problem}`),
+  );
+  return [
+    'found no etcd. This was tried, in this order:',
+    ...tried,
+    'Name it: etcdscope --endpoints https://HOST:PORT. To try etcdscope without a cluster: etcdscope local --demo',
+  ].join('\n');
+}

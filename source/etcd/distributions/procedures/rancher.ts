@@ -1,0 +1,207 @@
+/** The procedures of k3s and RKE2, which share their code for etcd. */
+
+import { safeText } from '../../../base/text/safe-text.js';
+import type { MemberAddress } from '../etcd-settings.js';
+import { hiddenSetting, type Installation, type RancherServer, type UnitFlag } from '../installation.js';
+import {
+  chain,
+  continueLines,
+  formatFlags,
+  type LostQuorum,
+  mentionFlags,
+  type NewHost,
+  newDirectory,
+  onHostOf,
+  onSurvivor,
+  type Procedure,
+  type ProcedureStep,
+  peerAddressOf,
+  peerHostOf,
+  toWord,
+} from './script.js';
+
+type RancherInstallation = Extract<Installation, { readonly kind: 'k3s' | 'rke2' }>;
+
+interface Rancher extends RancherServer {
+  readonly kind: 'k3s' | 'rke2';
+  readonly dataDirectory: string;
+  readonly db: string;
+}
+
+const manuals = {
+  k3s: 'K3s, "etcd-snapshot", Snapshot Restore Steps: https://docs.k3s.io/cli/etcd-snapshot',
+  rke2: 'RKE2, "Backup and Restore", Snapshot Restore Steps: https://docs.rke2.io/datastore/backup_restore',
+};
+
+function addDefaults(installation: RancherInstallation): Rancher {
+  const { kind, dataDirectory = `/var/lib/rancher/${kind}` } = installation;
+  return {
+    kind,
+    dataDirectory,
+    db: `${dataDirectory}/server/db`,
+    unit: kind === 'k3s' ? kind : 'rke2-server',
+    configFile: `/etc/rancher/${kind}/config.yaml`,
+    filesWithServer: [],
+    unitFlags: [],
+    ...installation.server,
+  };
+}
+
+export function describeRancherRecovery(installation: RancherInstallation, lost: LostQuorum): Procedure {
+  const rancher = addDefaults(installation);
+  const { survivor, others } = lost;
+  return {
+    title: `Reset the cluster to ${safeText(survivor.name)}, then have the other servers join it`,
+    manual: manuals[rancher.kind],
+    steps: [
+      ...others.map((other) => ({
+        text: `${onHostOf(other)}, if it still runs: stop it`,
+        lines: chain(...checkMember(rancher, other), ...stop(rancher)),
+      })),
+      describeReset(rancher, lost),
+      ...others.map((other) => ({
+        text: `${onHostOf(other)}: keep its data and snapshots aside, and have it join`,
+        lines: describeRejoin(rancher, other, peerHostOf(survivor)),
+      })),
+    ],
+  };
+}
+
+/**
+ * Succeeds only on the member's own host. A reset and a join both give the member a new name, so the commands
+ * after this one do nothing when they are typed again.
+ */
+const checkMember = ({ db }: Rancher, { name }: MemberAddress): readonly string[] =>
+  name === '' ? [] : [`grep -qxF -e ${toWord(name)} ${toWord(`${db}/etcd/name`)}`];
+
+/** The containers of RKE2 outlive its service, and etcd is one of them. The script finds them by the directory. */
+const stop = ({ kind, unit, dataDirectory }: Rancher): readonly string[] => [
+  `systemctl stop ${toWord(unit)}`,
+  ...(kind === 'rke2' ? [`RKE2_DATA_DIR=${toWord(dataDirectory)} rke2-killall.sh`] : []),
+];
+
+function describeReset(rancher: Rancher, lost: LostQuorum): ProcedureStep {
+  const { kind, unit, db, configFile, filesWithServer } = rancher;
+  const files = lost.isSurvivorHere ? filesWithServer : [configFile, `${configFile}.d/`];
+  const flags = lost.isSurvivorHere ? rancher.unitFlags : adaptFlags(rancher.unitFlags, lost.survivor);
+  return {
+    text: `${onSurvivor(lost)}: keep a copy of the data, reset the cluster, and start it`,
+    lines: [
+      ...(files.length === 0
+        ? []
+        : [
+            `# First remove the key "server" from ${safeText(files.join(' and '))}: the reset refuses to run with it.`,
+          ]),
+      ...(lost.isSurvivorHere
+        ? []
+        : [
+            '# The flags are derived from this host. "etcdscope recover" on that host prints those of its unit.',
+          ]),
+      `# If its data is damaged, add --etcd-s3=false --cluster-reset-restore-path=SNAPSHOT. See ${safeText(db)}/snapshots.`,
+      ...chain(
+        ...checkMember(rancher, lost.survivor),
+        ...stop(rancher),
+        `cp -a ${toWord(`${db}/etcd`)} ${newDirectory(db)}`,
+        // A shell does not have the unit's flags. Without them the member gets another name and peer URL.
+        continueLines(`${kind} server --cluster-reset`, formatFlags(flags)),
+        `systemctl start ${toWord(unit)}`,
+      ),
+    ],
+  };
+}
+
+const isOfOneHost = ([name]: UnitFlag): boolean => /^(?:node-.*|(?:advertise|bind)-address)$/u.test(name);
+
+/** The flags for another server. Its member is named after its node, and its peer URL has the node's address. */
+function adaptFlags(flags: readonly UnitFlag[], member: MemberAddress): readonly UnitFlag[] {
+  const own: readonly UnitFlag[] = [
+    ['node-ip', peerAddressOf(member)],
+    ['node-name', member.name.replace(/-[\da-f]{8}$/u, '')],
+  ];
+  return [
+    ...flags.filter((flag) => !isOfOneHost(flag)),
+    ...own.filter(([name]) => flags.some(([each]) => each === name)),
+  ];
+}
+
+const formatJoinUrl = ({ kind }: Rancher, host: string): string =>
+  `https://${host}:${kind === 'rke2' ? 9345 : 6443}`;
+
+/** A server without data and without this key starts a new, empty cluster. */
+const checkServerKey = ({ configFile }: Rancher): readonly string[] =>
+  continueLines(`grep -rqsE '^([^#]*[{,])? *"?server"?: *.?https:'`, [
+    `${toWord(configFile)} ${toWord(`${configFile}.d`)}`,
+  ]);
+
+function describeServerKey(rancher: Rancher, host: string): readonly string[] {
+  const { configFile, filesWithServer, dataDirectory } = rancher;
+  const others = filesWithServer.filter((file) => file !== configFile);
+  return [
+    `# First set these keys in ${safeText(configFile)}, each on a line of its own. Nothing starts without "server".`,
+    `#   server: ${safeText(formatJoinUrl(rancher, host))}`,
+    `#   token: the text of ${safeText(dataDirectory)}/server/token on a server that works`,
+    `# A "server" in ${safeText(others.join(', ') || `${configFile}.d/`)} or a --server in the unit overrides it: change that too.`,
+  ];
+}
+
+const moveData = (rancher: Rancher, member: MemberAddress): readonly string[] =>
+  chain(
+    ...checkMember(rancher, member),
+    checkServerKey(rancher),
+    ...stop(rancher),
+    // The manual removes the directory, and with it db/snapshots.
+    `mv ${toWord(rancher.db)} ${newDirectory(rancher.db)}`,
+  );
+
+const describeRejoin = (rancher: Rancher, member: MemberAddress, host: string): readonly string[] => [
+  ...describeServerKey(rancher, host),
+  ...moveData(rancher, member),
+  ...chain(checkServerKey(rancher), `systemctl start ${toWord(rancher.unit)}`),
+];
+
+/** Follows "High Availability Embedded etcd" of k3s and "High Availability" of RKE2. */
+export function describeRancherJoin(installation: RancherInstallation, host: NewHost): readonly string[] {
+  const rancher = addDefaults(installation);
+  const { kind, dataDirectory, configFile, unit } = rancher;
+  const kubectl =
+    kind === 'k3s'
+      ? 'k3s kubectl'
+      : `${toWord(`${dataDirectory}/bin/kubectl`)} --kubeconfig=/etc/rancher/rke2/rke2.yaml`;
+  return [
+    '# On a server that works. LOST-NODE is the node of the lost member, if it is still listed:',
+    `${kind} --version`,
+    `${kubectl} get nodes`,
+    `${kubectl} delete node LOST-NODE`,
+    `# ${onHostOf(host.member)}, with the other keys of ${safeText(configFile)} as on this host:`,
+    ...describeServerKey(rancher, host.otherHost),
+    `# If it has no ${kind} yet, install the VERSION that was printed:`,
+    ...describeInstallation(rancher, host.member),
+    '# If it was this member before, keep its data and snapshots aside:',
+    ...moveData(rancher, host.member),
+    '# In both cases:',
+    ...chain(checkServerKey(rancher), `systemctl enable --now ${toWord(unit)}`),
+  ];
+}
+
+/** The installer writes a new unit, which would drop the flags of an earlier installation. */
+function describeInstallation({ kind, unitFlags }: Rancher, member: MemberAddress): readonly string[] {
+  const flags = adaptFlags(unitFlags, member);
+  const untold = unitFlags.filter(
+    (flag) => flag[1] === hiddenSetting || !flags.some(([name]) => name === flag[0]),
+  );
+  return kind === 'k3s'
+    ? [
+        ...mentionFlags(untold),
+        ...chain('! command -v k3s', [
+          'curl -sfL https://get.k3s.io | \\',
+          ...continueLines(
+            '  INSTALL_K3S_VERSION=VERSION INSTALL_K3S_SKIP_ENABLE=true sh -s - server',
+            formatFlags(flags),
+          ),
+        ]),
+      ]
+    : [
+        ...mentionFlags(unitFlags),
+        ...chain('! command -v rke2', 'curl -sfL https://get.rke2.io | INSTALL_RKE2_VERSION=VERSION sh -'),
+      ];
+}

@@ -1,0 +1,77 @@
+/** The parts that procedures are written with. Every line is a command or a `#` comment, and safe text. */
+
+import { shellWord } from '../../../../node-core/ports/shell-word.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { MemberAddress } from '../etcd-settings.js';
+import { hiddenSetting, type UnitFlag } from '../installation.js';
+
+export interface ProcedureStep {
+  /** Begins with the place, such as `Here: ` or `On the host of m2: `. Has no final colon. */
+  readonly text: string;
+  /** Commands and `#` comments, as safe text. They can be copied as they stand. */
+  readonly lines: readonly string[];
+}
+
+export interface Procedure {
+  readonly title: string;
+  /** The name and the address of the manual's page that the steps come from. */
+  readonly manual: string;
+  readonly steps: readonly ProcedureStep[];
+}
+
+export interface LostQuorum {
+  /** The member whose data the cluster continues with. */
+  readonly survivor: MemberAddress;
+  readonly isSurvivorHere: boolean;
+  readonly others: readonly MemberAddress[];
+}
+
+export interface NewHost {
+  readonly member: MemberAddress;
+  /** All members of the cluster, the new one included, each as `name=url`. */
+  readonly cluster: readonly string[];
+  /** The address of a host whose member runs. */
+  readonly otherHost: string;
+  /** The version of etcd that the cluster runs, if it is known. */
+  readonly version: string | undefined;
+}
+
+export const toWord = (text: string): string => shellWord(safeText(text));
+
+export const onHostOf = ({ name }: MemberAddress): string => `On the host of ${safeText(name)}`;
+
+export const onSurvivor = ({ survivor, isSurvivorHere }: LostQuorum): string =>
+  isSurvivorHere ? 'Here' : onHostOf(survivor);
+
+/** The host of the member's peer URL, as a URL has it: an IPv6 address is in brackets. */
+export const peerHostOf = ({ peerUrls: [url = ''] }: MemberAddress): string =>
+  /^\w+:\/\/(.+?)(?::\d+)?\/?$/u.exec(url)?.[1] ?? 'ADDRESS';
+
+export const peerAddressOf = (member: MemberAddress): string => peerHostOf(member).replace(/^\[|\]$/gu, '');
+
+/** Joins commands, so that each runs only when those before it succeeded. A list is one command of several lines. */
+export const chain = (...commands: readonly (string | readonly string[])[]): readonly string[] =>
+  commands.flatMap((command, index) => {
+    const lines = [command].flat();
+    return index === commands.length - 1 ? lines : [...lines.slice(0, -1), `${lines.at(-1)} && \\`];
+  });
+
+/** One command with an argument a line. */
+export const continueLines = (command: string, args: readonly string[]): readonly string[] =>
+  [command, ...args.map((each) => `  ${each}`)].map((line, index) =>
+    index < args.length ? `${line} \\` : line,
+  );
+
+/** A new directory for old data. Its name is unique, so a command that is typed twice overwrites nothing. */
+export const newDirectory = (prefix: string): string => `"$(mktemp -d ${toWord(`${prefix}.before-XXXXXX`)})"`;
+
+export const formatFlags = (flags: readonly UnitFlag[]): readonly string[] =>
+  flags.filter(([, value]) => value !== hiddenSetting).map(([name, value]) => toWord(`--${name}=${value}`));
+
+/** Names the flags whose values may be secrets, or hold for this host only. */
+export function mentionFlags(flags: readonly UnitFlag[]): readonly string[] {
+  const names = [...new Set(flags.map(([name]) => `--${safeText(name)}`))];
+  return names.length === 0
+    ? []
+    : [`# This host's unit also has ${names.join(' ')}. Add them with the values for that host.`];
+}

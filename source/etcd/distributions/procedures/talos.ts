@@ -1,0 +1,76 @@
+/** The procedures of Talos. Its nodes have no shell: all is typed where talosctl is. */
+
+import { safeText } from '../../../base/text/safe-text.js';
+import type { MemberAddress } from '../etcd-settings.js';
+import { chain, type LostQuorum, type NewHost, type Procedure, peerAddressOf, toWord } from './script.js';
+
+const place = 'Where talosctl is, outside of the cluster';
+const directory = 'etcd-$(date +%F)';
+/** The file has this name from its check until its restore. No node is wiped without it. */
+const snapshot = `${directory}/db.snapshot`;
+
+const talosctl = (...members: readonly MemberAddress[]): string =>
+  `talosctl -n ${toWord(members.map(peerAddressOf).join())}`;
+
+export function describeTalosRecovery({ survivor, others }: LostQuorum): Procedure {
+  const all = [...others, survivor];
+  return {
+    title: `Copy the database off ${safeText(survivor.name)}, wipe every control plane node, and bootstrap from the copy`,
+    manual: 'Talos, "Disaster Recovery": https://www.talos.dev/latest/advanced/disaster-recovery/',
+    steps: [
+      {
+        text: `${place}: copy the database off ${safeText(survivor.name)}, and check the copy`,
+        lines: [
+          '# A file that was saved on a node is wiped with it. The check needs etcdscope on this machine.',
+          ...chain(
+            `mkdir -m 700 ${directory}`,
+            `${talosctl(survivor)} cp /var/lib/etcd/member/snap/db ${directory}`,
+            `etcdscope snapshot status ${directory}/db`,
+            `mv ${directory}/db ${snapshot}`,
+          ),
+        ],
+      },
+      {
+        text: `${place}: make sure that no node has the type init`,
+        lines: [
+          '# Change such a node to controlplane with "talosctl edit mc --mode=staged", and reboot it.',
+          `${talosctl(...all)} get machinetype`,
+        ],
+      },
+      {
+        text: `${place}: wipe etcd on every control plane node, ${safeText(survivor.name)} too`,
+        lines: [
+          '# Create a node whose hardware failed again, from the backup of its machine configuration.',
+          ...all.flatMap((member) =>
+            chain(`test -s ${snapshot}`, [
+              `${talosctl(member)} reset --graceful=false --reboot \\`,
+              '  --system-labels-to-wipe=EPHEMERAL',
+            ]),
+          ),
+        ],
+      },
+      {
+        text: `${place}: repeat this until etcd is in the state Preparing on every node`,
+        lines: [
+          '# If addresses have changed, point the control plane endpoint to the new ones.',
+          `${talosctl(...all)} service etcd`,
+        ],
+      },
+      {
+        text: `${place}: bootstrap from the copy. The other nodes join by themselves`,
+        lines: chain(
+          [`${talosctl(survivor)} bootstrap --recover-skip-hash-check \\`, `  --recover-from=${snapshot}`],
+          `mv ${snapshot} ${directory}/db.restored`,
+        ),
+      },
+    ],
+  };
+}
+
+/** Only a node without a configuration accepts `--insecure`, so the command cannot harm a member. */
+export const describeTalosJoin = ({ member }: NewHost): readonly string[] => [
+  `# ${place}: give the host of ${safeText(member.name)} the configuration of a control plane node:`,
+  `${talosctl(member)} apply-config --insecure --file controlplane.yaml`,
+  '# If it still has its configuration, wipe its old data in place of that. It joins after the reboot:',
+  `# ${talosctl(member)} reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL`,
+];

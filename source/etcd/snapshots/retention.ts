@@ -1,0 +1,121 @@
+/**
+ * Decides which backups a new one replaces. After an accident the older ones are all that is left, and cron goes on
+ * saving. So the signs of an accident are read from the directory at every run, and hold back all backups from before it.
+ */
+
+import { duration, formatCount } from '../../base/text/quantities.js';
+import type { Backup } from './keep-backups.js';
+
+/** How many of the newest backups to keep, or for how long. */
+export type Keep =
+  { readonly kind: 'count'; readonly count: number } | { readonly kind: 'age'; readonly ageMs: number };
+
+export interface Retention {
+  readonly expired: readonly Backup[];
+  /** Why backups stay although they may be too old. A sentence each. */
+  readonly problems: readonly string[];
+}
+
+/** Backups that stay, whatever `Keep` says. */
+interface Hold {
+  readonly backups: readonly Backup[];
+  readonly problem: string;
+}
+
+/** By age, this many stay in any case. The new backup is one of them. */
+const newestKept = 3;
+const dayMs = 86_400_000;
+
+/** Hosts that save into one directory may have clocks that differ by minutes. */
+export const isFutureDated = (savedAtMs: number, nowMs: number): boolean => savedAtMs - nowMs > 300_000;
+
+/**
+ * Chooses the backups to remove after `saved` was proved good. Those of other clusters are never chosen, nor those with
+ * later revisions.
+ * @param countKeys reads a whole backup. It returns undefined for a damaged one
+ */
+export async function planRetention(
+  backups: readonly Backup[],
+  saved: Backup & { readonly keys: number },
+  keep: Keep,
+  countKeys: (backup: Backup) => Promise<number | undefined>,
+): Promise<Retention> {
+  const own = backups
+    .filter(({ clusterId }) => clusterId === saved.clusterId)
+    .toSorted((a, b) => b.savedAtMs - a.savedAtMs);
+  const older = own.filter(
+    ({ revision, savedAtMs }) => revision <= saved.revision && savedAtMs < saved.savedAtMs,
+  );
+  const expired =
+    keep.kind === 'count'
+      ? older.slice(keep.count - 1)
+      : older.slice(newestKept - 1).filter(({ savedAtMs }) => saved.savedAtMs - savedAtMs > keep.ageMs);
+  const holds = [
+    findFutureBackups(own, saved),
+    keep.kind === 'age' ? findTimeJump(older, expired, saved, keep.ageMs) : undefined,
+    await findLostKeys(older, expired, saved.keys, countKeys),
+  ].filter((hold) => hold !== undefined);
+  const held = new Set(holds.flatMap((hold) => hold.backups));
+  return {
+    expired: expired.filter((each) => !held.has(each)),
+    problems: holds.map(({ problem }) => problem),
+  };
+}
+
+/** The clock is behind, or was ahead. Only revisions show which backups were saved after those from the future. */
+function findFutureBackups(own: readonly Backup[], saved: Backup): Hold | undefined {
+  const future = own.filter(({ savedAtMs }) => isFutureDated(savedAtMs, saved.savedAtMs));
+  const [first] = future;
+  const revision = future.reduce((most, each) => Math.max(most, each.revision), 0);
+  return (
+    first && {
+      backups: own.filter((each) => each.revision <= revision),
+      problem: `${first.path} is dated ${duration(first.savedAtMs - saved.savedAtMs)} in the future, so no backup from before it is removed: correct the clock, or move the backups with wrong dates to another directory`,
+    }
+  );
+}
+
+/**
+ * A pause that is longer than the age to keep, and far longer than usual, may be a clock that jumped ahead. The hold
+ * ends once the backups after the pause span that age, because the earlier ones are then too old by either clock.
+ */
+function findTimeJump(
+  older: readonly Backup[],
+  expired: readonly Backup[],
+  saved: Backup,
+  ageMs: number,
+): Hold | undefined {
+  const gaps = older.map(({ savedAtMs }, index) => (older[index - 1] ?? saved).savedAtMs - savedAtMs);
+  const usualMs = gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)] ?? 0;
+  const at = gaps.findIndex((gapMs) => gapMs > Math.max(ageMs, 10 * usualMs, dayMs));
+  const last = older[at];
+  const isRecent = saved.savedAtMs - (older[at - 1] ?? saved).savedAtMs <= ageMs;
+  return last === undefined || !isRecent || expired.length === 0
+    ? undefined
+    : {
+        backups: older.slice(at),
+        problem: `no backup is dated in the ${duration(gaps[at] ?? 0)} after ${last.path}, so the clock may be wrong: check it. The backups from before stay until newer ones span ${duration(ageMs)}, or until you move them to another directory`,
+      };
+}
+
+/**
+ * Looks for a backup with more than twice the keys. Each one is read before it is removed. The previous one shows a loss
+ * at once, and the oldest one at the runs that follow.
+ */
+async function findLostKeys(
+  older: readonly Backup[],
+  expired: readonly Backup[],
+  keys: number,
+  countKeys: (backup: Backup) => Promise<number | undefined>,
+): Promise<Hold | undefined> {
+  for (const backup of new Set([...older.slice(0, 1), ...expired, ...older.slice(-1)])) {
+    const count = (await countKeys(backup)) ?? 0;
+    if (count > 2 * keys) {
+      return {
+        backups: older.slice(older.indexOf(backup)),
+        problem: `the new backup has ${formatCount(keys, 'key')}, and ${backup.path} has ${formatCount(count, 'key')}, so no backup from before the loss is removed: if it was intended, move those to another directory`,
+      };
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,82 @@
+import { createHash } from 'node:crypto';
+import type { FileHandle } from 'node:fs/promises';
+import { writeFileAtomically } from '../../base/files/write-atomically.js';
+import { ArchiveError } from './errors.js';
+import { isFileSystemError, reasonOf } from './snapshot-file.js';
+
+/** A part of the stream, and the number of bytes that the server has left to send. */
+export interface SnapshotChunk {
+  readonly blob: Uint8Array;
+  readonly remainingBytes: number;
+}
+
+export interface SaveProgress {
+  readonly receivedBytes: number;
+  readonly remainingBytes: number;
+}
+
+const hashBytes = 32;
+const sectorBytes = 512;
+
+/**
+ * Writes a snapshot stream to a file that only its owner can read, and checks its SHA-256. The file gets its
+ * name, and replaces an older one, only when it is complete and synced to disk. Otherwise nothing is left.
+ * @returns the size of the file
+ * @throws ArchiveError, and what the stream throws
+ */
+export async function saveSnapshot(
+  chunks: AsyncIterable<SnapshotChunk>,
+  path: string,
+  onProgress: (progress: SaveProgress) => void,
+): Promise<number> {
+  try {
+    return await writeFileAtomically(path, 'replace', (file) => receiveChunks(chunks, file, onProgress));
+  } catch (error) {
+    throw isFileSystemError(error)
+      ? new ArchiveError(`${path} cannot be written: ${reasonOf(error)}.`)
+      : error;
+  }
+}
+
+async function receiveChunks(
+  chunks: AsyncIterable<SnapshotChunk>,
+  file: FileHandle,
+  onProgress: (progress: SaveProgress) => void,
+): Promise<number> {
+  const hash = new TrailingHash();
+  let receivedBytes = 0;
+  for await (const { blob, remainingBytes } of chunks) {
+    hash.add(blob);
+    await file.writeFile(blob);
+    receivedBytes += blob.length;
+    onProgress({ receivedBytes, remainingBytes });
+  }
+  if (receivedBytes % sectorBytes !== hashBytes) {
+    throw new ArchiveError(
+      `the stream ended after ${receivedBytes} bytes without its SHA-256: nothing was saved, try again.`,
+    );
+  }
+  if (!hash.isValid()) {
+    throw new ArchiveError(
+      'the data does not match the SHA-256 that the member sent with it: nothing was saved, try again.',
+    );
+  }
+  return receivedBytes;
+}
+
+/** Hashes everything but the last 32 bytes, and compares the result with these. */
+class TrailingHash {
+  readonly #hash = createHash('sha256');
+  #held: Uint8Array = new Uint8Array(0);
+
+  add(bytes: Uint8Array): void {
+    const all = Buffer.concat([this.#held, bytes]);
+    const end = Math.max(0, all.length - hashBytes);
+    this.#hash.update(all.subarray(0, end));
+    this.#held = all.subarray(end);
+  }
+
+  isValid(): boolean {
+    return this.#hash.digest().equals(this.#held);
+  }
+}

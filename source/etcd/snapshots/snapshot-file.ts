@@ -1,0 +1,147 @@
+/** Opens a snapshot for reading, and explains why one cannot be opened. */
+
+import { createHash } from 'node:crypto';
+import { type FileHandle, open } from 'node:fs/promises';
+import type { ReadAt } from '../../../node-core/bbolt/read-at.js';
+import { errorCode } from '../../base/files/error-code.js';
+import { beginningBytes, describeCompression } from './compression.js';
+import { ArchiveError } from './errors.js';
+
+/** A snapshot is a database, whose size is a multiple of a sector, followed by its SHA-256. */
+const hashBytes = 32;
+const sectorBytes = 512;
+const readBytes = 1 << 20;
+
+/** A file of `snapshot save`, or a database that was copied from a data directory. */
+export interface SnapshotFile {
+  readonly path: string;
+  readonly fileBytes: number;
+  /** The database alone. */
+  readonly database: ReadAt;
+  /** False for a copied database, so that nothing shows whether it is complete. */
+  readonly hasHash: boolean;
+  /**
+   * Reads the file and compares its SHA-256.
+   * @param onProgress gets the number of bytes read
+   * @throws ArchiveError when they differ or there is none, and the reason of the signal
+   */
+  checkHash(signal: AbortSignal, onProgress?: (bytes: number) => void): Promise<void>;
+  /**
+   * Does the same for a caller that reads the whole database anyway.
+   * @returns a function that takes the SHA-256 of the database, and throws ArchiveError when the file has
+   * another one
+   * @throws ArchiveError when there is none in the file
+   */
+  createHashCheck(): Promise<(sha256: Uint8Array) => void>;
+  close(): Promise<void>;
+}
+
+/** @throws ArchiveError */
+export async function openSnapshotFile(path: string): Promise<SnapshotFile> {
+  const file = await open(path, 'r').catch((error: unknown) => {
+    throw new ArchiveError(`${path} cannot be read: ${reasonOf(error)}.`);
+  });
+  try {
+    const stats = await file.stat();
+    if (!stats.isFile()) {
+      throw new ArchiveError(`${path} is not a file: name the snapshot itself.`);
+    }
+    const compressed = describeCompression(path, await readAt(file, 0, Math.min(beginningBytes, stats.size)));
+    if (compressed !== undefined) {
+      throw new ArchiveError(compressed);
+    }
+    return createSnapshotFile(path, file, stats.size);
+  } catch (error) {
+    await file.close();
+    throw error;
+  }
+}
+
+/** @param path names the file in messages */
+export function createSnapshotFile(path: string, file: FileHandle, fileBytes: number): SnapshotFile {
+  const hasHash = fileBytes % sectorBytes === hashBytes;
+  const databaseBytes = hasHash ? fileBytes - hashBytes : fileBytes;
+  const database: ReadAt = {
+    size: databaseBytes,
+    read: (offset, length, into) => readAt(file, offset, Math.min(length, databaseBytes - offset), into),
+  };
+  const createHashCheck = async () => {
+    if (!hasHash) {
+      throw new ArchiveError(
+        `${path} has no SHA-256 at its end: it is cut off, or was copied from a data directory; --skip-hash-check accepts it anyway.`,
+      );
+    }
+    const expected = await readAt(file, databaseBytes, hashBytes);
+    return (actual: Uint8Array) => {
+      if (Buffer.compare(actual, expected) !== 0) {
+        throw new ArchiveError(
+          `${path} is damaged: its data does not match the SHA-256 at its end; use another copy.`,
+        );
+      }
+    };
+  };
+  return {
+    path,
+    fileBytes,
+    database,
+    hasHash,
+    checkHash: async (signal, onProgress) => {
+      const check = await createHashCheck();
+      check(await sha256(database, signal, onProgress));
+    },
+    createHashCheck,
+    close: () => file.close(),
+  };
+}
+
+async function sha256(
+  source: ReadAt,
+  signal: AbortSignal,
+  onProgress: (bytes: number) => void = () => undefined,
+): Promise<Buffer> {
+  const hash = createHash('sha256');
+  const room = Buffer.allocUnsafeSlow(readBytes);
+  for (let offset = 0; offset < source.size; offset += readBytes) {
+    signal.throwIfAborted();
+    hash.update(await source.read(offset, readBytes, room));
+    onProgress(Math.min(offset + readBytes, source.size));
+  }
+  return hash.digest();
+}
+
+/** Reads `length` bytes. @returns fewer only at the end of the file */
+async function readAt(
+  file: FileHandle,
+  offset: number,
+  length: number,
+  into: Uint8Array = Buffer.allocUnsafeSlow(Math.max(0, length)),
+): Promise<Uint8Array> {
+  const bytes = into.subarray(0, Math.max(0, length));
+  let filled = 0;
+  while (filled < bytes.length) {
+    const { bytesRead } = await file.read(bytes, filled, bytes.length - filled, offset + filled);
+    if (bytesRead === 0) {
+      break;
+    }
+    filled += bytesRead;
+  }
+  return bytes.subarray(0, filled);
+}
+
+const reasons: Readonly<Record<string, string>> = {
+  ENOENT: 'there is no such file or directory',
+  EACCES: 'this user has no permission',
+  EROFS: 'the file system is read-only',
+  ENOSPC: 'the disk is full',
+};
+
+export const isFileSystemError = (error: unknown): boolean => error instanceof Error && 'syscall' in error;
+
+/** The reason of a file system error, in words. */
+export function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) {
+    return String(error);
+  }
+  const code = errorCode(error) ?? '';
+  return reasons[code] ?? error.message;
+}

@@ -1,0 +1,161 @@
+/** Checks the contents of a snapshot, and counts them. */
+
+import { CorruptDatabaseError } from '../../../node-core/bbolt/errors.js';
+import { pageFlag, readMeta, readPageHeader } from '../../../node-core/bbolt/format.js';
+import { type Database, openDatabase } from '../../../node-core/bbolt/reader.js';
+import { crc32c } from '../../../node-core/checksum/crc32c.js';
+import { LivingKeys } from '../../../node-core/schema/living-keys.js';
+import { decodeCompactRevision, metaKeys } from '../../../node-core/schema/meta.js';
+import { decodeRevisionKey } from '../../../node-core/schema/revision-key.js';
+import { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { ArchiveError } from './errors.js';
+import type { SnapshotFile } from './snapshot-file.js';
+
+/** Facts about a snapshot, with the names and numbers of `etcdutl snapshot status`. */
+export interface SnapshotSurvey {
+  /** CRC-32C over the names of the buckets, their keys and values. */
+  readonly hash: number;
+  readonly revision: number;
+  /** Living keys, as etcdutl counts since 3.6. */
+  readonly totalKey: number;
+  /** Bytes of the database. */
+  readonly totalSize: number;
+  /** The storage version, such as `3.6.0`; empty before 3.6. */
+  readonly version: string;
+  /** Entries of all buckets, which etcd up to 3.5 calls total keys. */
+  readonly entries: number;
+}
+
+/**
+ * Reads every page that is in use, and decodes every revision and key. This finds damage to the structure of the
+ * database, but not to the values: only the SHA-256 of a snapshot covers those.
+ * @throws CorruptDatabaseError, MalformedRevisionKeyError, MalformedMessageError, ArchiveError, and the reason of
+ * the signal
+ */
+export async function surveySnapshot(
+  file: Pick<SnapshotFile, 'database'>,
+  signal: AbortSignal,
+): Promise<SnapshotSurvey> {
+  const database = await openDatabase(file.database);
+  await requireMetaPages(file, database);
+  const survey = new Survey(await readCompactedRevision(database));
+  if ((await database.findBucket('key')) === undefined) {
+    throw new ArchiveError('it is a database, but not one of etcd: it has no keys');
+  }
+  for (const name of await database.bucketNames()) {
+    survey.add(name);
+    const isKeys = Buffer.from(name).toString('latin1') === 'key';
+    const bucket = await database.findBucket(name);
+    for await (const batch of bucket?.entries() ?? []) {
+      signal.throwIfAborted();
+      for (const { key, value } of batch) {
+        survey.add(key);
+        survey.add(value);
+        survey.entries += 1;
+        if (isKeys) {
+          survey.addRevision(key, value);
+        }
+      }
+    }
+  }
+  return {
+    hash: survey.hash,
+    revision: survey.revision,
+    totalKey: survey.living.count,
+    totalSize: database.sizeBytes,
+    version: await readStorageVersion(database),
+    entries: survey.entries,
+  };
+}
+
+/**
+ * Returns the revision that a member reports with this data. It is later than the last change when a compaction removed
+ * that, because it was a deletion. An empty etcd reports 1.
+ * @param lastChange revision of the last change in the file
+ * @throws CorruptDatabaseError, MalformedRevisionKeyError
+ */
+export async function readClusterRevision(
+  file: Pick<SnapshotFile, 'database'>,
+  lastChange: number,
+): Promise<number> {
+  return Math.max(lastChange, await readCompactedRevision(await openDatabase(file.database)));
+}
+
+/** Returns the revision up to which the history was compacted; 1 if it never was, because the first change makes 2. */
+async function readCompactedRevision(database: Database): Promise<number> {
+  const meta = await database.findBucket('meta');
+  const [finished, scheduled] = await Promise.all([
+    meta?.get(metaKeys.finishedCompaction),
+    meta?.get(metaKeys.scheduledCompaction),
+  ]);
+  return Math.max(1, ...[finished, scheduled].map((revision) => decodeCompactRevision(revision) ?? 1));
+}
+
+/** One valid meta page is enough to open a database. With the older of the two, its last changes would be missing. */
+async function requireMetaPages(
+  { database }: Pick<SnapshotFile, 'database'>,
+  { pageBytes }: Database,
+): Promise<void> {
+  for (const id of [0, 1]) {
+    const page = await database.read(id * pageBytes, pageBytes);
+    const header = readPageHeader(page);
+    if (readMeta(page) === undefined || header.id !== id || header.flags !== pageFlag.meta) {
+      throw new CorruptDatabaseError(id, 'it is not a valid meta page, so the last changes may be missing');
+    }
+  }
+}
+
+class Survey {
+  hash = 0;
+  revision = 0;
+  entries = 0;
+  readonly living = new LivingKeys();
+  readonly #compacted: number;
+  /** The newest change that was read after the compaction. */
+  #last: { readonly main: number; readonly sub: number };
+
+  /** @param compacted the revision up to which changes may be missing */
+  constructor(compacted: number) {
+    this.#compacted = compacted;
+    this.#last = { main: compacted, sub: 0 };
+  }
+
+  add(bytes: Uint8Array): void {
+    this.hash = crc32c(bytes, this.hash);
+  }
+
+  addRevision(key: Uint8Array, value: Uint8Array): void {
+    const { main, sub, tombstone } = decodeRevisionKey(key);
+    this.#requireNext(main, sub);
+    const { key: name, modRevision } = KeyValue.decode(value);
+    // A deletion has no revision, nor has the empty change of a restore with `--bump-revision`.
+    if (!tombstone && value.length > 0 && modRevision !== main) {
+      throw new ArchiveError(
+        `the database is damaged: revision ${main} has a change of revision ${modRevision}; use another copy of it`,
+      );
+    }
+    this.revision = main;
+    this.living.change(name, 0, name.length, !tombstone);
+  }
+
+  /** After the compaction, each revision has changes, and they are numbered from 0. */
+  #requireNext(main: number, sub: number): void {
+    if (main <= this.#compacted) {
+      return;
+    }
+    const { main: lastMain, sub: lastSub } = this.#last;
+    const isNext = main === lastMain ? sub === lastSub + 1 : main === lastMain + 1 && sub === 0;
+    if (!isNext) {
+      throw new ArchiveError(
+        `the database is damaged: changes are missing between the revisions ${lastMain} and ${main}; use another copy of it`,
+      );
+    }
+    this.#last = { main, sub };
+  }
+}
+
+async function readStorageVersion(database: Database): Promise<string> {
+  const meta = await database.findBucket('meta');
+  const version = await meta?.get(metaKeys.storageVersion);
+  return version === undefined ? '' : Buffer.from(version).toString();
+}

@@ -1,0 +1,167 @@
+/** Key bindings that work in every pane. */
+
+import type { Binding } from '../../keymap/binding.js';
+import type { AppEvent, AppState } from '../../state/app.js';
+import { type PaneId, paneIds } from '../../state/intent.js';
+import { placeOf } from '../../ui/places.js';
+import { arrangementFor } from '../layout/layout.js';
+import { copySelection, explainNothingToCopy } from './copy-selection.js';
+import { explainNoRegistry, requestKinds, showKind } from './palette/kind-commands.js';
+import { quit } from './quit-question.js';
+
+export type AppBinding = Binding<AppState, AppEvent>;
+
+const focusPane = (pane: PaneId): readonly AppEvent[] => [{ to: 'ui', event: { type: 'focus', pane } }];
+
+/** Shows the open table, or the pods if there is none yet. */
+const showObjects: Pick<AppBinding, 'run' | 'disabled'> = {
+  disabled: (state) => (state.ui.hasObjects ? undefined : explainNoRegistry(state)),
+  run: (state) => (state.ui.hasObjects ? focusPane('objects') : showKind(state, 'pods', '')),
+};
+
+/** One number key per pane. The help lists them as a single line. */
+export const numberedBindings: readonly AppBinding[] = paneIds.map((pane, index) => ({
+  keys: [`${index + 1}`],
+  action: `app.show-${pane}`,
+  description: `show ${pane}`,
+  ...(pane === 'objects' ? showObjects : { run: () => focusPane(pane) }),
+}));
+
+/** Escape dismisses the notice, in addition to what it does in the pane. */
+export function dismissNotice({ ui }: AppState): readonly AppEvent[] {
+  return ui.toast === undefined ? [] : [{ to: 'ui', event: { type: 'toast-dismissed' } }];
+}
+
+const returnToNow: readonly AppEvent[] = [
+  { to: 'time', event: { type: 'moment-wanted', text: 'now', use: 'past' } },
+];
+
+/**
+ * The first escape dismisses the notice. The next one returns to the table of objects, if the pane was reached from
+ * there. The last one ends the search for a moment, or returns from the past to now.
+ */
+function leaveNoticeOrPast(state: AppState): readonly AppEvent[] {
+  const dismissed = dismissNotice(state);
+  if (dismissed.length > 0) {
+    return dismissed;
+  }
+  if (state.ui.view === 'objects' && state.ui.focus !== 'objects') {
+    return focusPane('objects');
+  }
+  return state.ui.moment === undefined && state.time.search === undefined ? [] : returnToNow;
+}
+
+function createHistoryBinding(
+  by: -1 | 1,
+  keys: readonly string[],
+  action: string,
+  description: string,
+): AppBinding {
+  return {
+    keys,
+    action,
+    description,
+    disabled: ({ ui }) =>
+      (by < 0 ? ui.places.back : ui.places.forward).length > 0
+        ? undefined
+        : `There is no place to go ${by < 0 ? 'back' : 'forward'} to.`,
+    run: (state) => [{ to: 'ui', event: { type: 'went', by, from: placeOf(state) } }],
+  };
+}
+
+/** Keys that work everywhere except in a text field or a dialog. Panes use none of them but escape. */
+export const globalBindings: readonly AppBinding[] = [
+  {
+    keys: ['tab'],
+    action: 'app.next-pane',
+    description: 'next pane',
+    hint: 'next',
+    run: () => [{ to: 'ui', event: { type: 'focus-moved', by: 1 } }],
+  },
+  {
+    keys: ['shift+tab'],
+    action: 'app.previous-pane',
+    description: 'previous pane',
+    run: () => [{ to: 'ui', event: { type: 'focus-moved', by: -1 } }],
+  },
+  ...numberedBindings,
+  {
+    keys: ['z'],
+    action: 'app.zoom',
+    description: 'show this pane alone, or all panes again',
+    hint: 'zoom',
+    disabled: ({ ui }) =>
+      arrangementFor(ui) === 'dashboard' ? undefined : 'This terminal has room for one pane only.',
+    run: () => [{ to: 'ui', event: { type: 'zoom-toggled' } }],
+  },
+  {
+    keys: ['ctrl+r'],
+    action: 'app.refresh',
+    description: 'read the members and their status again',
+    run: () => [{ to: 'members', event: { type: 'refresh-members' } }],
+  },
+  {
+    keys: ['ctrl+l'],
+    action: 'app.redraw',
+    description: 'draw the screen again',
+    run: () => [{ to: 'ui', event: { type: 'redraw' } }],
+  },
+  {
+    keys: ['c'],
+    action: 'app.copy',
+    description: 'copy the selected key, the value, or the commands of a finding',
+    disabled: explainNothingToCopy,
+    run: copySelection,
+  },
+  {
+    keys: ['!'],
+    action: 'app.notices',
+    description: 'show the notices of this session, with their times',
+    run: () => [{ to: 'ui', event: { type: 'reader-opened', page: 'notices' } }],
+  },
+  createHistoryBinding(-1, ['[', 'alt+left'], 'app.back', 'go back to the previous place'),
+  createHistoryBinding(1, [']', 'alt+right'], 'app.forward', 'go forward again'),
+  {
+    keys: ['t'],
+    action: 'app.at',
+    description: 'time travel: show keys and values as they were at a revision or a time',
+    hint: 'time travel',
+    run: () => [
+      { to: 'ui', event: { type: 'palette-opened' } },
+      { to: 'ui', event: { type: 'palette-typed', text: 'at ' } },
+    ],
+  },
+  {
+    keys: ['ctrl+z'],
+    action: 'app.suspend',
+    description: 'suspend and return to the shell; fg resumes',
+    run: () => [{ to: 'ui', event: { type: 'suspend' } }],
+  },
+  {
+    keys: [':'],
+    action: 'app.command',
+    description: 'run a command by name',
+    hint: 'command',
+    run: (state) => [{ to: 'ui', event: { type: 'palette-opened' } }, ...requestKinds(state)],
+  },
+  {
+    keys: ['escape'],
+    action: 'app.dismiss',
+    description: 'dismiss the notice; return to the table of objects, or from the past to now',
+    run: leaveNoticeOrPast,
+  },
+  {
+    keys: ['?'],
+    action: 'app.help',
+    description: 'show all keys',
+    hint: 'help',
+    run: () => [{ to: 'ui', event: { type: 'reader-opened', page: 'help' } }],
+  },
+  {
+    keys: ['q', 'ctrl+c'],
+    action: 'app.quit',
+    description: 'quit; ctrl+c quits from anywhere',
+    hint: 'quit',
+    run: quit,
+  },
+];

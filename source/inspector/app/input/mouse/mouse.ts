@@ -1,0 +1,208 @@
+/** Turns clicks, drags and the wheel into the events of panes. */
+
+import { rowText } from '../../../../base/text/rows.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import type { PaneLine } from '../../../components/pane.js';
+import { tabAt } from '../../../components/tabs.js';
+import { findTitleDirectory } from '../../../keys/view/title.js';
+import type { AppEvent, AppState } from '../../../state/app.js';
+import { type PaneId, paneIds } from '../../../state/intent.js';
+import { splitRange } from '../../../ui/settings.js';
+import { findDialogHost } from '../../layout/dialogs.js';
+import { arrangementFor, isOnSplit, type Placement, paneRoom, placementsFor } from '../../layout/layout.js';
+import { contentOf, panes } from '../../layout/panes.js';
+import type { Runtime } from '../../runtime.js';
+import { statusLine } from '../../screen/status-line.js';
+import { tabsOf } from '../../screen/tabs.js';
+import { handleKey, runPaneBinding } from '../keyboard.js';
+import type { MouseReport } from './reports.js';
+
+type Target = Pick<Runtime, 'getState' | 'dispatch'>;
+
+/** Lines per notch of the wheel. */
+const wheelLines = 3;
+
+const createPress = (name: string) => ({ name, text: '' });
+const directionOf = (by: number): string => (by < 0 ? 'up' : 'down');
+
+function pressInPane(target: Target, pane: PaneId, name: string): void {
+  for (const event of runPaneBinding(target.getState(), pane, createPress(name))) {
+    target.dispatch(event);
+  }
+}
+
+/**
+ * True while a page, the palette, a question or a dialog covers the panes. It gets the wheel as it gets the
+ * keys.
+ */
+function isCovered(state: AppState): boolean {
+  const { reader, palette, leaving } = state.ui;
+  return (
+    reader !== undefined ||
+    palette !== undefined ||
+    leaving === 'asked' ||
+    findDialogHost(state) !== undefined
+  );
+}
+
+function pressInOverlay(target: Target, name: string): void {
+  for (const event of handleKey(target.getState(), createPress(name))) {
+    target.dispatch(event);
+  }
+}
+
+function placementAt(state: AppState, { column, row }: MouseReport): Placement | undefined {
+  return placementsFor(state.ui).find(
+    ({ left, top, columns, rows }) =>
+      column >= left && column < left + columns && row >= top && row < top + rows,
+  );
+}
+
+function linesOf(state: AppState, { pane, ...size }: Placement): readonly PaneLine[] {
+  const context = { focused: state.ui.focus === pane, nowMs: state.ui.nowMs };
+  return contentOf(state, pane, paneRoom(size), context).lines;
+}
+
+/**
+ * Moves the selection to line `wanted` with the pane's own keys, so that a pane needs no code for the mouse.
+ * If an entry has several lines, only its first one is selected. A pane without a selection stays as it is.
+ */
+function selectLine(target: Target, placement: Placement, wanted: number): void {
+  const lines = linesOf(target.getState(), placement);
+  const indexOf = new Map(lines.map(({ key }, index) => [key, index]));
+  const findSelectedIndex = (): number | undefined => {
+    const line = linesOf(target.getState(), placement).find((each) => each.selected === true);
+    return line === undefined ? undefined : indexOf.get(line.key);
+  };
+  const first = findSelectedIndex();
+  if (first === undefined || wanted >= lines.length || wanted === first) {
+    return;
+  }
+  const down = wanted > first;
+  let at: number = first;
+  while (down ? at < wanted : at > wanted) {
+    pressInPane(target, placement.pane, down ? 'down' : 'up');
+    const next = findSelectedIndex();
+    if (next === undefined || next === at) {
+      return;
+    }
+    at = next;
+  }
+  if (down && at > wanted) {
+    pressInPane(target, placement.pane, 'up');
+  }
+}
+
+function focusPane(target: Target, pane: PaneId): void {
+  if (target.getState().ui.focus !== pane) {
+    target.dispatch({ to: 'ui', event: { type: 'focus', pane } });
+  }
+}
+
+const clustersWanted: AppEvent = { to: 'contexts', event: { type: 'clusters-wanted', name: '' } };
+
+const goToDirectory = (path: string): AppEvent => ({
+  to: 'keys',
+  event: { type: 'row-wanted', row: { path, isDirectory: true } },
+});
+
+/** True for a column of the cluster's name in the status line. */
+function isOnClusterName(state: AppState, column: number): boolean {
+  const text = rowText(statusLine(state, state.ui.columns));
+  const name = text.indexOf(safeText(state.ui.facts?.contextName ?? ''));
+  return name >= 0 && column >= name && column < text.indexOf('  ', name);
+}
+
+/** Returns the directory whose name stands at a column in the title of Keys, or undefined. */
+function directoryAt({ keys }: AppState, placement: Placement, column: number): string | undefined {
+  return findTitleDirectory(keys, paneRoom(placement).columns, column - titleStart);
+}
+
+/** The width of `╭ Keys ─ `, which stands before the title. */
+const titleStart = `╭ ${panes.keys.name} ─ `.length;
+
+/** The row of the tabs, if they are shown. */
+const tabsRow = 1;
+
+function click(target: Target, report: MouseReport): void {
+  const state = target.getState();
+  if (arrangementFor(state.ui) === 'one-pane' && report.row === tabsRow) {
+    const pane = paneIds[tabAt(tabsOf(state), state.ui.columns, report.column) ?? -1];
+    if (pane !== undefined) {
+      focusPane(target, pane);
+    }
+    return;
+  }
+  if (report.row === 0) {
+    if (isOnClusterName(state, report.column)) {
+      target.dispatch(clustersWanted);
+    }
+    return;
+  }
+  const placement = placementAt(state, report);
+  if (placement === undefined) {
+    return;
+  }
+  focusPane(target, placement.pane);
+  if (placement.pane === 'keys' && report.row === placement.top) {
+    const path = directoryAt(state, placement, report.column - placement.left);
+    if (path !== undefined) {
+      target.dispatch(goToDirectory(path));
+    }
+    return;
+  }
+  const line = report.row - placement.top - 1;
+  if (line >= 0 && line < paneRoom(placement).rows) {
+    selectLine(target, placement, line);
+  }
+}
+
+/** A press on the line between the left and right panes grabs that line. Any other press is a click. */
+function grabSplitOrClick(target: Target, report: MouseReport): void {
+  const { ui } = target.getState();
+  const isHeld = isOnSplit(ui, report);
+  if (isHeld !== ui.isSplitHeld) {
+    target.dispatch({ to: 'ui', event: { type: 'split-held', isHeld } });
+  }
+  if (!isHeld) {
+    click(target, report);
+  }
+}
+
+function moveSplit({ ui }: AppState, column: number): AppEvent {
+  const percent = Math.round(((column + 1) / ui.columns) * 100);
+  const split = Math.max(splitRange.min, Math.min(splitRange.max, percent));
+  return { to: 'ui', event: { type: 'settings-changed', settings: { split } } };
+}
+
+/**
+ * Handles a mouse event. A click focuses a pane and selects a line of it. The wheel scrolls the pane under
+ * the pointer.
+ */
+export function handleMouse(target: Target, report: MouseReport): void {
+  const state = target.getState();
+  if (!state.ui.settings.mouse || arrangementFor(state.ui) === 'too-small') {
+    return;
+  }
+  const covered = isCovered(state);
+  if (report.kind === 'press') {
+    if (!covered) {
+      grabSplitOrClick(target, report);
+    }
+    return;
+  }
+  if (report.kind === 'drag') {
+    if (state.ui.isSplitHeld) {
+      target.dispatch(moveSplit(state, report.column));
+    }
+    return;
+  }
+  const pane = placementAt(state, report)?.pane;
+  for (let line = 0; line < wheelLines; line += 1) {
+    if (covered) {
+      pressInOverlay(target, directionOf(report.by));
+    } else if (pane !== undefined) {
+      pressInPane(target, pane, directionOf(report.by));
+    }
+  }
+}

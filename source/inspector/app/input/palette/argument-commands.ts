@@ -1,0 +1,400 @@
+/** Commands of the palette that take an argument or open a plan, such as `:at 10m` and `:compact`. */
+
+import { offeredSeparators, parseSeparator } from '../../../../keyspace/tree/separator.js';
+import { type ActionId, actionItems } from '../../../actions/list.js';
+import type { Binding } from '../../../keymap/binding.js';
+import { keyLabels } from '../../../keymap/labels.js';
+import { separatorText } from '../../../keys/separator.js';
+import { sortOrders } from '../../../keys/sort.js';
+import type { AppEvent, AppState } from '../../../state/app.js';
+import type { PaneId } from '../../../state/intent.js';
+import { type Settings, skinNames, splitRange } from '../../../ui/settings.js';
+import { explainNoDelete, explainNoEdit, explainNoUndelete, explainNoUndo } from '../../../value/edit.js';
+import { explainNoKubectl } from '../../../value/kubectl.js';
+import type { ValueState } from '../../../value/state.js';
+import { panes } from '../../layout/panes.js';
+import { globalBindings, numberedBindings } from '../bindings.js';
+import type { Command } from './command.js';
+
+type Bound = Pick<Binding<never, never>, 'action' | 'keys'>;
+
+const focusPane = (pane: PaneId): AppEvent => ({ to: 'ui', event: { type: 'focus', pane } });
+
+const changeSettings = (settings: Partial<Settings>): readonly AppEvent[] => [
+  { to: 'ui', event: { type: 'settings-changed', settings } },
+];
+
+function setSplit(percent: number): readonly AppEvent[] {
+  const { min, max } = splitRange;
+  if (percent >= min && percent <= max) {
+    return changeSettings({ split: Math.round(percent) });
+  }
+  const text = `The split must be a number from ${min} to ${max}: the percentage of the width for the left panes.`;
+  return [{ to: 'ui', event: { type: 'notify', tone: 'warning', text } }];
+}
+
+function keysOf(bindings: readonly Bound[], wanted: string): string {
+  const binding = bindings.find(({ action }) => action === wanted);
+  return binding === undefined ? '' : keyLabels(binding);
+}
+
+const encoder = new TextEncoder();
+
+/** Watches a prefix. Without one it only shows the log. */
+function watchPrefix(argument: string): readonly AppEvent[] {
+  if (argument === '') {
+    return [focusPane('watch')];
+  }
+  return [
+    { to: 'watch', event: { type: 'watch-prefix', prefix: encoder.encode(argument) } },
+    focusPane('watch'),
+  ];
+}
+
+/** Searches in Keys if that pane is focused; else filters the log. */
+function applyFilter({ ui }: AppState, text: string): readonly AppEvent[] {
+  if (ui.focus === 'keys') {
+    return [
+      { to: 'keys', event: { type: 'search-begun' } },
+      { to: 'keys', event: { type: 'search-typed', text } },
+      { to: 'keys', event: { type: 'search-entered' } },
+    ];
+  }
+  return [
+    focusPane('watch'),
+    { to: 'watch', event: { type: 'filter-begun' } },
+    { to: 'watch', event: { type: 'filter-typed', text } },
+    { to: 'watch', event: { type: 'filter-entered' } },
+  ];
+}
+
+function chooseSeparator(text: string): readonly AppEvent[] {
+  const separator = parseSeparator(text);
+  if (separator !== undefined) {
+    return [{ to: 'keys', event: { type: 'separator-chosen', separator } }, focusPane('keys')];
+  }
+  const problem =
+    'The separator must be text such as /, or none. Write \\x00 for a byte and \\\\ for a backslash.';
+  return [{ to: 'ui', event: { type: 'notify', tone: 'warning', text: problem } }];
+}
+
+function sortKeys(wanted: string): readonly AppEvent[] {
+  const by = sortOrders.find((order) => order === wanted) ?? 'name';
+  return [{ to: 'keys', event: { type: 'sort-chosen', by } }, focusPane('keys')];
+}
+
+function searchEverywhere(text: string): readonly AppEvent[] {
+  return [
+    focusPane('keys'),
+    { to: 'keys', event: { type: 'search-begun' } },
+    { to: 'keys', event: { type: 'search-typed', text } },
+    { to: 'keys', event: { type: 'search-widened', isEverywhere: true } },
+  ];
+}
+
+const showUsage = (argument: string): readonly AppEvent[] => [
+  focusPane('keys'),
+  { to: 'keys', event: { type: 'usage-wanted', argument } },
+];
+
+/** Chooses an action, as return does in the Actions pane. */
+function chooseAction({ actions }: AppState, id: ActionId): readonly AppEvent[] {
+  const index = actionItems.findIndex((item) => item.id === id);
+  return [
+    focusPane('actions'),
+    { to: 'actions', event: { type: 'cursor-moved', by: index - actions.cursor } },
+    { to: 'actions', event: { type: 'action-chosen' } },
+  ];
+}
+
+/** Chooses an action and answers its first question, unless nothing was typed. */
+function chooseWithText(state: AppState, id: ActionId, text: string): readonly AppEvent[] {
+  if (text === '') {
+    return chooseAction(state, id);
+  }
+  return [
+    ...chooseAction(state, id),
+    { to: 'actions', event: { type: 'text-typed', text } },
+    { to: 'actions', event: { type: 'text-entered' } },
+  ];
+}
+
+const planBinding = panes.actions.bindings.find(({ action }) => action === 'actions.plan');
+
+/** The first action stands for all that change the cluster. */
+const explainActionsDisabled = ({ actions }: AppState): string | undefined =>
+  planBinding?.disabled?.({ ...actions, cursor: 0 });
+
+/**
+ * Creates a command that changes an object of Kubernetes without the API server. No key does that, only a
+ * name that says so.
+ */
+function createBypassCommand(
+  word: 'edit' | 'undo' | 'delete',
+  type: 'edit-wanted' | 'undo-wanted' | 'delete-wanted',
+  obstacle: (state: ValueState) => string | undefined,
+): Command {
+  return {
+    name: `bypass-${word}`,
+    description: `${word === 'undo' ? 'undo a change of' : word} an object of Kubernetes without its API server, once its plan is confirmed`,
+    keys: '',
+    disabled: ({ value }) => obstacle(value),
+    run: () => [focusPane('value'), { to: 'value', event: { type, bypasses: true } }],
+  };
+}
+
+/** None of these commands changes a cluster without a confirmation. */
+export const argumentCommands: readonly Command[] = [
+  {
+    name: 'key',
+    argument: { label: 'KEY', isRequired: true },
+    description: 'go to a key in the tree',
+    keys: '',
+    run: (_, key) => [
+      { to: 'keys', event: { type: 'reveal-key', key: encoder.encode(key) } },
+      focusPane('keys'),
+    ],
+  },
+  {
+    name: 'watch',
+    argument: { label: 'PREFIX', isRequired: false },
+    description: 'show the log, or watch the keys under a prefix',
+    keys: keysOf(numberedBindings, 'app.show-watch'),
+    run: (_, prefix) => watchPrefix(prefix),
+  },
+  {
+    name: 'since',
+    argument: {
+      label: 'REVISION|TIME',
+      isRequired: true,
+      suggestValues: () => ['10m', '1h', '-100'],
+    },
+    description: 'show the log from then on: 28900112, -100, 10m, 10:32',
+    keys: '',
+    run: (_, text) => [
+      { to: 'time', event: { type: 'moment-wanted', text, use: 'log' } },
+      focusPane('watch'),
+    ],
+  },
+  {
+    name: 'at',
+    argument: {
+      label: 'REVISION|TIME',
+      isRequired: true,
+      suggestValues: () => ['now', '5m', '1h', '-100'],
+    },
+    description: 'keys and values as they were: 28900112, -100, 10m, 10:32, now',
+    keys: keysOf(globalBindings, 'app.at'),
+    run: ({ ui }, text) => [
+      { to: 'time', event: { type: 'moment-wanted', text, use: 'past' } },
+      ...(ui.focus === 'value' || ui.focus === 'objects' ? [] : [focusPane('keys')]),
+    ],
+  },
+  {
+    name: 'ctx',
+    aliases: ['context', 'contexts'],
+    argument: {
+      label: 'NAME',
+      isRequired: false,
+      suggestValues: ({ contexts }) => contexts.names,
+      valuesRequest: { to: 'contexts', event: { type: 'names-wanted' } },
+    },
+    description: 'switch to another cluster: saved, or found on this host',
+    keys: '',
+    run: (_, name) => [{ to: 'contexts', event: { type: 'clusters-wanted', name } }],
+  },
+  {
+    name: 'filter',
+    argument: { label: 'TEXT', isRequired: true },
+    description: 'search in the loaded keys, or filter the log',
+    keys: keysOf(panes.watch.bindings, 'watch.filter'),
+    run: applyFilter,
+  },
+  {
+    name: 'separator',
+    argument: {
+      label: 'TEXT|none',
+      isRequired: true,
+      suggestValues: () => offeredSeparators.map(separatorText),
+    },
+    description: 'set the separator between names in keys: / : . \\x00, or none',
+    keys: keysOf(panes.keys.bindings, 'keys.separator'),
+    run: (_, text) => chooseSeparator(text),
+  },
+  {
+    name: 'sort',
+    argument: { label: 'ORDER', isRequired: true, values: sortOrders },
+    description: 'sort the loaded keys',
+    keys: keysOf(panes.keys.bindings, 'keys.sort'),
+    run: (_, wanted) => sortKeys(wanted),
+  },
+  {
+    name: 'search',
+    argument: { label: 'TEXT', isRequired: true },
+    description: 'search all keys of the cluster; the cost is shown first',
+    keys: keysOf(panes.keys.bindings, 'keys.search-everywhere'),
+    run: (_, text) => searchEverywhere(text),
+  },
+  {
+    name: 'search-value',
+    argument: { label: 'TEXT', isRequired: true },
+    description:
+      'find keys by text in their stored values; reads everything below this directory, the cost is shown first',
+    keys: '',
+    run: (_, value) => [
+      focusPane('keys'),
+      { to: 'keys', event: { type: 'search-begun' } },
+      { to: 'keys', event: { type: 'search-widened', isEverywhere: false, value } },
+    ],
+  },
+  {
+    name: 'damaged',
+    description:
+      'find values that an API server cannot read: one of them makes kubectl fail; reads everything below this directory, the cost is shown first',
+    keys: '',
+    run: () => [
+      focusPane('keys'),
+      { to: 'keys', event: { type: 'search-begun' } },
+      { to: 'keys', event: { type: 'search-widened', isEverywhere: false, findsDamage: true } },
+    ],
+  },
+  {
+    name: 'du',
+    argument: {
+      label: 'kind|namespace|PREFIX',
+      isRequired: false,
+      suggestValues: () => ['kind', 'namespace'],
+    },
+    description: 'show what fills the database: keys and bytes by kind, namespace or prefix',
+    keys: '',
+    run: (_, argument) => showUsage(argument),
+  },
+  {
+    name: 'kinds',
+    description: 'show keys and bytes of each kind of Kubernetes; → shows its namespaces',
+    keys: '',
+    run: () => showUsage('kind'),
+  },
+  {
+    // The name `namespaces` is taken: it goes to the directory of that kind.
+    name: 'du-namespaces',
+    description: 'show keys and bytes of each namespace of Kubernetes; → shows its kinds',
+    keys: '',
+    run: () => showUsage('namespace'),
+  },
+  {
+    name: 'top',
+    description: 'show what changes most: by kind, prefix or writer',
+    keys: keysOf(panes.watch.bindings, 'watch.top'),
+    run: () => [focusPane('watch'), { to: 'watch', event: { type: 'top-opened' } }],
+  },
+  {
+    name: 'export',
+    argument: { label: 'FILE', isRequired: true },
+    description: 'save the changes that the log shows as JSON Lines in a new file',
+    keys: '',
+    run: (_, file) => [{ to: 'watch', event: { type: 'export-asked', file } }],
+  },
+  {
+    name: 'skin',
+    argument: { label: 'NAME', isRequired: true, values: skinNames },
+    description: 'choose the colours; :save keeps them',
+    keys: '',
+    run: (_, name) => changeSettings({ skin: skinNames.find((skin) => skin === name) }),
+  },
+  {
+    name: 'ascii',
+    argument: { label: 'on|off', isRequired: true, values: ['on', 'off'] },
+    description: 'draw lines and signs in ASCII, for terminals that lack others',
+    keys: '',
+    run: (_, wanted) => changeSettings({ ascii: wanted === 'on' }),
+  },
+  {
+    name: 'mouse',
+    argument: { label: 'on|off', isRequired: true, values: ['on', 'off'] },
+    description: 'use the mouse here, or leave it to the terminal',
+    keys: '',
+    run: (_, wanted) => changeSettings({ mouse: wanted === 'on' }),
+  },
+  {
+    name: 'split',
+    argument: { label: 'PERCENT', isRequired: true, suggestValues: () => ['50', '40', '60'] },
+    description: 'set the width of the left panes; the mouse can also drag it',
+    keys: '',
+    run: (_, percent) => setSplit(Number(percent)),
+  },
+  {
+    name: 'save',
+    description: 'save skin, ascii, mouse and split for later sessions',
+    keys: '',
+    run: () => [{ to: 'ui', event: { type: 'settings-kept' } }],
+  },
+  {
+    name: 'recover',
+    description: 'show how to bring the cluster back when most members are gone for good',
+    keys: '',
+    run: (state) => chooseAction(state, 'recover'),
+  },
+  {
+    name: 'reclaim',
+    description: 'plan to free space: snapshot, compact, defragment, disarm NOSPACE',
+    keys: '',
+    disabled: explainActionsDisabled,
+    run: (state) => chooseAction(state, 'reclaim'),
+  },
+  {
+    name: 'compact',
+    argument: { label: 'TARGET', isRequired: false },
+    description: 'plan a compaction, such as: keep 10,000 or keep 1h',
+    keys: '',
+    disabled: explainActionsDisabled,
+    run: (state, target) => chooseWithText(state, 'compact', target),
+  },
+  {
+    name: 'defrag',
+    description: 'plan a defragmentation',
+    keys: '',
+    disabled: explainActionsDisabled,
+    run: (state) => chooseAction(state, 'defragment'),
+  },
+  {
+    name: 'disarm',
+    description: 'plan to clear an alarm once its cause is gone',
+    keys: '',
+    disabled: explainActionsDisabled,
+    run: (state) => chooseAction(state, 'disarm'),
+  },
+  {
+    name: 'check-perf',
+    argument: { label: 'LOAD', isRequired: false, suggestValues: () => ['s', 'm', 'l', 'xl'] },
+    description: 'plan a load test, such as: s or m 30s',
+    keys: '',
+    disabled: explainActionsDisabled,
+    run: (state, load) => chooseWithText(state, 'check-perf', load),
+  },
+  {
+    name: 'report',
+    argument: { label: 'FILE', isRequired: false },
+    description: 'write all that others need to help into a file, without secrets',
+    keys: '',
+    disabled: ({ actions }) => (actions.isFile ? planBinding?.disabled?.(actions) : undefined),
+    run: (state, file) => chooseWithText(state, 'report', file),
+  },
+  {
+    name: 'undelete',
+    description: 'plan to restore the key that was deleted last in this session',
+    keys: '',
+    disabled: ({ value }) => explainNoUndelete(value),
+    run: () => [focusPane('value'), { to: 'value', event: { type: 'undelete-wanted' } }],
+  },
+  {
+    name: 'kubectl',
+    description: 'copy the kubectl command that prints the object',
+    keys: keysOf(panes.value.bindings, 'value.kubectl'),
+    disabled: ({ value }) => explainNoKubectl(value),
+    run: () => [{ to: 'value', event: { type: 'kubectl-copied' } }],
+  },
+  createBypassCommand('edit', 'edit-wanted', explainNoEdit),
+  createBypassCommand('undo', 'undo-wanted', explainNoUndo),
+  createBypassCommand('delete', 'delete-wanted', explainNoDelete),
+];

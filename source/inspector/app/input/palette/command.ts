@@ -1,0 +1,27 @@
+import type { AppEvent, AppState } from '../../../state/app.js';
+
+/** A command that the palette runs by name. */
+export interface Command {
+  readonly name: string;
+  /** Other names for the command, which the palette does not list separately. */
+  readonly aliases?: readonly string[];
+  /** The argument, with a label such as `PREFIX`. Left out if the command takes none. */
+  readonly argument?: {
+    readonly label: string;
+    readonly isRequired: boolean;
+    /** All allowed values, if there are only a few. */
+    readonly values?: readonly string[];
+    /** Returns examples of values. Others are allowed, too. */
+    readonly suggestValues?: (state: AppState) => readonly string[];
+    /** The event that loads the values to suggest. It is sent when the operator begins the argument. */
+    readonly valuesRequest?: AppEvent;
+  };
+  readonly description: string;
+  /** The labels of the keys that do the same; empty if there are none. */
+  readonly keys: string;
+  /** Returns false where the command does not exist. Left out for commands that always exist. */
+  readonly isOffered?: ((state: AppState) => boolean) | undefined;
+  /** Returns why the command cannot run now, or undefined if it can. */
+  readonly disabled?: ((state: AppState) => string | undefined) | undefined;
+  readonly run: (state: AppState, argument: string) => readonly AppEvent[];
+}

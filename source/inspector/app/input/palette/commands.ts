@@ -1,0 +1,69 @@
+/** Collects every command of the palette. */
+
+import type { Binding } from '../../../keymap/binding.js';
+import { keyLabels } from '../../../keymap/labels.js';
+import {
+  type AppEvent,
+  type AppState,
+  type DomainEvents,
+  type DomainStates,
+  domainEvent,
+} from '../../../state/app.js';
+import { type PaneId, paneIds } from '../../../state/intent.js';
+import { type PaneOf, panes } from '../../layout/panes.js';
+import { globalBindings } from '../bindings.js';
+import { argumentCommands } from './argument-commands.js';
+import type { Command } from './command.js';
+import { drillCommands } from './drill-commands.js';
+import { kindCommands } from './kind-commands.js';
+
+/** `app.quit` becomes `quit`, and `app.show-keys` becomes `keys`. Actions of panes keep their names. */
+const globalName = (action: string): string => action.replace(/^app\.(show-)?/, '');
+
+const globalCommands: readonly Command[] = globalBindings.map((binding) => ({
+  name: globalName(binding.action),
+  description: binding.description,
+  keys: keyLabels(binding),
+  disabled: binding.disabled,
+  run: binding.run,
+}));
+
+/** Focuses the pane, so that the operator sees what the command does. */
+function focusPane(state: AppState, pane: PaneId): readonly AppEvent[] {
+  return state.ui.focus === pane ? [] : [{ to: 'ui', event: { type: 'focus', pane } }];
+}
+
+function paneCommands<Id extends PaneId>(id: Id): readonly Command[] {
+  const pane: PaneOf<Id> = panes[id];
+  const commandOf = (binding: Binding<DomainStates[Id], DomainEvents[Id]>): Command => ({
+    name: binding.action,
+    description: binding.description,
+    keys: keyLabels(binding),
+    isOffered: binding.isOffered && ((state) => binding.isOffered?.(state[id]) !== false),
+    disabled: (state) => binding.disabled?.(state[id]),
+    run: (state) => [
+      ...focusPane(state, id),
+      ...binding.run(state[id]).map((event) => domainEvent(id, event)),
+    ],
+  });
+  return pane.bindings.map(commandOf);
+}
+
+const argumentCommandNames = new Set(argumentCommands.map(({ name }) => name));
+
+/**
+ * A command with an argument replaces the binding of the same name. `command` would only open the palette
+ * again.
+ */
+const isOffered = ({ name }: Command): boolean => !argumentCommandNames.has(name) && name !== 'command';
+
+/**
+ * All commands of the palette: those with an argument, every key binding, and a jump to every kind of
+ * Kubernetes.
+ */
+export const commands: readonly Command[] = [
+  ...argumentCommands,
+  ...drillCommands,
+  ...[...globalCommands, ...paneIds.flatMap(paneCommands)].filter(isOffered),
+  ...kindCommands,
+];

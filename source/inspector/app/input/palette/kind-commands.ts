@@ -1,0 +1,108 @@
+import { resources } from '../../../../kubernetes/codec/resources.js';
+import type { KindCatalog } from '../../../../kubernetes/objects/catalog.js';
+import { findRegistryRoots } from '../../../keys/registries.js';
+import type { ObjectRow } from '../../../objects/row.js';
+import type { AppEvent, AppState } from '../../../state/app.js';
+import type { Command } from './command.js';
+
+/** A command for each kind of Kubernetes, which shows its objects as a table: `:pods kube-system`. */
+
+/** Returns the registry that the cursor is in, or else the first one; undefined if none is loaded. */
+function findRegistryRoot(state: AppState): string | undefined {
+  const roots = findRegistryRoots(state.keys.tree.directories);
+  const { cursor } = state.keys;
+  const here = cursor?.kind === 'child' ? `${cursor.name}/` : '';
+  return roots.find((root) => here.startsWith(root)) ?? roots[0];
+}
+
+export const explainNoRegistry = (state: AppState): string | undefined =>
+  findRegistryRoot(state) === undefined
+    ? 'No keys of Kubernetes are loaded. Open their directory in Keys first.'
+    : undefined;
+
+/**
+ * Shows the objects of a kind, or with an argument those of a namespace. For a cluster-wide kind the argument is the
+ * name of an object.
+ */
+export function showKind(state: AppState, name: string, argument: string): readonly AppEvent[] {
+  const root = findRegistryRoot(state) ?? '';
+  return [{ to: 'objects', event: { type: 'objects-wanted', root, target: { by: 'name', name, argument } } }];
+}
+
+const namespaces = new WeakMap<readonly ObjectRow[], readonly string[]>();
+
+/** The namespaces of the open table. Names that would not be typed as they are shown are left out. */
+function listNamespaces({ objects: { open } }: AppState): readonly string[] {
+  if (open === undefined) {
+    return [];
+  }
+  const known = namespaces.get(open.rows);
+  if (known !== undefined) {
+    return known;
+  }
+  const found = [...new Set(open.rows.map(({ namespace }) => namespace))].filter((name) => isTypeable(name));
+  namespaces.set(open.rows, found);
+  return found;
+}
+
+const isTypeable = (name: string): boolean => /^[a-z0-9.-]+$/u.test(name);
+
+interface NamedKind {
+  readonly name: string;
+  readonly shortNames: readonly string[];
+  readonly isNamespaced: boolean;
+}
+
+const createKindCommand = ({ name, shortNames, isNamespaced }: NamedKind): Command => ({
+  name,
+  aliases: shortNames,
+  argument: isNamespaced
+    ? { label: 'NAMESPACE', isRequired: false, suggestValues: listNamespaces }
+    : { label: 'NAME', isRequired: false },
+  description: `go to the ${name}`,
+  keys: shortNames.length === 0 ? '' : `:${shortNames.join(' :')}`,
+  disabled: explainNoRegistry,
+  run: (state, argument) => showKind(state, name, argument),
+});
+
+/** Commands such as `:pods`, `:po`, `:deploy kube-system` and `:ns default`, as in k9s. */
+export const kindCommands: readonly Command[] = resources.map(createKindCommand);
+
+const commonNames: ReadonlySet<string> = new Set(
+  kindCommands.flatMap(({ name, aliases = [] }) => [name, ...aliases]),
+);
+
+/** Names come from the cluster. Only those that can be typed and are not taken become commands. */
+const isFree = (name: string): boolean => isTypeable(name) && !commonNames.has(name);
+
+function listOtherKinds({ kinds }: KindCatalog): readonly Command[] {
+  const names = new Set<string>();
+  return kinds.flatMap(({ plural, group, singular, shortNames, isNamespaced }) => {
+    const name = [plural, `${plural}.${group}`].find((each) => isFree(each) && !names.has(each));
+    if (name === undefined || commonNames.has(plural)) {
+      return [];
+    }
+    names.add(name);
+    return [createKindCommand({ name, shortNames: [...shortNames, singular].filter(isFree), isNamespaced })];
+  });
+}
+
+const otherKinds = new WeakMap<KindCatalog, readonly Command[]>();
+
+/** Commands for the kinds that the definitions of the cluster add, and for those that are seldom asked for. */
+export function listOtherKindCommands({ objects: { catalog } }: AppState): readonly Command[] {
+  if (catalog === undefined) {
+    return [];
+  }
+  const known = otherKinds.get(catalog) ?? listOtherKinds(catalog);
+  otherKinds.set(catalog, known);
+  return known;
+}
+
+/** Reads the kinds of the cluster for the palette, once in a session. */
+export function requestKinds(state: AppState): readonly AppEvent[] {
+  const root = findRegistryRoot(state);
+  return root === undefined || state.objects.catalog !== undefined
+    ? []
+    : [{ to: 'objects', event: { type: 'kinds-wanted', root } }];
+}

@@ -1,0 +1,143 @@
+/** The command palette that `:` opens: its keys and its lines. */
+
+import type { Row } from '../../../../base/text/row.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { paletteRows } from '../../../components/palette-box.js';
+import { createTypingHandler } from '../../../components/text-field.js';
+import type { KeyPress } from '../../../keymap/binding.js';
+import type { AppEvent, AppState } from '../../../state/app.js';
+import type { UiEvent } from '../../../ui/reduce.js';
+import { findCommand, parseLine, type Suggestion, suggestionsFor } from './suggestions.js';
+
+const toUi = (event: UiEvent): AppEvent => ({ to: 'ui', event });
+
+const setText = (text: string): AppEvent => toUi({ type: 'palette-typed', text });
+
+const showProblem = (problem: string): readonly AppEvent[] => [toUi({ type: 'palette-refused', problem })];
+
+function runLine(state: AppState, line: string): readonly AppEvent[] {
+  const { name, argument } = parseLine(line);
+  const command = findCommand(state, name);
+  if (command === undefined) {
+    return showProblem(`There is no command ${name}. Type a part of a name to search.`);
+  }
+  const reason = command.disabled?.(state);
+  if (reason !== undefined) {
+    return showProblem(reason);
+  }
+  if (argument !== '' && command.argument === undefined) {
+    return showProblem(`${name} takes no argument.`);
+  }
+  if (argument === '' && command.argument?.isRequired === true) {
+    return [setText(`${name} `), ...showProblem(`${name} needs ${command.argument.label} after its name.`)];
+  }
+  if (command.argument?.values?.includes(argument) === false) {
+    return showProblem(`${name} takes one of: ${command.argument.values.join(', ')}.`);
+  }
+  return [toUi({ type: 'palette-ran', line: line.trim() }), ...command.run(state, argument)];
+}
+
+const hasArgument = (text: string): boolean => /\S\s/.test(text);
+
+/** Sets the typed text. When an argument begins, it also requests the values to suggest. */
+function typeText(state: AppState, text: string): readonly AppEvent[] {
+  const begins = hasArgument(text) && !hasArgument(state.ui.palette?.text ?? '');
+  const asked = begins ? findCommand(state, parseLine(text).name)?.argument?.valuesRequest : undefined;
+  return asked === undefined ? [setText(text)] : [setText(text), asked];
+}
+
+const findSelected = (state: AppState): Suggestion | undefined =>
+  suggestionsFor(state)[state.ui.palette?.selected ?? 0];
+
+/**
+ * Runs the selected line. If no command matches, runs the typed text, which then reports what is wrong with
+ * it.
+ */
+function runSelected(state: AppState, text: string): readonly AppEvent[] {
+  const selected = findSelected(state);
+  if (selected === undefined && text.trim() === '') {
+    return [];
+  }
+  return runLine(state, selected?.line ?? text);
+}
+
+/**
+ * Completes the typed text with the selected suggestion, or with the next one if the text is that suggestion
+ * already.
+ */
+function completeText(state: AppState): readonly AppEvent[] {
+  const { text = '', selected: at = 0 } = state.ui.palette ?? {};
+  const [first, second] = suggestionsFor(state).slice(at);
+  const selected = first?.line === text && second?.line.startsWith(text) ? second : first;
+  if (selected === undefined) {
+    return [];
+  }
+  const needsMore = selected.command.argument !== undefined && !selected.line.includes(' ');
+  return typeText(state, needsMore ? `${selected.line} ` : selected.line);
+}
+
+function moveSelection(state: AppState, by: number): readonly AppEvent[] {
+  const last = Math.max(0, suggestionsFor(state).length - 1);
+  const selected = Math.max(0, Math.min(last, (state.ui.palette?.selected ?? 0) + by));
+  return [toUi({ type: 'palette-moved', selected })];
+}
+
+const pageRows = 8;
+
+/** Returns the events of a key press while the palette is open. The palette takes all keys. */
+export function handlePaletteKey(state: AppState, press: KeyPress): readonly AppEvent[] {
+  const text = state.ui.palette?.text ?? '';
+  switch (press.name) {
+    case 'tab':
+      return completeText(state);
+    case 'pageup':
+      return moveSelection(state, -pageRows);
+    case 'pagedown':
+      return moveSelection(state, pageRows);
+    default:
+      return createTypingHandler<AppEvent>(text, {
+        onText: (next) => typeText(state, next),
+        onEnter: () => runSelected(state, text),
+        onLeave: () => [toUi({ type: 'palette-left' })],
+        onMove: (by) => moveSelection(state, by),
+      })(press);
+  }
+}
+
+function lineOf(state: AppState, { line, command, isRecent }: Suggestion) {
+  const label = command.argument === undefined || line.includes(' ') ? '' : ` ${command.argument.label}`;
+  return {
+    line: safeText(`${line}${label}`),
+    keys: isRecent ? 'again' : command.keys,
+    description: command.description,
+    reason: command.disabled?.(state),
+  };
+}
+
+/** Draws the palette; undefined while it is closed. */
+export function paletteBox(state: AppState): readonly Row[] | undefined {
+  const { palette } = state.ui;
+  if (palette === undefined) {
+    return undefined;
+  }
+  const { text, selected, problem } = palette;
+  const lines = suggestionsFor(state).map((suggestion) => lineOf(state, suggestion));
+  return paletteRows({ text: safeText(text), selected, problem, lines }, state.ui);
+}
+
+/** Returns the palette as text for a screen reader. */
+export function spokenPalette(state: AppState): readonly string[] {
+  const { palette } = state.ui;
+  if (palette === undefined) {
+    return [];
+  }
+  const selected = findSelected(state);
+  const shown = selected === undefined ? undefined : lineOf(state, selected);
+  return [
+    `Command: ${safeText(palette.text)}`,
+    ...(palette.problem === undefined ? [] : [palette.problem]),
+    ...(shown === undefined
+      ? ['Nothing matches.']
+      : [`Selected: ${shown.line}, ${shown.reason ?? shown.description}`]),
+  ];
+}

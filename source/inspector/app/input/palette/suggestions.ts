@@ -1,0 +1,112 @@
+import fuzzy from 'fuzzy';
+import type { AppState } from '../../../state/app.js';
+import type { Command } from './command.js';
+import { commands } from './commands.js';
+import { listOtherKindCommands } from './kind-commands.js';
+
+/** Finds the commands and arguments that match what is typed in the palette. */
+
+/** A line of the list under the palette's text field. */
+export interface Suggestion {
+  /** The text that tab puts into the field. */
+  readonly line: string;
+  readonly command: Command;
+  /** True for a line that was run in this session. */
+  readonly isRecent: boolean;
+}
+
+/** A typed line: `compact keep 10,000` is the command `compact` with the argument `keep 10,000`. */
+export interface CommandLine {
+  readonly name: string;
+  readonly argument: string;
+}
+
+export function parseLine(line: string): CommandLine {
+  const [, name = '', argument = ''] = /^\s*(\S*)\s*(.*?)\s*$/s.exec(line) ?? [];
+  return { name, argument };
+}
+
+const listCommands = (state: AppState): readonly Command[] =>
+  [...commands, ...listOtherKindCommands(state)].filter(({ isOffered }) => isOffered?.(state) !== false);
+
+export function findCommand(state: AppState, name: string): Command | undefined {
+  const all = listCommands(state);
+  return (
+    all.find((command) => command.name === name) ??
+    all.find(({ aliases }) => aliases?.includes(name) === true)
+  );
+}
+
+/** Rates how well a command matches the typed text; higher is better, undefined is no match. */
+function rateFit({ name, aliases = [], description }: Command, typed: string): number | undefined {
+  if (name === typed) {
+    return 4_000;
+  }
+  if (aliases.includes(typed)) {
+    return 3_500;
+  }
+  if (name.startsWith(typed)) {
+    return 3_000;
+  }
+  if (name.split(/[.-]/).some((part) => part.startsWith(typed))) {
+    return 2_000;
+  }
+  const match = fuzzy.match(typed, name);
+  if (match !== null) {
+    return Math.min(999, match.score);
+  }
+  return description.toLowerCase().includes(typed) ? -1 : undefined;
+}
+
+function findMatches(state: AppState, typed: string): readonly Suggestion[] {
+  return listCommands(state)
+    .flatMap((command) => {
+      const fit = rateFit(command, typed);
+      return fit === undefined ? [] : [{ fit, suggestion: { line: command.name, command, isRecent: false } }];
+    })
+    .toSorted((one, other) => other.fit - one.fit)
+    .map(({ suggestion }) => suggestion);
+}
+
+function findRecent(state: AppState): readonly Suggestion[] {
+  return state.ui.ran.flatMap((line) => {
+    const command = findCommand(state, parseLine(line).name);
+    return command === undefined ? [] : [{ line, command, isRecent: true }];
+  });
+}
+
+function completeArgument(
+  state: AppState,
+  command: Command,
+  argument: string,
+  line: string,
+): readonly Suggestion[] {
+  const { values, suggestValues: offered, isRequired } = command.argument ?? {};
+  const lineOf = (value: string) => ({ line: `${command.name} ${value}`, command, isRecent: false });
+  const fitting = (values ?? offered?.(state) ?? []).filter((value) => value.startsWith(argument));
+  if (values !== undefined) {
+    return fitting.map(lineOf);
+  }
+  // The typed line comes first: its argument need not be a suggested one, and an optional argument may be
+  // missing.
+  const typed =
+    argument === '' && isRequired === true && fitting.length > 0 ? [] : [{ line, command, isRecent: false }];
+  return [...typed, ...fitting.filter((value) => value !== argument).map(lineOf)];
+}
+
+/**
+ * Returns the lines that match the typed text, best first. For an empty field these are earlier lines, then
+ * all commands.
+ */
+export function suggestionsFor(state: AppState): readonly Suggestion[] {
+  const text = state.ui.palette?.text ?? '';
+  const { name, argument } = parseLine(text);
+  if (name === '') {
+    return [...findRecent(state), ...findMatches(state, '')];
+  }
+  if (!/\S\s/.test(text)) {
+    return findMatches(state, name.toLowerCase());
+  }
+  const command = findCommand(state, name);
+  return command === undefined ? [] : completeArgument(state, command, argument, text);
+}

@@ -1,0 +1,121 @@
+/** Asks before quitting while an action runs. */
+
+import type { PlanStep } from '../../../actions/plans/plan.js';
+import { wrap } from '../../../base/text/cells.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import type { ActionsState } from '../../actions/state.js';
+import { dialogRoom, dialogRows } from '../../components/dialog-box.js';
+import type { KeyPress } from '../../keymap/binding.js';
+import { keyLabel } from '../../keymap/labels.js';
+import type { AppEvent, AppState } from '../../state/app.js';
+import type { LeavingEvent } from '../../ui/leaving.js';
+
+const toUi = (event: LeavingEvent): AppEvent => ({ to: 'ui', event });
+
+/** Quits. While an action runs it asks first, and quits when asked to a second time. */
+export function quit({ ui, actions }: AppState): readonly AppEvent[] {
+  const asks = actions.dialog?.kind === 'running' && ui.leaving === undefined;
+  return [toUi({ type: asks ? 'quit-questioned' : 'quit' })];
+}
+
+/** Undefined while a step only waits, because it ends with the program. */
+function stepWorker(step: PlanStep): string | undefined {
+  switch (step.kind) {
+    case 'defragment':
+    case 'save-snapshot':
+      return step.member.name;
+    case 'move-leader':
+      return step.from.name;
+    case 'compact':
+    case 'write':
+    case 'disarm':
+    case 'test-write':
+    case 'restore-keys':
+    case 'copy-keys':
+    case 'compare-data':
+    case 'remove-member':
+    case 'promote-member':
+    case 'add-member':
+    case 'update-member':
+      return 'the cluster';
+    case 'await-member':
+    case 'load-test':
+    case 'replace-data':
+      return undefined;
+  }
+}
+
+/** Returns the step that is being carried out. Undefined between two steps, and when nothing runs. */
+function findCurrentStep({ dialog }: ActionsState): PlanStep | undefined {
+  return dialog?.kind === 'running'
+    ? dialog.plan.steps[dialog.steps.findIndex(({ kind }) => kind === 'working')]
+    : undefined;
+}
+
+/** Returns who goes on with the current step: a member's name or `the cluster`. Undefined when nobody does. */
+function findCurrentWorker(actions: ActionsState): string | undefined {
+  const step = findCurrentStep(actions);
+  return step === undefined ? undefined : stepWorker(step);
+}
+
+function quitQuestion(actions: ActionsState): string {
+  if (findCurrentStep(actions)?.kind === 'load-test') {
+    return 'A load test is running. If you leave now, it ends, and etcd removes its keys by itself within minutes.';
+  }
+  if (findCurrentStep(actions)?.kind === 'replace-data') {
+    return 'A rescue is running. If you leave now, it ends, and the member keeps its old data, unless the swap has begun.';
+  }
+  const doer = findCurrentWorker(actions);
+  return doer === undefined
+    ? 'An action is running, and is between two steps. If you leave now, it ends here, and the finished steps stay done.'
+    : `A step is running on ${doer}. Leaving now does not stop it: ${doer} continues, and the audit log will not say how it ended.`;
+}
+
+const answers = [
+  { keys: ['return'], text: 'leave after this step', events: stopAndWait },
+  { keys: ['ctrl+c'], text: 'leave now', events: () => [toUi({ type: 'quit' })] },
+  { keys: ['escape'], text: 'stay', events: () => [toUi({ type: 'quit-dropped' })] },
+] as const;
+
+function stopAndWait(): readonly AppEvent[] {
+  return [toUi({ type: 'quit-when-over' }), { to: 'actions', event: { type: 'dialog-left' } }];
+}
+
+/**
+ * Returns the events of a key press while the question is open. Only the keys of the answers do something.
+ */
+export function handleQuestionKey(press: KeyPress): readonly AppEvent[] {
+  return answers.find(({ keys: [key] }) => key === press.name)?.events() ?? [];
+}
+
+const hints = answers.map(({ keys: [key], text }) => ({ key: keyLabel(key), text }));
+
+/** Draws the question; undefined while none is open. */
+export function questionBox({ ui, actions }: AppState): readonly Row[] | undefined {
+  if (ui.leaving !== 'asked') {
+    return undefined;
+  }
+  const lines = wrap(quitQuestion(actions), dialogRoom(ui).columns).map((line) => [span(line)]);
+  return dialogRows(
+    { title: [span('Leave while an action runs?')], tone: 'warning', lines, prompt: undefined, hints },
+    0,
+    ui,
+  );
+}
+
+/** Returns the question as text for a screen reader. */
+export function spokenQuestion({ ui, actions }: AppState): readonly string[] {
+  if (ui.leaving !== 'asked') {
+    return [];
+  }
+  return [quitQuestion(actions), `Keys: ${hints.map(({ key, text }) => `${key} ${text}`).join(', ')}`];
+}
+
+/** Returns a message for the shell if the inspector ended during a step; undefined if no step was running. */
+export function describeUnfinishedStep({ actions }: AppState): string | undefined {
+  const doer = findCurrentWorker(actions);
+  return doer === undefined
+    ? undefined
+    : `A step was running on ${doer} when etcdscope ended. It continues there, and the audit log does not say how it ended: check with etcdscope status.`;
+}

@@ -1,0 +1,76 @@
+/** Pages to read over the screen: the help, and the notices of the session. */
+
+import { clockTime } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { helpPage } from '../../components/help-box.js';
+import { noticesPage } from '../../components/notice.js';
+import { type ReaderPage, readerRoom, readerRows } from '../../components/reader-box.js';
+import type { KeyPress } from '../../keymap/binding.js';
+import type { AppEvent, AppState } from '../../state/app.js';
+import type { ReaderPageId } from '../../ui/reduce.js';
+import { keySections } from './help.js';
+
+/** Returns the help page, or the page of notices with the newest first. */
+export function readerPage(state: AppState, page: ReaderPageId): ReaderPage {
+  const { ui } = state;
+  switch (page) {
+    case 'help':
+      return helpPage(keySections(state), ui);
+    case 'notices': {
+      const past = ui.notices.map(({ tone, text, sinceMs }) => ({
+        tone,
+        text: safeText(text),
+        time: clockTime(sinceMs),
+      }));
+      return noticesPage(past.toReversed(), ui);
+    }
+  }
+}
+
+/** Draws the open page; undefined while none is open. */
+export function readerBox(state: AppState): readonly Row[] | undefined {
+  const { reader } = state.ui;
+  return reader === undefined ? undefined : readerRows(readerPage(state, reader.page), reader.top, state.ui);
+}
+
+/** Returns by how many lines a key scrolls; `page` is the number of visible lines. */
+function findScrollStep({ name }: KeyPress, page: number): number | undefined {
+  switch (name) {
+    case 'up':
+    case 'k':
+      return -1;
+    case 'down':
+    case 'j':
+      return 1;
+    case 'pageup':
+    case 'ctrl+u':
+      return -page;
+    case 'pagedown':
+    case 'ctrl+d':
+    case 'space':
+      return page;
+    case 'home':
+    case 'g':
+      return Number.NEGATIVE_INFINITY;
+    case 'end':
+    case 'G':
+      return Number.POSITIVE_INFINITY;
+    default:
+      return undefined;
+  }
+}
+
+/** The lines that a screen reader gets at once. A longer step would skip some. */
+const pageMax = 20;
+
+const closingKeys = ['?', '!', 'escape', 'q', 'return'];
+
+/** Returns the events of a key press while a page is open: the key scrolls or closes it. */
+export function handleReaderKey({ ui }: Pick<AppState, 'ui'>, press: KeyPress): readonly AppEvent[] {
+  const by = findScrollStep(press, Math.min(pageMax, readerRoom(ui.columns, ui).rows));
+  if (by !== undefined) {
+    return [{ to: 'ui', event: { type: 'reader-scrolled', by } }];
+  }
+  return closingKeys.includes(press.name) ? [{ to: 'ui', event: { type: 'reader-closed' } }] : [];
+}

@@ -1,0 +1,114 @@
+/** The list of all panes, and access to their content and dialogs. */
+
+import { actionsPane } from '../../actions/view/pane.js';
+import type { Dialog, Pane, PaneContent, PaneSize, ViewContext } from '../../components/pane.js';
+import { contextsDialog, findContextsTypingHandler } from '../../contexts/view/dialog.js';
+import type { KeyPress } from '../../keymap/binding.js';
+import { keysPane } from '../../keys/view/pane.js';
+import { membersPane } from '../../members/view/pane.js';
+import { objectsPane } from '../../objects/view/pane.js';
+import type { AppState, DomainEvents, DomainStates } from '../../state/app.js';
+import type { PaneId } from '../../state/intent.js';
+import { triagePane } from '../../triage/view/pane.js';
+import { findUndeleteTypingHandler, undeleteDialog } from '../../undelete/view/dialog.js';
+import { valuePane } from '../../value/view/pane.js';
+import { watchPane } from '../../watch/view/pane.js';
+
+export type PaneOf<Id extends PaneId> = Pane<DomainStates[Id], DomainEvents[Id]>;
+
+export const panes: { readonly [Id in PaneId]: PaneOf<Id> } = {
+  keys: keysPane,
+  value: valuePane,
+  watch: watchPane,
+  members: membersPane,
+  triage: triagePane,
+  actions: actionsPane,
+  objects: objectsPane,
+};
+
+export function contentOf<Id extends PaneId>(
+  state: AppState,
+  id: Id,
+  size: PaneSize,
+  context: ViewContext,
+): PaneContent {
+  const pane: PaneOf<Id> = panes[id];
+  return pane.view(state[id], size, context);
+}
+
+/** Returns the parts of the state that a pane shows. The same parts give the same content. */
+export function partsOf<Id extends PaneId>(state: AppState, id: Id): readonly unknown[] {
+  const pane: PaneOf<Id> = panes[id];
+  return pane.listShownParts?.(state[id]) ?? [state[id]];
+}
+
+/** The domains that can open a dialog: the panes, the choice of another cluster, and what was deleted. */
+export type DialogHostId = PaneId | 'contexts' | 'undelete';
+
+type DialogHost<Id extends DialogHostId> = Pick<
+  Pane<DomainStates[Id], DomainEvents[Id]>,
+  'dialog' | 'typing'
+>;
+
+type DialogOf<State, Event> = NonNullable<Pane<State, Event>['dialog']>;
+
+/** Caches a dialog, because events, keys and frames each ask for it, and it may have many lines. */
+function cacheDialog<State extends object, Event>(dialog: DialogOf<State, Event>): DialogOf<State, Event> {
+  const last = new WeakMap<State, { readonly from: readonly unknown[] } & ReturnType<typeof drawDialog>>();
+  const drawDialog = (state: State, size: PaneSize, { focused, nowMs }: ViewContext) => {
+    let atMs: number | undefined;
+    const context = {
+      focused,
+      get nowMs() {
+        atMs = nowMs;
+        return nowMs;
+      },
+    };
+    const open = dialog(state, size, context);
+    return { open, atMs };
+  };
+  return (state, size, context) => {
+    const from = [size.columns, size.rows, context.focused];
+    const known = last.get(state);
+    const isSame = known?.from.every((value, index) => value === from[index]) === true;
+    if (isSame && (known.atMs === undefined || known.atMs === context.nowMs)) {
+      return known.open;
+    }
+    const fresh = drawDialog(state, size, context);
+    last.set(state, { from, ...fresh });
+    return fresh.open;
+  };
+}
+
+function createDialogHost<Id extends DialogHostId>({ dialog, typing }: DialogHost<Id>): DialogHost<Id> {
+  return dialog === undefined ? { typing } : { dialog: cacheDialog(dialog), typing };
+}
+
+export const dialogHosts: { readonly [Id in DialogHostId]: DialogHost<Id> } = {
+  contexts: createDialogHost<'contexts'>({ dialog: contextsDialog, typing: findContextsTypingHandler }),
+  undelete: createDialogHost<'undelete'>({ dialog: undeleteDialog, typing: findUndeleteTypingHandler }),
+  keys: createDialogHost<'keys'>(keysPane),
+  value: createDialogHost<'value'>(valuePane),
+  watch: createDialogHost<'watch'>(watchPane),
+  members: createDialogHost<'members'>(membersPane),
+  triage: createDialogHost<'triage'>(triagePane),
+  actions: createDialogHost<'actions'>(actionsPane),
+  objects: createDialogHost<'objects'>(objectsPane),
+};
+
+export function findTypingHandler<Id extends DialogHostId>(
+  state: AppState,
+  id: Id,
+): ((press: KeyPress) => readonly DomainEvents[Id][]) | null {
+  const host: DialogHost<Id> = dialogHosts[id];
+  return host.typing(state[id]);
+}
+
+export function dialogOf<Id extends DialogHostId>(
+  state: AppState,
+  id: Id,
+  size: PaneSize,
+): Dialog<DomainStates[Id], DomainEvents[Id]> | undefined {
+  const host: DialogHost<Id> = dialogHosts[id];
+  return host.dialog?.(state[id], size, { focused: true, nowMs: state.ui.nowMs });
+}

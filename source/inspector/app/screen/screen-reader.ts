@@ -1,0 +1,118 @@
+/** Describes the screen in words, for a screen reader. */
+
+import { rowText } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { hintsOf } from '../../keymap/labels.js';
+import type { AppState } from '../../state/app.js';
+import type { Reader } from '../../ui/reduce.js';
+import { keySections } from '../input/help.js';
+import { spokenPalette } from '../input/palette/palette.js';
+import { spokenQuestion } from '../input/quit-question.js';
+import { readerPage } from '../input/reader.js';
+import { findDialogHost } from '../layout/dialogs.js';
+import { contentOf, type DialogHostId, dialogOf, panes } from '../layout/panes.js';
+import { describeCluster } from './status-line.js';
+
+/**
+ * The size of the text for a screen reader, which has no columns: wide enough that nothing important is cut.
+ */
+const spokenRoom = { columns: 100, rows: 20 };
+
+/**
+ * Words for signs on the screen. Signs that stand next to a word of the same meaning are not here, and are
+ * left out.
+ */
+const signWords: Readonly<Record<string, string>> = {
+  '▸': 'closed',
+  '▾': 'open',
+  '▲': 'warning',
+  '✖': 'critical',
+  '•': 'changed lately',
+};
+
+/**
+ * Turns a row into text to read aloud. Charts and rules are dropped, columns are separated by commas, and a
+ * sign that stands alone becomes a word. Signs inside names stay.
+ */
+function formatSpoken(text: string): string {
+  return text
+    .trim()
+    .replaceAll(/(?<=^| )[▸▾▲✖•](?= |$)/g, (sign) => signWords[sign] ?? sign)
+    .replaceAll(/(?<=^| )[●○▁-█┄─]+(?: |$)/g, '')
+    .trim()
+    .replaceAll(/ {2,}/g, ', ');
+}
+
+function formatPrompt(
+  prompt: { readonly label: string; readonly text: string } | undefined,
+): readonly string[] {
+  return prompt === undefined ? [] : [`${prompt.label} ${prompt.text}`];
+}
+
+function spokenDialog<Id extends DialogHostId>(state: AppState, id: Id): readonly string[] {
+  const dialog = dialogOf(state, id, spokenRoom);
+  if (dialog === undefined) {
+    return [];
+  }
+  const keys = hintsOf(dialog.bindings, state[id]).map(({ key, text }) => `${key} ${text}`);
+  return [
+    `Dialog: ${rowText(dialog.title)}`,
+    ...dialog.lines.map((row) => formatSpoken(rowText(row))),
+    ...formatPrompt(dialog.prompt),
+    `Keys: ${keys.join(', ')}`,
+  ];
+}
+
+function spokenPane(state: AppState): readonly string[] {
+  const { focus, nowMs } = state.ui;
+  const content = contentOf(state, focus, spokenRoom, { focused: true, nowMs });
+  const lines = content.lines
+    .slice(0, spokenRoom.rows)
+    // A value is read out as it is, because each character counts.
+    .map(({ row, selected }) => {
+      const text = focus === 'value' ? rowText(row) : formatSpoken(rowText(row));
+      return selected ? `Selected: ${text}` : text;
+    });
+  return [
+    `${panes[focus].name}: ${rowText(content.title)}`,
+    ...lines,
+    ...(content.note === undefined ? [] : [formatSpoken(rowText(content.note))]),
+    ...formatPrompt(content.prompt),
+  ];
+}
+
+function spokenHelp(state: AppState): readonly string[] {
+  return keySections(state).flatMap(({ title, lines }) => [
+    title,
+    ...lines.map(({ keys, description }) => `${keys}: ${description}`),
+  ]);
+}
+
+function spokenPage(state: AppState, { page, top }: Reader): readonly string[] {
+  const { name, rows } = readerPage(state, page);
+  const lines =
+    page === 'help' ? spokenHelp(state) : [name, ...rows.map((row) => formatSpoken(rowText(row)))];
+  return lines.slice(top, top + spokenRoom.rows);
+}
+
+/**
+ * Returns the text for a screen reader: the state of the cluster, then the focused pane or dialog. It has no
+ * borders and no clock.
+ */
+export function spokenLines(state: AppState): readonly string[] {
+  const { reader, toast } = state.ui;
+  const notice = toast === undefined ? [] : [`Notice: ${safeText(toast.text)}`];
+  const summary = formatSpoken(describeCluster(state));
+  if (state.ui.leaving === 'asked') {
+    return [summary, ...spokenQuestion(state)];
+  }
+  if (reader !== undefined) {
+    return [summary, ...spokenPage(state, reader)];
+  }
+  if (state.ui.palette !== undefined) {
+    return [summary, ...notice, ...spokenPalette(state)];
+  }
+  const dialog = findDialogHost(state);
+  const content = dialog === undefined ? spokenPane(state) : spokenDialog(state, dialog);
+  return [summary, ...notice, ...content].filter((line) => line.trim() !== '');
+}

@@ -1,0 +1,35 @@
+/** Chooses the colours of the inspector. */
+
+import { colourBlindSkin, darkSkin, lightSkin, monochromeSkin, type Skin } from '../../theme/skin.js';
+import type { Settings, SkinName } from '../../ui/settings.js';
+
+const skins: Readonly<Record<SkinName, Skin>> = {
+  dark: darkSkin,
+  light: lightSkin,
+  'colour-blind': colourBlindSkin,
+  none: monochromeSkin,
+};
+
+const asciiSkins: ReadonlyMap<Skin, Skin> = new Map(
+  Object.values(skins).map((skin) => [skin, { ...skin, inAscii: true }]),
+);
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/**
+ * Returns the skin to draw with. A skin from the settings wins over `NO_COLOR`, as no-color.org says. Without
+ * one, a `NO_COLOR` that is not empty turns colour off.
+ */
+export function chooseSkin(environment: Environment, { skin: chosen, ascii }: Partial<Settings> = {}): Skin {
+  const fallback = environment['NO_COLOR'] ? monochromeSkin : darkSkin;
+  const skin = chosen === undefined ? fallback : skins[chosen];
+  return (ascii ?? drawsAsciiOnly(environment)) ? (asciiSkins.get(skin) ?? skin) : skin;
+}
+
+/**
+ * True for consoles, whose fonts lack most signs. The locale does not count: containers, services and `sudo`
+ * leave `LC_ALL=C`, or none, to terminals that draw UTF-8.
+ */
+function drawsAsciiOnly({ TERM: terminal = '' }: Environment): boolean {
+  return /^(linux|vt\d|ansi|cons25|sun)/u.test(terminal);
+}

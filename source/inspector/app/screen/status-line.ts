@@ -1,0 +1,253 @@
+/** The top line of the screen: the health of the cluster, and its most important facts. */
+
+import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
+import { formatPastRevision } from '../../../base/text/format-past-revision.js';
+import {
+  calendarDay,
+  clockTime,
+  duration,
+  formatNumber,
+  formatProgress,
+  hexId,
+  perSecond,
+  sparkline,
+  unknownText,
+} from '../../../base/text/quantities.js';
+import type { Row, Tone } from '../../../base/text/row.js';
+import { rowText, rowWidth, span, spreadRow } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { summarizeMembers } from '../../members/reduce.js';
+import type { AppState } from '../../state/app.js';
+import type { ShownFile } from '../../state/session.js';
+import type { ClusterSummary, Health } from '../../state/summary.js';
+import { triageHealth } from '../../triage/reduce.js';
+
+const symbols: Readonly<Record<Health, string>> = { ok: '●', warning: '▲', critical: '✖', unknown: '○' };
+const words: Readonly<Record<Health, string>> = {
+  ok: 'healthy',
+  warning: 'warning',
+  critical: 'critical',
+  unknown: 'asking members',
+};
+const tones: Readonly<Record<Health, Tone>> = {
+  ok: 'ok',
+  warning: 'warning',
+  critical: 'critical',
+  unknown: 'dim',
+};
+
+export function healthSign(health: Health): { readonly text: string; readonly tone: Tone } {
+  return { text: symbols[health], tone: tones[health] };
+}
+
+const severities: readonly Health[] = ['unknown', 'ok', 'warning', 'critical'];
+
+function worseHealth(one: Health, other: Health): Health {
+  return severities.indexOf(one) >= severities.indexOf(other) ? one : other;
+}
+
+const describeHealth = (health: Health, text: string): Row => [
+  span(`${symbols[health]} ${text}`, tones[health], true),
+];
+
+/**
+ * Returns the worst health among members and findings. It is critical if no member answers, and unknown while
+ * connecting.
+ */
+export function clusterHealth(state: AppState): Health {
+  const { connection } = state.ui;
+  if (connection.kind !== 'ready') {
+    return connection.kind === 'down' ? 'critical' : 'unknown';
+  }
+  return worseHealth(summarizeMembers(state.members).health, triageHealth(state.triage));
+}
+
+const reasonWidthMin = 12;
+
+/**
+ * Shortens a long reason to the part before the colon. If that is still too long, its middle is cut, because
+ * figures stand at the end.
+ */
+function fitReason({ reason = '', otherReasons = 0 }: ClusterSummary, width: number): string {
+  const more = otherReasons > 0 ? ` +${otherReasons}` : '';
+  const room = Math.max(reasonWidthMin, width - more.length);
+  const text = safeText(reason);
+  const [beginning = ''] = text.split(': ');
+  if (cellWidth(text) <= room) {
+    return text + more;
+  }
+  return cutMiddle(beginning, room) + more;
+}
+
+/** Says whether the cluster is healthy, or that there is no connection. */
+function healthRow(state: AppState, summary: ClusterSummary, width = Number.POSITIVE_INFINITY): Row {
+  const { connection, nowMs } = state.ui;
+  if (connection.kind === 'down') {
+    return describeHealth('critical', `no answer for ${duration(Math.max(0, nowMs - connection.sinceMs))}`);
+  }
+  if (connection.kind === 'connecting') {
+    const [first, ...others] = state.ui.facts?.endpoints ?? [];
+    const more = others.length > 0 ? ` and ${others.length} more` : '';
+    return describeHealth('unknown', `connecting to ${safeText(first ?? unknownText)}${more}`);
+  }
+  const health = clusterHealth(state);
+  const signWidth = 2;
+  return describeHealth(
+    health,
+    summary.reason === undefined ? words[health] : fitReason(summary, width - signWidth),
+  );
+}
+
+/** Warns that the screen shows the past, because old data looks like current data. */
+function pastRow({ ui: { moment, nowMs }, time: { search } }: AppState, isRoomy: boolean): Row {
+  if (moment !== undefined) {
+    return [span(`▲ PAST: ${formatPastRevision(moment, nowMs, isRoomy)}`, 'warning', true), span('  ')];
+  }
+  return search === undefined ? [] : [span(`looking for ${safeText(search.text)} …`, 'accent'), span('  ')];
+}
+
+/** Says that this is a file, and how old its data is, because nothing else tells it from a live cluster. */
+function fileRow(file: ShownFile, nowMs: number, isRoomy: boolean): Row {
+  if (file.kind === 'unread') {
+    const revision = file.revision === undefined ? '' : `rev ${formatNumber(file.revision)}, `;
+    return [span(`■ FILE: ${revision}${file.step} ${formatProgress(file.share)}`, 'accent', true)];
+  }
+  const { newest, writtenMs, isDamaged } = file;
+  const written =
+    newest.time === undefined ? `, written ${calendarDay(writtenMs)} ${clockTime(writtenMs)}` : '';
+  const data = formatPastRevision(newest, nowMs, isRoomy) + written;
+  return isDamaged
+    ? [span(`▲ DAMAGED FILE, as of ${data}`, 'warning', true)]
+    : [span(`■ FILE: ${data}`, 'accent', true)];
+}
+
+/** While an earlier revision is shown, that is the one to read. */
+const shortFileRow: Row = [span('■ FILE', 'accent', true)];
+
+const gap = '  ';
+const rateWidth = 8;
+const sparklineWidth = 8;
+
+/** A fact in several lengths, longest first. The first one that fits is shown. */
+type Fact = readonly Row[];
+
+function labelFact(label: string, value: string | undefined): readonly Fact[] {
+  return value === undefined ? [] : [[[span(`${label} `, 'dim'), span(value)]]];
+}
+
+function membersFact({ membersAnswering: answering, membersAll: all }: ClusterSummary): readonly Fact[] {
+  if (answering === undefined || all === undefined) {
+    return [];
+  }
+  const tone = answering < all ? 'warning' : 'plain';
+  return [[[span(`${answering}/${all}`, tone), span(all === 1 ? ' member' : ' members', 'dim')]]];
+}
+
+function rateFact({ revisionRates }: ClusterSummary): readonly Fact[] {
+  const latest = revisionRates.at(-1);
+  if (latest === undefined) {
+    return [];
+  }
+  const line = sparkline(revisionRates, sparklineWidth).padStart(sparklineWidth);
+  return [[[span(line, 'accent'), span(` ${perSecond(latest).padEnd(rateWidth)}`)]]];
+}
+
+const formatKnown = <Value>(value: Value | undefined, text: (value: Value) => string): string | undefined =>
+  value === undefined ? undefined : text(value);
+
+/** Shows the newest revision. After a compaction it also shows the oldest readable one, if there is room. */
+function revisionFact({ time: { oldest } }: AppState, { revision }: ClusterSummary): readonly Fact[] {
+  if (revision === undefined) {
+    return [];
+  }
+  const newest = [span('rev ', 'dim'), span(formatNumber(revision))];
+  const isCompacted = oldest !== undefined && oldest > 1 && oldest <= revision;
+  return [
+    isCompacted
+      ? [[span('rev ', 'dim'), span(`${formatNumber(oldest)}…${formatNumber(revision)}`)], newest]
+      : [newest],
+  ];
+}
+
+/** Returns the facts, the most important first. A fact without room is left out. */
+function factsOf(state: AppState, summary: ClusterSummary): readonly Fact[] {
+  const { connection } = state.ui;
+  return [
+    ...membersFact(summary),
+    ...labelFact('leader', formatKnown(summary.leaderName, safeText)),
+    ...revisionFact(state, summary),
+    ...rateFact(summary),
+    ...labelFact('term', formatKnown(summary.term, formatNumber)),
+    ...labelFact('at', connection.kind === 'ready' ? safeText(connection.endpoint) : undefined),
+    ...labelFact('cluster', formatKnown(summary.clusterId, hexId)),
+  ];
+}
+
+/** The lowest use of the read budget that is shown, in percent. */
+const budgetShownFrom = { roomy: 1, narrow: 10 } as const;
+
+/**
+ * Shows how much of the read budget is used. The budget limits what reading keys may cost the member. At 100
+ * % reading waits.
+ */
+function budgetRow({ budgetPercent }: AppState['keys'], isRoomy: boolean): Row {
+  if (budgetPercent < (isRoomy ? budgetShownFrom.roomy : budgetShownFrom.narrow)) {
+    return [];
+  }
+  const share = span(` ${String(budgetPercent).padStart(3)} %`, budgetPercent < 100 ? 'plain' : 'warning');
+  return [span(isRoomy ? 'read budget' : 'budget', 'dim'), share, span('  ')];
+}
+
+function rightEnd(state: AppState, isRoomy: boolean): Row {
+  const { facts: session, nowMs } = state.ui;
+  const mode = session?.writable ? span('RW', 'warning', true) : span('RO', 'dim');
+  const source = isRoomy && session !== undefined ? [span(`  ${safeText(session.source)}`, 'dim')] : [];
+  return [...budgetRow(state.keys, isRoomy), mode, ...source, span(`  ${clockTime(nowMs)} `)];
+}
+
+const nameOf = (state: AppState): string => safeText(state.ui.facts?.contextName ?? '');
+
+/**
+ * Describes the cluster for a screen reader. The text changes only when something happened to the cluster.
+ */
+export function describeCluster(state: AppState): string {
+  const summary = summarizeMembers(state.members);
+  const rows = [
+    [span(nameOf(state))],
+    pastRow(state, true),
+    ...(state.ui.facts?.file === undefined
+      ? [healthRow(state, summary)]
+      : [fileRow(state.ui.facts.file, state.ui.nowMs, true)]),
+    ...[...membersFact(summary), ...labelFact('leader', formatKnown(summary.leaderName, safeText))].flat(),
+  ];
+  return rows
+    .map((row) => rowText(row).trim())
+    .filter((text) => text !== '')
+    .join(', ');
+}
+
+/** Draws the top line: first the health of the cluster, then as many facts as fit. */
+export function statusLine(state: AppState, columns: number): Row {
+  const isRoomy = columns >= 120;
+  const summary = summarizeMembers(state.members);
+  const name = span(cutMiddle(nameOf(state), Math.floor(columns / 4)), 'plain', true);
+  const program = isRoomy ? [span(' etcdscope', 'dim'), span('  ')] : [span(' ')];
+  const right = rightEnd(state, isRoomy);
+  const before = [...program, name, span('  '), ...pastRow(state, isRoomy)];
+  const { facts, connection, nowMs } = state.ui;
+  if (facts?.file !== undefined && connection.kind !== 'down') {
+    const file = state.time.moment === undefined ? fileRow(facts.file, nowMs, isRoomy) : shortFileRow;
+    return spreadRow([...before, ...file], right, columns);
+  }
+  const left = [...before, ...healthRow(state, summary, columns - rowWidth(before) - rowWidth(right) - 1)];
+  let room = columns - rowWidth(left) - rowWidth(right) - 1;
+  for (const fact of factsOf(state, summary)) {
+    const fitting = fact.find((row) => rowWidth(row) + gap.length <= room);
+    if (fitting === undefined) {
+      continue;
+    }
+    left.push(span(gap), ...fitting);
+    room -= rowWidth(fitting) + gap.length;
+  }
+  return spreadRow(left, right, columns);
+}

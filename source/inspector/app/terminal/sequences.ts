@@ -1,0 +1,26 @@
+import { cutEnd } from '../../../base/text/cells.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { AppState } from '../../state/app.js';
+import { clusterHealth, healthSign } from '../screen/status-line.js';
+
+/** Escape sequences for the window's title and the clipboard. */
+
+const titleColumnsMax = 80;
+
+/** Returns the title of the window: the cluster's name, and a sign for its health. */
+export function windowTitle(state: AppState): string {
+  const sign = healthSign(clusterHealth(state)).text;
+  const name = safeText(state.ui.facts?.contextName ?? '');
+  return cutEnd(`${sign} ${name} – etcdscope`, titleColumnsMax);
+}
+
+/** Save the window's title, and restore it (xterm's ctlseqs, "Window manipulation", 22 and 23). */
+export const keepTitleSequence = '\x1b[22;2t';
+export const restoreTitleSequence = '\x1b[23;2t';
+
+/** `title` must be safe text. */
+export const titleSequence = (title: string): string => `\x1b]2;${title}\x07`;
+
+/** OSC 52. Base64 keeps control characters of the text away from the terminal. */
+export const clipboardSequence = (text: string): string =>
+  `\x1b]52;c;${Buffer.from(text).toString('base64')}\x07`;

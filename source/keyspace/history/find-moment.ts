@@ -1,0 +1,238 @@
+/** Finds the revision that was the newest at a past time. etcd stores no times, so it reads other clocks. */
+
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
+import { unixTimeMs } from '../../base/text/unix-time.js';
+import type { CallOptions, EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
+import { findProbeKey } from '../../etcd/client/probe-key.js';
+import { isCompacted } from '../../etcd/client/read-failure.js';
+import { usualRoots } from '../../kubernetes/codec/resources.js';
+import { findRegistry } from '../search/find-registry.js';
+import type { ListingPorts } from '../tree/listing.js';
+import type { Moment, MomentTime } from './moment.js';
+import { findLeaseClock, readEventSamples, readLeaseTick } from './moment-clocks.js';
+import type { RequestedMoment } from './parse-moment.js';
+import {
+  addSample,
+  findBracket,
+  narrowBracket,
+  type RevisionClock,
+  type RevisionSample,
+  revisionBetween,
+  timeOfRevision,
+} from './revision-clock.js';
+
+/** The client and the options that a search for a moment needs. */
+export interface MomentPorts {
+  readonly client: Pick<EtcdClient, 'kv'>;
+  /** Times of revisions that were seen while this program ran. */
+  readonly clock: RevisionClock;
+  readonly nowMs: number;
+  readonly signal?: AbortSignal | undefined;
+  /** The prefixes under which a Kubernetes registry may be. The usual ones if missing. */
+  readonly registryRoots?: readonly ByteString[];
+  /**
+   * Allows a search of all keys for the registry, when a time is wanted and no registry is at these prefixes.
+   * Without it there is no such search.
+   */
+  readonly reads?: ListingPorts;
+}
+
+type MomentResult =
+  | { readonly kind: 'moment'; readonly moment: Moment }
+  /** `reason` is a whole sentence. `isCompacted` is true when the history does not reach back that far. */
+  | { readonly kind: 'refused'; readonly reason: string; readonly isCompacted: boolean };
+
+/** `newest` is the newest revision at the time of the search. */
+export type FoundMoment = MomentResult & { readonly newest: number };
+
+/** The same, with a key that this user may read. */
+type SearchPorts = MomentPorts & { readonly probeKey: Uint8Array };
+
+type Past = Exclude<RequestedMoment, { kind: 'now' }>;
+
+const refuseMoment = (reason: string, isCompacted = false): MomentResult => ({
+  kind: 'refused',
+  reason,
+  isCompacted,
+});
+
+/** Two samples that are this close together are exact enough. */
+const closeMs = 10_000;
+
+/**
+ * Finds the revision of a past moment, and makes sure that it can be read. A time is looked up in the samples
+ * first, then in Kubernetes' Leases and Events. That takes at most about sixty reads of a single key, a few
+ * reads of a hundred keys, and a count of all keys if the registry has to be found. Rejects as the client
+ * does.
+ */
+export async function findMoment(wanted: Past, ports: MomentPorts): Promise<FoundMoment> {
+  const { key, revision: newest } = await findProbeKey(ports.client, ports.signal);
+  return { ...(await findRequested(wanted, newest, { ...ports, probeKey: key })), newest };
+}
+
+async function findRequested(wanted: Past, newest: number, ports: SearchPorts): Promise<MomentResult> {
+  if (wanted.kind === 'time') {
+    return findAtTime(wanted.atMs, newest, ports);
+  }
+  const revision = wanted.kind === 'revision' ? wanted.revision : newest - wanted.revisions;
+  if (revision > newest) {
+    return refuseMoment(futureReason(revision, newest));
+  }
+  return findAtRevision(Math.max(1, revision), newest, ports);
+}
+
+const rootsOf = ({ registryRoots = usualRoots }: MomentPorts): readonly ByteString[] => registryRoots;
+
+const optionsOf = ({ signal }: Pick<MomentPorts, 'signal'>): CallOptions =>
+  signal === undefined ? {} : { signal };
+
+/** Reads the newest revision of the member that answers. */
+export async function readNewestRevision(ports: Pick<MomentPorts, 'client' | 'signal'>): Promise<number> {
+  return (await findProbeKey(ports.client, ports.signal)).revision;
+}
+
+/** Explains why a revision does not exist yet. A number far above all revisions is most often a Unix time. */
+function futureReason(revision: number, newest: number): string {
+  const wallMs = unixTimeMs(revision);
+  if (wallMs === undefined) {
+    return `Revision ${formatNumber(revision)} does not exist yet; the newest is ${formatNumber(newest)}.`;
+  }
+  const seconds = Math.floor(wallMs / 1_000);
+  return `${revision} is the Unix time of ${calendarDay(wallMs)} ${clockTime(wallMs)}, not a revision (the newest is ${formatNumber(newest)}); for that time write @${seconds}.`;
+}
+
+async function findAtRevision(revision: number, newest: number, ports: SearchPorts): Promise<MomentResult> {
+  try {
+    const request = { key: ports.probeKey, revision, countOnly: true, serializable: true };
+    await ports.client.kv.range(request, optionsOf(ports));
+  } catch (error) {
+    if (!isCompacted(error)) {
+      throw error;
+    }
+    const oldest = await findOldestReadableRevision(ports.client, newest, ports.signal);
+    return refuseMoment(
+      `Revision ${formatNumber(revision)} is compacted; the oldest that can be read is ${formatNumber(oldest)}.`,
+      true,
+    );
+  }
+  const time = timeOfRevision(ports.clock, revision) ?? (await findTimeByLease(revision, ports));
+  return { kind: 'moment', moment: { revision, time } };
+}
+
+/** A Lease is renewed every two to ten seconds. */
+const leaseIntervalMs = 10_000;
+
+async function findTimeByLease(revision: number, ports: MomentPorts): Promise<MomentTime | undefined> {
+  const options = optionsOf(ports);
+  const lease = await findLeaseClock(ports.client, rootsOf(ports), options);
+  const tick = lease === undefined ? undefined : await readLeaseTick(ports.client, lease, revision, options);
+  return tick === undefined ? undefined : { atMs: tick.atMs, doubtMs: leaseIntervalMs };
+}
+
+async function findLeaseAnywhere(ports: MomentPorts): Promise<ByteString | undefined> {
+  const roots = rootsOf(ports);
+  const lease = await findLeaseClock(ports.client, roots, optionsOf(ports));
+  if (lease !== undefined || ports.reads === undefined) {
+    return lease;
+  }
+  const root = await findRegistry(undefined, ports.reads, ports.signal).catch(ignoreDenied);
+  if (root === undefined || roots.includes(root)) {
+    return undefined;
+  }
+  return findLeaseClock(ports.client, [root], optionsOf(ports));
+}
+
+/** A user who may not read all keys still gets times from the other sources. */
+function ignoreDenied(error: unknown): undefined {
+  if (!(error instanceof EtcdError) || error.kind !== 'permission-denied') {
+    throw error;
+  }
+}
+
+async function findAtTime(atMs: number, newest: number, ports: SearchPorts): Promise<MomentResult> {
+  const now: RevisionSample = { revision: newest, atMs: ports.nowMs };
+  const clock = addSample(ports.clock, now);
+  const { before, after = now } = findBracket(clock, atMs);
+  const isClose = before !== undefined && after.atMs - before.atMs <= closeMs;
+  if (isClose || before?.revision === after.revision) {
+    return findBetween(before, after, atMs, ports);
+  }
+  const oldest = before?.revision ?? (await findOldestReadableRevision(ports.client, newest, ports.signal));
+  const lease = await findLeaseAnywhere(ports);
+  return lease === undefined
+    ? findByEvents({ before, after, oldest }, atMs, ports)
+    : findByLease(lease, { before, after, oldest }, atMs, ports);
+}
+
+/** The bounds between which the revision lies. Revisions before `oldest` cannot be read. */
+interface Search {
+  readonly before: RevisionSample | undefined;
+  readonly after: RevisionSample;
+  readonly oldest: number;
+}
+
+async function findByLease(
+  lease: string,
+  { before, after, oldest }: Search,
+  atMs: number,
+  ports: SearchPorts,
+): Promise<MomentResult> {
+  const tickAt = (revision: number) => readLeaseTick(ports.client, lease, revision, optionsOf(ports));
+  const start = before ?? (await tickAt(oldest));
+  if (start !== undefined && start.atMs > atMs) {
+    return refuseMoment(tooOldReason(atMs, { ...start, revision: oldest }), true);
+  }
+  // The Lease may be younger than the oldest revision. The search then starts there and finds the first
+  // renewal.
+  const from = start ?? { revision: oldest, atMs: Number.NEGATIVE_INFINITY };
+  const found = await narrowBracket(
+    { before: { ...from, revision: Math.max(oldest, from.revision) }, after },
+    atMs,
+    tickAt,
+  );
+  return Number.isFinite(found.before.atMs)
+    ? findBetween(found.before, found.after, atMs, ports)
+    : refuseMoment(unknownTimeReason(atMs, found.after));
+}
+
+async function findByEvents(
+  { before, after, oldest }: Search,
+  atMs: number,
+  ports: SearchPorts,
+): Promise<MomentResult> {
+  const samples = (await readEventSamples(ports.client, rootsOf(ports), optionsOf(ports))).filter(
+    ({ revision }) => revision >= oldest && revision < after.revision,
+  );
+  const lower = samples.findLast((sample) => sample.atMs <= atMs) ?? before;
+  const upper = samples.find((sample) => sample.atMs > atMs) ?? after;
+  if (lower !== undefined) {
+    return findBetween(lower, upper, atMs, ports);
+  }
+  return refuseMoment(unknownTimeReason(atMs, upper));
+}
+
+const formatDayAndTime = (atMs: number): string => `${calendarDay(atMs)} ${clockTime(atMs)}`;
+
+const tooOldReason = (atMs: number, oldest: RevisionSample): string =>
+  `${formatDayAndTime(atMs)} is compacted: the oldest that can be read is rev ${formatNumber(oldest.revision)}, from about ${clockTime(oldest.atMs)}.`;
+
+const unknownTimeReason = (atMs: number, first: RevisionSample): string =>
+  `The revision at ${formatDayAndTime(atMs)} is not known: the first with a known time is rev ${formatNumber(first.revision)}, at ${clockTime(first.atMs)}. Name a revision instead.`;
+
+/** Checks that the revision can be read, because the samples may be older than a compaction. */
+async function findBetween(
+  before: RevisionSample | undefined,
+  after: RevisionSample,
+  atMs: number,
+  ports: SearchPorts,
+): Promise<MomentResult> {
+  const { revision, doubtMs } = revisionBetween(before ?? after, after, atMs);
+  const found = await findAtRevision(revision, after.revision, { ...ports, clock: [{ revision, atMs }] });
+  if (found.kind === 'refused') {
+    return found;
+  }
+  return { kind: 'moment', moment: { revision, time: { atMs, doubtMs } } };
+}

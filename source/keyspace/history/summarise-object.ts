@@ -1,0 +1,198 @@
+import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
+import type { KubeObject } from '../../kubernetes/codec/describe.js';
+import { type Change, diffObjects, pathText } from '../../kubernetes/codec/diff.js';
+import { type Facet, facetsOf } from '../../kubernetes/codec/facets.js';
+import { isSecret, isSecretPlace } from '../../kubernetes/codec/mask.js';
+import { isList, isMap, type KubeMap, type KubeTree } from '../../kubernetes/codec/tree.js';
+import { findWriter } from '../../kubernetes/codec/writer.js';
+import { summariseText } from './summarise-text.js';
+
+/** A change of a Kubernetes object in words. Not safe text: names and values come from the cluster. */
+export interface ObjectSummary {
+  /** Phrases such as `phase Pending→Running` or `node –→n2`, to be joined by ` · `. */
+  readonly words: readonly string[];
+  /** The probable writer. */
+  readonly writer: string | undefined;
+}
+
+/** Limits that keep a summary on one line. */
+const wordsMax = 5;
+const restMax = 3;
+const valueMax = 40;
+const nothing = '–';
+
+/** The time of the oldest change that an Endpoints or EndpointSlice object reflects. */
+const triggerTime = 'metadata.annotations[endpoints.kubernetes.io/last-change-trigger-time]';
+
+/** Fields that change all the time and mean nothing by themselves. */
+const uneventful: readonly RegExp[] = [
+  /^metadata\.(?:managedFields|resourceVersion|generation|selfLink)\b/,
+  /^status\.observedGeneration$/,
+  /\.(?:lastHeartbeatTime|lastProbeTime|lastUpdateTime|lastTransitionTime|observedGeneration)$/,
+  /^spec\.renewTime$/,
+];
+
+const isUneventful = (place: string): boolean =>
+  place === triggerTime || uneventful.some((pattern) => pattern.test(place));
+
+function cutToLine(text: string): string {
+  const line = text.replaceAll(/\s+/g, ' ').trim();
+  return line.length > valueMax ? `${line.slice(0, valueMax - 1)}…` : line;
+}
+
+/** Prints a value on one line, without cutting it. */
+function valueText(value: KubeTree | undefined): string {
+  if (value === undefined || value === null) {
+    return '';
+  }
+  if (isMap(value)) {
+    return value.size === 0 ? '{}' : '{…}';
+  }
+  if (!isList(value)) {
+    return String(value);
+  }
+  const isPlain = value.every((item) => !isMap(item) && !isList(item));
+  return isPlain ? `[${value.map((item) => String(item)).join(' ')}]` : `[${value.length}]`;
+}
+
+const shortValue = (value: KubeTree | undefined): string => cutToLine(valueText(value)) || nothing;
+
+/** Shortens the name of an image at its beginning, because the version is at its end. */
+function shortImage(image: string): string {
+  if (image.length <= valueMax) {
+    return image;
+  }
+  return cutToLine(`…${image.slice(image.lastIndexOf('/'))}`);
+}
+
+/** Compares images one by one when their number is the same. Otherwise it lists those added and removed. */
+function describeImages(label: string, old: string, now: string): readonly string[] {
+  const [was, is] = [old, now].map((images) => images.split(' ').filter((image) => image !== ''));
+  if (was === undefined || is === undefined) {
+    return [];
+  }
+  if (was.length === is.length) {
+    return is.flatMap((image, index) => {
+      const before = was[index] ?? '';
+      return before === image ? [] : [`${label} ${summariseText(before, image)}`];
+    });
+  }
+  return [
+    ...is.filter((image) => !was.includes(image)).map((image) => `+${label} ${shortImage(image)}`),
+    ...was.filter((image) => !is.includes(image)).map((image) => `−${label} ${shortImage(image)}`),
+  ];
+}
+
+function describeFacets(facets: readonly Facet[], before: KubeMap, after: KubeMap): readonly string[] {
+  return facets.flatMap(({ label, of, isImages }) => {
+    const [old, now] = [of(before), of(after)];
+    if (old === now) {
+      return [];
+    }
+    return isImages === true ? describeImages(label, old, now) : [`${label} ${summariseText(old, now)}`];
+  });
+}
+
+/** Returns a text such as `data.mode on→off` or `+labels.app web`. It never has the values of a Secret. */
+function describeChange({ path, before, after }: Change, isHidden: boolean): string {
+  const place = pathText(path).replace(/^metadata\.(labels|annotations|finalizers)\b/, '$1');
+  const showsValues = !isHidden || !isSecretPlace(pathText(path));
+  if (before === undefined) {
+    return showsValues ? `+${place} ${shortValue(after)}` : `+${place}`;
+  }
+  if (after === undefined) {
+    return `−${place}`;
+  }
+  return showsValues ? `${place} ${summariseText(valueText(before), valueText(after))}` : `${place} changed`;
+}
+
+function isCovered(place: string, facets: readonly Facet[]): boolean {
+  const plain = place.replaceAll(/\[[^\]]*\]/g, '');
+  return facets.some(({ covers }) =>
+    covers.some((path) => plain === path || plain.startsWith(`${path}.`) || plain.startsWith(`${path}[`)),
+  );
+}
+
+/** Describes changes that no facet covers. Changes of the status count only when there are no other words. */
+function describeOtherChanges(
+  changes: readonly Change[],
+  facets: readonly Facet[],
+  hasWords: boolean,
+  isHidden: boolean,
+): readonly string[] {
+  const shown = changes.filter(({ path }) => {
+    const place = pathText(path);
+    const isQuiet = isUneventful(place) || isCovered(place, facets);
+    return !isQuiet && !(hasWords && place.startsWith('status'));
+  });
+  const words = shown.slice(0, restMax).map((change) => describeChange(change, isHidden));
+  return shown.length > restMax ? [...words, `+${shown.length - restMax} more`] : words;
+}
+
+function describeDeletion(before: KubeMap, after: KubeMap): readonly string[] {
+  return isBeingDeleted(after) && !isBeingDeleted(before) ? ['being deleted'] : [];
+}
+
+function describeUpdate(before: KubeObject, after: KubeObject): readonly string[] {
+  const facets = facetsOf(after.objectKind);
+  const { changes } = diffObjects(before.tree, after.tree);
+  if (changes.length === 0) {
+    return ['written again, unchanged'];
+  }
+  const words = [
+    ...describeDeletion(before.tree, after.tree),
+    ...describeFacets(facets, before.tree, after.tree),
+  ];
+  const rest = describeOtherChanges(changes, facets, words.length > 0, isSecret(after));
+  const all = [...words, ...rest];
+  return all.length === 0 ? [describeQuietChange(changes)] : all.slice(0, wordsMax);
+}
+
+/** Names a change that only touched uneventful fields. */
+function describeQuietChange(changes: readonly Change[]): string {
+  const places = changes.map(({ path }) => pathText(path));
+  if (places.some((place) => place === 'spec.renewTime')) {
+    return 'renewed';
+  }
+  const observed = changes.find((_, index) => places[index]?.endsWith('observedGeneration'));
+  if (observed !== undefined) {
+    return `observedGeneration ${summariseText(valueText(observed.before), valueText(observed.after))}`;
+  }
+  const hasTimes = places.some((place) => place.startsWith('status') || place === triggerTime);
+  return hasTimes ? 'times only' : 'bookkeeping only';
+}
+
+const imagesText = (images: string): string => images.split(' ').map(shortImage).join(' ');
+
+function describeCreation({ objectKind, tree }: KubeObject): readonly string[] {
+  return facetsOf(objectKind)
+    .map(
+      ({ label, of, isImages }) =>
+        [label, isImages === true ? imagesText(of(tree)) : cutToLine(of(tree))] as const,
+    )
+    .filter(([, value]) => value !== '')
+    .map(([label, value]) => `${label} ${value}`)
+    .slice(0, wordsMax);
+}
+
+/** Describes a change of JSON that is no Kubernetes object. `isHidden` leaves the values out. */
+export function summariseJson(before: KubeTree, after: KubeTree, isHidden: boolean): readonly string[] {
+  const { changes } = diffObjects(before, after);
+  const words = changes.slice(0, restMax).map((change) => describeChange(change, isHidden));
+  if (changes.length === 0) {
+    return ['written again, unchanged'];
+  }
+  return changes.length > restMax ? [...words, `+${changes.length - restMax} more`] : words;
+}
+
+/**
+ * Describes in one line what happened to an object. `before` is undefined when the object was created, or
+ * when its earlier state is not known. For a deleted object, `after` is its last state.
+ */
+export function summariseObject(before: KubeObject | undefined, after: KubeObject): ObjectSummary {
+  const isSameKind = before?.objectKind === after.objectKind;
+  return {
+    words: before === undefined || !isSameKind ? describeCreation(after) : describeUpdate(before, after),
+    writer: findWriter(before?.tree, after.tree),
+  };
+}

@@ -1,0 +1,220 @@
+import { plainText } from '../../base/text/plain-text.js';
+import { prettyJson } from '../../base/text/pretty-json.js';
+import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { type ByteChanges, byteChanges } from './byte-changes.js';
+import { type Hunk, hunksOf, linesOf } from './hunks.js';
+import { jsonChanges, type LeafChange } from './json-leaves.js';
+import { type ObjectChanges, objectChanges, protobufText } from './object-changes.js';
+import { cutToDifference, fitChangedLines, summariseLines, summariseText } from './summarise-text.js';
+
+/** The difference between two values of a key, in the form that shows it best. */
+export type ValueDiff =
+  | { readonly kind: 'same' }
+  | { readonly kind: 'json'; readonly changes: readonly LeafChange[] }
+  | ({ readonly kind: 'object' } & ObjectChanges)
+  | { readonly kind: 'text'; readonly hunks: readonly Hunk[] }
+  | { readonly kind: 'bytes'; readonly changes: ByteChanges };
+
+const nothing = new Uint8Array();
+
+/**
+ * Returns the text of a value that can be compared line by line. A Kubernetes object is printed as text only
+ * if the other value is empty.
+ */
+function textOf(value: Uint8Array, isOneSided: boolean): string | undefined {
+  return plainText(value) ?? (isOneSided ? protobufText(value) : undefined);
+}
+
+/**
+ * Compares two values. Undefined stands for a key that does not exist. Stored Kubernetes objects are compared
+ * by field, JSON by leaf, text by line, and everything else by byte.
+ */
+export function diffValues(before: Uint8Array | undefined, after: Uint8Array | undefined): ValueDiff {
+  const one = before ?? nothing;
+  const other = after ?? nothing;
+  if (Buffer.compare(one, other) === 0) {
+    return { kind: 'same' };
+  }
+  const objects = objectChanges(one, other);
+  if (objects !== undefined) {
+    return { kind: 'object', ...objects };
+  }
+  const isOneSided = one.length === 0 || other.length === 0;
+  const oldText = textOf(one, isOneSided);
+  const newText = textOf(other, isOneSided);
+  if (oldText === undefined || newText === undefined) {
+    return { kind: 'bytes', changes: byteChanges(one, other) };
+  }
+  const changes = jsonChanges(oldText, newText);
+  if (changes !== undefined && changes.length > 0) {
+    return { kind: 'json', changes };
+  }
+  const texts = [oldText, newText] as const;
+  return { kind: 'text', hunks: textHunks(texts, isOneSided || changes === undefined) };
+}
+
+/**
+ * Compares texts by line. `isPretty` puts each JSON member on its own line first, unless the two texts differ
+ * only in their layout.
+ */
+function textHunks(texts: readonly [string, string], isPretty: boolean): readonly Hunk[] {
+  const [before, after] = texts;
+  const pretty = isPretty ? hunksOf(linesOf(prettyText(before)), linesOf(prettyText(after))) : [];
+  return pretty.length > 0 ? pretty : hunksOf(linesOf(before), linesOf(after));
+}
+
+const prettyText = (text: string): string => prettyJson(text) ?? text;
+
+/**
+ * Returns the diff as lines: `path: before → after`, a unified diff, or a summary of the bytes. Changed texts
+ * that are longer than `charactersMax` are cut to the part around the difference. The lines are as hostile as
+ * the values: escape them before they reach a terminal.
+ */
+export function diffLines(diff: ValueDiff, charactersMax = Number.POSITIVE_INFINITY): readonly string[] {
+  const leafLines = (change: LeafChange): readonly string[] => changeLines(change, charactersMax);
+  switch (diff.kind) {
+    case 'same':
+      return ['The values are the same.'];
+    case 'json':
+      return diff.changes.flatMap(leafLines);
+    case 'object':
+      return [...diff.changes.flatMap(leafLines), ...(diff.isWhole ? [] : [moreText])];
+    case 'text':
+      return diff.hunks.length === 0
+        ? ['Only the last line end differs.']
+        : diff.hunks.flatMap((hunk) => hunkLines(hunk, charactersMax));
+    case 'bytes':
+      return byteLines(diff.changes);
+  }
+}
+
+const moreText = '… There are more differences than are shown here.';
+
+/** Shows a changed text of several lines, such as a file in a ConfigMap, line by line. */
+function changeLines(change: LeafChange, charactersMax: number): readonly string[] {
+  const { before, after } = change;
+  const line = leafLine(change);
+  if (before === undefined || after === undefined) {
+    return [line];
+  }
+  const [old, now] = [linesIn(before), linesIn(after)];
+  const head = `~ ${change.path === '' ? '(all of it)' : change.path}:`;
+  if (old !== undefined && now !== undefined && old.length + now.length >= 3) {
+    return [head, ...hunksOf(old, now).flatMap((hunk) => hunkLines(hunk, charactersMax))];
+  }
+  if (line.length <= charactersMax) {
+    return [line];
+  }
+  const [removed, added] = cutToDifference(before, after, charactersMax);
+  return [head, `-${removed}`, `+${added}`];
+}
+
+/** Returns the text that a JSON string holds. Undefined for other values. */
+function textInLeaf(leaf: string): string | undefined {
+  const text: unknown = leaf.startsWith('"') ? JSON.parse(leaf) : undefined;
+  return typeof text === 'string' ? text : undefined;
+}
+
+function linesIn(leaf: string): readonly string[] | undefined {
+  const text = textInLeaf(leaf);
+  return text === undefined ? undefined : linesOf(text);
+}
+
+function leafLine({ path, before, after }: LeafChange): string {
+  const name = path === '' ? '(all of it)' : path;
+  if (before === undefined) {
+    return `+ ${name}: ${after}`;
+  }
+  return after === undefined ? `- ${name}: ${before}` : `~ ${name}: ${before} → ${after}`;
+}
+
+const signs = { same: ' ', removed: '-', added: '+' } as const;
+
+function hunkLines({ beforeStart, afterStart, lines }: Hunk, charactersMax: number): readonly string[] {
+  const old = lines.filter(({ kind }) => kind !== 'added').length;
+  const now = lines.filter(({ kind }) => kind !== 'removed').length;
+  // A side without lines begins one line earlier, as in `diff -u`.
+  const range = (start: number, length: number): string => `${length === 0 ? start - 1 : start},${length}`;
+  return [
+    `@@ -${range(beforeStart, old)} +${range(afterStart, now)} @@`,
+    ...fitChangedLines(lines, charactersMax).map(({ kind, text }) => `${signs[kind]}${text}`),
+  ];
+}
+
+function byteLines(changes: ByteChanges): readonly string[] {
+  const { beforeLength, afterLength, commonStart, commonEnd, before, after } = changes;
+  const formatBytesLine = (sign: string, length: number, bytes: Uint8Array): readonly string[] =>
+    length === 0
+      ? []
+      : [
+          `${sign} ${formatCount(length, 'byte')} from ${formatNumber(commonStart)}: ${hexText(bytes, length)}`,
+        ];
+  const common = `the first ${formatCount(commonStart, 'byte')} and the last ${formatNumber(commonEnd)} are the same`;
+  return [
+    `Not text: ${byteSize(beforeLength)} → ${byteSize(afterLength)}; ${common}.`,
+    ...formatBytesLine('-', beforeLength - commonStart - commonEnd, before),
+    ...formatBytesLine('+', afterLength - commonStart - commonEnd, after),
+  ];
+}
+
+/** Returns the beginning of `length` bytes, such as `6b 38 73 …`. */
+function hexText(bytes: Uint8Array, length: number): string {
+  const hex = Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join(' ');
+  return bytes.length < length ? `${hex} …` : hex;
+}
+
+/** Describes the difference in a few words, which are as hostile as the values. */
+export function describeDiff(diff: ValueDiff): string {
+  switch (diff.kind) {
+    case 'same':
+      return 'same value written again';
+    case 'json':
+    case 'object':
+      return describeLeafChanges(diff.changes);
+    case 'text':
+      return describeLineChanges(diff);
+    case 'bytes':
+      return `bytes differ from ${formatNumber(diff.changes.commonStart)} on`;
+  }
+}
+
+/** Two leaves that together have no more characters than this are shown as JSON. */
+const wholeLeavesMax = 80;
+
+function describeLeafChanges(changes: readonly LeafChange[]): string {
+  const [first] = changes;
+  if (first === undefined) {
+    return '';
+  }
+  return changes.length === 1
+    ? describeLeafChange(first)
+    : `${describeLeafChange(first)}, and ${formatNumber(changes.length - 1)} more`;
+}
+
+function describeLeafChange({ path, before, after }: LeafChange): string {
+  const cutLeaf = (leaf: string): string =>
+    leaf.length > wholeLeavesMax / 2 ? `${leaf.slice(0, 39)}…` : leaf;
+  if (before === undefined || after === undefined || before.length + after.length <= wholeLeavesMax) {
+    const [old, now] = [before, after].map((leaf) => (leaf === undefined ? undefined : cutLeaf(leaf)));
+    return leafLine({ path, before: old, after: now }).replace(/^~ /, '');
+  }
+  const name = path === '' ? '' : `${path}: `;
+  return `${name}${summariseText(textInLeaf(before) ?? before, textInLeaf(after) ?? after)}`;
+}
+
+function describeLineChanges({ hunks }: Extract<ValueDiff, { kind: 'text' }>): string {
+  const places: { removed: string[]; added: string[] }[] = [];
+  let isNew = true;
+  for (const { kind, text } of hunks.flatMap(({ lines }) => lines)) {
+    if (kind === 'same') {
+      isNew = true;
+      continue;
+    }
+    if (isNew) {
+      places.push({ removed: [], added: [] });
+    }
+    isNew = false;
+    places.at(-1)?.[kind].push(text);
+  }
+  return summariseLines(places);
+}

@@ -1,0 +1,67 @@
+/** The phrases for the sizes that `du` has counted or estimated. */
+
+import { byteSize, duration, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { bytesOfVisit } from '../../etcd/client/answer-size.js';
+import { type Budget, cautiousRates } from '../tree/budget.js';
+import type { UsageRow } from './usage.js';
+import type { UsageEstimate } from './usage-estimate.js';
+
+export interface UsageSum {
+  readonly keys: number;
+  /** undefined when the bytes of any row are not known. */
+  readonly bytes: number | undefined;
+  readonly errorBytes: number;
+  readonly sampled: number;
+}
+
+export function sumOfRows(rows: readonly UsageRow[]): UsageSum {
+  let bytes: number | undefined = 0;
+  let squares = 0;
+  let sampled = 0;
+  for (const { estimate } of rows) {
+    bytes = estimate === undefined || bytes === undefined ? undefined : bytes + estimate.bytes;
+    squares += (estimate?.errorBytes ?? 0) ** 2;
+    sampled += estimate?.sampled ?? 0;
+  }
+  const keys = rows.reduce((sum, { group }) => sum + group.keys, 0);
+  return { keys, bytes, errorBytes: Math.round(Math.sqrt(squares)), sampled };
+}
+
+/** `1.2 MB`, `about 1.2 MB ± 0.1 MB` */
+export function bytesText({ bytes, errorBytes, keys, sampled }: UsageEstimate): string {
+  return sampled >= keys ? byteSize(bytes) : `about ${byteSize(bytes)} ± ${byteSize(errorBytes)}`;
+}
+
+export const samplingWords =
+  '"About" is an estimate from a sample of values, ± two standard errors. It can miss a rare large value.';
+
+/** Describes the cost of reading all values of these keys. */
+export function describeReadingCost(keys: number, bytes: number, { isPaced }: Budget): string {
+  const size = `${formatCount(keys, 'key')}, about ${byteSize(bytes)}`;
+  if (!isPaced) {
+    return size;
+  }
+  const { requests, seconds } = estimateReadingTime(keys, bytes);
+  return `${size} in ${formatNumber(requests)} requests or more, ${duration(seconds * 1_000)} or more at a pace that does not load the member`;
+}
+
+/** Keys in an answer without values, approximately. */
+const keysOfAnswer = 350;
+const bytesOfAnswer = 1_000_000;
+/** Visits that the server makes for each key of a paged range: 5 for some thousand keys, 10 for a million. */
+const visitsOfKey = 10;
+
+function estimateReadingTime(
+  keys: number,
+  bytes: number,
+): { readonly requests: number; readonly seconds: number } {
+  const requests = Math.ceil(keys / keysOfAnswer) + Math.ceil(bytes / bytesOfAnswer);
+  const { keysPerSecond, requestsPerSecond, savedSeconds } = cautiousRates;
+  const visits = keys * visitsOfKey + bytes / bytesOfVisit;
+  const paced = Math.max(visits / keysPerSecond, requests / requestsPerSecond) - savedSeconds;
+  return { requests, seconds: Math.max(paced, keys / keysReadPerSecond + bytes / bytesReadPerSecond, 0.1) };
+}
+
+/** Highest rates of one connection. */
+const keysReadPerSecond = 200_000;
+const bytesReadPerSecond = 50_000_000;

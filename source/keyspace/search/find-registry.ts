@@ -1,0 +1,63 @@
+/** Looks for Kubernetes below any `--etcd-prefix`. */
+
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { registryKey } from '../../kubernetes/codec/registry-key.js';
+import { DirectoryListing, type ListingPorts } from '../tree/listing.js';
+import { defaultSeparator } from '../tree/separator.js';
+
+/** Number of directories to check, the largest first. A registry is one of the largest. */
+const directoriesMax = 16;
+
+interface Directory {
+  readonly firstKey: ByteString;
+  keys: number;
+}
+
+/**
+ * Finds the root of a Kubernetes registry that is not at a usual place, by the first value in each of the
+ * largest directories. Costs a count of all keys and a few reads of one key.
+ * @param revision undefined: the current one
+ */
+export async function findRegistry(
+  revision: number | undefined,
+  ports: ListingPorts,
+  signal: AbortSignal | undefined,
+): Promise<ByteString | undefined> {
+  const largest = (await listDirectories(revision, ports, signal)).toSorted(
+    (one, other) => other.keys - one.keys,
+  );
+  for (const { firstKey } of largest.slice(0, directoriesMax)) {
+    await ports.budget.waitForRequest(signal);
+    const request = { key: toBytes(firstKey), serializable: true, revision: revision ?? 0 };
+    const [kv] = (await ports.range(request, signal === undefined ? {} : { signal })).kvs;
+    const found = kv && registryKey(firstKey, kv.value);
+    if (found !== undefined) {
+      return found.root;
+    }
+  }
+  return undefined;
+}
+
+/** Lists the directories at the root, with their first keys and sizes. */
+async function listDirectories(
+  revision: number | undefined,
+  ports: ListingPorts,
+  signal: AbortSignal | undefined,
+): Promise<readonly Directory[]> {
+  const directories = new Map<ByteString, Directory>();
+  const start = { prefix: '', separator: defaultSeparator, revision, withFirstKeys: true };
+  const listing = new DirectoryListing(start, ports);
+  while (!listing.done) {
+    for (const discovery of await listing.readDiscoveries(signal)) {
+      if (discovery.kind === 'directory' && discovery.firstKey !== undefined) {
+        directories.set(discovery.path, { firstKey: discovery.firstKey, keys: discovery.count ?? 0 });
+      } else if (discovery.kind === 'counted') {
+        const directory = directories.get(discovery.path);
+        if (directory !== undefined) {
+          directory.keys = discovery.count;
+        }
+      }
+    }
+  }
+  return [...directories.values()];
+}

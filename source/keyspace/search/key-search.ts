@@ -1,0 +1,234 @@
+/** Runs a search in names or values, and measures its cost before. */
+
+import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { DamageFinder } from '../../kubernetes/codec/damage.js';
+import { type ListingPorts, UnreadableRangeError } from '../tree/listing.js';
+import { defaultSeparator } from '../tree/separator.js';
+import { BestMatches, type RankedKey } from './best-matches.js';
+import { KeyScan, type ScanCost, type ScannedKey, type ScanShift } from './key-scan.js';
+import { type KeyMatcher, keyMatcher, type MatchMode } from './matcher.js';
+import { surveyUsage, type UsagePorts } from './usage.js';
+import { UsageSampler } from './usage-sample.js';
+
+export interface SearchWish {
+  readonly prefix: ByteString;
+  readonly mode: MatchMode;
+  /** The pattern for keys. An empty one matches every key. */
+  readonly pattern: string;
+  /** Bytes that the stored value must contain, too. undefined: any value. */
+  readonly value: Buffer | undefined;
+  /** Finds only damaged values. `roots` are the known roots of registries. undefined: any value. */
+  readonly damage?: { readonly roots: readonly string[] } | undefined;
+  /** The past revision to search; undefined: now. */
+  readonly revision: number | undefined;
+  /** Number of best matches to keep. */
+  readonly kept: number;
+}
+
+/** A key that matches. */
+export interface KeyMatch extends RankedKey {
+  /** The damage of its value, when the search is for damaged values. */
+  readonly damage?: string;
+  /** The revision of its last change. */
+  readonly modRevision?: number;
+}
+
+/** Returns true when the search reads values, not only keys. */
+export const readsValues = ({ value, damage }: SearchWish): boolean =>
+  value !== undefined || damage !== undefined;
+
+/** The amount that a search has to read. It is shown before the search begins. */
+export interface SearchExtent {
+  readonly keys: number;
+  /** The revision of the count. */
+  readonly revision: number;
+  /** Bytes of the answers, approximately. */
+  readonly bytes: number;
+}
+
+/** The progress and results of a search so far. */
+export interface SearchReport {
+  readonly searched: number;
+  /** Number of keys below the prefix, at the first revision. */
+  readonly of: number;
+  readonly matchCount: number;
+  readonly cost: ScanCost;
+  /** undefined before the first answer, and after a compaction before the next one. */
+  readonly revision: number | undefined;
+  readonly shifts: readonly ScanShift[];
+  /** The first key that was not searched yet. */
+  readonly position: ByteString;
+  readonly isDone: boolean;
+}
+
+/** Bytes of a key without its value in an answer, approximately. */
+const keyBytes = 60;
+
+/**
+ * Counts the keys to search. If the search reads values, it also reads a sample of them to estimate their
+ * size.
+ */
+export async function measureExtent(
+  wish: SearchWish,
+  ports: ListingPorts,
+  signal?: AbortSignal,
+): Promise<SearchExtent> {
+  const { prefix, revision } = wish;
+  await ports.budget.waitForRequest(signal);
+  const { count, header } = await ports.range(
+    {
+      key: rangeStart(prefix),
+      rangeEnd: rangeEnd(prefixEnd(prefix)),
+      countOnly: true,
+      serializable: true,
+      revision: revision ?? 0,
+    },
+    signal === undefined ? {} : { signal },
+  );
+  ports.budget.countKeysVisited(count);
+  const at = revision ?? header?.revision ?? 0;
+  const extent = { keys: count, revision: at, bytes: count * keyBytes };
+  if (!readsValues(wish) || count === 0) {
+    return extent;
+  }
+  const bytes = await estimateValueBytes({ ...wish, revision: at }, revision !== undefined, {
+    ...ports,
+    signal,
+  });
+  return { ...extent, bytes: extent.bytes + bytes };
+}
+
+/** Number of directories in the sample, the largest first, and of values in each. */
+const sampledDirectories = 40;
+const sampledValues = 16;
+
+/** Estimates the bytes of all values. Samples each directory, because neighbours are alike. */
+async function estimateValueBytes(
+  { prefix, revision }: SearchWish,
+  isPast: boolean,
+  ports: UsagePorts,
+): Promise<number> {
+  const depth = prefix === '' ? 2 : 1;
+  const question = { by: 'prefix', prefix, separator: defaultSeparator, depth, revision, isPast } as const;
+  const survey = await surveyUsage(question, ports);
+  const sampler = new UsageSampler(
+    { revision: survey.revision, isPast, values: sampledValues },
+    ports,
+    ports.signal,
+  );
+  const largest = [...survey.groups, survey.rest].toSorted((one, other) => other.keys - one.keys);
+  const sum = { keys: 0, bytes: 0 };
+  for (const group of largest.slice(0, sampledDirectories)) {
+    const { keys, bytes } = await sampler.estimate(group);
+    sum.keys += keys;
+    sum.bytes += bytes;
+  }
+  return sum.keys === 0 ? 0 : Math.round((sum.bytes * survey.keys) / sum.keys);
+}
+
+/** Longest work before other events, such as key presses, get their turn. */
+const sliceMs = 8;
+
+/** Searches every key below a prefix, page by page. Its memory does not grow with the number of keys. */
+export class KeySearch {
+  readonly #wish: SearchWish;
+  readonly #matches: KeyMatcher;
+  readonly #scan: KeyScan;
+  readonly #best: BestMatches<KeyMatch>;
+  readonly #damage: DamageFinder | undefined;
+  readonly #of: number;
+  readonly #ports: ListingPorts;
+
+  /** @throws PatternError when the regular expression is not valid */
+  constructor(wish: SearchWish, extent: SearchExtent, ports: ListingPorts) {
+    const { prefix, mode, pattern, damage, revision, kept } = wish;
+    this.#wish = wish;
+    this.#matches = keyMatcher(mode, pattern);
+    this.#best = new BestMatches(kept);
+    this.#damage = damage === undefined ? undefined : new DamageFinder(damage.roots);
+    this.#of = extent.keys;
+    this.#ports = ports;
+    const isPast = revision !== undefined;
+    const start = { prefix, total: extent.keys, revision: extent.revision, isPast };
+    this.#scan = new KeyScan({ ...start, withValues: readsValues(wish) }, ports);
+  }
+
+  get report(): SearchReport {
+    const { scanned, cost, revision, shifts, position, done } = this.#scan;
+    const isDone = done && !this.#isShort;
+    return {
+      searched: scanned,
+      of: this.#of,
+      matchCount: this.#best.count,
+      cost,
+      revision,
+      shifts,
+      position,
+      isDone,
+    };
+  }
+
+  /**
+   * True when the search has read a different number of keys than were counted at the same revision. It is
+   * incomplete.
+   */
+  get #isShort(): boolean {
+    const { done, shifts, scanned } = this.#scan;
+    return done && shifts.length === 0 && scanned !== this.#of;
+  }
+
+  /** Lists the best matches so far, the best first. */
+  listRanked(): readonly KeyMatch[] {
+    return this.#best.listRanked();
+  }
+
+  /**
+   * Searches the next page. @returns its matches. Rejects with the errors of the range, and can then be
+   * called again.
+   */
+  async searchPage(signal?: AbortSignal): Promise<readonly KeyMatch[]> {
+    const page = await this.#scan.next(signal);
+    const found: KeyMatch[] = [];
+    let untilMs = this.#ports.nowMs() + sliceMs;
+    for (const scanned of page) {
+      const match = this.#fits(scanned);
+      if (match !== undefined) {
+        found.push(match);
+      }
+      if (this.#ports.nowMs() < untilMs) {
+        continue;
+      }
+      await this.#ports.pause?.();
+      untilMs = this.#ports.nowMs() + sliceMs;
+    }
+    for (const match of found) {
+      this.#best.add(match);
+    }
+    if (this.#isShort) {
+      throw new UnreadableRangeError(
+        `${formatCount(this.#of, 'key')} were counted, but ${formatNumber(this.#scan.scanned)} were read: search again.`,
+      );
+    }
+    return found;
+  }
+
+  #fits({ key, value, modRevision }: ScannedKey): KeyMatch | undefined {
+    const wanted = this.#wish.value;
+    if (
+      wanted !== undefined &&
+      (value === undefined || !Buffer.from(value.buffer, value.byteOffset, value.byteLength).includes(wanted))
+    ) {
+      return undefined;
+    }
+    const score = this.#matches(key);
+    if (score === undefined) {
+      return undefined;
+    }
+    if (this.#damage === undefined) {
+      return { path: key, score };
+    }
+    const damage = this.#damage.find(key, value ?? new Uint8Array());
+    return damage === undefined ? undefined : { path: key, score, damage, modRevision };
+  }
+}

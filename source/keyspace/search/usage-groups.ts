@@ -1,0 +1,96 @@
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { Span } from '../tree/partition.js';
+
+export interface CountedSpan extends Span {
+  readonly keys: number;
+  /** The first of these keys, if it was read. */
+  readonly firstKey?: ByteString | undefined;
+}
+
+/** Keys that are reported together. */
+export interface UsageGroup {
+  /** The name of a directory, a kind or a namespace, as it is in the keys. */
+  readonly name: ByteString;
+  /** The directory of these keys; undefined when they are in several. */
+  readonly path: ByteString | undefined;
+  /** The ranges of these keys. The ranges of all groups of a survey do not overlap. */
+  readonly spans: readonly CountedSpan[];
+  /** Number of all keys in the group, also of those outside the spans. */
+  readonly keys: number;
+}
+
+/** Exact counts of the keys below a prefix, or of one kind or namespace there. Values are not read. */
+export interface UsageSurvey {
+  readonly prefix: ByteString;
+  /** Other prefixes that also belong to the survey: OpenShift keeps its kinds next to those of Kubernetes. */
+  readonly otherPrefixes: readonly ByteString[];
+  /** True when the survey is about only one kind or one namespace. */
+  readonly isPart: boolean;
+  readonly groups: readonly UsageGroup[];
+  /** Keys that belong to no group: keys in no directory, or objects without a namespace. */
+  readonly rest: UsageGroup;
+  readonly keys: number;
+  readonly revision: number;
+  /** True when a compaction came in between, so that the counts are from more than one revision. */
+  readonly isShifted: boolean;
+}
+
+/** Keeps an evenly spread sample of any number of keys, in bounded memory. */
+export class Thinned {
+  readonly #most: number;
+  #kept: ByteString[] = [];
+  #each = 1;
+  #count = 0;
+
+  constructor(most: number) {
+    this.#most = most;
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  get keys(): readonly ByteString[] {
+    return this.#kept;
+  }
+
+  add(key: ByteString): void {
+    if (this.#count % this.#each === 0) {
+      this.#kept.push(key);
+    }
+    this.#count += 1;
+    if (this.#kept.length < 2 * this.#most) {
+      return;
+    }
+    this.#kept = this.#kept.filter((_, index) => index % 2 === 0);
+    this.#each *= 2;
+  }
+}
+
+/** Finds the group of a key. */
+export class GroupFinder {
+  readonly #spans: readonly { readonly span: CountedSpan; readonly group: UsageGroup }[];
+  readonly #rest: UsageGroup;
+
+  constructor({ groups, rest }: UsageSurvey) {
+    this.#spans = groups
+      .flatMap((group) => group.spans.map((span) => ({ span, group })))
+      .toSorted((one, other) => (one.span.from < other.span.from ? -1 : 1));
+    this.#rest = rest;
+  }
+
+  find(key: ByteString): UsageGroup {
+    let low = 0;
+    let high = this.#spans.length;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#spans[middle]?.span.from ?? '') <= key) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    const before = this.#spans[low - 1];
+    return before !== undefined && key < before.span.to ? before.group : this.#rest;
+  }
+}

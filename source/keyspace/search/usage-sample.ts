@@ -1,0 +1,249 @@
+/** Estimates bytes for `du`. */
+
+import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
+import { type ByteString, fromBytes, keyAfter, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { AnswerSize, bytesOfVisit } from '../../etcd/client/answer-size.js';
+import { isRevisionGone, isTooLarge } from '../../etcd/client/read-failure.js';
+import type { ListingPorts } from '../tree/listing.js';
+import { partition, type Span } from '../tree/partition.js';
+import { estimateUsage, type Stratum, type UsageEstimate } from './usage-estimate.js';
+import type { CountedSpan, UsageGroup } from './usage-groups.js';
+
+export interface SampleStart {
+  readonly revision: number | undefined;
+  readonly isPast?: boolean;
+  /** Number of values to read of a group, approximately. */
+  readonly values: number;
+}
+
+/** Cost of a range in addition to the keys that the server visits, in visits. */
+const questionVisits = 20;
+const answersFirst = 16;
+const answersMost = 1_000;
+/** Most places in which a group is read. */
+const placesMax = 16;
+/** Values to read in one place. Their differences show the error of the estimate. */
+const valuesOfPlace = 3;
+/**
+ * Most rounds of dividing places. A place is divided again while it has more than `largePart` of its group's
+ * keys.
+ */
+const roundsMax = 3;
+const usualCut = { parts: placesMax, largePart: 0.25 };
+/**
+ * Groups with more keys are divided finely at once, because visiting keys again costs more than asking more
+ * ranges.
+ */
+const manyKeys = 20_000;
+const fineCut = { parts: 64, largePart: 0.6 };
+
+/** A span of which the first keys were read. */
+interface Place {
+  readonly span: Span;
+  readonly stratum: Stratum;
+  readonly lastKey: ByteString;
+}
+
+/**
+ * Estimates the sizes of groups by reading a few values of each, in several places. A range returns its first
+ * keys and its total count. So the server visits each key of a group once, or twice if its first key is not
+ * known, and sends few.
+ */
+export class UsageSampler {
+  readonly #start: SampleStart;
+  readonly #ports: ListingPorts;
+  readonly #signal: AbortSignal | undefined;
+  readonly #size = new AnswerSize(answersFirst, answersMost);
+  #revision: number | undefined;
+  #bytes = 0;
+  #requests = 0;
+
+  constructor(start: SampleStart, ports: ListingPorts, signal?: AbortSignal) {
+    this.#start = start;
+    this.#ports = ports;
+    this.#signal = signal;
+    this.#revision = start.revision;
+  }
+
+  get cost(): { readonly requests: number; readonly bytes: number } {
+    return { requests: this.#requests, bytes: this.#bytes };
+  }
+
+  async estimate(group: UsageGroup): Promise<UsageEstimate> {
+    if (group.keys === 0) {
+      return estimateUsage([]);
+    }
+    const largest = group.spans.toSorted((one, other) => other.keys - one.keys).slice(0, placesMax);
+    const isSmall = group.keys <= this.#start.values;
+    const places = await (isSmall ? this.#read(largest, group.keys) : this.#sample(largest, group.keys));
+    const unread = group.keys - places.reduce((sum, { stratum }) => sum + stratum.keys, 0);
+    return estimateUsage([...places.map(({ stratum }) => stratum), unreadStratum(unread)]);
+  }
+
+  async #sample(largest: readonly CountedSpan[], keys: number): Promise<readonly Place[]> {
+    const cut = chooseCut(keys);
+    const isLarge = (span: CountedSpan): boolean => span.firstKey !== undefined && cut.isLarge(span.keys);
+    const parts = cut.partsOf(largest.filter(isLarge).length);
+    const spans = largest.flatMap((span) => (isLarge(span) ? cutSpan(span, parts) : [span]));
+    let places = await this.#read(spans, valuesOfPlace);
+    for (let round = 1; round < roundsMax && countSampled(places) < this.#start.values; round += 1) {
+      const finer = await this.#refine(places, keys);
+      if (finer === undefined) {
+        break;
+      }
+      places = finer;
+    }
+    return places;
+  }
+
+  /** Divides the large places and reads their parts. undefined when there are no large places. */
+  async #refine(places: readonly Place[], keys: number): Promise<readonly Place[] | undefined> {
+    const cut = chooseCut(keys);
+    const isLarge = ({ stratum }: Place): boolean =>
+      stratum.keys > stratum.sampled && cut.isLarge(stratum.keys);
+    const large = places.filter(isLarge);
+    if (large.length === 0) {
+      return undefined;
+    }
+    const parts = cut.partsOf(large.length);
+    const spans = large.flatMap(({ span, lastKey }) => cutAfterKey(lastKey, span.to, parts));
+    const read = await this.#read(spans, valuesOfPlace);
+    return [...places.filter((place) => !isLarge(place)), ...large.map(keepReadPart), ...read];
+  }
+
+  async #read(spans: readonly Span[], limit: number): Promise<readonly Place[]> {
+    const places: Place[] = [];
+    for (let done = 0; done < spans.length; ) {
+      const most = Math.max(1, Math.floor(this.#size.next / limit));
+      const asked = spans.slice(done, done + Math.min(most, this.#ports.batch?.most ?? 1));
+      const answers = await this.#ask(asked, Math.min(limit, this.#size.next));
+      if (answers === undefined) {
+        continue;
+      }
+      done += asked.length;
+      asked.forEach((span, index) => {
+        const answer = answers[index];
+        if (answer !== undefined && answer.count > 0) {
+          places.push(placeOf(span, answer));
+        }
+      });
+    }
+    return places;
+  }
+
+  /**
+   * Reads ranges in one request. undefined when they must be requested again, with fewer values or another
+   * revision.
+   */
+  async #ask(spans: readonly Span[], limit: number): Promise<readonly RangeResponse[] | undefined> {
+    const { batch, budget, range } = this.#ports;
+    await budget.waitForRequest(this.#signal);
+    const requests = spans.map((span) => buildRequest(span, limit, this.#revision));
+    const options = this.#signal === undefined ? {} : { signal: this.#signal };
+    try {
+      const answers =
+        batch === undefined
+          ? await Promise.all(requests.map((request) => range(request, options)))
+          : await batch.readRanges(requests, options);
+      this.#count(answers);
+      return answers;
+    } catch (error) {
+      if (!this.#recovers(error, spans.length * limit)) {
+        throw error;
+      }
+      return undefined;
+    }
+  }
+
+  #count(answers: readonly RangeResponse[]): void {
+    let bytes = 0;
+    let values = 0;
+    for (const { kvs, count, header } of answers) {
+      this.#revision ??= header?.revision;
+      values += kvs.length;
+      for (const { key, value } of kvs) {
+        bytes += key.length + value.length;
+      }
+      this.#ports.budget.countKeysVisited(count + questionVisits);
+    }
+    this.#ports.budget.countKeysVisited(bytes / bytesOfVisit);
+    this.#requests += 1;
+    this.#bytes += bytes;
+    this.#size.recordAnswer(values, bytes);
+  }
+
+  #recovers(error: unknown, values: number): boolean {
+    if (isTooLarge(error) && values > 1) {
+      this.#size.shrink();
+      return true;
+    }
+    if (!isRevisionGone(error) || this.#start.isPast === true || this.#revision === undefined) {
+      return false;
+    }
+    this.#revision = undefined;
+    return true;
+  }
+}
+
+function buildRequest({ from, to }: Span, limit: number, revision = 0): Partial<RangeRequest> {
+  return { key: rangeStart(from), rangeEnd: rangeEnd(to), limit, serializable: true, revision };
+}
+
+const countSampled = (places: readonly Place[]): number =>
+  places.reduce((sum, { stratum }) => sum + stratum.sampled, 0);
+
+function placeOf(span: Span, { kvs, count }: RangeResponse): Place {
+  const sizes = kvs.map(({ key, value }) => key.length + value.length);
+  const stratum = {
+    keys: count,
+    sampled: sizes.length,
+    bytes: sizes.reduce((sum, size) => sum + size, 0),
+    squares: sizes.reduce((sum, size) => sum + size * size, 0),
+  };
+  return { span, stratum, lastKey: fromBytes(kvs.at(-1)?.key ?? new Uint8Array()) };
+}
+
+const unreadStratum = (keys: number): Stratum => ({
+  keys: Math.max(0, keys),
+  sampled: 0,
+  bytes: 0,
+  squares: 0,
+});
+
+interface Cut {
+  isLarge(keysOfSpan: number): boolean;
+  /** Number of parts for each large span. */
+  partsOf(largeSpans: number): number;
+}
+
+/** Chooses how to divide a group, by its number of keys. */
+function chooseCut(keys: number): Cut {
+  const { parts, largePart } = keys < manyKeys ? usualCut : fineCut;
+  return {
+    isLarge: (keysOfSpan) => keysOfSpan >= Math.max(keys * largePart, 2 * valuesOfPlace),
+    partsOf: (largeSpans) => Math.max(2, Math.floor(parts / largeSpans)),
+  };
+}
+
+/** Divides the range after a key. The key shows what the following names look like. */
+function cutAfterKey(key: ByteString, to: ByteString, most: number): readonly Span[] {
+  return partition({ prefix: '', separator: '', path: key, from: keyAfter(key), to }, most);
+}
+
+/** Divides a span by the name of its first key. */
+function cutSpan(span: CountedSpan, most: number): readonly Span[] {
+  const { firstKey, to } = span;
+  if (firstKey === undefined) {
+    return [span];
+  }
+  return [{ from: firstKey, to: keyAfter(firstKey) }, ...cutAfterKey(firstKey, to, most - 1)];
+}
+
+/** Reduces a place to the keys that were read, because the rest of it is divided. */
+function keepReadPart({ span, stratum, lastKey }: Place): Place {
+  return {
+    span: { from: span.from, to: keyAfter(lastKey) },
+    stratum: { ...stratum, keys: stratum.sampled },
+    lastKey,
+  };
+}

@@ -1,0 +1,126 @@
+/** The steps of `du`: count keys, then sample or read their values. */
+
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { ListingPorts } from '../tree/listing.js';
+import { KeyScan } from './key-scan.js';
+import type { UsageEstimate } from './usage-estimate.js';
+import { GroupFinder, type UsageGroup, type UsageSurvey } from './usage-groups.js';
+import { UsageSampler } from './usage-sample.js';
+import { type UsageQuestion, UsageSurveyor } from './usage-survey.js';
+
+export interface UsageRow {
+  readonly group: UsageGroup;
+  /** undefined while bytes are not known. */
+  readonly estimate: UsageEstimate | undefined;
+}
+
+/** The progress of a count, a sample or a full read. */
+export type UsageProgress =
+  | { readonly kind: 'counting'; readonly keys: number }
+  /** `done` of `of` groups have an estimate. */
+  | { readonly kind: 'sampling'; readonly done: number; readonly of: number }
+  | { readonly kind: 'reading'; readonly keys: number; readonly of: number; readonly bytes: number };
+
+export interface UsagePorts extends ListingPorts {
+  readonly signal?: AbortSignal | undefined;
+  readonly progress?: (progress: UsageProgress) => void;
+  /** Called with every value, when all are read. */
+  readonly look?: (key: ByteString, value: Uint8Array) => void;
+  /** Possible roots of the Kubernetes registry; the usual ones when left out. */
+  readonly registryRoots?: readonly ByteString[];
+}
+
+/** Values to read of all groups together, and the least and most of one group. */
+const valuesInAll = 6_000;
+const valuesLeast = 6;
+const valuesMost = 48;
+/**
+ * With at most this many keys all values are read. A sample would read nearly as many, and could miss large
+ * ones.
+ */
+const readWholeMax = 300;
+/** Number of groups that are sampled at the same time. */
+const sideBySide = 3;
+
+/** Counts keys with bounded requests. Reads no values. */
+export function surveyUsage(question: UsageQuestion, ports: UsagePorts): Promise<UsageSurvey> {
+  const reportProgress = (keys: number): void => ports.progress?.({ kind: 'counting', keys });
+  return new UsageSurveyor(question, ports, {
+    signal: ports.signal,
+    progress: reportProgress,
+    roots: ports.registryRoots,
+  }).survey();
+}
+
+/** Lists the groups of a survey without bytes. The rest comes last, if it has keys. */
+export function listRows({ groups, rest }: UsageSurvey): readonly UsageRow[] {
+  return [...groups, ...(rest.keys > 0 ? [rest] : [])].map((group) => ({ group, estimate: undefined }));
+}
+
+/**
+ * Estimates the bytes of each group from a sample of its values. If the survey has few keys, reads all
+ * values.
+ */
+export async function sampleUsage(
+  survey: UsageSurvey,
+  isPast: boolean,
+  ports: UsagePorts,
+): Promise<readonly UsageRow[]> {
+  if (!survey.isPart && survey.keys <= readWholeMax) {
+    return readUsage(survey, isPast, ports);
+  }
+  const rows = listRows(survey);
+  const each = Math.floor(valuesInAll / Math.max(1, rows.length));
+  const values = Math.max(valuesLeast, Math.min(valuesMost, each));
+  const sampler = new UsageSampler({ revision: survey.revision, isPast, values }, ports, ports.signal);
+  const sampled: UsageRow[] = [];
+  const queue = rows.map(({ group }, index) => ({ group, index }));
+  const sampleQueue = async (): Promise<void> => {
+    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+      sampled[next.index] = { group: next.group, estimate: await sampler.estimate(next.group) };
+      ports.progress?.({ kind: 'sampling', done: rows.length - queue.length, of: rows.length });
+    }
+  };
+  await Promise.all(Array.from({ length: sideBySide }, sampleQueue));
+  return sampled;
+}
+
+/** Measures the bytes of each group by reading every value, in pages. */
+export async function readUsage(
+  survey: UsageSurvey,
+  isPast: boolean,
+  ports: UsagePorts,
+): Promise<readonly UsageRow[]> {
+  const { prefix, otherPrefixes, revision, keys: total } = survey;
+  const finder = new GroupFinder(survey);
+  const read = new Map<UsageGroup, { keys: number; bytes: number }>();
+  let [keysBefore, bytesBefore] = [0, 0];
+  for (const each of [prefix, ...otherPrefixes]) {
+    const known = otherPrefixes.length === 0 ? total : undefined;
+    const scan = new KeyScan({ prefix: each, total: known, revision, isPast, withValues: true }, ports);
+    while (!scan.done) {
+      for (const { key, value } of await scan.next(ports.signal)) {
+        const group = finder.find(key);
+        const sum = read.get(group) ?? { keys: 0, bytes: 0 };
+        sum.keys += 1;
+        sum.bytes += key.length + (value?.length ?? 0);
+        read.set(group, sum);
+        if (value !== undefined) {
+          ports.look?.(key, value);
+        }
+      }
+      ports.progress?.({
+        kind: 'reading',
+        keys: keysBefore + scan.scanned,
+        of: total,
+        bytes: bytesBefore + scan.cost.bytes,
+      });
+    }
+    keysBefore += scan.scanned;
+    bytesBefore += scan.cost.bytes;
+  }
+  return [...read].map(([group, { keys, bytes }]) => ({
+    group: { ...group, keys },
+    estimate: { keys, bytes, errorBytes: 0, sampled: keys },
+  }));
+}

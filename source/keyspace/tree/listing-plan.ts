@@ -1,0 +1,420 @@
+/** Decides which ranges a listing asks for next. */
+
+import { type ByteString, endOfKeys, keyAfter, prefixEnd } from '../../base/bytes/byte-string.js';
+import { Account, type FoundDirectory } from './account.js';
+import { childOf } from './child.js';
+import type { Discovery, FoundKey } from './discovery.js';
+import {
+  chooseLimit,
+  chooseNextPage,
+  countNumbers,
+  countPartsOfPages,
+  Estimates,
+  pageMax,
+  pageMin,
+} from './estimates.js';
+import { hasDirectories, type Layout, layoutSpans } from './layout.js';
+import {
+  isPostponed,
+  type LeafFound,
+  newPart,
+  nothing,
+  type Part,
+  reportDiscovery,
+  setInFlight,
+} from './part.js';
+import { findNumberedSpans, isHash, partition, type Stretch, startSpans } from './partition.js';
+
+/** The directory to list. */
+export interface Region {
+  /** The directory's path; empty for the root. */
+  readonly prefix: ByteString;
+  /** Empty: every key is its own child. */
+  readonly separator: ByteString;
+  /** Number of keys in the directory, when it is known. */
+  readonly total?: number | undefined;
+  /**
+   * Reports directories with their first keys. This reads one key of each directory that would only be
+   * counted.
+   */
+  readonly withFirstKeys?: boolean;
+}
+
+/** A request for the first `limit` keys of [from, to), and for the count of all its keys. */
+export interface RangeAsk {
+  readonly from: ByteString;
+  readonly to: ByteString;
+  /** 0: only count the keys, which is cheaper. */
+  readonly limit: number;
+}
+
+export interface RangeAnswer {
+  /** The first keys in byte order, at most `limit`. */
+  readonly keys: readonly FoundKey[];
+  /** Number of all keys in the range. The server visits each of them. */
+  readonly count: number;
+}
+
+/** A question, and the stretch that it is about. */
+export interface Question {
+  readonly ask: RangeAsk;
+  /** undefined for the question that checks the layout. */
+  readonly part: Part | undefined;
+  /** Probable number of keys that the server visits. */
+  readonly visits: number;
+  /** Probable number of keys that the server sends. */
+  readonly keys: number;
+}
+
+/** A directory with at most this many keys is simply read in pages. */
+const smallMax = 2_000;
+/** Most children that wait in memory because earlier ones are not known yet. */
+const aheadMax = 2_000;
+/** Probable share of the limit that is sent when the remaining keys mostly belong to the child before. */
+const restShare = 0.1;
+
+/**
+ * Plans the requests that find the children of a directory. It does no I/O: `takeQuestions` returns the next
+ * questions, `applyAnswer` takes an answer, and `takeDiscoveries` returns the children that are known by
+ * then.
+ *
+ * Each question is about one stretch of the directory. Questions can be asked at the same time and answered
+ * in any order; children are still reported in byte order. An answer has the first child of its stretch, and
+ * the count of all keys in it. The plan then divides the rest of the stretch where siblings may begin. So the
+ * server visits each level of names about once, and the counts of directories follow from totals. All answers
+ * must be from one revision. When the revision changes, call `forgetTotals` first.
+ */
+export class ListingPlan {
+  readonly #region: Region;
+  readonly #layout: Layout | undefined;
+  #parts: Part[] = [];
+  /** Directories that need a count of their own, because their account was dropped. */
+  #recounts: Part[] = [];
+  readonly #estimates = new Estimates();
+  #sign: Question | undefined;
+  #isSignOut = false;
+  /** Counts that became known after their directories were reported. */
+  #settled: Discovery[] = [];
+
+  constructor(region: Region, layout: Layout | undefined) {
+    this.#region = region;
+    const { prefix, separator, total } = region;
+    this.#layout = layout !== undefined && hasDirectories(layout, separator) ? layout : undefined;
+    if (total !== undefined && total <= smallMax) {
+      const account = new Account(undefined, total, 0, 1);
+      this.#parts = [newPart({ from: prefix, to: prefixEnd(prefix) }, account, pageMax)];
+    } else if (this.#layout?.sign !== undefined) {
+      const from = prefix + this.#layout.sign;
+      this.#sign = { ask: { from, to: prefixEnd(from), limit: 1 }, part: undefined, visits: 0, keys: 1 };
+    } else {
+      this.#begin(this.#layout);
+    }
+    this.takeDiscoveries();
+  }
+
+  /** True when every child is reported and counted. */
+  get done(): boolean {
+    return this.#sign === undefined && this.#parts.length === 0 && this.#recounts.length === 0;
+  }
+
+  /** Children with a smaller path than this are reported. All others are not. */
+  get frontier(): ByteString {
+    if (this.#sign !== undefined) {
+      return this.#region.prefix;
+    }
+    const [first] = this.#parts;
+    if (first === undefined) {
+      return endOfKeys;
+    }
+    return first.counts === undefined ? first.from : first.to;
+  }
+
+  /**
+   * Yields the next questions. Each one counts as asked when it is taken. Ends when an answer is needed
+   * first.
+   */
+  *takeQuestions(): Generator<Question, void, void> {
+    if (this.#sign !== undefined) {
+      if (this.#isSignOut) {
+        return;
+      }
+      this.#isSignOut = true;
+      yield this.#sign;
+      return;
+    }
+    for (const part of this.#nextParts()) {
+      setInFlight(part, true);
+      yield this.#question(part);
+    }
+  }
+
+  /** Takes back a question that was not answered, so that it is asked again. */
+  withdrawQuestion({ part }: Question): void {
+    if (part === undefined) {
+      this.#isSignOut = false;
+    } else {
+      setInFlight(part, false);
+    }
+  }
+
+  /** Takes the answer to a question. Then call `takeDiscoveries`. */
+  applyAnswer({ part }: Question, answer: RangeAnswer): void {
+    if (part === undefined) {
+      this.#sign = undefined;
+      this.#begin(answer.count > 0 ? this.#layout : undefined);
+      return;
+    }
+    setInFlight(part, false);
+    part.isDone = true;
+    if (part.account === undefined) {
+      this.#estimates.addUnknownPart(answer.count);
+    }
+    this.#settle(part.account?.deductKeys(answer.count));
+    if (part.counts === undefined) {
+      this.#take(part, answer);
+    } else {
+      this.#count(part, part.counts, answer.count);
+    }
+  }
+
+  #count(part: Part, directory: FoundDirectory, count: number): void {
+    directory.count = count;
+    this.#settle(directory);
+    this.#recounts = this.#recounts.filter((each) => each !== part);
+  }
+
+  /** Drops all totals, because the keys have changed since they were counted. */
+  forgetTotals(): void {
+    for (const part of this.#parts) {
+      const directory = part.account?.directory;
+      if (directory !== undefined && directory.count === undefined) {
+        this.#recount(directory);
+      }
+      part.account = undefined;
+    }
+  }
+
+  #recount(directory: FoundDirectory): void {
+    if (this.#recounts.some(({ counts }) => counts === directory)) {
+      return;
+    }
+    const span = { from: directory.path, to: prefixEnd(directory.path) };
+    this.#recounts.push(newPart(span, undefined, 0, directory));
+  }
+
+  #begin(layout: Layout | undefined): void {
+    const { prefix, separator, total } = this.#region;
+    const spans = layout === undefined ? startSpans(prefix) : layoutSpans(prefix, layout);
+    const account = total === undefined ? undefined : new Account(undefined, total, 0, spans.length);
+    this.#parts = spans.map((span) => newPart(span, account, separator === '' ? pageMin : 0));
+  }
+
+  /** Yields the parts to ask for next, until enough children wait to be reported. */
+  *#nextParts(): Generator<Part, void, void> {
+    const gaps: Part[] = [];
+    let ahead = 0;
+    for (const part of this.#parts) {
+      ahead += part.found.length;
+      if (ahead > aheadMax) {
+        break;
+      }
+      if (part.isDone || part.isInFlight || part.account?.unread === 0) {
+        continue;
+      }
+      if (part.isGap) {
+        gaps.push(part);
+      } else if (!isPostponed(part)) {
+        yield part;
+      }
+    }
+    // Answers that are still to come may show that a gap is empty.
+    for (const part of gaps) {
+      if (ahead > aheadMax || (part.account?.inFlight ?? 0) === 0) {
+        yield part;
+      }
+    }
+    for (const part of this.#recounts) {
+      if (!part.isInFlight) {
+        yield part;
+      }
+    }
+  }
+
+  #question(part: Part): Question {
+    const { from, to, account, page, known, counts } = part;
+    const atMost = account?.unread;
+    const visits =
+      atMost === undefined ? this.#estimates.unknownVisits : atMost / Math.max(1, account?.uncounted ?? 1);
+    const isCounted = known !== undefined || counts !== undefined;
+    const limit = !isCounted
+      ? chooseLimit(atMost, visits, page)
+      : known !== undefined && this.#region.withFirstKeys === true
+        ? 1
+        : 0;
+    const isRest = page === 0 && atMost !== undefined && atMost < 2 * this.#estimates.childKeys;
+    return { ask: { from, to, limit }, part, visits, keys: isRest ? limit * restShare : limit };
+  }
+
+  /** Takes the children in an answer, and divides the rest of the part. */
+  #take(part: Part, { keys, count }: RangeAnswer): void {
+    if (part.known !== undefined) {
+      if (count > 0) {
+        this.#find(part, part.known, count, keys[0]?.key);
+      }
+      return;
+    }
+    const isWhole = keys.length >= count;
+    const { path, open, closed } = this.#takeKeys(part, keys, isWhole);
+    if (isWhole) {
+      return;
+    }
+    const isLone = open !== undefined && part.found.length === 1;
+    const childKeys = isLone ? this.#estimates.childKeys : keys.length / part.found.length;
+    const page = chooseNextPage(childKeys, keys.length);
+    this.#leave(part, { path, open, count: count - closed, seen: keys.length - closed, page });
+  }
+
+  /**
+   * Finds the children of the keys in an answer. @returns the path of the last one, the last one itself if it
+   * may have more keys (`open`), and the number of keys in all others (`closed`)
+   */
+  #takeKeys(
+    part: Part,
+    keys: readonly FoundKey[],
+    isWhole: boolean,
+  ): { readonly path: ByteString; readonly open: FoundDirectory | undefined; readonly closed: number } {
+    const children: (LeafFound | FoundDirectory)[] = [];
+    part.found = children;
+    let path = part.from;
+    let at = 0;
+    for (let found = keys[0]; found !== undefined; found = keys[at]) {
+      const child = childOf(this.#region.prefix, found.key, this.#region.separator);
+      path = child.path;
+      const start = at;
+      at += 1;
+      if (!child.directory) {
+        children.push({ kind: 'leaf', found });
+        continue;
+      }
+      while (keys[at]?.key.startsWith(path) === true) {
+        at += 1;
+      }
+      const directory = this.#directory(path, undefined, found.key);
+      children.push(directory);
+      if (!isWhole && at === keys.length) {
+        return { path, open: directory, closed: start };
+      }
+      this.#close(directory, at - start);
+    }
+    return { path, open: undefined, closed: at };
+  }
+
+  #find(part: Part, path: ByteString, count: number, firstKey: ByteString | undefined): void {
+    part.found = [this.#directory(path, count, firstKey)];
+    this.#estimates.addChildCount(count);
+  }
+
+  #directory(path: ByteString, count: number | undefined, firstKey: ByteString | undefined): FoundDirectory {
+    const isWanted = firstKey !== undefined && this.#region.withFirstKeys === true;
+    return { kind: 'directory', path, count, isReported: false, ...(isWanted && { firstKey }) };
+  }
+
+  #close(directory: FoundDirectory, count: number): void {
+    directory.count = count;
+    this.#estimates.addChildCount(count);
+  }
+
+  /** Divides the rest of a part, after the last child of an answer. */
+  #leave(part: Part, { path, open, count, seen, page }: Leftover): void {
+    const from = open === undefined ? keyAfter(path) : prefixEnd(path);
+    if (from >= part.to) {
+      if (open !== undefined) {
+        this.#close(open, count);
+      }
+      return;
+    }
+    const { prefix, separator } = this.#region;
+    const remainder = { prefix, separator, path, from, to: part.to };
+    const unread = count - seen;
+    const numbers =
+      page > 0 || open === undefined ? undefined : findNumberedSpans(remainder, countNumbers(unread));
+    const most =
+      page > 0
+        ? countPartsOfPages(unread)
+        : this.#estimates.countParts(unread, isHash(path.slice(prefix.length)));
+    if (numbers === undefined) {
+      const spans = partition(remainder, most);
+      this.#insert(part, spans, new Account(open, count, seen, spans.length), page);
+      return;
+    }
+    const { stretches, end } = numbers;
+    const others = end < part.to ? partition({ ...remainder, from: end }, most) : [];
+    // The child is counted together with its siblings, so that the sum shows when nothing is between them.
+    const all = [{ from: path, to: from }, ...stretches, ...others];
+    this.#insert(part, all, new Account(undefined, count, 0, all.length), 0, open);
+  }
+
+  /** Inserts parts after another one. @param counts the directory that the first new part counts */
+  #insert(
+    after: Part,
+    stretches: readonly Stretch[],
+    account: Account,
+    page: number,
+    counts?: FoundDirectory,
+  ): void {
+    const parts = stretches.map((each, index) =>
+      newPart(each, account, page, index === 0 ? counts : undefined, counts !== undefined),
+    );
+    this.#parts.splice(this.#parts.indexOf(after) + 1, 0, ...parts);
+  }
+
+  /**
+   * Takes the final count of a directory. If the directory was reported without it, the count is reported
+   * later.
+   */
+  #settle(directory: FoundDirectory | undefined): void {
+    if (directory?.count === undefined) {
+      return;
+    }
+    const { path, count, isReported } = directory;
+    this.#estimates.addChildCount(count);
+    if (isReported) {
+      this.#settled.push({ kind: 'counted', path, count });
+    }
+  }
+
+  /** Returns the children that can be reported in order now, and new counts of earlier ones. */
+  takeDiscoveries(): readonly Discovery[] {
+    const discoveries: Discovery[] = [];
+    let passed = 0;
+    for (const part of this.#parts) {
+      for (const each of part.found) {
+        discoveries.push(reportDiscovery(each));
+      }
+      part.found = nothing;
+      if (!part.isDone && (part.isInFlight || part.account?.unread !== 0)) {
+        break;
+      }
+      if (!part.isDone) {
+        this.#settle(part.account?.deductKeys(0));
+      }
+      passed += 1;
+    }
+    this.#parts.splice(0, passed);
+    const counted = this.#settled;
+    this.#settled = [];
+    return [...discoveries, ...counted];
+  }
+}
+
+/** The rest of a part after an answer: unsent keys of the last child, and everything after it. */
+interface Leftover {
+  /** The path of the last child. */
+  readonly path: ByteString;
+  /** The last child, when it is a directory that may have more keys. */
+  readonly open: FoundDirectory | undefined;
+  readonly count: number;
+  /** Number of these keys that were sent. */
+  readonly seen: number;
+  readonly page: number;
+}

@@ -1,0 +1,102 @@
+import {
+  RangeRequest,
+  RangeResponse,
+  RequestOp,
+  type TxnRequest,
+  type TxnResponse,
+} from '../../../proto/generated/etcdserverpb.js';
+
+// Collects range reads that are asked for at the same moment, and sends them in one transaction.
+
+interface ReadOptions {
+  readonly signal?: AbortSignal;
+}
+
+/** The calls of a client that read ranges: one, or several in a read-only transaction. */
+export interface RangeCalls {
+  range(request: Partial<RangeRequest>, options: ReadOptions): Promise<RangeResponse>;
+  txn(request: Partial<TxnRequest>, options: ReadOptions): Promise<TxnResponse>;
+}
+
+/** Most operations in a transaction, by etcd's default (`--max-txn-ops`). */
+const mostInOne = 128;
+
+/**
+ * Reads several ranges in one request, because a request costs as much as twenty small ranges. A transaction
+ * of serializable ranges is answered by one member alone, at one revision. Some servers accept fewer
+ * operations, or no such transaction (kine, a learner). They get fewer ranges from then on, in the end one by
+ * one.
+ */
+export class RangeBatch {
+  readonly #calls: RangeCalls;
+  #most = mostInOne;
+
+  constructor(calls: RangeCalls) {
+    this.#calls = calls;
+  }
+
+  /** Most ranges in one request. */
+  get most(): number {
+    return this.#most;
+  }
+
+  /**
+   * Reads ranges, and returns the answers in the same order. More than `most` ranges take several requests.
+   */
+  async readRanges(
+    requests: readonly Partial<RangeRequest>[],
+    options: ReadOptions,
+  ): Promise<readonly RangeResponse[]> {
+    const answers: RangeResponse[] = [];
+    while (answers.length < requests.length) {
+      answers.push(...(await this.#askSome(requests.slice(answers.length), options)));
+    }
+    return answers;
+  }
+
+  async #askSome(
+    requests: readonly Partial<RangeRequest>[],
+    options: ReadOptions,
+  ): Promise<readonly RangeResponse[]> {
+    const [first, second] = requests;
+    if (first === undefined) {
+      return [];
+    }
+    if (second === undefined || this.#most === 1) {
+      return [await this.#calls.range(first, options)];
+    }
+    const some = requests.slice(0, this.#most);
+    try {
+      return toRangeResponses(await this.#calls.txn({ success: some.map(readOp) }, options), some.length);
+    } catch (error) {
+      if (!isBatchRefused(error)) {
+        throw error;
+      }
+      this.#most = Math.max(1, Math.floor(some.length / 4));
+      return this.#askSome(requests, options);
+    }
+  }
+}
+
+function readOp(request: Partial<RangeRequest>): RequestOp {
+  return RequestOp.create({ requestRange: RangeRequest.create(request) });
+}
+
+function toRangeResponses({ header, responses }: TxnResponse, asked: number): readonly RangeResponse[] {
+  const ranges = responses.flatMap(({ responseRange }) => responseRange ?? []);
+  if (ranges.length !== asked) {
+    throw new UnansweredRangeError();
+  }
+  return ranges.map((range) => RangeResponse.create({ ...range, header }));
+}
+
+/** The server did not answer the transaction as etcd does. */
+class UnansweredRangeError extends Error {
+  override readonly name = 'UnansweredRangeError';
+  readonly kind = 'unimplemented';
+}
+
+function isBatchRefused(error: unknown): boolean {
+  const kind = error instanceof Error && 'kind' in error ? error.kind : undefined;
+  return kind === 'invalid-argument' || kind === 'unimplemented' || kind === 'learner';
+}

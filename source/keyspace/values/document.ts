@@ -1,0 +1,325 @@
+/** Turns a value into lines of YAML, JSON, text, hex or base64. */
+
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { wrap } from '../../base/text/cells.js';
+import { plainText } from '../../base/text/plain-text.js';
+import { prettyJson } from '../../base/text/pretty-json.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { isCbor } from '../../kubernetes/codec/cbor.js';
+import { describeValue, type KubeObject, type KubeValue } from '../../kubernetes/codec/describe.js';
+import { isKubernetesProtobuf, readEncryption } from '../../kubernetes/codec/envelope.js';
+import { JsonError, parseJson } from '../../kubernetes/codec/json.js';
+import { objectYaml } from '../../kubernetes/codec/object-text.js';
+import { type Owners, ownersOf } from '../../kubernetes/codec/owners.js';
+import { jsonText } from '../../kubernetes/codec/print-json.js';
+import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
+import { yamlText } from '../../kubernetes/codec/print-yaml.js';
+import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
+import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
+import type { KubeTree } from '../../kubernetes/codec/tree.js';
+
+export type TextFormat = 'yaml' | 'json' | 'text';
+export type ValueFormat = TextFormat | 'hex' | 'base64';
+
+export type TextDocument = Extract<ValueDocument, { kind: 'text' }>;
+export type BytesDocument = Extract<ValueDocument, { kind: 'bytes' }>;
+
+/** A value in one display format. It is made once, and only visible lines are drawn. */
+export type ValueDocument =
+  | {
+      readonly kind: 'text';
+      readonly format: 'yaml' | 'json' | 'text' | 'diff';
+      readonly text: string;
+      /** The index at which each line begins. */
+      readonly starts: Uint32Array;
+    }
+  | {
+      readonly kind: 'bytes';
+      readonly format: 'hex' | 'base64';
+      /** Lines of text above the bytes. */
+      readonly about: readonly string[];
+      readonly bytes: Uint8Array;
+    };
+
+/** A value in each of its text formats, the best one first. */
+export type TextDocuments = ReadonlyMap<TextFormat, TextDocument>;
+
+/** The facts that were found out about a value. */
+export interface ValueNature {
+  /** The value as text, when it is UTF-8 without control characters. */
+  readonly text: string | undefined;
+  /** The value as indented JSON, if it is an object or an array. */
+  readonly json: TextDocument | undefined;
+  /**
+   * The value as an API server stored it, unless that is plain JSON: an object, an encrypted value or a
+   * broken one.
+   */
+  readonly kube: KubeValue | undefined;
+  /** The owners of the object. They are not known for large JSON. */
+  readonly owners: Owners;
+  /** True if the value may be a secret. */
+  readonly isSecret: boolean;
+  /**
+   * All text formats of a large value, made outside the main thread. `text`, `json` and the object's tree are
+   * left out then.
+   */
+  readonly documents?: TextDocuments;
+}
+
+/**
+ * Larger values are not decoded, because that takes many times their size. API servers store no larger
+ * objects.
+ */
+const decodedMax = 4_000_000;
+
+function kubeOf(value: Uint8Array): KubeValue | undefined {
+  if (readEncryption(value) !== undefined) {
+    return describeValue(value);
+  }
+  const isBinary = isKubernetesProtobuf(value) || isCbor(value);
+  return isBinary && value.length <= decodedMax ? describeValue(value) : undefined;
+}
+
+/** Larger values are decoded outside the main thread, so that no key press waits for them. */
+const atOnceMax = 200_000;
+
+export const isLarge = (value: Uint8Array): boolean => value.length > atOnceMax;
+
+function jsonOf(text: string | undefined): ValueNature['json'] {
+  if (text === undefined || !/^[ \n\r\t]*[{[]/.test(text)) {
+    return undefined;
+  }
+  const pretty = prettyJson(text);
+  return pretty === undefined ? undefined : textDocument(pretty, 'json');
+}
+
+/** Parses a custom object, which API servers store as JSON, if it may have owners. */
+function customTree(key: ByteString, value: Uint8Array, text: string | undefined): KubeTree | undefined {
+  const mayHaveOwners = text?.includes('"ownerReferences"') === true && text.length <= decodedMax;
+  return mayHaveOwners && isRegistryKey(key, value) ? treeOf(text) : undefined;
+}
+
+/** Returns undefined if the text is not JSON. */
+function treeOf(text: string): KubeTree | undefined {
+  try {
+    return parseJson(text);
+  } catch (error) {
+    if (error instanceof JsonError) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+export function detectNature(key: ByteString, value: Uint8Array): ValueNature {
+  const text = plainText(value);
+  const kube = kubeOf(value);
+  return {
+    text,
+    json: jsonOf(text),
+    kube,
+    owners: ownersOf(kube?.kind === 'object' ? kube.tree : customTree(key, value, text)),
+    isSecret: isSecretValue(key, value),
+  };
+}
+
+const asBytes = ['hex', 'base64'] as const;
+
+/** Returns the formats of a value, the best one first. */
+export function listFormats({ text, json, kube, documents }: ValueNature): readonly ValueFormat[] {
+  if (documents !== undefined) {
+    return [...documents.keys(), ...asBytes];
+  }
+  if (kube?.kind === 'object') {
+    return ['yaml', 'json', ...asBytes];
+  }
+  if (text === undefined || text === '') {
+    return asBytes;
+  }
+  if (json === undefined) {
+    return ['text', ...asBytes];
+  }
+  // YAML needs the parsed tree, which takes too long for large values.
+  const yaml: readonly ValueFormat[] = text.length <= decodedMax ? ['yaml'] : [];
+  return ['json', ...yaml, 'text', ...asBytes];
+}
+
+/** Counts the lines first: to search twice is faster than to grow an array by a million numbers. */
+function lineStarts(text: string): Uint32Array {
+  let lines = 1;
+  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) {
+    lines += 1;
+  }
+  const starts = new Uint32Array(text.endsWith('\n') ? Math.max(1, lines - 1) : lines);
+  let line = 1;
+  for (let at = text.indexOf('\n'); at >= 0 && line < starts.length; at = text.indexOf('\n', at + 1)) {
+    starts[line] = at + 1;
+    line += 1;
+  }
+  return starts;
+}
+
+const tooLarge = 'This Kubernetes object is too large to decode here. Print it with: etcdscope decode';
+
+/** Describes bytes that are not shown as text. */
+function describeBytes(kube: KubeValue | undefined): readonly string[] {
+  switch (kube?.kind) {
+    case 'encrypted': {
+      const key = kube.keyId === undefined ? kube.keyName : `${kube.keyName} (${kube.keyId})`;
+      return [`Encrypted at rest by the API server: ${kube.provider}, key ${key}.`, ''];
+    }
+    case 'malformed':
+      return ['It begins like a Kubernetes object, but is broken:', `${kube.reason}.`, ''];
+    case 'object': {
+      const { objectKind, apiVersion, namespace, name } = kube;
+      return [
+        `Kubernetes ${objectKind}, ${apiVersion}: ${namespace === '' ? '' : `${namespace}/`}${name}`,
+        '',
+      ];
+    }
+    default:
+      return [];
+  }
+}
+
+/** Returns undefined if the text would be too large. */
+function objectText(object: KubeObject, format: ValueFormat): string | undefined {
+  try {
+    return format === 'yaml' ? objectYaml(object) : jsonText(object.tree);
+  } catch (error) {
+    if (error instanceof TooLargeError) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+/** Returns undefined if the text is not JSON, or its YAML would be too large. */
+function yamlOf(text: string): string | undefined {
+  const tree = treeOf(text);
+  try {
+    return tree === undefined ? undefined : yamlText(tree);
+  } catch (error) {
+    if (error instanceof TooLargeError) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+/** Returns undefined if the value does not have this format. */
+function formatValue(
+  { text, json, kube, documents }: ValueNature,
+  format: TextFormat,
+): TextDocument | undefined {
+  if (documents !== undefined) {
+    return documents.get(format);
+  }
+  if (kube?.kind === 'object') {
+    return toTextDocument(objectText(kube, format), format);
+  }
+  if (format === 'json') {
+    return json;
+  }
+  if (format === 'yaml' && text !== undefined) {
+    return toTextDocument(yamlOf(text), format);
+  }
+  return toTextDocument(text, 'text');
+}
+
+const toTextDocument = (
+  text: string | undefined,
+  format: TextDocument['format'],
+): TextDocument | undefined => (text === undefined ? undefined : textDocument(text, format));
+
+export function buildDocument(nature: ValueNature, value: Uint8Array, format: ValueFormat): ValueDocument {
+  const isTooLarge = nature.kube === undefined && isKubernetesProtobuf(value);
+  const about = isTooLarge ? [tooLarge, ''] : describeBytes(nature.kube);
+  if (format === 'base64') {
+    return { kind: 'bytes', format, about: [], bytes: value };
+  }
+  const text = format === 'hex' ? undefined : formatValue(nature, format);
+  return text ?? { kind: 'bytes', format: 'hex', about, bytes: value };
+}
+
+export function textDocument(text: string, format: TextDocument['format']): TextDocument {
+  const shown = text.replaceAll('\t', '    ');
+  return { kind: 'text', format, text: shown, starts: lineStarts(shown) };
+}
+
+/** Returns how many bytes a line of a hex dump shows in this width. */
+export function hexBytesPerLine(columns: number): number {
+  return columns >= 76 ? 16 : columns >= 43 ? 8 : 4;
+}
+
+/**
+ * Returns how many bytes a line shows. For base64 that is at most 57, which makes 76 characters, as in a
+ * mail.
+ */
+export function bytesPerLine({ format }: BytesDocument, columns: number): number {
+  if (format === 'hex') {
+    return hexBytesPerLine(columns);
+  }
+  return Math.max(1, Math.min(19, Math.floor(columns / 4))) * 3;
+}
+
+export function lineCount(document: ValueDocument, columns: number): number {
+  if (document.kind === 'text') {
+    return document.starts.length;
+  }
+  return (
+    wrapDescription(document, columns).length +
+    Math.ceil(document.bytes.length / bytesPerLine(document, columns))
+  );
+}
+
+/** Descriptions contain names from the value, which may be very long. */
+const aboutCharactersMax = 400;
+
+/** Returns the description above the bytes as safe text, wrapped to the width of the pane. */
+export function wrapDescription({ about }: BytesDocument, columns: number): readonly string[] {
+  return about.flatMap((text) => wrap(safeText(text.slice(0, aboutCharactersMax)), columns));
+}
+
+/** Returns a line without its line break. */
+export function lineText(document: TextDocument, line: number): string {
+  const { text, starts } = document;
+  const start = starts[line];
+  if (start === undefined) {
+    return '';
+  }
+  const next = starts[line + 1] ?? text.length + (text.endsWith('\n') ? 0 : 1);
+  return text.slice(start, next - 1);
+}
+
+/** Makes all text formats of a large value. This may take long, so run it outside the main thread. */
+export function buildTextDocuments(nature: ValueNature): TextDocuments {
+  const documents = new Map<TextFormat, TextDocument>();
+  for (const format of listFormats(nature)) {
+    if (format === 'hex' || format === 'base64') {
+      continue;
+    }
+    const document = formatValue(nature, format);
+    if (document !== undefined) {
+      documents.set(format, document);
+    }
+  }
+  return documents;
+}
+
+/** Drops the texts and the tree of a large value. Its documents replace them. */
+export function dropTexts(nature: ValueNature): ValueNature {
+  const { kube } = nature;
+  const bare = kube?.kind === 'object' ? { ...kube, tree: new Map() } : kube;
+  return { ...nature, text: undefined, json: undefined, kube: bare, documents: new Map() };
+}
+
+/** The nature of a value that could not be decoded. It counts as a secret, because it may be one. */
+export const bytesNature: ValueNature = {
+  text: undefined,
+  json: undefined,
+  kube: undefined,
+  owners: ownersOf(undefined),
+  isSecret: true,
+  documents: new Map(),
+};

@@ -1,0 +1,90 @@
+import type { ByteString } from '../../base/bytes/byte-string.js';
+
+/** The entries of the log of a watch. */
+
+/** Bytes that the log keeps of a value that is too large to be kept whole. */
+export const headBytes = 256;
+/** Larger values are not kept whole, because a few of them would leave no room for others. */
+export const wholeBytesMax = 32_768;
+
+/** The facts that etcd stores next to a key's value. */
+export interface KeyFacts {
+  readonly createRevision: number;
+  readonly modRevision: number;
+  readonly version: number;
+  /** 0n if the key has no lease. */
+  readonly lease: bigint;
+}
+
+/** A description of a change, as safe text. */
+export interface ChangeWords {
+  /** At least one part, such as `phase Pending→Running` or `node –→n2`. */
+  readonly parts: readonly string[];
+  /** The probable writer of the change; empty if that is not known. */
+  readonly writer: string;
+}
+
+/** Facts that are found by reading a change's values. That takes long, so they are kept once they are known. */
+export interface ChangeNotes {
+  /** The writer of the change; empty if no writer was found. */
+  writer?: string;
+  /** `words` is undefined if nothing can be said about the change. */
+  described?: { readonly words: ChangeWords | undefined };
+}
+
+/** One change of one key, as far as the log keeps it. Times are wall time in milliseconds. */
+export interface LoggedChange {
+  readonly kind: 'change';
+  readonly type: 'created' | 'updated' | 'deleted';
+  readonly atMs: number;
+  readonly key: ByteString;
+  readonly revision: number;
+  /** Facts of the key after the change; undefined for a deletion. */
+  readonly now: KeyFacts | undefined;
+  /** Facts of the key before the change; undefined if there was no key, or the server did not send them. */
+  readonly was: KeyFacts | undefined;
+  /** Bytes of the new value; undefined for a deletion. */
+  readonly size: number | undefined;
+  /** The beginning of the new value; empty for a deletion. */
+  readonly head: Uint8Array;
+  /** The whole previous and new value; undefined if there is none or it is too large to keep. */
+  readonly before: Uint8Array | undefined;
+  readonly after: Uint8Array | undefined;
+  /** The noise rule that the change matches; undefined if there is none. */
+  readonly noise: string | undefined;
+  /**
+   * Set if the change happened before the watch began. `atMs` is then the time at which it was read, because
+   * etcd does not store when a change happened.
+   */
+  readonly isReplayed?: true;
+  readonly notes: ChangeNotes;
+}
+
+/** An event of the watch itself. */
+export type LoggedMark =
+  | {
+      readonly kind: 'started';
+      readonly atMs: number;
+      /** Changes after this revision are new. */
+      readonly revision: number;
+      readonly endpoint: string;
+      /** The revision from which earlier changes are read again. */
+      readonly since?: number;
+    }
+  | { readonly kind: 'cut'; readonly atMs: number; readonly reason: string }
+  | {
+      readonly kind: 'reconnected';
+      readonly atMs: number;
+      readonly revision: number;
+      readonly endpoint: string;
+      /** False if revisions were lost after all. */
+      readonly nothingLost: boolean;
+    }
+  | {
+      readonly kind: 'hole';
+      readonly atMs: number;
+      readonly fromRevision: number;
+      readonly toRevision: number;
+    };
+
+export type LogEntry = LoggedChange | LoggedMark;

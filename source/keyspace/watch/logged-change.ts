@@ -1,0 +1,47 @@
+import { type Event, Event_EventType } from '../../../proto/generated/mvccpb.js';
+import { fromBytes } from '../../base/bytes/byte-string.js';
+import { findNoiseRule, noiseRules } from '../../kubernetes/codec/noise-rules.js';
+import { headBytes, type LoggedChange } from './log-entry.js';
+
+/** Turns the events of a watch into entries of the log. */
+
+const keepWhole = (value: Uint8Array | undefined, wholeMax: number): Uint8Array | undefined =>
+  value === undefined || value.length > wholeMax ? undefined : value;
+
+/**
+ * Turns an event into an entry of the log; undefined for an event without a key, which no server sends.
+ * Values of more than `wholeMax` bytes are not kept. The others are views of the event's bytes, which keep the
+ * whole message in memory: copy those that stay.
+ */
+export function toLoggedChange(event: Event, atMs: number, wholeMax: number): LoggedChange | undefined {
+  const { kv, prevKv } = event;
+  if (kv === undefined) {
+    return undefined;
+  }
+  const type = changeType(event);
+  const key = fromBytes(kv.key);
+  const value = type === 'deleted' ? undefined : kv.value;
+  return {
+    kind: 'change',
+    type,
+    atMs,
+    key,
+    revision: kv.modRevision,
+    now: type === 'deleted' ? undefined : kv,
+    was: prevKv,
+    size: value?.length,
+    head: kv.value.subarray(0, headBytes),
+    before: keepWhole(prevKv?.value, wholeMax),
+    after: keepWhole(value, wholeMax),
+    noise: findNoiseRule({ key, type, before: prevKv?.value, after: value }, noiseRules)?.id,
+    notes: {},
+  };
+}
+
+/** Returns what an event did to its key. */
+export function changeType({ type, kv }: Event): 'created' | 'updated' | 'deleted' {
+  if (type === Event_EventType.DELETE) {
+    return 'deleted';
+  }
+  return kv?.version === 1 ? 'created' : 'updated';
+}

@@ -1,0 +1,176 @@
+/** Stores watched changes in memory that is used again. */
+
+import { ByteRing } from '../../base/bytes/byte-ring.js';
+import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { type ChangeNotes, headBytes, type KeyFacts, type LoggedChange } from './log-entry.js';
+
+type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
+
+/** One change without its key and values, whose bytes are in the ring: key, previous value, new value. */
+interface PackedChange {
+  type: LoggedChange['type'];
+  atMs: number;
+  revision: number;
+  readonly now: Writable<KeyFacts>;
+  hasNow: boolean;
+  readonly was: Writable<KeyFacts>;
+  hadKey: boolean;
+  size: number | undefined;
+  noise: string | undefined;
+  isReplayed: boolean;
+  notes: ChangeNotes | undefined;
+  /** The position of the first byte in the ring. */
+  start: number;
+  keyBytes: number;
+  /** Undefined if the previous value is not kept. */
+  beforeBytes: number | undefined;
+  /** Bytes of the key and both values. */
+  bytes: number;
+  /** False if only the beginning of the new value is kept. */
+  isWhole: boolean;
+}
+
+const createFacts = (): Writable<KeyFacts> => ({
+  createRevision: 0,
+  modRevision: 0,
+  version: 0,
+  lease: 0n,
+});
+
+const createPackedChange = (): PackedChange => ({
+  type: 'updated',
+  atMs: 0,
+  revision: 0,
+  now: createFacts(),
+  hasNow: false,
+  was: createFacts(),
+  hadKey: false,
+  size: undefined,
+  noise: undefined,
+  isReplayed: false,
+  notes: undefined,
+  start: 0,
+  keyBytes: 0,
+  beforeBytes: undefined,
+  bytes: 0,
+  isWhole: false,
+});
+
+/** Copies facts into an object that is used again. Returns false if there are none. */
+function copyFacts(facts: KeyFacts | undefined, into: Writable<KeyFacts>): boolean {
+  if (facts === undefined) {
+    return false;
+  }
+  into.createRevision = facts.createRevision;
+  into.modRevision = facts.modRevision;
+  into.version = facts.version;
+  into.lease = facts.lease;
+  return true;
+}
+
+const readFacts = ({ createRevision, modRevision, version, lease }: KeyFacts): KeyFacts => ({
+  createRevision,
+  modRevision,
+  version,
+  lease,
+});
+
+/** Returns the bytes that a change takes in the log: those of its key and of the values that are kept. */
+export const countBytes = ({ key, before, after, head }: LoggedChange): number =>
+  key.length + (before?.length ?? 0) + (after ?? head).length;
+
+/** Makes an object of a packed change. `bytes` are those of its key and values. */
+function unpack(packed: PackedChange, bytes: Uint8Array): LoggedChange {
+  const { keyBytes, beforeBytes, isWhole } = packed;
+  const after = bytes.subarray(keyBytes + (beforeBytes ?? 0));
+  packed.notes ??= {};
+  const change: LoggedChange = {
+    kind: 'change',
+    type: packed.type,
+    atMs: packed.atMs,
+    key: fromBytes(bytes.subarray(0, keyBytes)),
+    revision: packed.revision,
+    now: packed.hasNow ? readFacts(packed.now) : undefined,
+    was: packed.hadKey ? readFacts(packed.was) : undefined,
+    size: packed.size,
+    head: after.subarray(0, headBytes),
+    before: beforeBytes === undefined ? undefined : bytes.subarray(keyBytes, keyBytes + beforeBytes),
+    after: isWhole ? after : undefined,
+    noise: packed.noise,
+    notes: packed.notes,
+  };
+  return packed.isReplayed ? { ...change, isReplayed: true } : change;
+}
+
+/**
+ * The changes of a log, in numbered slots. A slot is written again and again, so that a flood of changes
+ * leaves no objects to the garbage collector. Changes are written and overwritten in the same order.
+ */
+export class PackedChanges {
+  readonly #slots: PackedChange[] = [];
+  #ring: ByteRing;
+
+  constructor(bytes: number) {
+    this.#ring = new ByteRing(bytes);
+  }
+
+  /** Writes a change. The caller makes sure that the bytes of all changes that it still needs fit. */
+  write(slot: number, change: LoggedChange): void {
+    const { before, notes } = change;
+    const packed = this.#slotAt(slot);
+    packed.type = change.type;
+    packed.atMs = change.atMs;
+    packed.revision = change.revision;
+    packed.hasNow = copyFacts(change.now, packed.now);
+    packed.hadKey = copyFacts(change.was, packed.was);
+    packed.size = change.size;
+    packed.noise = change.noise;
+    packed.isReplayed = change.isReplayed === true;
+    packed.notes = notes.writer === undefined && notes.described === undefined ? undefined : notes;
+    packed.keyBytes = change.key.length;
+    packed.beforeBytes = before?.length;
+    packed.bytes = countBytes(change);
+    packed.isWhole = change.after !== undefined;
+    if (packed.bytes > this.#ring.capacity) {
+      this.#ring = new ByteRing(packed.bytes);
+    }
+    packed.start = this.#ring.next;
+    this.#ring.add(toBytes(change.key));
+    if (before !== undefined) {
+      this.#ring.add(before);
+    }
+    this.#ring.add(change.after ?? change.head);
+  }
+
+  #slotAt(slot: number): PackedChange {
+    const existing = this.#slots[slot];
+    if (existing !== undefined) {
+      return existing;
+    }
+    const created = createPackedChange();
+    this.#slots[slot] = created;
+    return created;
+  }
+
+  /** Returns the change in a slot. Its values are only valid until the next change is written. */
+  peek(slot: number): LoggedChange | undefined {
+    const packed = this.#slots[slot];
+    return packed && unpack(packed, this.#ring.read(packed.start, packed.bytes));
+  }
+
+  /** Returns the change in a slot, with copies of its values. */
+  read(slot: number): LoggedChange | undefined {
+    const packed = this.#slots[slot];
+    return packed && unpack(packed, this.#ring.read(packed.start, packed.bytes).slice());
+  }
+
+  /** Returns the noise rule that the change in a slot matches. */
+  noiseAt(slot: number): string | undefined {
+    return this.#slots[slot]?.noise;
+  }
+
+  /** Returns the bytes that a change takes in the ring. */
+  bytesAt(slot: number): number {
+    return this.#slots[slot]?.bytes ?? 0;
+  }
+}

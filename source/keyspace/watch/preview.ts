@@ -1,0 +1,56 @@
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { isPlainText, safeText } from '../../base/text/safe-text.js';
+import { isCbor } from '../../kubernetes/codec/cbor.js';
+import { isKubernetesProtobuf, readEncryption, readTypeMeta } from '../../kubernetes/codec/envelope.js';
+import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
+import { storedType } from '../../kubernetes/codec/stored-type.js';
+
+/** Shows the beginning of a value whose change cannot be described. */
+
+const maskedText = '•••••• masked';
+
+/** Drops a character that the end of `head` cuts in two. */
+function wholeCharacters(head: Uint8Array): Uint8Array {
+  for (let cut = 1; cut <= Math.min(3, head.length); cut += 1) {
+    const byte = head[head.length - cut] ?? 0;
+    if (byte < 0x80) {
+      return head;
+    }
+    if (byte >= 0xc0) {
+      return head.subarray(0, head.length - cut);
+    }
+  }
+  return head;
+}
+
+/**
+ * Describes the beginning of a value in a few words: text as it is, on one line; for anything else its type.
+ */
+export function previewText(key: ByteString, head: Uint8Array, size: number): string {
+  if (isSecretValue(key, head)) {
+    return maskedText;
+  }
+  if (size === 0) {
+    return 'empty';
+  }
+  if (isKubernetesProtobuf(head)) {
+    const type = readTypeMeta(head);
+    return type === undefined ? 'Kubernetes protobuf' : safeText(`${type.kind} ${type.apiVersion}`);
+  }
+  if (isCbor(head)) {
+    return 'Kubernetes CBOR';
+  }
+  const type = storedType(head)?.type;
+  if (type !== undefined) {
+    return safeText(`${type.kind} ${type.apiVersion}`);
+  }
+  const encryption = readEncryption(head);
+  if (encryption !== undefined) {
+    return safeText(`encrypted with ${encryption.provider} ${encryption.keyName}`);
+  }
+  const text = head.length < size ? wholeCharacters(head) : head;
+  if (!isPlainText(text)) {
+    return 'binary';
+  }
+  return safeText(new TextDecoder().decode(text).replaceAll(/\s+/g, ' ').trim());
+}

@@ -1,0 +1,10 @@
+import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
+import type { LoggedChange } from './log-entry.js';
+
+/**
+ * True for changes whose values are masked until the operator asks for them: Secrets, and anything stored
+ * where Secrets are.
+ */
+export function holdsSecrets({ key, head, before, after }: LoggedChange): boolean {
+  return isSecretValue(key, before) || isSecretValue(key, after ?? head);
+}

@@ -1,0 +1,199 @@
+import { findWriterOfValues } from '../../kubernetes/codec/writer-scan.js';
+import { describeChange } from './describe-change.js';
+import { isFiltering, isFolded, judgeEntry, type WatchFilter } from './filter.js';
+import type { ChangeReader } from './filter-terms.js';
+import type { LoggedChange } from './log-entry.js';
+import type { WatchLogView } from './watch-log.js';
+
+/** Applies a filter to the log a part at a time, so that the keyboard never waits for it. */
+
+const marks = { shown: 1, filtered: 2, folded: 3 } as const;
+
+/**
+ * The most that one look at the log may cost, in bytes read and steps of patterns. That is about 5 ms. The
+ * rest waits for the next tick, and the pane says so.
+ */
+const lookCostMax = 500_000;
+/** The cost of looking at any entry, and what it costs more to read one that the filter asks about. */
+const entryCost = 20;
+const readCost = 100;
+
+/**
+ * Returns who wrote a change; empty if that is not known. The writer is looked up once, when first needed.
+ */
+export function findWriterOfChange(change: LoggedChange): string {
+  change.notes.writer ??= findStoredWriter(change);
+  return change.notes.writer;
+}
+
+function findStoredWriter({ type, before, after }: LoggedChange): string {
+  // Without the previous value, the result would be the writer of the latest change to the object, not of
+  // this one.
+  if (after === undefined || (type === 'updated' && before === undefined)) {
+    return '';
+  }
+  return findWriterOfValues(before, after);
+}
+
+function wordsOfChange(change: LoggedChange): string {
+  return describeChange(change)?.parts.join(', ') ?? '';
+}
+
+/** Reads whole values, without a limit on the time. */
+export const readChange: ChangeReader = { writerOf: findWriterOfChange, wordsOf: wordsOfChange };
+
+/**
+ * Decides which entries of a log a filter shows. Each entry is judged once, the newest first. One call judges
+ * a limited number, so that a flood of changes, a slow pattern or a filter that reads values does not block
+ * the program. It is mutable, like the log.
+ */
+export class WatchSieve {
+  readonly #log: WatchLogView;
+  readonly #filter: WatchFilter;
+  readonly #marks: Uint8Array;
+  /** The entries from here … */
+  #low: number;
+  /** … up to, but not including, this one have been judged. */
+  #high: number;
+  /** The log's oldest entry at the last look. */
+  #first: number;
+  #cost = 0;
+  #filtered = 0;
+  #unseen = 0;
+
+  constructor(log: WatchLogView, filter: WatchFilter) {
+    this.#log = log;
+    this.#filter = filter;
+    this.#marks = new Uint8Array(log.capacity);
+    this.#low = log.next;
+    this.#high = log.next;
+    this.#first = log.first;
+  }
+
+  get first(): number {
+    return this.#log.first;
+  }
+
+  get next(): number {
+    return this.#log.next;
+  }
+
+  /** The number of entries that wait to be judged. */
+  get behind(): number {
+    return this.#log.next - this.#high + Math.max(0, this.#low - this.#log.first);
+  }
+
+  /** The number of entries that the log dropped before they were judged. */
+  get unseen(): number {
+    return this.#unseen;
+  }
+
+  /** The number of entries in the log that the filter hides. Folded entries are not counted. */
+  get filtered(): number {
+    return this.#filtered;
+  }
+
+  isShown(number: number): boolean {
+    return number >= this.#log.first && number < this.#log.next && this.#markOf(number) === marks.shown;
+  }
+
+  /** Judges new entries, then older ones, until the cost reaches its limit. */
+  judgeEntries(): void {
+    this.#forgetDropped();
+    this.#cost = 0;
+    while (this.#high < this.#log.next && this.#cost < lookCostMax) {
+      this.#judge(this.#high);
+      this.#high += 1;
+    }
+    while (this.#low > this.#log.first && this.#cost < lookCostMax) {
+      this.#low -= 1;
+      this.#judge(this.#low);
+    }
+  }
+
+  #forgetDropped(): void {
+    const { first } = this.#log;
+    for (let number = Math.max(this.#first, this.#low); number < Math.min(first, this.#high); number += 1) {
+      const mark = this.#marks[number % this.#marks.length];
+      if (mark === marks.filtered) {
+        this.#filtered -= 1;
+      }
+    }
+    if (first > this.#high) {
+      this.#unseen += first - this.#high;
+      this.#high = first;
+    }
+    this.#low = Math.max(this.#low, first);
+    this.#first = first;
+  }
+
+  #markOf(number: number): number | undefined {
+    const isJudged = number >= this.#low && number < this.#high;
+    return isJudged ? this.#marks[number % this.#marks.length] : undefined;
+  }
+
+  #judge(number: number): void {
+    const before = this.#patternWork();
+    const verdict = this.#verdictOf(number);
+    this.#marks[number % this.#marks.length] = marks[verdict];
+    if (verdict === 'filtered') {
+      this.#filtered += 1;
+    }
+    this.#cost += entryCost + (this.#patternWork() - before);
+  }
+
+  /** Reads the entry only if the filter asks for more than the noise rule. */
+  #verdictOf(number: number): keyof typeof marks {
+    if (isFolded(this.#log.noiseAt(number), this.#filter)) {
+      return 'folded';
+    }
+    const entry = isFiltering(this.#filter) ? this.#log.peek(number) : undefined;
+    if (entry === undefined) {
+      return 'shown';
+    }
+    this.#cost += readCost;
+    return judgeEntry(entry, this.#filter, this.#read);
+  }
+
+  readonly #read: ChangeReader = {
+    writerOf: (change) => {
+      if (change.notes.writer === undefined) {
+        this.#cost += valueBytes(change);
+      }
+      return findWriterOfChange(change);
+    },
+    wordsOf: (change) => {
+      if (change.notes.described === undefined) {
+        this.#cost += valueBytes(change);
+      }
+      return wordsOfChange(change);
+    },
+  };
+
+  #patternWork(): number {
+    return this.#filter.terms.reduce((sum, { pattern }) => sum + (pattern?.work ?? 0), 0);
+  }
+}
+
+const valueBytes = ({ before, after }: LoggedChange): number => (before?.length ?? 0) + (after?.length ?? 0);
+
+/** Returns the next entry that is shown, from `number` on in either direction; undefined if there is none. */
+export function findNextShown(sieve: WatchSieve, number: number, by: 1 | -1): number | undefined {
+  for (let at = number; at >= sieve.first && at < sieve.next; at += by) {
+    if (sieve.isShown(at)) {
+      return at;
+    }
+  }
+  return undefined;
+}
+
+/** Returns the numbers of the last `count` entries that are shown up to `last`, oldest first. */
+export function findLastShown(sieve: WatchSieve, last: number, count: number): readonly number[] {
+  const found: number[] = [];
+  for (let at = Math.min(last, sieve.next - 1); at >= sieve.first && found.length < count; at -= 1) {
+    if (sieve.isShown(at)) {
+      found.push(at);
+    }
+  }
+  return found.reverse();
+}

@@ -1,0 +1,185 @@
+import { bufferOf } from '../../base/bytes/buffer-of.js';
+import { plainText } from '../../base/text/plain-text.js';
+import { textOf } from './text.js';
+import { FieldScanner, type Range, scanFields } from './wire.js';
+
+/** The message around an object that is stored as protobuf, a runtime.Unknown. */
+export interface Envelope {
+  readonly apiVersion: string;
+  readonly kind: string;
+  /** The range of the object's own message. */
+  readonly raw: Range;
+  readonly contentEncoding: string;
+  readonly contentType: string;
+}
+
+/** `k8s` and a zero byte, with which every protobuf value of an API server begins. */
+const magic = [0x6b, 0x38, 0x73, 0x00];
+const lineFeed = 0x0a;
+
+export function isKubernetesProtobuf(value: Uint8Array): boolean {
+  return value[0] === magic[0] && value[1] === magic[1] && value[2] === magic[2] && value[3] === magic[3];
+}
+
+/** The last occurrence of each field that has a length, by number. Higher numbers than these are not needed. */
+type Fields = readonly (Range | undefined)[];
+const numberMax = 4;
+
+/** Returns a text when there is a problem. */
+function lengthFields(bytes: Uint8Array, range: Range): Fields | string {
+  const fields: (Range | undefined)[] = [undefined, undefined, undefined, undefined, undefined];
+  const scanner = new FieldScanner(bytes, range.start, range.end);
+  while (scanner.next()) {
+    if (scanner.wireType === 2 && scanner.number <= numberMax) {
+      fields[scanner.number] = { start: scanner.start, end: scanner.end };
+    }
+  }
+  return scanner.problem ?? fields;
+}
+
+/** `dump` ignores a line feed at the end, because saving a value to a file may add one. */
+type Strictness = 'exact' | 'dump';
+
+function envelopeFields(bytes: Uint8Array, strictness: Strictness): Fields | string {
+  const [start, end] = [magic.length, bytes.length];
+  const fields = lengthFields(bytes, { start, end });
+  const mayBeDump = strictness === 'dump' && typeof fields === 'string' && bytes[end - 1] === lineFeed;
+  return mayBeDump ? lengthFields(bytes, { start, end: end - 1 }) : fields;
+}
+
+/** The text of a field. Empty when there is none. */
+function textIn(bytes: Buffer, fields: Fields | string | undefined, number: number): string {
+  const field = typeof fields === 'object' ? fields[number] : undefined;
+  return field === undefined ? '' : textOf(bytes, field);
+}
+
+type ObjectType = Pick<Envelope, 'apiVersion' | 'kind'>;
+
+/** The type that was read last, with its bytes as text. All objects of a list have the same. */
+let lastType: { readonly text: string; readonly type: ObjectType } = {
+  text: '',
+  type: { apiVersion: '', kind: '' },
+};
+
+function readType(bytes: Buffer, range: Range = { start: 0, end: 0 }): ObjectType {
+  const text = textOf(bytes, range);
+  if (text === lastType.text) {
+    return lastType.type;
+  }
+  const fields = lengthFields(bytes, range);
+  const type = { apiVersion: textIn(bytes, fields, 1), kind: textIn(bytes, fields, 2) };
+  // Different bytes that are not UTF-8 have the same text.
+  if (!text.includes('\ufffd')) {
+    lastType = { text, type };
+  }
+  return type;
+}
+
+/**
+ * Reads the envelope of a protobuf value. Its fields are 1 typeMeta {1 apiVersion, 2 kind}, 2 raw, 3
+ * contentEncoding and 4 contentType.
+ * @returns a text that says what is wrong when the bytes are not such a message.
+ */
+export function readEnvelope(value: Uint8Array, strictness: Strictness = 'dump'): Envelope | string {
+  const bytes = bufferOf(value);
+  const fields = envelopeFields(bytes, strictness);
+  if (typeof fields === 'string') {
+    return fields;
+  }
+  const { apiVersion, kind } = readType(bytes, fields[1]);
+  return kind === ''
+    ? 'the envelope names no kind'
+    : {
+        apiVersion,
+        kind,
+        raw: fields[2] ?? { start: bytes.length, end: bytes.length },
+        contentEncoding: textIn(bytes, fields, 3),
+        contentType: textIn(bytes, fields, 4),
+      };
+}
+
+/**
+ * Finds the end of a protobuf value that begins at `start` and is followed by other bytes. Its fields come in
+ * order and once each. Undefined when they do not.
+ */
+export function protobufEnd(bytes: Uint8Array, start: number): number | undefined {
+  let [last, end] = [0, start + magic.length];
+  scanFields(bytes, { start: end, end: bytes.length }, (field) => {
+    const isNext = field.number === last + 1 && field.number <= 4 && field.wireType === 2;
+    if (isNext) {
+      [last, end] = [field.number, field.end];
+    } else {
+      last = Number.NaN;
+    }
+  });
+  return end === start + magic.length ? undefined : end;
+}
+
+/** False when an envelope has no object. An API server writes that field even when it is empty. */
+export function hasObject(value: Uint8Array): boolean {
+  const fields = envelopeFields(value, 'dump');
+  return typeof fields === 'object' && fields[2] !== undefined;
+}
+
+/**
+ * Returns the first bytes of a value that has an envelope but a slightly wrong magic, such as `6b 38 73 01`
+ * after a flipped bit. Undefined for other values.
+ */
+export function wrongMagic(value: Uint8Array): string | undefined {
+  const right = magic.filter((byte, index) => value[index] === byte).length;
+  // The tag of field 1, which has a length, follows the magic.
+  if (right < 2 || right === magic.length || value[magic.length] !== 0x0a) {
+    return undefined;
+  }
+  const envelope = readEnvelope(value);
+  if (typeof envelope === 'string' || !/^[A-Z][A-Za-z\d]*$/.test(envelope.kind)) {
+    return undefined;
+  }
+  return Array.from(value.subarray(0, magic.length), (byte) => byte.toString(16).padStart(2, '0')).join(' ');
+}
+
+/** Reads the kind and version of a protobuf value from its beginning, because they are in the first field. */
+export function readTypeMeta(head: Uint8Array): ObjectType | undefined {
+  const length = head[5] ?? 0;
+  const isWhole = head[4] === 0x0a && length < 0x80 && head.length >= 6 + length;
+  if (!isKubernetesProtobuf(head) || !isWhole) {
+    return undefined;
+  }
+  const envelope = readEnvelope(head.subarray(0, 6 + length));
+  return typeof envelope === 'string' ? undefined : envelope;
+}
+
+/** The prefix of a value that the API server encrypted. */
+export interface EncryptedValue {
+  /** `aescbc`, `aesgcm`, `secretbox`, `kms v1`, `kms v2`. */
+  readonly provider: string;
+  /** The name of the key in the API server's configuration, or of the plugin for a KMS. */
+  readonly keyName: string;
+  /** The id of the key inside the KMS, if the value has it. */
+  readonly keyId: string | undefined;
+}
+
+const prefixMax = 512;
+
+/** Reads the key's id from the message that kms v2 puts after its prefix. It is field 2. */
+function kmsKeyId(value: Uint8Array, start: number): string | undefined {
+  const bytes = bufferOf(value);
+  const fields = lengthFields(bytes, { start, end: bytes.length });
+  const keyId = typeof fields === 'object' ? fields[2] : undefined;
+  return keyId === undefined ? undefined : plainText(bytes.subarray(keyId.start, keyId.end));
+}
+
+/**
+ * Reads the prefix `k8s:enc:<provider>:v1:<key>:…` or `k8s:enc:kms:v2:<name>:…`. Undefined for other values.
+ */
+export function readEncryption(value: Uint8Array): EncryptedValue | undefined {
+  const head = bufferOf(value).toString('latin1', 0, prefixMax);
+  const match = /^k8s:enc:([^:]+):(v\d+):([^:]+):/.exec(head);
+  const [prefix = '', provider, version, keyName] = match ?? [];
+  if (provider === undefined || version === undefined || keyName === undefined) {
+    return undefined;
+  }
+  const isKms = provider === 'kms';
+  const keyId = isKms && version === 'v2' ? kmsKeyId(value, prefix.length) : undefined;
+  return { provider: isKms ? `kms ${version}` : provider, keyName, keyId };
+}

@@ -1,0 +1,48 @@
+import { shellWord } from '../../../node-core/ports/shell-word.js';
+import type { KubeObject } from './describe.js';
+import { kubectlKind } from './kind-path.js';
+import { unseen } from './print-lines.js';
+import { isInternalDirectory } from './registry-children.js';
+import type { RegistryKey } from './registry-key.js';
+
+/** Builds kubectl commands for stored objects. */
+
+export type KubectlVerb = 'get' | 'edit' | 'patch' | 'delete';
+
+/**
+ * True for names that no API server accepts. They would be read as a flag, or control the terminal into which
+ * they are pasted.
+ */
+function isUnsafeName(name: string): boolean {
+  return name === '' || name.startsWith('-') || name.search(unseen) >= 0;
+}
+
+export type ObjectType = Pick<KubeObject, 'apiVersion' | 'objectKind'>;
+
+/**
+ * Returns kubectl's name for the kind. It comes from the object if that is known, because the path can have
+ * another name.
+ */
+function resourceWord({ resource }: RegistryKey, object: ObjectType | undefined): string {
+  const isBuiltIn = !resource.includes('.');
+  return object !== undefined && isBuiltIn ? kubectlKind(object.apiVersion, object.objectKind) : resource;
+}
+
+/**
+ * Returns the command that does the same through the API server, such as `kubectl -n default edit pod web-1`.
+ * Undefined when there is none. Names may be hostile: make the text safe before you show it.
+ */
+export function kubectlLine(
+  verb: KubectlVerb,
+  key: RegistryKey,
+  object: ObjectType | undefined,
+  flags: readonly string[] = [],
+): string | undefined {
+  const resource = resourceWord(key, object);
+  const names = [resource, key.name, ...(key.namespace === undefined ? [] : [key.namespace])];
+  if (isInternalDirectory(key.resource) || names.some(isUnsafeName)) {
+    return undefined;
+  }
+  const namespace = key.namespace === undefined ? [] : ['-n', shellWord(key.namespace)];
+  return ['kubectl', ...namespace, verb, shellWord(resource), shellWord(key.name), ...flags].join(' ');
+}

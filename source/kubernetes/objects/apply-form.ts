@@ -1,0 +1,301 @@
+import type { KubeObject } from '../codec/describe.js';
+import { kubectlLine } from '../codec/kubectl.js';
+import { isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
+import { apiVersionOf, type ObjectKind } from './kind.js';
+import { toServedObject } from './served-form.js';
+
+/** The objects that a deleted one refers to, as far as they exist now. */
+export interface PresentObjects {
+  /**
+   * The uids of owners, and the uids that objects of the same kind and name have now. An owner that was created
+   * again has a new one.
+   */
+  readonly owners: ReadonlyMap<string, string>;
+  /** The reclaim policy of each PersistentVolume that exists now, by its name. */
+  readonly volumes: ReadonlyMap<string, string>;
+  /** The names of those that are created again together with their claims. */
+  readonly returningVolumes: ReadonlySet<string>;
+  /** Cluster IPs and node ports that Services have now. */
+  readonly addresses: ReadonlySet<string>;
+  readonly nodePorts: ReadonlySet<number>;
+}
+
+/** An object as `kubectl apply` takes it. */
+export interface ApplyForm {
+  readonly tree: KubeMap;
+  /** Differences from the deleted object that matter, one phrase each. Not safe text. */
+  readonly remarks: readonly string[];
+}
+
+/** The fields that survive a deletion. A server sets all others anew. */
+const keptMetadata: ReadonlySet<string> = new Set(['name', 'namespace', 'labels', 'annotations']);
+
+/** Annotations in which `kubectl`, servers and controllers keep the state of the deleted object. */
+const droppedAnnotations: ReadonlySet<string> = new Set([
+  'kubectl.kubernetes.io/last-applied-configuration',
+  'deployment.kubernetes.io/revision',
+  'pv.kubernetes.io/bind-completed',
+  'pv.kubernetes.io/bound-by-controller',
+  'volume.kubernetes.io/selected-node',
+  'volume.kubernetes.io/storage-provisioner',
+  'volume.beta.kubernetes.io/storage-provisioner',
+  'kubernetes.io/service-account.uid',
+]);
+
+/**
+ * Turns a deleted object into the form that `kubectl apply` creates again: without its identity, its status and
+ * the fields that belonged to them. It removes references that would have the new object deleted or refused.
+ */
+export function toApplyForm(kind: ObjectKind, object: KubeObject, present: PresentObjects): ApplyForm {
+  const served = toServedObject(kind, { revision: 0 }, object);
+  const remarks: string[] = [];
+  const metadata = cleanMetadata(mapAt(served, 'metadata'), present, remarks);
+  const rest = [...served].filter(([name]) => name !== 'status' && name !== 'metadata');
+  const tree = new Map<string, KubeTree>([...rest, ['metadata', metadata]]);
+  tree.set('apiVersion', chooseApiVersion(kind, object));
+  return { tree: cleanKind(kind, tree, present, remarks), remarks };
+}
+
+/**
+ * The stored version is one that the API server serves, which the preferred one of a newer Kubernetes may not be.
+ * CustomResourceDefinitions are stored in a version that is no longer served.
+ */
+function chooseApiVersion(kind: ObjectKind, { apiVersion }: KubeObject): string {
+  const preferred = apiVersionOf(kind);
+  const version = apiVersion.slice(apiVersion.indexOf('/') + 1);
+  if (kind.group === 'apiextensions.k8s.io' || apiVersionOf({ group: kind.group, version }) !== apiVersion) {
+    return preferred;
+  }
+  const isUnserved = listAt(kind.definition, 'spec', 'versions').some(
+    (each) => textAt(each, 'name') === version && valueAt(each, 'served') !== true,
+  );
+  return isUnserved ? preferred : apiVersion;
+}
+
+function cleanMetadata(metadata: KubeMap, present: PresentObjects, remarks: string[]): KubeMap {
+  const kept = new Map([...metadata].filter(([name]) => keptMetadata.has(name)));
+  const annotations = withoutMembers(mapAt(metadata, 'annotations'), droppedAnnotations);
+  replaceMember(kept, 'annotations', annotations.size === 0 ? undefined : annotations);
+  const finalizers = listAt(metadata, 'finalizers').filter(
+    (name) => typeof name === 'string' && !isOwnFinalizer(name),
+  );
+  replaceMember(kept, 'finalizers', finalizers.length === 0 ? undefined : finalizers);
+  const owners = listAt(metadata, 'ownerReferences');
+  const living = owners.flatMap((owner) => {
+    const uid = present.owners.get(textAt(owner, 'uid'));
+    return uid === undefined ? [] : [new Map([...mapAt(owner), ['uid', uid]])];
+  });
+  replaceMember(kept, 'ownerReferences', living.length === 0 ? undefined : living);
+  const gone = owners.filter((owner) => !present.owners.has(textAt(owner, 'uid')));
+  if (gone.length > 0) {
+    const names = gone.map((owner) => `${textAt(owner, 'kind')} ${textAt(owner, 'name')}`).join(', ');
+    remarks.push(`no longer belongs to ${names}, whose uid is gone`);
+  }
+  return kept;
+}
+
+/**
+ * Kubernetes sets its own finalizers again when it has to. Those of other controllers may come from the author of
+ * the object.
+ */
+const isOwnFinalizer = (name: string): boolean =>
+  !name.includes('/') || /^[^/]*\bkubernetes\.io\//u.test(name);
+
+function replaceMember(map: Map<string, KubeTree>, name: string, value: KubeTree | undefined): void {
+  if (value === undefined) {
+    map.delete(name);
+  } else {
+    map.set(name, value);
+  }
+}
+
+const withoutMembers = (map: KubeMap, names: ReadonlySet<string>): KubeMap =>
+  new Map([...map].filter(([name]) => !names.has(name)));
+
+/** Returns the tree with the value at a path changed; undefined removes it. A missing path stays missing. */
+function changeAt(
+  tree: KubeMap,
+  path: readonly string[],
+  change: (value: KubeTree) => KubeTree | undefined,
+): KubeMap {
+  const [name = '', ...rest] = path;
+  const value = tree.get(name);
+  if (value === undefined || (rest.length > 0 && !isMap(value))) {
+    return tree;
+  }
+  const changed = new Map(tree);
+  replaceMember(
+    changed,
+    name,
+    rest.length > 0 && isMap(value) ? changeAt(value, rest, change) : change(value),
+  );
+  return changed;
+}
+
+const removeAt = (tree: KubeMap, ...path: readonly string[]): KubeMap =>
+  changeAt(tree, path, () => undefined);
+
+const changeItems = (change: (item: KubeMap) => KubeMap) => (list: KubeTree) =>
+  Array.isArray(list) ? list.map((item: KubeTree) => (isMap(item) ? change(item) : item)) : list;
+
+function cleanKind(kind: ObjectKind, tree: KubeMap, present: PresentObjects, remarks: string[]): KubeMap {
+  switch (`${kind.group}/${kind.plural}`) {
+    case '/namespaces':
+      return removeAt(tree, 'spec');
+    case '/services':
+      return cleanService(tree, present, remarks);
+    case '/persistentvolumeclaims':
+      return cleanClaim(tree, present, remarks);
+    case '/persistentvolumes':
+      return removeAt(removeAt(tree, 'spec', 'claimRef', 'uid'), 'spec', 'claimRef', 'resourceVersion');
+    case '/pods':
+      return cleanPod(tree);
+    case '/secrets':
+      return cleanSecret(tree);
+    case '/serviceaccounts':
+      return cleanAccount(tree);
+    case 'batch/jobs':
+      return cleanJob(tree);
+    default:
+      return tree;
+  }
+}
+
+/** Clients may know a Service by its address, so it keeps the address and the ports that are still free. */
+function cleanService(tree: KubeMap, { addresses, nodePorts }: PresentObjects, remarks: string[]): KubeMap {
+  const spec = mapAt(tree, 'spec');
+  const own = [textAt(spec, 'clusterIP'), ...listAt(spec, 'clusterIPs')].map(String);
+  const taken = own.find((address) => addresses.has(address));
+  let cleaned = tree;
+  if (taken !== undefined) {
+    cleaned = removeAt(removeAt(cleaned, 'spec', 'clusterIP'), 'spec', 'clusterIPs');
+    remarks.push(`gets a new cluster IP: another Service has ${taken} now`);
+  }
+  const isTaken = (port: KubeTree | undefined): boolean => typeof port === 'number' && nodePorts.has(port);
+  const dropPort = (name: string) => (map: KubeMap) => {
+    const port = map.get(name);
+    if (!isTaken(port)) {
+      return map;
+    }
+    remarks.push(`gets a new node port: another Service has ${String(port)} now`);
+    return removeAt(map, name);
+  };
+  cleaned = changeAt(cleaned, ['spec'], (value) =>
+    isMap(value) ? dropPort('healthCheckNodePort')(value) : value,
+  );
+  return changeAt(cleaned, ['spec', 'ports'], changeItems(dropPort('nodePort')));
+}
+
+/**
+ * A claim names the volume that was bound to it. If that is gone, the claim would wait for it forever. If it is
+ * still there, it has the uid of the deleted claim, and takes no other before somebody removes that.
+ */
+function cleanClaim(
+  tree: KubeMap,
+  { volumes, returningVolumes }: PresentObjects,
+  remarks: string[],
+): KubeMap {
+  const volume = textAt(tree, 'spec', 'volumeName');
+  if (volume === '' || returningVolumes.has(volume)) {
+    return tree;
+  }
+  if (!volumes.has(volume)) {
+    remarks.push(`gets a new, empty volume: PersistentVolume ${volume} is gone`);
+    return removeAt(tree, 'spec', 'volumeName');
+  }
+  const key = { root: '', resource: 'pv', namespace: undefined, name: volume };
+  const patch = kubectlLine('patch', key, undefined) ?? 'kubectl patch pv NAME';
+  if (volumes.get(volume) === 'Delete') {
+    remarks.push(
+      `loses its data with its volume, unless you run now: ${patch} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
+    );
+  }
+  remarks.push(
+    `waits for its volume until you run: ${patch} --type=json -p '[{"op":"remove","path":"/spec/claimRef/uid"}]'`,
+  );
+  return tree;
+}
+
+/** The volume with the token of the service account, which is added to each new pod. */
+const isTokenVolume = (name: string, account: string): boolean =>
+  /^kube-api-access-[a-z\d]{5}$/u.test(name) || (account !== '' && name.startsWith(`${account}-token-`));
+
+/** The scheduler chooses a node, and the server adds priority and token again. */
+function cleanPod(tree: KubeMap): KubeMap {
+  const account = textAt(tree, 'spec', 'serviceAccountName');
+  const dropTokens = (list: KubeTree): KubeTree =>
+    Array.isArray(list)
+      ? list.filter((item: KubeTree) => !isTokenVolume(textAt(item, 'name'), account))
+      : list;
+  let cleaned = changeAt(tree, ['spec', 'volumes'], dropTokens);
+  for (const containers of ['containers', 'initContainers']) {
+    cleaned = changeAt(
+      cleaned,
+      ['spec', containers],
+      changeItems((container) => changeAt(container, ['volumeMounts'], dropTokens)),
+    );
+  }
+  for (const name of ['nodeName', 'priority', 'ephemeralContainers']) {
+    cleaned = removeAt(cleaned, 'spec', name);
+  }
+  return cleaned;
+}
+
+const tokenType = 'kubernetes.io/service-account-token';
+
+/** A controller fills in a new token. The old one is not valid any more. */
+function cleanSecret(tree: KubeMap): KubeMap {
+  return textAt(tree, 'type') === tokenType ? removeAt(tree, 'data') : tree;
+}
+
+/** Before Kubernetes 1.24 each account listed the Secret with its token, which a controller made. */
+function cleanAccount(tree: KubeMap): KubeMap {
+  const prefix = `${textAt(tree, 'metadata', 'name')}-token-`;
+  return changeAt(tree, ['secrets'], (secrets) => {
+    const kept = Array.isArray(secrets)
+      ? secrets.filter((secret: KubeTree) => !textAt(secret, 'name').startsWith(prefix))
+      : [];
+    return kept.length === 0 ? undefined : kept;
+  });
+}
+
+/** Labels with which a Job finds its pods. The server makes them from the new uid. */
+const jobLabels: ReadonlySet<string> = new Set([
+  'controller-uid',
+  'job-name',
+  'batch.kubernetes.io/controller-uid',
+  'batch.kubernetes.io/job-name',
+]);
+
+function cleanJob(tree: KubeMap): KubeMap {
+  if (valueAt(tree, 'spec', 'manualSelector') === true) {
+    return tree;
+  }
+  const dropLabels = (labels: KubeTree): KubeTree =>
+    isMap(labels) ? withoutMembers(labels, jobLabels) : labels;
+  const cleaned = changeAt(tree, ['spec', 'template', 'metadata', 'labels'], dropLabels);
+  return removeAt(changeAt(cleaned, ['metadata', 'labels'], dropLabels), 'spec', 'selector');
+}
+
+/**
+ * Kinds in the order in which they can be created: what others need comes first. Kinds that are not listed stand
+ * in place of `*`. Webhooks come last, because they may refuse objects until their own pods run.
+ */
+const creationOrder: readonly string[] =
+  `namespaces customresourcedefinitions nodes priorityclasses runtimeclasses
+  storageclasses volumeattributesclasses csidrivers ingressclasses deviceclasses serviceaccounts clusterroles roles
+  clusterrolebindings rolebindings limitranges resourcequotas networkpolicies configmaps secrets persistentvolumes
+  persistentvolumeclaims services endpoints endpointslices poddisruptionbudgets pods replicationcontrollers
+  replicasets deployments statefulsets daemonsets jobs cronjobs horizontalpodautoscalers ingresses * apiservices
+  validatingadmissionpolicies validatingadmissionpolicybindings mutatingadmissionpolicies
+  mutatingadmissionpolicybindings validatingwebhookconfigurations mutatingwebhookconfigurations`.split(
+    /\s+/u,
+  );
+
+const ranks: ReadonlyMap<string, number> = new Map(creationOrder.map((plural, index) => [plural, index]));
+
+/** The place of a kind in the order of creation. Lower ones come first. */
+export function creationRank({ plural, definition }: ObjectKind): number {
+  const other = ranks.get('*') ?? 0;
+  return definition === undefined ? (ranks.get(plural) ?? other) : other;
+}

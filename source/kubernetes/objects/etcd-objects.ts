@@ -1,0 +1,167 @@
+/** Reads and watches Kubernetes objects in etcd. */
+
+import type { RangeRequest } from '../../../proto/generated/etcdserverpb.js';
+import { Event_EventType, type KeyValue } from '../../../proto/generated/mvccpb.js';
+import {
+  type ByteString,
+  fromBytes,
+  keyAfter,
+  prefixEnd,
+  rangeEnd,
+  rangeStart,
+  toBytes,
+} from '../../base/bytes/byte-string.js';
+import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
+import type { ObjectKind } from './kind.js';
+import type {
+  ObjectChange,
+  ObjectPage,
+  ObjectRange,
+  ObjectSource,
+  ObjectWatchMessage,
+  ReadObjectsOptions,
+  StoredObject,
+} from './object-source.js';
+import { ValuePages } from './value-pages.js';
+
+/** The keys of a range: one key, or everything with a prefix. */
+export function keysOf(
+  root: ByteString,
+  { kind, namespace, name }: ObjectRange,
+): { readonly from: ByteString; readonly to: ByteString } {
+  const directory = root + toKey(kind.directory);
+  const parent =
+    kind.isNamespaced && namespace !== undefined ? `${directory}${toKey(namespace)}/` : directory;
+  const isOne = name !== undefined && (namespace !== undefined || !kind.isNamespaced);
+  const key = isOne ? parent + toKey(name) : undefined;
+  return key === undefined ? { from: parent, to: prefixEnd(parent) } : { from: key, to: keyAfter(key) };
+}
+
+const toKey = (text: string): ByteString => fromBytes(Buffer.from(text));
+
+/** Objects of a live etcd, or of a past revision that it still has. All reads are serializable: they work without a quorum. */
+export class EtcdObjects implements ObjectSource {
+  readonly root: ByteString;
+  readonly revision: number | undefined;
+  readonly #client: Pick<EtcdClient, 'kv' | 'watch'>;
+
+  constructor(client: Pick<EtcdClient, 'kv' | 'watch'>, root: ByteString, revision?: number) {
+    this.#client = client;
+    this.root = root;
+    this.revision = revision;
+  }
+
+  async *readPages(range: ObjectRange, options: ReadObjectsOptions = {}): AsyncGenerator<ObjectPage, void> {
+    const { after, limit = Number.POSITIVE_INFINITY, signal } = options;
+    const { from, to } = keysOf(this.root, range);
+    const pages = new ValuePages(this.#client.kv, {
+      from: after === undefined ? from : keyAfter(after),
+      to,
+      revision: options.revision ?? this.revision ?? 0,
+      limit,
+    });
+    const ending = new AbortController();
+    const signals = AbortSignal.any([ending.signal, ...(signal === undefined ? [] : [signal])]);
+    try {
+      for (let next = pages.read(signals); ; ) {
+        const { kvs, revision, total } = await next;
+        const isLast = pages.isDone;
+        if (!isLast) {
+          // The next page arrives while the reader works on this one.
+          next = pages.read(signals);
+          next.catch(() => undefined);
+        }
+        yield { objects: kvs.map((kv) => this.#toObject(range, kv)), revision, total };
+        if (isLast) {
+          return;
+        }
+      }
+    } finally {
+      ending.abort();
+    }
+  }
+
+  async count(range: ObjectRange, signal?: AbortSignal): Promise<number> {
+    const { from, to } = keysOf(this.root, range);
+    const request = { ...requestOf(from, to), countOnly: true, revision: this.revision ?? 0 };
+    return (await this.#range(request, signal)).count;
+  }
+
+  watch(
+    range: ObjectRange,
+    revision: number,
+    listener: (message: ObjectWatchMessage) => void,
+    signal: AbortSignal,
+  ): void {
+    if (this.revision !== undefined) {
+      return;
+    }
+    const { from, to } = keysOf(this.root, range);
+    const options = { ...requestOf(from, to), startRevision: revision + 1, prevKv: true, signal };
+    this.#client.watch(options, (message) => {
+      const told = this.#translate(range, message);
+      if (told !== undefined) {
+        listener(told);
+      }
+    });
+  }
+
+  #range(request: Partial<RangeRequest>, signal: AbortSignal | undefined) {
+    const options = signal === undefined ? {} : { signal };
+    return this.#client.kv.range({ ...request, serializable: true }, options);
+  }
+
+  #translate(range: ObjectRange, message: WatchMessage): ObjectWatchMessage | undefined {
+    switch (message.kind) {
+      case 'events': {
+        const changes = message.events.flatMap(({ type, kv, prevKv }): readonly ObjectChange[] => {
+          const previous = prevKv && this.#toObject(range, prevKv);
+          if (kv === undefined) {
+            return [];
+          }
+          return type === Event_EventType.DELETE
+            ? [{ kind: 'deleted', previous, revision: kv.modRevision }]
+            : [{ kind: 'written', object: this.#toObject(range, kv), previous }];
+        });
+        return { kind: 'changes', changes, revision: message.revision };
+      }
+      case 'created':
+        return undefined;
+      case 'progress':
+        return { kind: 'progress', revision: message.revision };
+      case 'interrupted':
+      case 'refused':
+        return { kind: message.kind, error: message.error };
+      case 'hole':
+        return { kind: 'lost' };
+    }
+  }
+
+  #toObject({ kind }: ObjectRange, { key: bytes, value, modRevision }: KeyValue): StoredObject {
+    const key = fromBytes(bytes);
+    const { namespace, name } = placeOf(key, this.root, kind);
+    return { key, namespace, name, revision: modRevision, value };
+  }
+}
+
+/** The namespace and the name that a key has. */
+export function placeOf(
+  key: ByteString,
+  root: ByteString,
+  { directory, isNamespaced }: ObjectKind,
+): Pick<StoredObject, 'namespace' | 'name'> {
+  const path = toText(key.slice(root.length + directory.length));
+  const slash = isNamespaced ? path.indexOf('/') : -1;
+  return { namespace: slash < 0 ? '' : path.slice(0, slash), name: path.slice(slash + 1) };
+}
+
+/** Names in Kubernetes are ASCII, which needs no decoding. */
+const toText = (key: ByteString): string =>
+  /[\x80-\xff]/u.test(key) ? Buffer.from(key, 'latin1').toString() : key;
+
+function requestOf(
+  from: ByteString,
+  to: ByteString,
+): { readonly key: Uint8Array; readonly rangeEnd?: Uint8Array } {
+  return to === keyAfter(from) ? { key: toBytes(from) } : { key: rangeStart(from), rangeEnd: rangeEnd(to) };
+}

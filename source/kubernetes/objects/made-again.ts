@@ -1,0 +1,116 @@
+import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
+import type { ObjectKind } from './kind.js';
+
+/** Why a deleted object is not worth creating again. */
+export type NeedlessReason =
+  /** A controller or a server makes it again. */
+  | 'made-again'
+  /** It has done its work, and would do it a second time. */
+  | 'finished'
+  /** A volume whose storage was deleted together with it. */
+  | 'storage-gone';
+
+/** Kinds that only record the state of the cluster. Their writers write them again. */
+const records: ReadonlySet<string> = new Set([
+  '/events',
+  'events.k8s.io/events',
+  'coordination.k8s.io/leases',
+  'coordination.k8s.io/leasecandidates',
+  'internal.apiserver.k8s.io/storageversions',
+  'networking.k8s.io/ipaddresses',
+  'resource.k8s.io/resourceslices',
+  'storage.k8s.io/csinodes',
+  'storage.k8s.io/csistoragecapacities',
+  'storage.k8s.io/volumeattachments',
+]);
+
+/**
+ * Kinds of which a controller makes new ones that are as good. Others that it owns may hold data which it cannot
+ * make again, such as a generated password.
+ */
+const replaceable: ReadonlySet<string> = new Set([
+  '/pods',
+  'apps/replicasets',
+  'apps/controllerrevisions',
+  'batch/jobs',
+  'discovery.k8s.io/endpointslices',
+]);
+
+/**
+ * Returns why an object needs not be created again, or undefined when it does.
+ * @param hasOwner true for the uid of an owner that exists, or that is created again, too
+ */
+export function findNeedlessReason(
+  kind: ObjectKind,
+  object: KubeMap,
+  hasOwner: (uid: string) => boolean,
+): NeedlessReason | undefined {
+  const name = `${kind.group}/${kind.plural}`;
+  const controller = listAt(object, 'metadata', 'ownerReferences').find(
+    (owner) => valueAt(owner, 'controller') === true,
+  );
+  const isReplaced = replaceable.has(name) && controller !== undefined && hasOwner(textAt(controller, 'uid'));
+  if (records.has(name) || isReplaced || isMadeByServer(name, object)) {
+    return 'made-again';
+  }
+  if (isFinished(name, object)) {
+    return 'finished';
+  }
+  const isDeletedVolume =
+    name === '/persistentvolumes' && textAt(object, 'spec', 'persistentVolumeReclaimPolicy') === 'Delete';
+  return isDeletedVolume ? 'storage-gone' : undefined;
+}
+
+function isMadeByServer(name: string, object: KubeMap): boolean {
+  const metadata = mapAt(object, 'metadata');
+  const [labels, annotations] = [mapAt(metadata, 'labels'), mapAt(metadata, 'annotations')];
+  switch (name) {
+    case '/endpoints':
+      return (
+        labels.has('endpoints.kubernetes.io/managed-by') ||
+        annotations.has('endpoints.kubernetes.io/last-change-trigger-time')
+      );
+    case 'discovery.k8s.io/endpointslices':
+      return textAt(labels, 'endpointslice.kubernetes.io/managed-by').endsWith('.k8s.io');
+    case '/pods':
+      // The kubelet shows the pods of its own files by such copies.
+      return annotations.has('kubernetes.io/config.mirror');
+    case '/configmaps':
+      return textAt(metadata, 'name') === 'kube-root-ca.crt';
+    case '/serviceaccounts':
+      return isPlainDefaultAccount(object);
+    case '/secrets':
+      return isGeneratedToken(object);
+    case 'apiregistration.k8s.io/apiservices':
+      return labels.has('kube-aggregator.kubernetes.io/automanaged');
+    default:
+      return false;
+  }
+}
+
+/** Each namespace gets an account of this name. It is worth keeping only if somebody added something. */
+function isPlainDefaultAccount(object: KubeMap): boolean {
+  const metadata = mapAt(object, 'metadata');
+  return (
+    textAt(metadata, 'name') === 'default' &&
+    mapAt(metadata, 'labels').size === 0 &&
+    mapAt(metadata, 'annotations').size === 0 &&
+    listAt(object, 'imagePullSecrets').length === 0
+  );
+}
+
+/** Before Kubernetes 1.24 a controller made such a Secret for each service account: `default-token-x7k2p`. */
+function isGeneratedToken(object: KubeMap): boolean {
+  const account = textAt(object, 'metadata', 'annotations', 'kubernetes.io/service-account.name');
+  const suffix = textAt(object, 'metadata', 'name').slice(account.length);
+  return (
+    textAt(object, 'type') === 'kubernetes.io/service-account-token' && /^-token-[a-z\d]{5}$/u.test(suffix)
+  );
+}
+
+function isFinished(name: string, object: KubeMap): boolean {
+  if (name === '/pods') {
+    return ['Succeeded', 'Failed'].includes(textAt(object, 'status', 'phase'));
+  }
+  return name === 'batch/jobs' && textAt(object, 'status', 'completionTime') !== '';
+}

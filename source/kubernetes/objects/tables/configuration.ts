@@ -1,0 +1,153 @@
+/** kubectl's columns for the kinds that hold configuration. */
+
+import { type KubeMap, listAt, textAt, valueAt } from '../../codec/tree.js';
+import { ageOf, formatDuration } from './age.js';
+import { defineTable, nameOf, type ObjectTable } from './object-table.js';
+import { ageMsOf, isSet, numberAt } from './read-fields.js';
+
+const serviceAccounts = defineTable({
+  columns: 'Name, Secrets, Age',
+  reads: ['secrets.name'],
+  cells: (object, nowMs) => [nameOf(object), listAt(object, 'secrets').length, ageOf(object, nowMs)],
+});
+
+const roleBindings = defineTable({
+  columns: 'Name, Role, Age, +Users, +Groups, +ServiceAccounts',
+  reads: ['roleRef', 'subjects'],
+  cells: (binding, nowMs) => {
+    const subjects = (kind: string): string =>
+      listAt(binding, 'subjects')
+        .filter((subject) => textAt(subject, 'kind') === kind)
+        .map((subject) =>
+          kind === 'ServiceAccount'
+            ? `${textAt(subject, 'namespace')}/${textAt(subject, 'name')}`
+            : textAt(subject, 'name'),
+        )
+        .join(', ');
+    return [
+      nameOf(binding),
+      `${textAt(binding, 'roleRef', 'kind')}/${textAt(binding, 'roleRef', 'name')}`,
+      ageOf(binding, nowMs),
+      subjects('User'),
+      subjects('Group'),
+      subjects('ServiceAccount'),
+    ];
+  },
+});
+
+/** A request for a certificate that waits longer than this waits for a person, or for a controller that is dead. */
+const signingPatienceMs = 120_000;
+
+const certificateSigningRequests = defineTable({
+  columns: 'Name, Age, SignerName, Requestor, RequestedDuration, Condition',
+  reads: ['spec.signerName', 'spec.username', 'spec.expirationSeconds', 'status'],
+  cells: (request, nowMs) => {
+    const seconds = valueAt(request, 'spec', 'expirationSeconds');
+    return [
+      nameOf(request),
+      ageOf(request, nowMs),
+      textAt(request, 'spec', 'signerName') || '<none>',
+      textAt(request, 'spec', 'username'),
+      isSet(seconds) ? formatDuration(Number(seconds) * 1_000) : '<none>',
+      signingStatus(request),
+    ];
+  },
+  isWell: (request, nowMs) => {
+    const status = signingStatus(request);
+    return status.includes('Issued') || (status === 'Pending' && ageMsOf(request, nowMs) < signingPatienceMs);
+  },
+});
+
+function signingStatus(request: KubeMap): string {
+  const types = listAt(request, 'status', 'conditions').map((condition) => textAt(condition, 'type'));
+  const verdict = ['Denied', 'Approved'].find((type) => types.includes(type)) ?? 'Pending';
+  const failed = types.includes('Failed') ? ',Failed' : '';
+  return `${verdict}${failed}${textAt(request, 'status', 'certificate') === '' ? '' : ',Issued'}`;
+}
+
+const clusterTrustBundles = defineTable({
+  columns: 'Name, SignerName',
+  reads: ['spec.signerName'],
+  cells: (object) => [nameOf(object), textAt(object, 'spec', 'signerName') || '<none>'],
+});
+
+const podCertificateRequests = defineTable({
+  columns: 'Name, PodName, ServiceAccountName, NodeName, SignerName, State',
+  reads: [
+    'spec.podName',
+    'spec.serviceAccountName',
+    'spec.nodeName',
+    'spec.signerName',
+    'status.conditions.type',
+  ],
+  cells: (object) => [
+    nameOf(object),
+    ...['podName', 'serviceAccountName', 'nodeName', 'signerName'].map((name) =>
+      textAt(object, 'spec', name),
+    ),
+    podCertificateState(object),
+  ],
+  isWell: (object) => !['Denied', 'Failed'].includes(podCertificateState(object)),
+});
+
+function podCertificateState(object: KubeMap): string {
+  const types = listAt(object, 'status', 'conditions').map((condition) => textAt(condition, 'type'));
+  return types.findLast((type) => ['Issued', 'Denied', 'Failed'].includes(type)) ?? 'Pending';
+}
+
+const secrets = defineTable({
+  columns: 'Name, Type, Data, Age',
+  reads: ['type', 'data'],
+  cells: (object, nowMs) => [
+    nameOf(object),
+    textAt(object, 'type'),
+    numberOfMembers(object, 'data'),
+    ageOf(object, nowMs),
+  ],
+});
+
+const configMaps = defineTable({
+  columns: 'Name, Data, Age',
+  reads: ['data', 'binaryData'],
+  cells: (object, nowMs) => [
+    nameOf(object),
+    numberOfMembers(object, 'data') + numberOfMembers(object, 'binaryData'),
+    ageOf(object, nowMs),
+  ],
+});
+
+function numberOfMembers(object: KubeMap, name: string): number {
+  const members = object.get(name);
+  return members instanceof Map ? members.size : 0;
+}
+
+const priorityClasses = defineTable({
+  columns: 'Name, Value:integer, Global-Default:boolean, Age, PreemptionPolicy',
+  reads: ['value', 'globalDefault', 'preemptionPolicy'],
+  cells: (object, nowMs) => [
+    nameOf(object),
+    numberAt(object, 'value'),
+    valueAt(object, 'globalDefault') === true,
+    ageOf(object, nowMs),
+    textAt(object, 'preemptionPolicy'),
+  ],
+});
+
+const runtimeClasses = defineTable({
+  columns: 'Name, Handler, Age',
+  reads: ['handler'],
+  cells: (object, nowMs) => [nameOf(object), textAt(object, 'handler'), ageOf(object, nowMs)],
+});
+
+export const configurationTables: Readonly<Record<string, ObjectTable>> = {
+  '/configmaps': configMaps,
+  '/secrets': secrets,
+  '/serviceaccounts': serviceAccounts,
+  'certificates.k8s.io/certificatesigningrequests': certificateSigningRequests,
+  'certificates.k8s.io/clustertrustbundles': clusterTrustBundles,
+  'certificates.k8s.io/podcertificaterequests': podCertificateRequests,
+  'node.k8s.io/runtimeclasses': runtimeClasses,
+  'rbac.authorization.k8s.io/clusterrolebindings': roleBindings,
+  'rbac.authorization.k8s.io/rolebindings': roleBindings,
+  'scheduling.k8s.io/priorityclasses': priorityClasses,
+};

@@ -1,0 +1,96 @@
+/** The form in which each kind defines its table. */
+
+import { type FieldSelection, selectFields } from '../../codec/field-selection.js';
+import { type KubeMap, textAt } from '../../codec/tree.js';
+import { isDeletionLate } from './read-fields.js';
+
+export type Cell = string | number | boolean | null;
+
+export interface TableColumn {
+  readonly name: string;
+  readonly type: 'string' | 'integer' | 'date' | 'boolean' | 'number';
+  /** `name` for the column that names the object. */
+  readonly format: string;
+  readonly description: string;
+  /** 0 is shown always, above it with `-o wide`. */
+  readonly priority: number;
+}
+
+/** The rows of one kind, as `kubectl get` prints them. */
+export interface ObjectTable {
+  readonly columns: readonly TableColumn[];
+  /** The fields that `cells` and `isWell` read, for `describeValue(value, selection)`; undefined: the whole object. */
+  readonly selection: FieldSelection | undefined;
+  /** The same without what only wide columns need. Their cells then say that there is nothing. */
+  readonly narrowSelection: FieldSelection | undefined;
+  /** Cells in the order of `columns`, wide ones included, exactly as an API server prints them: ages as text at `nowMs`. */
+  cells(object: KubeMap, nowMs: number): readonly Cell[];
+  /** False for an object that an operator should look at: a pod that crashes, a node that is not ready. */
+  isWell(object: KubeMap, nowMs: number): boolean;
+}
+
+export interface TableDefinition {
+  /** `Name, Desired:integer, Age, +Images`: a plus stands before a wide column, and a type that is not `string` after it. */
+  readonly columns: string;
+  /** The fields that are read, by path; the name and the times of creation and deletion always are. */
+  readonly reads: readonly string[];
+  /** Fields that only wide columns read. */
+  readonly wideReads?: readonly string[];
+  /** Fields that are only read of few objects. */
+  readonly readsMore?: { readonly fields: readonly string[]; isNeeded(object: KubeMap): boolean };
+  readonly cells: ObjectTable['cells'];
+  /** False for what an operator should look at. Objects whose deletion hangs never are well. */
+  readonly isWell?: ObjectTable['isWell'];
+}
+
+const metadataFields = ['metadata.name', 'metadata.creationTimestamp', 'metadata.deletionTimestamp'];
+
+/** Columns and fields are worked out when they are first needed: the inspector starts with all tables, and shows none. */
+export function defineTable(definition: TableDefinition): ObjectTable {
+  const { reads, wideReads = [], cells, isWell } = definition;
+  let columns: readonly TableColumn[] | undefined;
+  let selection: FieldSelection | undefined;
+  let narrowSelection: FieldSelection | undefined;
+  return {
+    get columns() {
+      columns ??= definition.columns.split(', ').map(parseColumn);
+      return columns;
+    },
+    get selection() {
+      selection ??= selectForRows([...reads, ...wideReads], definition);
+      return selection;
+    },
+    get narrowSelection() {
+      narrowSelection ??= selectForRows(reads, definition);
+      return narrowSelection;
+    },
+    cells,
+    isWell: (object, nowMs) => !isDeletionLate(object, nowMs) && (isWell?.(object, nowMs) ?? true),
+  };
+}
+
+const selectForRows = (reads: readonly string[], { readsMore }: TableDefinition): FieldSelection => ({
+  ...selectFields([...metadataFields, ...reads]),
+  more: readsMore && {
+    selection: selectFields(readsMore.fields),
+    isNeeded: (object) => readsMore.isNeeded(object),
+  },
+});
+
+const columnTypes: ReadonlySet<string> = new Set(['integer', 'date', 'boolean', 'number']);
+
+export const isColumnType = (type: string): type is TableColumn['type'] =>
+  type === 'string' || columnTypes.has(type);
+
+function parseColumn(text: string): TableColumn {
+  const [, plus = '', name = '', type = ''] = /^(\+?)([^:]+)(?::(\w+))?$/u.exec(text) ?? [];
+  return {
+    name,
+    type: isColumnType(type) ? type : 'string',
+    format: name === 'Name' ? 'name' : '',
+    description: '',
+    priority: plus === '' ? 0 : 1,
+  };
+}
+
+export const nameOf = (object: KubeMap): string => textAt(object, 'metadata', 'name');

@@ -1,0 +1,238 @@
+import { isBeingDeleted } from '../../codec/deletion.js';
+import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
+import { ageOf, formatAge } from './age.js';
+import { defineTable, nameOf, type ObjectTable } from './object-table.js';
+import { ageMsOf, findCondition, isConditionTrue, isSet, numberAt } from './read-fields.js';
+
+/** The state of a pod’s containers as a row shows it. */
+export interface PodSummary {
+  /** `Running`, `CrashLoopBackOff`, `Init:1/2`. */
+  readonly status: string;
+  readonly ready: number;
+  readonly containers: number;
+  readonly restarts: number;
+  /** When the last container that restarted had ended; empty when that is not known. */
+  readonly lastRestart: string;
+}
+
+/** No field has this name: it selects a message without reading what is in it, which takes a while for thousands of pods. */
+const nothing = 'nothing';
+
+const containerFields = [
+  'ready',
+  'restartCount',
+  `state.running.${nothing}`,
+  'state.waiting.reason',
+  'state.terminated.reason',
+  'state.terminated.exitCode',
+  'state.terminated.signal',
+  'lastState.terminated.finishedAt',
+];
+
+export const podTable: ObjectTable = defineTable({
+  columns: 'Name, Ready, Status, Restarts, Age, +IP, +Node, +Nominated Node, +Readiness Gates',
+  reads: [
+    `spec.containers.${nothing}`,
+    'spec.initContainers.name',
+    'spec.initContainers.restartPolicy',
+    'status.phase',
+    'status.reason',
+    // These say which of the init containers go on running.
+    'status.initContainerStatuses.name',
+    'status.initContainerStatuses.started',
+    ...['containerStatuses', 'initContainerStatuses'].flatMap((list) =>
+      containerFields.map((field) => `status.${list}.${field}`),
+    ),
+  ],
+  wideReads: ['spec.nodeName', 'spec.readinessGates', 'status.podIPs', 'status.nominatedNodeName'],
+  readsMore: {
+    fields: ['status.conditions.type', 'status.conditions.status', 'status.conditions.reason'],
+    isNeeded: needsConditions,
+  },
+  cells: (pod, nowMs) => {
+    const { status, ready, containers, restarts, lastRestart } = summarizePod(pod);
+    return [
+      nameOf(pod),
+      `${ready}/${containers}`,
+      status,
+      restarts === 0 || lastRestart === ''
+        ? String(restarts)
+        : `${restarts} (${formatAge(lastRestart, nowMs)} ago)`,
+      ageOf(pod, nowMs),
+      textAt(listAt(pod, 'status', 'podIPs')[0], 'ip') || '<none>',
+      textAt(pod, 'spec', 'nodeName') || '<none>',
+      textAt(pod, 'status', 'nominatedNodeName') || '<none>',
+      formatReadinessGates(pod),
+    ];
+  },
+  isWell: isPodWell,
+});
+
+/** The conditions of a pod whose containers just run say nothing more. */
+function needsConditions(pod: KubeMap): boolean {
+  const containers = listAt(pod, 'status', 'containerStatuses');
+  return (
+    containers.length === 0 ||
+    containers.some((container) => isSet(valueAt(container, 'state', 'terminated'))) ||
+    listAt(pod, 'status', 'initContainerStatuses').length > 0 ||
+    listAt(pod, 'spec', 'readinessGates').length > 0
+  );
+}
+
+/** A pod may take so long to start before it is worth a look. */
+const startPatienceMs = 120_000;
+const startingStatus = /^(?:Pending|ContainerCreating|PodInitializing|Init:\d+\/\d+|Running)$/u;
+
+function isPodWell(pod: KubeMap, nowMs: number): boolean {
+  if (isBeingDeleted(pod)) {
+    return true;
+  }
+  const { status, ready, containers } = summarizePod(pod);
+  if (textAt(pod, 'status', 'phase') === 'Succeeded' || (status === 'Running' && ready === containers)) {
+    return true;
+  }
+  return startingStatus.test(status) && ageMsOf(pod, nowMs) < startPatienceMs;
+}
+
+function formatReadinessGates(pod: KubeMap): string {
+  const gates = listAt(pod, 'spec', 'readinessGates');
+  if (gates.length === 0) {
+    return '<none>';
+  }
+  const open = gates.filter((gate) => isConditionTrue(pod, textAt(gate, 'conditionType')));
+  return `${open.length}/${gates.length}`;
+}
+
+/** Counts over containers, in the order in which an API server adds them up. */
+class Tally {
+  ready = 0;
+  restarts = 0;
+  lastRestart = '';
+
+  addRestarts(container: KubeTree): void {
+    this.restarts += numberAt(container, 'restartCount');
+    const ended = textAt(container, 'lastState', 'terminated', 'finishedAt');
+    // RFC 3339 in UTC sorts as text.
+    if (ended > this.lastRestart) {
+      this.lastRestart = ended;
+    }
+  }
+}
+
+/** Summarizes a pod as `kubectl get pods` does, by the rules of the API server. */
+export function summarizePod(pod: KubeMap): PodSummary {
+  const initContainers = listAt(pod, 'spec', 'initContainers');
+  const sidecars = initContainers.length === 0 ? noNames : findSidecars(initContainers);
+  const { initializing, all, ofSidecars } = tallyInitContainers(pod, sidecars, initContainers.length);
+  const isInitialized = initializing === undefined || isConditionTrue(pod, 'Initialized');
+  const tally = isInitialized ? ofSidecars : all;
+  const waiting = isInitialized ? tallyContainers(pod, tally) : undefined;
+  return {
+    status: endingStatus(pod) ?? waiting ?? initializing ?? podReason(pod),
+    ready: tally.ready,
+    containers: listAt(pod, 'spec', 'containers').length + sidecars.size,
+    restarts: tally.restarts,
+    lastRestart: tally.lastRestart,
+  };
+}
+
+/** Most pods have no init containers. */
+const noNames: ReadonlySet<string> = new Set();
+
+/** The names of the init containers that go on running. */
+function findSidecars(initContainers: readonly KubeTree[]): ReadonlySet<string> {
+  return new Set(
+    initContainers.flatMap((each) =>
+      textAt(each, 'restartPolicy') === 'Always' ? [textAt(each, 'name')] : [],
+    ),
+  );
+}
+
+function podReason(pod: KubeMap): string {
+  const isGated = textAt(findCondition(pod, 'PodScheduled'), 'reason') === 'SchedulingGated';
+  return isGated ? 'SchedulingGated' : textAt(pod, 'status', 'reason') || textAt(pod, 'status', 'phase');
+}
+
+/** The status of a pod that is being deleted. */
+function endingStatus(pod: KubeMap): string | undefined {
+  if (!isBeingDeleted(pod)) {
+    return undefined;
+  }
+  if (textAt(pod, 'status', 'reason') === 'NodeLost') {
+    return 'Unknown';
+  }
+  return ['Succeeded', 'Failed'].includes(textAt(pod, 'status', 'phase')) ? undefined : 'Terminating';
+}
+
+/** Init containers up to the first that is not done, and what that one waits for. */
+function tallyInitContainers(pod: KubeMap, sidecars: ReadonlySet<string>, count: number) {
+  const all = new Tally();
+  const containers = listAt(pod, 'status', 'initContainerStatuses');
+  if (containers.length === 0) {
+    return { initializing: undefined, all, ofSidecars: all };
+  }
+  const ofSidecars = new Tally();
+  for (const [index, container] of containers.entries()) {
+    const isSidecar = sidecars.has(textAt(container, 'name'));
+    all.addRestarts(container);
+    if (isSidecar) {
+      ofSidecars.addRestarts(container);
+    }
+    const state = mapAt(container, 'state');
+    const ended = state.get('terminated');
+    if (isSet(ended) && numberAt(ended, 'exitCode') === 0) {
+      continue;
+    }
+    if (isSidecar && valueAt(container, 'started') === true) {
+      const ready = valueAt(container, 'ready') === true ? 1 : 0;
+      all.ready += ready;
+      ofSidecars.ready += ready;
+      continue;
+    }
+    const reason = textAt(state, 'waiting', 'reason');
+    const waiting = reason === '' || reason === 'PodInitializing' ? `${index}/${count}` : reason;
+    return { initializing: `Init:${endReason(state) ?? waiting}`, all, ofSidecars };
+  }
+  return { initializing: undefined, all, ofSidecars };
+}
+
+/** Why a container in this state ended; undefined while it has not. */
+function endReason(state: KubeMap): string | undefined {
+  const ended = state.get('terminated');
+  if (!isSet(ended)) {
+    return undefined;
+  }
+  const signal = numberAt(ended, 'signal');
+  return (
+    textAt(ended, 'reason') || (signal === 0 ? `ExitCode:${numberAt(ended, 'exitCode')}` : `Signal:${signal}`)
+  );
+}
+
+/**
+ * Adds the containers to `tally`. Returns what the first of them waits for or why it ended; undefined when all run.
+ * A first container that completed does not hide one that failed; API servers before 1.36 show `Completed` then.
+ */
+function tallyContainers(pod: KubeMap, tally: Tally): string | undefined {
+  let status: string | undefined;
+  let failure: string | undefined;
+  let hasRunning = false;
+  for (const container of listAt(pod, 'status', 'containerStatuses').toReversed()) {
+    tally.addRestarts(container);
+    const state = mapAt(container, 'state');
+    const reason = textAt(state, 'waiting', 'reason') || endReason(state);
+    if (reason !== undefined) {
+      status = reason;
+      failure = numberAt(state, 'terminated', 'exitCode') === 0 ? failure : reason;
+    } else if (valueAt(container, 'ready') === true && state.has('running')) {
+      hasRunning = true;
+      tally.ready += 1;
+    }
+  }
+  if (status !== 'Completed') {
+    return status;
+  }
+  if (hasRunning && isConditionTrue(pod, 'Ready')) {
+    return 'Running';
+  }
+  return failure ?? (hasRunning ? 'NotReady' : status);
+}

@@ -1,0 +1,38 @@
+import { findValue, type KubeMap, type KubeTree, listAt, textAt } from '../../codec/tree.js';
+
+/** The number at the end of a path; 0 when there is none, as Kubernetes leaves out zeros. */
+export function numberAt(tree: KubeTree | undefined, ...path: readonly string[]): number {
+  const found = findValue(tree, path);
+  return typeof found === 'number' || typeof found === 'bigint' ? Number(found) : 0;
+}
+
+/** The condition of a type, such as `Ready`. */
+export function findCondition(object: KubeMap, type: string): KubeTree | undefined {
+  return listAt(object, 'status', 'conditions').find((condition) => textAt(condition, 'type') === type);
+}
+
+export const isConditionTrue = (object: KubeMap, type: string): boolean =>
+  textAt(findCondition(object, type), 'status') === 'True';
+
+/** True if a pointer of the Go type is set. Kubernetes prints null for an unset one, or leaves it out. */
+export function isSet(value: KubeTree | undefined): value is KubeTree {
+  return value !== undefined && value !== null;
+}
+
+/** Something is deleted that should be gone by now. The time of the deletion already includes the grace period. */
+export function isDeletionLate(object: KubeMap, nowMs: number): boolean {
+  const deadline = textAt(object, 'metadata', 'deletionTimestamp');
+  return deadline !== '' && nowMs - Date.parse(deadline) > deletionPatienceMs;
+}
+
+const deletionPatienceMs = 60_000;
+
+/** Milliseconds since an object was created. */
+export const ageMsOf = (object: KubeMap, nowMs: number): number =>
+  nowMs - Date.parse(textAt(object, 'metadata', 'creationTimestamp'));
+
+/** Texts joined by commas; beyond `max` their number, as `a,b,c + 2 more...`. */
+export function joinSome(texts: readonly string[], max: number, separator = ','): string {
+  const more = texts.length - max;
+  return texts.slice(0, max).join(separator) + (more > 0 ? ` + ${more} more...` : '');
+}

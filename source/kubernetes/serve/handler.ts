@@ -1,0 +1,383 @@
+/** Routes and answers the requests of `kube serve`. */
+
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { selectFields } from '../codec/field-selection.js';
+import type { KubeMap } from '../codec/tree.js';
+import type { KindCatalog } from '../objects/catalog.js';
+import { apiVersionOf, type ObjectKind } from '../objects/kind.js';
+import type { ObjectRange, ObjectSource } from '../objects/object-source.js';
+import { readCatalog } from '../objects/read-catalog.js';
+import { parseFieldSelector, parseLabelSelector, SelectorError } from '../objects/selectors.js';
+import { withStoredNames } from '../objects/served-form.js';
+import { accessReview, rulesReview } from './access-review.js';
+import { compactJson } from './compact-json.js';
+import {
+  chooseDiscoveryForm,
+  coreVersions,
+  discoveryContentType,
+  groupAnswer,
+  groupDiscovery,
+  groupList,
+  listGroups,
+  resourceList,
+} from './discovery.js';
+import { openList } from './list-objects.js';
+import { LiveObjects } from './live-objects.js';
+import { createListWriter, createTableWriter, type ObjectWriter } from './object-writer.js';
+import { parseRoute, type Route } from './route.js';
+import { schemaDocument, schemaIndex } from './schemas.js';
+import { ApiError, notFound, statusJson } from './status.js';
+import { parseRowObject } from './table-answer.js';
+import { addedEvent, initialEventsEnd, watchObjects } from './watch-objects.js';
+
+export interface ApiOptions {
+  readonly source: ObjectSource;
+  readonly showsSecrets: boolean;
+  /** Every request has to bring it. */
+  readonly token: string;
+  /** The server version that `kubectl version` shows, such as `v1.34.3`. */
+  readonly version: string;
+  readonly nowMs: () => number;
+}
+
+type ObjectsRoute = Extract<Route, { readonly kind: 'objects' }>;
+
+const readOnly = 'etcdscope reads from etcd and changes nothing: use an API server of the cluster for that.';
+const onNode = 'etcdscope reads from etcd and cannot reach containers: on the node of the pod, use';
+/** Advice for an operator in place of a request that needs a kubelet, by subresource. */
+const refusals: Readonly<Record<string, string>> = {
+  exec: `${onNode} crictl ps and crictl exec -it.`,
+  attach: `${onNode} crictl ps and crictl attach.`,
+  portforward: `${onNode} crictl pods and crictl port-forward.`,
+};
+/** An empty body is a whole message of protobuf, without any fields. */
+const emptyProtobuf = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
+const bodyBytesMax = 100_000;
+/** More text that a watching client has not taken ends its answer; it connects again with its last version. */
+const unsentBytesMax = 16_000_000;
+const watchSeconds = 1_800;
+/** New kinds are rare, and a client that finds one missing asks again. */
+const catalogMs = 5_000;
+
+/** Answers as a Kubernetes API server does, from the objects of a source. It only reads. */
+export class ApiHandler {
+  readonly #options: ApiOptions;
+  readonly #live: LiveObjects;
+  #catalog: { readonly catalog: Promise<KindCatalog>; readonly readMs: number } | undefined;
+
+  constructor(options: ApiOptions) {
+    this.#options = options;
+    this.#live = new LiveObjects(options.source, options.nowMs);
+  }
+
+  close(): void {
+    this.#live.close();
+  }
+
+  async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const ending = new AbortController();
+    response.once('close', () => ending.abort());
+    try {
+      await this.#answer(request, response, ending.signal);
+    } catch (error) {
+      if (ending.signal.aborted) {
+        return;
+      }
+      if (response.headersSent) {
+        response.destroy();
+      } else {
+        sendError(response, toApiError(error));
+      }
+    }
+  }
+
+  async #answer(request: IncomingMessage, response: ServerResponse, signal: AbortSignal): Promise<void> {
+    const url = new URL(request.url ?? '/', 'https://localhost');
+    if (request.headers.authorization !== `Bearer ${this.#options.token}`) {
+      throw new ApiError(401, 'Unauthorized', 'Use the kubeconfig that etcdscope kube serve wrote.');
+    }
+    const route = parseRoute(url.pathname);
+    if (request.method === 'POST' && route.kind === 'objects' && route.group === 'authorization.k8s.io') {
+      const isReview = route.plural === 'selfsubjectaccessreviews';
+      sendJson(response, isReview ? accessReview(await readBody(request)) : rulesReview, { status: 201 });
+      return;
+    }
+    if (request.method !== 'GET') {
+      const subresource = route.kind === 'objects' ? route.subresource : '';
+      throw new ApiError(405, 'MethodNotAllowed', refusals[subresource] ?? readOnly);
+    }
+    if (route.kind === 'objects') {
+      await this.#answerObjects(route, url.searchParams, request, response, signal);
+      return;
+    }
+    await this.#answerDiscovery(route, request, response);
+  }
+
+  async #answerDiscovery(route: Route, request: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (route.kind === 'healthy') {
+      response.end('ok');
+      return;
+    }
+    if (route.kind === 'old-schemas') {
+      // kubectl asks for them to check a `kind: List` itself. Without any it sends the objects, which are then refused.
+      response.setHeader('Content-Type', emptyProtobuf);
+      response.end();
+      return;
+    }
+    if (route.kind === 'version') {
+      sendJson(response, describeVersion(this.#options.version));
+      return;
+    }
+    const catalog = await this.#readCatalog();
+    const groups = listGroups(catalog);
+    const kindsOf = ({ group, version }: { readonly group: string; readonly version: string }) =>
+      groups.find((each) => each.group === group)?.versions.get(version);
+    switch (route.kind) {
+      case 'core-versions':
+      case 'groups': {
+        const isCore = route.kind === 'core-versions';
+        const form = chooseDiscoveryForm(request.headers.accept ?? '');
+        const wanted = groups.filter(({ group }) => (group === '') === isCore);
+        const plain = isCore ? coreVersions : groupList(wanted);
+        const answer = form === 'plain' ? plain : groupDiscovery(wanted, form);
+        sendJson(response, answer, { contentType: discoveryContentType(form) });
+        return;
+      }
+      case 'group': {
+        const group = groups.find((each) => each.group === route.group);
+        if (group !== undefined) {
+          sendJson(response, groupAnswer(group));
+          return;
+        }
+        break;
+      }
+      case 'resources': {
+        const kinds = kindsOf(route);
+        if (kinds !== undefined) {
+          sendJson(response, resourceList(apiVersionOf(route), kinds));
+          return;
+        }
+        break;
+      }
+      case 'schemas':
+        sendJson(response, schemaIndex(catalog.kinds));
+        return;
+      case 'schema':
+        response.setHeader('Content-Type', 'application/json');
+        response.end(compactJson(schemaDocument(kindsOf(route) ?? [])));
+        return;
+      default:
+        break;
+    }
+    throw notFound('the server could not find the requested resource');
+  }
+
+  async #answerObjects(
+    route: ObjectsRoute,
+    parameters: URLSearchParams,
+    request: IncomingMessage,
+    response: ServerResponse,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const kind = (await this.#readCatalog()).findServed(route.group, route.plural);
+    if (kind === undefined || kind.version !== route.version) {
+      throw notFound('the server could not find the requested resource');
+    }
+    if (route.subresource === 'log') {
+      sendLogNotice(response, this.#options.nowMs());
+      return;
+    }
+    if (route.subresource !== '' && route.subresource !== 'status') {
+      throw new ApiError(405, 'MethodNotAllowed', refusals[route.subresource] ?? readOnly);
+    }
+    const range = { kind, namespace: route.namespace, name: route.name };
+    const filter = parseFilter(kind, parameters);
+    const writer = this.#createWriter(kind, parameters, request.headers.accept ?? '', filter.isSet);
+    if (route.name !== undefined) {
+      await this.#answerObject(range, writer, response, signal);
+      return;
+    }
+    const list = { range, matches: filter.matches, writer, signal };
+    if (parameters.get('watch') === 'true' || parameters.get('watch') === '1') {
+      await this.#answerWatch(list, parameters, response);
+      return;
+    }
+    const limit = Number(parameters.get('limit')) || Number.POSITIVE_INFINITY;
+    const token = parameters.get('continue') ?? '';
+    const { text, silentSinceMs } = await openList(
+      { source: this.#options.source, live: this.#live },
+      { ...list, limit, token },
+    );
+    if (silentSinceMs !== undefined) {
+      response.setHeader('Warning', `299 - "${describeSilence(silentSinceMs)}"`);
+    }
+    response.setHeader('Content-Type', 'application/json');
+    for await (const part of text) {
+      if (!response.write(part)) {
+        await new Promise<void>((resolve) => {
+          response.once('drain', resolve);
+          response.once('close', resolve);
+        });
+      }
+      if (signal.aborted) {
+        return;
+      }
+    }
+    response.end();
+  }
+
+  #createWriter(
+    kind: ObjectKind,
+    parameters: URLSearchParams,
+    accept: string,
+    isFiltered: boolean,
+  ): ObjectWriter {
+    if (!accept.includes('as=Table')) {
+      return createListWriter(kind, this.#options);
+    }
+    const filter = isFiltered ? undefined : selectFields([]);
+    return createTableWriter(kind, parseRowObject(parameters.get('includeObject')), filter, this.#options);
+  }
+
+  async #answerObject(
+    range: ObjectRange,
+    writer: ObjectWriter,
+    response: ServerResponse,
+    signal: AbortSignal,
+  ): Promise<void> {
+    for await (const { objects } of this.#options.source.readPages(range, { signal })) {
+      for (const object of objects) {
+        response.setHeader('Content-Type', 'application/json');
+        response.end(writer.single(writer.read(object)));
+        return;
+      }
+    }
+    const { kind, name = '' } = range;
+    const qualified = kind.group === '' ? kind.plural : `${kind.plural}.${kind.group}`;
+    const details = { name, group: kind.group, kind: kind.plural };
+    throw notFound(`${qualified} ${JSON.stringify(name)} not found`, details);
+  }
+
+  async #answerWatch(
+    list: Pick<Parameters<typeof watchObjects>[0], 'range' | 'matches' | 'writer' | 'signal'>,
+    parameters: URLSearchParams,
+    response: ServerResponse,
+  ): Promise<void> {
+    const { range, matches, writer, signal } = list;
+    const { source } = this.#options;
+    const wantsInitial = parameters.get('sendInitialEvents') === 'true';
+    let revision = Number(parameters.get('resourceVersion') ?? '') || 0;
+    const send = (event: string): boolean => {
+      response.write(event);
+      return response.writableLength < unsentBytesMax;
+    };
+    response.setHeader('Content-Type', 'application/json');
+    if (revision === 0 || wantsInitial) {
+      revision = 0;
+      for await (const page of source.readPages(range, { signal })) {
+        ({ revision } = page);
+        for (const object of page.objects.map((stored) => writer.read(stored)).filter(matches)) {
+          send(addedEvent(writer, object));
+        }
+      }
+      if (wantsInitial) {
+        send(initialEventsEnd(writer, revision));
+      }
+    }
+    response.flushHeaders();
+    const seconds = Math.min(watchSeconds, Number(parameters.get('timeoutSeconds')) || watchSeconds);
+    const timer = setTimeout(() => response.end(), seconds * 1000);
+    signal.addEventListener('abort', () => clearTimeout(timer), { once: true });
+    watchObjects({ source, range, matches, writer, revision, send, end: () => response.end(), signal });
+  }
+
+  #readCatalog(): Promise<KindCatalog> {
+    const now = this.#options.nowMs();
+    if (this.#catalog === undefined || now - this.#catalog.readMs > catalogMs) {
+      const catalog = readCatalog(this.#options.source);
+      this.#catalog = { catalog, readMs: now };
+      catalog.catch(() => {
+        this.#catalog = undefined;
+      });
+    }
+    return this.#catalog.catalog;
+  }
+}
+
+function parseFilter(
+  kind: ObjectKind,
+  parameters: URLSearchParams,
+): { readonly isSet: boolean; readonly matches: (object: KubeMap) => boolean } {
+  const labels = parameters.get('labelSelector') ?? '';
+  const fields = parameters.get('fieldSelector') ?? '';
+  if (labels === '' && fields === '') {
+    return { isSet: false, matches: () => true };
+  }
+  const selectors = [parseLabelSelector(labels), parseFieldSelector(fields, kind)];
+  return {
+    isSet: true,
+    matches: (object) => {
+      const named = withStoredNames(kind, object);
+      return selectors.every((selector) => selector.matches(named));
+    },
+  };
+}
+
+function toApiError(error: unknown): ApiError {
+  if (error instanceof ApiError) {
+    return error;
+  }
+  if (error instanceof SelectorError) {
+    return new ApiError(400, 'BadRequest', error.message);
+  }
+  if (error instanceof EtcdError) {
+    const isCompacted = error.kind === 'compacted';
+    return isCompacted
+      ? new ApiError(410, 'Expired', 'The revision of this list was compacted: list again.')
+      : new ApiError(503, 'ServiceUnavailable', `etcd: ${error.message}`);
+  }
+  return new ApiError(500, 'InternalError', error instanceof Error ? error.message : String(error));
+}
+
+function sendError(response: ServerResponse, error: ApiError): void {
+  response.writeHead(error.code, { 'Content-Type': 'application/json' });
+  response.end(statusJson(error));
+}
+
+function sendJson(
+  response: ServerResponse,
+  body: unknown,
+  { status = 200, contentType = 'application/json' } = {},
+): void {
+  response.writeHead(status, { 'Content-Type': contentType });
+  response.end(JSON.stringify(body));
+}
+
+async function readBody(request: IncomingMessage): Promise<Uint8Array> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of request) {
+    bytes += chunk.length;
+    if (bytes > bodyBytesMax) {
+      throw new ApiError(413, 'RequestEntityTooLarge', readOnly);
+    }
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
+
+/** kubectl and k9s print it as the log. k9s cuts off the first word, which is a time, and wraps no line. */
+function sendLogNotice(response: ServerResponse, nowMs: number): void {
+  response.setHeader('Content-Type', 'text/plain');
+  const where = 'logs are on the node and not in etcd: run crictl ps and crictl logs there';
+  response.end(`${new Date(nowMs).toISOString()} ${where}\n`);
+}
+
+function describeVersion(version: string): unknown {
+  const [, major = '1', minor = '0'] = /^v?(\d+)\.(\d+)/u.exec(version) ?? [];
+  return { major, minor, gitVersion: version, gitTreeState: 'clean', platform: 'linux' };
+}
+
+const describeSilence = (sinceMs: number): string =>
+  `no member of etcd answers: objects are as of ${new Date(sinceMs).toISOString()}`;

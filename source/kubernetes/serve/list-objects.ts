@@ -1,0 +1,130 @@
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { KubeMap } from '../codec/tree.js';
+import type { ObjectRange, ObjectSource, StoredObject } from '../objects/object-source.js';
+import { type LiveObject, type LiveObjects, liveObjectsMax, type ObjectsNow } from './live-objects.js';
+import type { ObjectWriter } from './object-writer.js';
+import { ApiError } from './status.js';
+
+/** A client that names no limit gets all objects of a large kind in one answer, written page by page. */
+export interface ListOptions {
+  readonly range: ObjectRange;
+  readonly matches: (object: KubeMap) => boolean;
+  readonly writer: ObjectWriter;
+  readonly limit: number;
+  /** The position at which the previous part of the list ended; empty for the first part. */
+  readonly token: string;
+  readonly signal: AbortSignal;
+}
+
+export interface ListPorts {
+  readonly source: ObjectSource;
+  readonly live: LiveObjects;
+}
+
+/** The text of a list in parts. A failure before the first part leaves nothing written. */
+export type ListText = AsyncGenerator<string, void>;
+
+export interface OpenedList {
+  readonly text: ListText;
+  /** Since when no member of etcd answers. */
+  readonly silentSinceMs: number | undefined;
+}
+
+interface Position {
+  readonly revision: number;
+  readonly after: ByteString;
+}
+
+const encodePosition = ({ revision, after }: Position): string =>
+  Buffer.from(JSON.stringify([revision, after])).toString('base64url');
+
+function decodePosition(token: string): Position {
+  try {
+    const [revision, after]: unknown[] = JSON.parse(Buffer.from(token, 'base64url').toString());
+    if (typeof revision === 'number' && typeof after === 'string') {
+      return { revision, after };
+    }
+  } catch {
+    // Said below.
+  }
+  throw new ApiError(400, 'BadRequest', 'continue is no token of this server: list again without it.');
+}
+
+const isInRange = (range: ObjectRange, { namespace, name }: StoredObject): boolean =>
+  (range.namespace === undefined || range.namespace === namespace) &&
+  (range.name === undefined || range.name === name);
+
+/** Chooses between objects in memory and pages from etcd. Rejects with an EtcdError. */
+export async function openList({ source, live }: ListPorts, options: ListOptions): Promise<OpenedList> {
+  const { range, token, limit, signal } = options;
+  if (token === '' && (await source.count({ kind: range.kind }, signal)) <= liveObjectsMax) {
+    const now = await live.read(range.kind);
+    if (now !== undefined) {
+      return { text: writeLiveObjects(now, options), silentSinceMs: now.silentSinceMs };
+    }
+  }
+  const text = Number.isFinite(limit) ? writePart(source, options) : writeAllPages(source, options);
+  return { text, silentSinceMs: undefined };
+}
+
+/** Objects between two turns of the event loop: other clients wait meanwhile. */
+const objectsPerTurn = 200;
+
+function writeItems(
+  objects: readonly (StoredObject | LiveObject)[],
+  { matches, writer }: ListOptions,
+): string {
+  return objects
+    .map((object) => writer.read(object))
+    .filter(matches)
+    .map((object) => writer.item(object))
+    .join(',');
+}
+
+async function* writeLiveObjects({ objects, revision }: ObjectsNow, options: ListOptions): ListText {
+  const wanted = objects.filter(({ stored }) => isInRange(options.range, stored));
+  yield options.writer.head(String(revision));
+  let separator = '';
+  for (let at = 0; at < wanted.length; at += objectsPerTurn) {
+    const items = writeItems(wanted.slice(at, at + objectsPerTurn), options);
+    if (items !== '') {
+      yield separator + items;
+      separator = ',';
+    }
+  }
+  yield options.writer.tail;
+}
+
+/** A part of a list as long as the client wants, with a token for the next part. */
+async function* writePart(source: ObjectSource, options: ListOptions): ListText {
+  const { range, writer, limit, token, signal } = options;
+  const start = token === '' ? undefined : decodePosition(token);
+  const items: string[] = [];
+  let position: Position = start ?? { revision: 0, after: '' };
+  let left = 0;
+  for await (const { objects, revision, total = 0 } of source.readPages(range, { signal, limit, ...start })) {
+    items.push(writeItems(objects, options));
+    left = left === 0 ? total - objects.length : left - objects.length;
+    position = { revision, after: objects.at(-1)?.key ?? position.after };
+  }
+  const rest = left > 0 ? { token: encodePosition(position), count: left } : undefined;
+  const body = items.filter((text) => text !== '').join(',');
+  yield writer.head(String(position.revision), rest) + body + writer.tail;
+}
+
+async function* writeAllPages(source: ObjectSource, options: ListOptions): ListText {
+  const { range, writer, signal } = options;
+  let separator = '';
+  for await (const { objects, revision } of source.readPages(range, { signal })) {
+    if (separator === '') {
+      yield writer.head(String(revision));
+      separator = ' ';
+    }
+    const items = writeItems(objects, options);
+    if (items !== '') {
+      yield separator + items;
+      separator = ',';
+    }
+  }
+  yield writer.tail;
+}

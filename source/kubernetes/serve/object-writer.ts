@@ -1,0 +1,142 @@
+/** The two forms in which the API returns a list: objects, or a table. */
+
+import { type FieldSelection, mergeSelections, selectFields } from '../codec/field-selection.js';
+import { removeManagedFields } from '../codec/managed-fields.js';
+import type { KubeMap, KubeTree } from '../codec/tree.js';
+import { apiVersionOf, type ObjectKind } from '../objects/kind.js';
+import type { StoredObject } from '../objects/object-source.js';
+import { type ObjectTable, tableOf } from '../objects/tables/table.js';
+import { compactJson } from './compact-json.js';
+import type { LiveObject } from './live-objects.js';
+import { readObject } from './read-object.js';
+import { type RowObject, tableHead, tableRow } from './table-answer.js';
+
+/** Metadata that clients use of a row; what only the API server needs is left out. */
+const rowMetadata = selectFields(
+  [
+    'name',
+    'namespace',
+    'uid',
+    'labels',
+    'annotations',
+    'creationTimestamp',
+    'deletionTimestamp',
+    'ownerReferences',
+  ].map((name) => `metadata.${name}`),
+);
+
+export interface WriterOptions {
+  readonly showsSecrets: boolean;
+  readonly nowMs: () => number;
+}
+
+/** Writes objects of one kind in the form that a client asked for. */
+export interface ObjectWriter {
+  /** Fields that a filter needs are decoded as well. */
+  read(object: StoredObject | LiveObject): KubeMap;
+  /** One item of a list. */
+  item(object: KubeMap): string;
+  /** Before and after the items of a list; `rest` says that more objects follow after a token. */
+  head(resourceVersion: string, rest?: { readonly token: string; readonly count: number }): string;
+  readonly tail: string;
+  /** One object, or the object of an event. */
+  single(object: KubeMap): string;
+  /** The object of the event that ends the initial ones: kubectl 1.36 waits for it. */
+  initialEnd(revision: number): string;
+}
+
+/** An object without anything but the version and the mark that a client waits for. */
+function createBookmark(kind: ObjectKind, revision: number): KubeMap {
+  const metadata = new Map<string, KubeTree>([
+    ['resourceVersion', String(revision)],
+    ['annotations', new Map([['k8s.io/initial-events-end', 'true']])],
+  ]);
+  return new Map<string, KubeTree>([
+    ['kind', kind.kind],
+    ['apiVersion', apiVersionOf(kind)],
+    ['metadata', metadata],
+  ]);
+}
+
+const isLive = (object: StoredObject | LiveObject): object is LiveObject => 'stored' in object;
+
+/** `items` of a list hold whole objects. */
+export function createListWriter(kind: ObjectKind, options: WriterOptions): ObjectWriter {
+  return {
+    read: (object) =>
+      removeManagedFields(readObject(kind, isLive(object) ? object.stored : object, options.showsSecrets)),
+    item: compactJson,
+    single: compactJson,
+    initialEnd: (revision) => compactJson(createBookmark(kind, revision)),
+    head: (resourceVersion, rest) => {
+      const metadata = {
+        resourceVersion,
+        ...(rest === undefined ? {} : { continue: rest.token, remainingItemCount: rest.count }),
+      };
+      const head = { kind: `${kind.kind}List`, apiVersion: apiVersionOf(kind), metadata };
+      return `${JSON.stringify(head).slice(0, -1)},"items":[`;
+    },
+    tail: ']}',
+  };
+}
+
+/** Rows of cells, as `kubectl get` prints them. */
+export function createTableWriter(
+  kind: ObjectKind,
+  included: RowObject,
+  filter: FieldSelection | undefined,
+  options: WriterOptions,
+): ObjectWriter {
+  const table: ObjectTable = tableOf(kind);
+  const selection = included === 'Object' ? undefined : mergeSelections(table.selection, rowMetadata);
+  // Once for all objects: what is known about a selection is kept with it.
+  const filtered = selection && mergeSelections(selection, filter);
+  let hasColumns = true;
+  const readFields = (stored: StoredObject, fields: FieldSelection | undefined): KubeMap =>
+    removeManagedFields(readObject(kind, stored, options.showsSecrets, fields));
+  return {
+    read: (object) => {
+      if (!isLive(object)) {
+        return readFields(object, filtered);
+      }
+      if (selection === undefined || filter !== undefined) {
+        return readFields(object.stored, filtered);
+      }
+      object.tableFields ??= readFields(object.stored, selection);
+      return object.tableFields;
+    },
+    item: (object) => compactJson(tableRow(kind, table, object, included, options.nowMs())),
+    single: (object) => {
+      const head = tableHead(table, String(readVersion(object)), hasColumns);
+      hasColumns = false;
+      return compactJson(head.set('rows', [tableRow(kind, table, object, included, options.nowMs())]));
+    },
+    initialEnd: (revision) => {
+      const row = new Map<string, KubeTree>([
+        ['cells', table.columns.map(() => '')],
+        ['object', createBookmark(kind, revision)],
+      ]);
+      return compactJson(tableHead(table, String(revision), false).set('rows', [row]));
+    },
+    head: (resourceVersion, rest) => {
+      const head = tableHead(table, resourceVersion, true);
+      if (rest !== undefined) {
+        head.set(
+          'metadata',
+          new Map<string, KubeTree>([
+            ['resourceVersion', resourceVersion],
+            ['continue', rest.token],
+            ['remainingItemCount', rest.count],
+          ]),
+        );
+      }
+      return `${compactJson(head).slice(0, -1)},"rows":[`;
+    },
+    tail: ']}',
+  };
+}
+
+function readVersion(object: KubeMap): KubeTree {
+  const metadata = object.get('metadata');
+  return metadata instanceof Map ? (metadata.get('resourceVersion') ?? '') : '';
+}

@@ -1,0 +1,72 @@
+import type { KubeObject } from '../codec/describe.js';
+import type { FieldSelection } from '../codec/field-selection.js';
+import { isSecretKind } from '../codec/mask.js';
+import { isMap, type KubeMap, type KubeTree, mapAt } from '../codec/tree.js';
+import { apiVersionOf, type ObjectKind } from '../objects/kind.js';
+import type { StoredObject } from '../objects/object-source.js';
+import { readStoredObject } from '../objects/read-stored-object.js';
+import { toServedObject } from '../objects/served-form.js';
+
+/** The annotation that tells a client why an object could not be read. */
+export const problemAnnotation = 'etcdscope/problem';
+
+/**
+ * An object as an API server serves it. One that is encrypted or damaged is served with its name and the reason, so
+ * that it does not hide all others, as it does with a real API server.
+ */
+export function readObject(
+  kind: ObjectKind,
+  stored: StoredObject,
+  showsSecrets: boolean,
+  selection?: FieldSelection,
+): KubeMap {
+  const reading = readStoredObject(kind, stored, selection);
+  const object = reading.object ?? createStandIn(kind, stored, reading.problem);
+  const served = toServedObject(kind, stored, object);
+  return showsSecrets || !isSecretKind(object.objectKind) ? served : maskData(served);
+}
+
+function createStandIn(kind: ObjectKind, { namespace, name }: StoredObject, problem: string): KubeObject {
+  const metadata = new Map<string, KubeTree>([
+    ['name', name],
+    ...(namespace === '' ? [] : [['namespace', namespace] as const]),
+    ['annotations', new Map([[problemAnnotation, problem]])],
+  ]);
+  const apiVersion = apiVersionOf(kind);
+  return {
+    kind: 'object',
+    apiVersion,
+    objectKind: kind.kind,
+    namespace,
+    name,
+    tree: new Map<string, KubeTree>([
+      ['apiVersion', apiVersion],
+      ['kind', kind.kind],
+      ['metadata', metadata],
+    ]),
+    storedAs: 'json',
+    isKnownKind: true,
+    problems: [problem],
+  };
+}
+
+const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/** Replaces each byte of a Secret by `*`: clients decode the values, and show their sizes. */
+function maskData(secret: KubeMap): KubeMap {
+  const stars = (value: KubeTree): KubeTree =>
+    typeof value === 'string'
+      ? Buffer.alloc(Buffer.byteLength(value, 'base64'), '*').toString('base64')
+      : value;
+  const masked = new Map(secret);
+  const data = secret.get('data');
+  if (isMap(data)) {
+    masked.set('data', new Map(Array.from(data, ([name, value]) => [name, stars(value)])));
+  }
+  const annotations = mapAt(secret, 'metadata', 'annotations');
+  if (annotations.has(lastApplied)) {
+    const shown = new Map([...annotations].filter(([name]) => name !== lastApplied));
+    masked.set('metadata', new Map([...mapAt(secret, 'metadata'), ['annotations', shown]]));
+  }
+  return masked;
+}

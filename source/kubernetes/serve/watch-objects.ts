@@ -1,0 +1,104 @@
+/** Answers the watch requests of the Kubernetes API. */
+
+import type { KubeMap, KubeTree } from '../codec/tree.js';
+import type { ObjectChange, ObjectRange, ObjectSource, StoredObject } from '../objects/object-source.js';
+import type { ObjectWriter } from './object-writer.js';
+import { ApiError, statusJson } from './status.js';
+
+export interface ObjectWatch {
+  readonly source: ObjectSource;
+  readonly range: ObjectRange;
+  readonly matches: (object: KubeMap) => boolean;
+  readonly writer: ObjectWriter;
+  /** Changes after this revision are told. */
+  readonly revision: number;
+  /** Writes one event; false when the client does not keep up. */
+  readonly send: (event: string) => boolean;
+  /** Ends the answer: the client connects again with its last version. */
+  readonly end: () => void;
+  readonly signal: AbortSignal;
+}
+
+const eventJson = (type: string, object: string): string => `{"type":"${type}","object":${object}}\n`;
+
+/** Ends the initial events of a client that asked for them. */
+export const initialEventsEnd = (writer: ObjectWriter, revision: number): string =>
+  eventJson('BOOKMARK', writer.initialEnd(revision));
+
+export function addedEvent(writer: ObjectWriter, object: KubeMap): string {
+  return eventJson('ADDED', writer.single(object));
+}
+
+/** Events of one change for a client that sees only objects that match: some begin to match, and some cease to. */
+function toEvent({ matches, writer }: ObjectWatch, change: ObjectChange): string | undefined {
+  const { previous } = change;
+  const before = previous && readMatching(previous, matches, writer);
+  if (change.kind === 'deleted') {
+    return before && eventJson('DELETED', writer.single(withVersion(before, change.revision)));
+  }
+  const after = readMatching(change.object, matches, writer);
+  if (after !== undefined) {
+    return eventJson(before === undefined ? 'ADDED' : 'MODIFIED', writer.single(after));
+  }
+  return before && eventJson('DELETED', writer.single(withVersion(before, change.object.revision)));
+}
+
+function readMatching(
+  stored: StoredObject,
+  matches: (object: KubeMap) => boolean,
+  writer: ObjectWriter,
+): KubeMap | undefined {
+  const object = writer.read(stored);
+  return matches(object) ? object : undefined;
+}
+
+/** A deletion has the revision at which it happened, so that a client goes on from there. */
+function withVersion(object: KubeMap, revision: number): KubeMap {
+  const metadata = object.get('metadata');
+  return new Map<string, KubeTree>([
+    ...object,
+    [
+      'metadata',
+      new Map<string, KubeTree>([
+        ...(metadata instanceof Map ? metadata : []),
+        ['resourceVersion', String(revision)],
+      ]),
+    ],
+  ]);
+}
+
+const expired = new ApiError(410, 'Expired', 'The changes since then were compacted: list again.');
+
+/** Streams changes until the signal is aborted. */
+export function watchObjects(watch: ObjectWatch): void {
+  const { source, range, revision, send, end, signal } = watch;
+  source.watch(
+    range,
+    revision,
+    (message) => {
+      switch (message.kind) {
+        case 'changes':
+          for (const change of message.changes) {
+            const event = toEvent(watch, change);
+            if (event !== undefined && !send(event)) {
+              end();
+              return;
+            }
+          }
+          return;
+        case 'lost':
+          send(eventJson('ERROR', statusJson(expired)));
+          end();
+          return;
+        case 'refused':
+          send(eventJson('ERROR', statusJson(new ApiError(403, 'Forbidden', message.error.message))));
+          end();
+          return;
+        case 'progress':
+        case 'interrupted':
+          return;
+      }
+    },
+    signal,
+  );
+}

@@ -1,0 +1,59 @@
+import type { CallOptions, EtcdClient } from '../../etcd/client/api.js';
+import type {
+  Answer,
+  ClusterEvidence,
+  MemberEvidence,
+  MemberStatus,
+  UnansweredReason,
+} from '../etcd/evidence.js';
+import { answerTimeoutMs, captureAnswer } from './status.js';
+
+/** The client, the previous evidence and the options for one look at the cluster. */
+export interface Look {
+  readonly client: EtcdClient;
+  readonly previous: ClusterEvidence | undefined;
+  readonly nowMs: () => number;
+  readonly signal: AbortSignal | undefined;
+  /** True to read every certificate again, even if it was read a moment ago. */
+  readonly rereadsCertificates: boolean;
+}
+
+/** A member from the member list, or an endpoint when there is no list. */
+export type Listed = Pick<MemberEvidence, 'id' | 'name' | 'clientUrls' | 'peerUrls' | 'isLearner'>;
+
+/** The status that an endpoint returned, or the reason why it returned none. */
+export interface EndpointAnswer {
+  readonly endpoint: string;
+  readonly status: Answer<MemberStatus>;
+}
+
+export function callOptions({ client, signal }: Look): CallOptions {
+  return { timeoutMs: answerTimeoutMs(client), ...(signal === undefined ? {} : { signal }) };
+}
+
+/** Reasons that concern only the member that was asked, so that another member may still answer. */
+const reasonsToAskOthers: ReadonlySet<UnansweredReason> = new Set([
+  'unreachable',
+  'timeout',
+  'other-cluster',
+  'no-leader',
+  // A learner refuses most requests.
+  'not-supported',
+]);
+
+/**
+ * Returns the first answer, unless the member that was asked is down, cannot serve or belongs to another cluster. Then it
+ * asks all `others` in parallel.
+ */
+export async function askOthersIfNeeded<T>(
+  answer: Answer<T>,
+  others: readonly MemberEvidence[],
+  ask: (at: { readonly endpoint: string }) => Promise<T>,
+): Promise<Answer<T>> {
+  if (answer.known || !reasonsToAskOthers.has(answer.why.reason)) {
+    return answer;
+  }
+  const endpoints = others.flatMap(({ endpoint }) => endpoint ?? []);
+  const answers = await Promise.all(endpoints.map((endpoint) => captureAnswer(ask({ endpoint }))));
+  return answers.find(({ known }) => known) ?? answers[0] ?? answer;
+}

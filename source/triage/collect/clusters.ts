@@ -1,0 +1,82 @@
+import type * as etcd from '../../../proto/generated/etcdserverpb.js';
+import { hexId } from '../../base/text/quantities.js';
+import type { CallOptions } from '../../etcd/client/api.js';
+import { normalizeUrl } from '../../etcd/client/cluster-vote.js';
+import type { Answer, MemberEvidence, MemberStatus, OtherCluster } from '../etcd/evidence.js';
+import { callOptions, type EndpointAnswer, type Look } from './asked-members.js';
+import { buildNoAnswer, captureAnswer } from './status.js';
+
+/** Separates the members of the cluster that is looked at from those of other clusters. */
+
+export function askList(look: Look, at: CallOptions = {}): Promise<etcd.MemberListResponse> {
+  return look.client.cluster.memberList({ linearizable: false }, { ...callOptions(look), ...at });
+}
+
+/** The cluster of the first member that answered. It is used when there is no member list. */
+export function findFirstCluster(asked: readonly { readonly member: MemberEvidence }[]): bigint | undefined {
+  return asked.flatMap(({ member: { status } }) => (status.known ? [status.value.clusterId] : []))[0];
+}
+
+export function buildOtherClusterAnswer(endpoint: string, clusterId: bigint): Answer<never> {
+  return buildNoAnswer('other-cluster', `${endpoint} answers for another cluster, ${hexId(clusterId)}`);
+}
+
+/** Returns the member, without a status that it gave for another cluster. */
+export function keepToCluster(member: MemberEvidence, clusterId: bigint | undefined): MemberEvidence {
+  const { status, endpoint = '' } = member;
+  return status.known && status.value.clusterId !== clusterId
+    ? { ...member, route: 'none', status: buildOtherClusterAnswer(endpoint, status.value.clusterId) }
+    : member;
+}
+
+/** Finds the other clusters among the answers, with the names of their members. */
+export function findOtherClusters(
+  look: Look,
+  answers: readonly EndpointAnswer[],
+  members: readonly MemberEvidence[],
+  clusterId: bigint | undefined,
+): Promise<readonly OtherCluster[]> {
+  const foreign = answers.flatMap(({ endpoint, status }) =>
+    status.known && status.value.clusterId !== clusterId ? [{ endpoint, status: status.value }] : [],
+  );
+  const ids = [...new Set(foreign.map(({ status }) => status.clusterId))];
+  return Promise.all(
+    ids.map((id) =>
+      readOtherCluster(
+        look,
+        id,
+        foreign.filter(({ status }) => status.clusterId === id),
+        members,
+      ),
+    ),
+  );
+}
+
+interface ForeignAnswer {
+  readonly endpoint: string;
+  readonly status: MemberStatus;
+}
+
+async function readOtherCluster(
+  look: Look,
+  clusterId: bigint,
+  answers: readonly ForeignAnswer[],
+  members: readonly MemberEvidence[],
+): Promise<OtherCluster> {
+  const endpoint = answers[0]?.endpoint ?? '';
+  const list = await captureAnswer(askList(look, { endpoint, anyCluster: true }));
+  const listed = list.known ? list.value.members.map(({ id, name }) => name || hexId(id)) : [];
+  const answered = answers.map(({ status }) => hexId(status.memberId));
+  return {
+    clusterId,
+    memberNames: listed.length > 0 ? listed : [...new Set(answered)],
+    answers: answers.map(({ endpoint: url, status }) => ({
+      endpoint: url,
+      revision: status.revision,
+      insteadOf: members.find(
+        ({ id, clientUrls }) =>
+          id === status.memberId || clientUrls.some((each) => normalizeUrl(each) === normalizeUrl(url)),
+      )?.id,
+    })),
+  };
+}

@@ -1,0 +1,345 @@
+/** Asks all members for the facts that triage and plans rest on. */
+
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { normalizeUrl } from '../../etcd/client/cluster-vote.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { advertisesLoopback, isInconclusive, mayBeWell } from '../etcd/answering-members.js';
+import type {
+  Answer,
+  CertificateEvidence,
+  ClusterEvidence,
+  DeadEndpoint,
+  MemberEvidence,
+  MemberStatus,
+  QuorumRead,
+  Stranger,
+} from '../etcd/evidence.js';
+import { extendHistory } from '../etcd/history.js';
+import {
+  askOthersIfNeeded,
+  callOptions,
+  type EndpointAnswer,
+  type Listed,
+  type Look,
+} from './asked-members.js';
+import { buildOtherClusterAnswer, findFirstCluster, findOtherClusters, keepToCluster } from './clusters.js';
+import { findRevisionConflict } from './compare-data.js';
+import { listMembers, recallMembers } from './member-list.js';
+import { addPeerContact } from './peer-contact.js';
+import { answerTimeoutMs, askStatus, buildNoAnswer, captureAnswer } from './status.js';
+
+/**
+ * Looks at the whole cluster once. It reads the member list from any member, asks every member for its status
+ * in parallel, and makes one linearizable read. It takes at most about three times `answerTimeoutMs()`, even
+ * when members are down, and never rejects for what the cluster does. Nothing it asks writes, not even to the
+ * Raft log.
+ */
+export async function collectEvidence(
+  client: EtcdClient,
+  previous: ClusterEvidence | undefined,
+  nowMs: () => number,
+  signal?: AbortSignal,
+  rereadsCertificates = false,
+): Promise<ClusterEvidence> {
+  const look: Look = { client, previous, nowMs, signal, rereadsCertificates };
+  const lookedAtMs = nowMs();
+  const reading = captureAnswer(readWithQuorum(look));
+  const list = await listMembers(look);
+  const { members: listed, sources } = list.known
+    ? { members: list.value.members, sources: ['cluster'] as const }
+    : await recallMembers(look);
+  const knownId = list.known ? list.value.clusterId : previous?.clusterId;
+  const { asked, answers } = await askEveryone(look, listed, knownId);
+  const clusterId = knownId ?? findFirstCluster(asked);
+  const members = await addPeerContact(
+    look,
+    asked.map(({ member }) => keepToCluster(member, clusterId)),
+  );
+  const answering = members.filter(({ status }) => status.known);
+  return {
+    lookedAtMs,
+    durationMs: nowMs() - lookedAtMs,
+    clusterId,
+    otherClusters: await findOtherClusters(
+      look,
+      [...answers, ...asked.flatMap((each) => each.answers)],
+      members,
+      clusterId,
+    ),
+    isUndecided: list.known && list.value.isUndecided,
+    membership: list.known ? { known: true, value: 'listed' } : list,
+    members,
+    knownFrom: sources,
+    strangers: list.known ? findStrangers(answers, listed, clusterId) : [],
+    deadEndpoints: list.known ? findDeadEndpoints(answers, members) : [],
+    cutOff: list.known && list.value.isUndecided ? undefined : describeCutOff(look, answering),
+    quorumRead: preferVoterFailure(
+      await askOthersIfNeeded(await reading, answering, ({ endpoint }) =>
+        readWithQuorum(look, { endpoint, anyCluster: true }),
+      ),
+      members,
+    ),
+    revisionConflict: await findRevisionConflict(look, members),
+    history: extendHistory(previous, { atMs: lookedAtMs, members }),
+  };
+}
+
+/** A learner refuses the read whatever the state of its cluster is. If all voters are down, that is the reason. */
+function preferVoterFailure(
+  read: Answer<QuorumRead>,
+  members: readonly MemberEvidence[],
+): Answer<QuorumRead> {
+  const statuses = members.filter(({ isLearner }) => !isLearner).map(({ status }) => status);
+  const failures = statuses.flatMap((status) => (status.known || mayBeWell(status.why) ? [] : [status]));
+  const isRefusedByLearner = !read.known && read.why.reason === 'not-supported';
+  return (isRefusedByLearner && failures.length === statuses.length ? failures[0] : undefined) ?? read;
+}
+
+function describeCutOff(
+  { client: { connection } }: Look,
+  answering: readonly MemberEvidence[],
+): string | undefined {
+  return connection.kind === 'down' && answering.length > 0 ? connection.error.message : undefined;
+}
+
+const healthKey = new TextEncoder().encode('health');
+
+/**
+ * Makes the read that `etcdctl endpoint health` makes. If etcd refuses the key, the read still counts,
+ * because etcd checks permissions after the quorum has confirmed the read.
+ */
+async function readWithQuorum(look: Look, at = {}): Promise<QuorumRead> {
+  const { client, nowMs } = look;
+  const askedMs = nowMs();
+  const options = { ...callOptions(look), unexplained: true, ...at };
+  const response = await client.kv.range({ key: healthKey, countOnly: true }, options).catch(ignoreRefusal);
+  return { latencyMs: nowMs() - askedMs, revision: response?.header?.revision };
+}
+
+function ignoreRefusal(error: unknown): undefined {
+  if (!(error instanceof EtcdError) || error.kind !== 'permission-denied') {
+    throw error;
+  }
+}
+
+/** A member, and the answers at the URLs that it advertises. */
+interface Asked {
+  readonly member: MemberEvidence;
+  readonly answers: readonly EndpointAnswer[];
+}
+
+async function askEveryone(
+  look: Look,
+  listed: readonly Listed[],
+  clusterId: bigint | undefined,
+): Promise<{ readonly asked: readonly Asked[]; readonly answers: readonly EndpointAnswer[] }> {
+  const advertised = new Set(listed.flatMap(({ clientUrls }) => clientUrls.map(normalizeUrl)));
+  const others = needsEndpoints(look)
+    ? look.client.endpoints.filter((endpoint) => !advertised.has(normalizeUrl(endpoint)))
+    : [];
+  const asking = others.map((endpoint) => askEndpoint(look, endpoint));
+  const members = listed.map((member) =>
+    askMember(look, member, asking, clusterId, advertisesLoopback(member, listed)),
+  );
+  return { asked: await Promise.all(members), answers: await Promise.all(asking) };
+}
+
+/**
+ * True when a look must ask the configured endpoints that no member advertises. The first look does. Later
+ * looks do while such an endpoint is the only way to a member, belongs to another cluster or a removed
+ * member, or does not answer.
+ */
+function needsEndpoints({ previous }: Look): boolean {
+  if (previous === undefined || previous.otherClusters.length > 0) {
+    return true;
+  }
+  if (previous.strangers.length + previous.deadEndpoints.length > 0) {
+    return true;
+  }
+  return previous.members.some(({ route }) => route !== 'advertised');
+}
+
+async function askEndpoint(look: Look, endpoint: string): Promise<EndpointAnswer> {
+  return { endpoint, status: await askStatus(look.client, endpoint, look.nowMs, look.signal) };
+}
+
+async function askMember(
+  look: Look,
+  listed: Listed,
+  asking: readonly Promise<EndpointAnswer>[],
+  clusterId: bigint | undefined,
+  isMisleading: boolean,
+): Promise<Asked> {
+  const urls = listed.clientUrls.filter((url) => canBeAsked(look, url));
+  const advertised = await Promise.all(urls.map((endpoint) => askEndpoint(look, endpoint)));
+  const direct = advertised.find((answer) => isMember(answer, listed, clusterId));
+  const indirect =
+    direct ?? (await Promise.all(asking)).find((answer) => isMember(answer, listed, clusterId));
+  const found = indirect ?? advertised[0];
+  const route = chooseRoute(direct, indirect);
+  const isLost = found === undefined || (isMisleading && route === 'none');
+  const status = isLost
+    ? buildNotAskedAnswer(listed, isMisleading)
+    : statusOf(found, route !== 'none', clusterId);
+  const endpoint = found?.endpoint;
+  const before = look.previous?.members.find((member) => member.id !== undefined && member.id === listed.id);
+  const id = listed.id ?? (status.known ? status.value.memberId : undefined);
+  const member = {
+    ...listed,
+    id,
+    isLearner: listed.isLearner || (listed.id === undefined && status.known && status.value.isLearner),
+    endpoint,
+    route,
+    status,
+    ...(await readCertificate(look, endpoint, isReached(status), before)),
+    metrics: buildNoAnswer('not-asked', 'its metrics were not read'),
+  };
+  return { member, answers: isMisleading ? [] : advertised };
+}
+
+function chooseRoute(
+  direct: EndpointAnswer | undefined,
+  indirect: EndpointAnswer | undefined,
+): MemberEvidence['route'] {
+  if (direct !== undefined) {
+    return 'advertised';
+  }
+  return indirect !== undefined ? 'configured' : 'none';
+}
+
+/**
+ * True when there was a TLS handshake, which showed the certificate. That is so even if the member refused
+ * this user, or if the certificate was refused.
+ */
+function isReached(status: Answer<MemberStatus>): boolean {
+  return status.known || status.why.reason === 'not-permitted' || status.why.reason === 'tls';
+}
+
+/**
+ * True when the answer is from this member. Ids are compared because a loopback URL that a member on another
+ * host advertises leads to our own host.
+ */
+function isMember({ status }: EndpointAnswer, { id }: Listed, clusterId: bigint | undefined): boolean {
+  if (!status.known || (clusterId !== undefined && status.value.clusterId !== clusterId)) {
+    return false;
+  }
+  return id === undefined || status.value.memberId === id;
+}
+
+/**
+ * False for a URL without TLS when the configured endpoints use TLS: passwords and tokens must not be sent in
+ * the clear.
+ */
+function canBeAsked({ client }: Look, url: string): boolean {
+  return isSecure(url) || !client.endpoints.some(isSecure);
+}
+
+function isSecure(url: string): boolean {
+  return /^https:/i.test(url);
+}
+
+function buildNotAskedAnswer({ id, name, clientUrls: [url] }: Listed, isMisleading: boolean): Answer<never> {
+  if (isMisleading) {
+    return buildNoAnswer('not-asked', `it only advertises ${url}, which does not lead to its host`);
+  }
+  if (url !== undefined) {
+    return buildNoAnswer(
+      'not-asked',
+      `it advertises ${url}, which is not asked because this connection uses TLS`,
+    );
+  }
+  if (id === undefined) {
+    return buildNoAnswer('not-asked', 'its client URL is not known on this host: name it with --endpoints');
+  }
+  return name === ''
+    ? buildNoAnswer('not-started', 'it has no name and no client URL')
+    : buildNoAnswer('not-asked', 'it advertises no client URL');
+}
+
+function statusOf(
+  { endpoint, status }: EndpointAnswer,
+  isTheMember: boolean,
+  clusterId: bigint | undefined,
+): Answer<MemberStatus> {
+  if (!status.known || isTheMember) {
+    return status;
+  }
+  return clusterId !== undefined && status.value.clusterId !== clusterId
+    ? buildOtherClusterAnswer(endpoint, status.value.clusterId)
+    : buildNoAnswer('unreachable', `${endpoint} leads to another member from here`);
+}
+
+/**
+ * The ages at which a certificate is read again. Certificates are valid for months, but one that expires soon
+ * is about to be renewed.
+ */
+const certificateAgeMaxMs = 10 * 60_000;
+const endingAgeMaxMs = 30_000;
+const endingMs = 30 * 86_400_000;
+
+function isOutdated(look: Look, { certificate, certificateAtMs }: MemberEvidence): boolean {
+  const nowMs = look.nowMs();
+  const ageMs = nowMs - (certificateAtMs ?? Number.NEGATIVE_INFINITY);
+  const isEnding =
+    certificate.known && certificate.value !== undefined && certificate.value.validToMs - nowMs < endingMs;
+  return look.rereadsCertificates || ageMs >= (isEnding ? endingAgeMaxMs : certificateAgeMaxMs);
+}
+
+async function readCertificate(
+  look: Look,
+  endpoint: string | undefined,
+  answers: boolean,
+  before: MemberEvidence | undefined,
+): Promise<Pick<MemberEvidence, 'certificate' | 'certificateAtMs'>> {
+  const known = before === undefined || !before.certificate.known ? undefined : before;
+  const isCurrent =
+    known !== undefined && known.endpoint === endpoint && known.status.known && !isOutdated(look, known);
+  if (known !== undefined && (!answers || isCurrent)) {
+    return { certificate: known.certificate, certificateAtMs: known.certificateAtMs };
+  }
+  if (!answers || endpoint === undefined) {
+    return {
+      certificate: buildNoAnswer('not-asked', 'the member does not answer'),
+      certificateAtMs: undefined,
+    };
+  }
+  return { certificate: await askCertificate(look, endpoint), certificateAtMs: look.nowMs() };
+}
+
+async function askCertificate(
+  { client, signal }: Look,
+  endpoint: string,
+): Promise<Answer<CertificateEvidence | undefined>> {
+  const timeout = AbortSignal.timeout(answerTimeoutMs(client));
+  const either = signal === undefined ? timeout : AbortSignal.any([signal, timeout]);
+  return captureAnswer(client.servedCertificate(endpoint, either));
+}
+
+function findStrangers(
+  answers: readonly EndpointAnswer[],
+  listed: readonly Listed[],
+  clusterId: bigint | undefined,
+): readonly Stranger[] {
+  const ids = new Set(listed.map(({ id }) => id));
+  return answers.flatMap(({ endpoint, status }) =>
+    status.known && status.value.clusterId === clusterId && !ids.has(status.value.memberId)
+      ? [{ endpoint, memberId: status.value.memberId }]
+      : [],
+  );
+}
+
+/**
+ * Finds configured endpoints that are dead. While a member is silent there are none, because such an endpoint
+ * may be another name for that member.
+ */
+function findDeadEndpoints(
+  answers: readonly EndpointAnswer[],
+  members: readonly MemberEvidence[],
+): readonly DeadEndpoint[] {
+  if (!members.every(({ status }) => status.known)) {
+    return [];
+  }
+  return answers.flatMap(({ endpoint, status }) =>
+    status.known || isInconclusive(status.why) ? [] : [{ endpoint, message: status.why.message }],
+  );
+}

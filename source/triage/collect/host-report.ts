@@ -1,0 +1,98 @@
+import { totalmem } from 'node:os';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { CertificateFilesEvidence, ClusterEvidence, HostEvidence } from '../etcd/evidence.js';
+import { addHostQuota, findMemberOnHost, plainUrl } from '../etcd/host.js';
+import { findRescuedRevision } from '../etcd/rescued-cluster.js';
+import { addOwnFailure } from './peer-contact.js';
+
+/** The etcd and the certificates that this host's files describe. */
+export interface HostReport {
+  /** Undefined when this host's files did not provide the connection. */
+  readonly certificateFiles: CertificateFilesEvidence | undefined;
+  readonly etcd: HostEtcd | undefined;
+  /** Reads the member's data directory, and checks its port. Never rejects. */
+  readonly examine?: (etcd: HostEtcd) => Promise<Pick<HostEvidence, 'stored' | 'isListening'>>;
+  /** Asks the configured members that are not at these peer URLs. Never rejects. */
+  readonly findFormerMembers?: (
+    etcd: HostEtcd,
+    listedUrls: readonly string[],
+  ) => Promise<HostEvidence['formerMembers']>;
+  /** Never rejects. */
+  readonly readMembersBeforeRescue?: (etcd: HostEtcd) => Promise<HostEvidence['membersBeforeRescue']>;
+  /** Reads the free bytes on the file system of a directory. Never rejects. */
+  readonly readDiskFree?: (directory: string) => Promise<number | undefined>;
+}
+
+export type ReadHost = () => Promise<HostReport>;
+
+/** The age at which the files are read again. They are a few dozen, and change about once a year. */
+const ageMaxMs = 10 * 60_000;
+const troubledAgeMaxMs = 10_000;
+/** A disk with less room may be full before `ageMaxMs` is over. */
+const lowDiskBytes = 2e9;
+
+/** Adds the etcd and the certificates that this host's files describe to the evidence. */
+export async function addHostReport(
+  evidence: ClusterEvidence,
+  previous: ClusterEvidence | undefined,
+  read: ReadHost | undefined,
+): Promise<ClusterEvidence> {
+  if (read === undefined) {
+    return evidence;
+  }
+  const before = previous?.host;
+  // The operator is probably at work on a member that does not serve, and moves its manifest or its data.
+  const isTroubled = before?.etcd !== undefined && needsData({ ...evidence, host: before });
+  const isDiskLow = (before?.diskFreeBytes ?? lowDiskBytes) < lowDiskBytes;
+  const maxMs =
+    isTroubled || isDiskLow || before?.stored !== undefined || (before?.formerMembers ?? []).length > 0
+      ? troubledAgeMaxMs
+      : ageMaxMs;
+  const isCurrent =
+    before !== undefined &&
+    isTroubled === (before.stored !== undefined) &&
+    evidence.lookedAtMs - before.readAtMs < maxMs;
+  if (isCurrent) {
+    return complete({ ...evidence, host: before, certificateFiles: previous?.certificateFiles });
+  }
+  try {
+    const { certificateFiles, etcd, examine, readDiskFree, findFormerMembers, readMembersBeforeRescue } =
+      await read();
+    const readAtMs = evidence.lookedAtMs;
+    const host = { etcd, isSource: certificateFiles !== undefined, memoryBytes: totalmem(), readAtMs };
+    const examined =
+      etcd !== undefined && needsData({ ...evidence, host }) ? await examine?.(etcd) : undefined;
+    const diskFreeBytes =
+      etcd?.dataDirectory === undefined ? undefined : await readDiskFree?.(etcd.dataDirectory);
+    const listedUrls = evidence.members.flatMap(({ peerUrls }) => peerUrls);
+    const mayHaveFormer = etcd !== undefined && examined === undefined && namesOtherMembers(etcd, listedUrls);
+    const formerMembers = mayHaveFormer ? await findFormerMembers?.(etcd, listedUrls) : undefined;
+    const isRescued = etcd !== undefined && findRescuedRevision(evidence.clusterId) !== undefined;
+    const membersBeforeRescue = isRescued ? await readMembersBeforeRescue?.(etcd) : undefined;
+    return complete({
+      ...evidence,
+      host: { ...host, ...examined, diskFreeBytes, formerMembers, membersBeforeRescue },
+      certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
+    });
+  } catch {
+    // The search for this host's files has already reported the ones that cannot be read.
+    return evidence;
+  }
+}
+
+/** True when this host's member is listed, and its `--initial-cluster` has a peer URL that is not. */
+function namesOtherMembers({ peerUrls, settings }: HostEtcd, listedUrls: readonly string[]): boolean {
+  const isListed = (url: string): boolean => listedUrls.map(plainUrl).includes(plainUrl(url));
+  const configured = settings?.get('initial-cluster')?.match(/https?:[^,\s]+/gu) ?? [];
+  return peerUrls.some(isListed) && !configured.every(isListed);
+}
+
+const complete = (evidence: ClusterEvidence): ClusterEvidence => addOwnFailure(addHostQuota(evidence));
+
+/** True when this host's member belongs to the cluster, or did, and does not follow its leader. */
+function needsData(evidence: ClusterEvidence): boolean {
+  const own = findMemberOnHost(evidence);
+  return own === undefined
+    ? evidence.host?.isSource === true
+    : !own.status.known || own.status.value.leader === undefined || evidence.isUndecided;
+}

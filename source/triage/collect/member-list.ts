@@ -1,0 +1,119 @@
+/** Finds out who the members are: from any member that answers, else from what this host knows. */
+
+import type * as etcd from '../../../proto/generated/etcdserverpb.js';
+import { compareNaturally } from '../../base/text/natural-order.js';
+import type { KnownMembers } from '../../etcd/distributions/known-members.js';
+import type { Answer, UnansweredReason } from '../etcd/evidence.js';
+import { askOthersIfNeeded, type Listed, type Look } from './asked-members.js';
+import { askList } from './clusters.js';
+import { askStatus, buildNoAnswer, captureAnswer } from './status.js';
+
+/** `etcd grpc-proxy` lists the proxies, which have no ids, instead of the members. */
+const proxyMessage =
+  'a gRPC proxy answers, which does not list the members: name their own URLs with --endpoints';
+
+/** Reads the member list of any member. That needs no leader, so it works when it is needed most. */
+export async function listMembers(look: Look): Promise<Answer<Listing>> {
+  const before = look.previous?.members.filter(({ status }) => status.known) ?? [];
+  const answer = await askOthersIfNeeded(await captureAnswer(askList(look)), before, (at) =>
+    askList(look, at),
+  );
+  if (answer.known) {
+    return answer.value.members.some(({ id }) => id === 0n)
+      ? buildNoAnswer('not-supported', proxyMessage)
+      : { known: true, value: listingOf(answer.value, false) };
+  }
+  return (await listDirectly(look, answer.why.reason)) ?? answer;
+}
+
+function listingOf({ header, members }: etcd.MemberListResponse, isUndecided: boolean): Listing {
+  const clusterId = header?.clusterId;
+  return { clusterId, members: members.map(toListedMember).toSorted(compareByName), isUndecided };
+}
+
+/**
+ * Asks each endpoint and each member that this host knows, when the client finds none or refuses to choose
+ * between clusters. It takes the cluster with the most members. That does not mean that this is the real one.
+ */
+async function listDirectly(look: Look, reason: UnansweredReason): Promise<Answer<Listing> | undefined> {
+  const known = await look.client.readKnownMembers?.();
+  if (known === undefined && reason !== 'other-cluster') {
+    return undefined;
+  }
+  const asking = [...new Set([...look.client.endpoints, ...(known?.clientUrls ?? [])])].map(
+    async (endpoint) => {
+      const answer = await captureAnswer(askList(look, { endpoint, anyCluster: true }));
+      if (!answer.known) {
+        return [];
+      }
+      const recognition =
+        known === undefined || look.client.endpoints.includes(endpoint)
+          ? 'own'
+          : await recognize(look, known, endpoint, answer.value);
+      return recognition === 'unrelated' || recognition === 'superseded'
+        ? []
+        : [listingOf(answer.value, recognition === 'breakaway')];
+    },
+  );
+  const lists = (await Promise.all(asking)).flat();
+  const [largest] = lists.toSorted((a, b) => b.members.length - a.members.length);
+  const isUndecided =
+    reason === 'other-cluster' ||
+    lists.some((each) => each.isUndecided || each.clusterId !== largest?.clusterId);
+  return largest && { known: true, value: { ...largest, isUndecided } };
+}
+
+async function recognize(
+  look: Look,
+  known: KnownMembers,
+  endpoint: string,
+  { members }: etcd.MemberListResponse,
+) {
+  // The header of a member list has no revision.
+  const status = await askStatus(look.client, endpoint, look.nowMs, look.signal);
+  const peerUrls = members.flatMap(({ peerURLs }) => peerURLs);
+  if (!status.known) {
+    return 'unrelated';
+  }
+  const hasLeader = status.value.leader !== undefined && !status.value.isLearner;
+  return known.recognize({ ...status.value, endpoint, peerUrls, hasLeader });
+}
+
+function toListedMember(member: etcd.Member): Listed {
+  const { id, name, clientURLs, peerURLs, isLearner } = member;
+  return { id, name, clientUrls: clientURLs, peerUrls: peerURLs, isLearner };
+}
+
+/** Sorts members by name, and those without a name last. etcd sorts them by id. */
+function compareByName(one: Listed, other: Listed): number {
+  if (one.name === '' || other.name === '') {
+    return Number(one.name === '') - Number(other.name === '');
+  }
+  return compareNaturally(one.name, other.name);
+}
+
+/** A member list, and the cluster it belongs to. */
+interface Listing {
+  readonly clusterId: bigint | undefined;
+  readonly members: readonly Listed[];
+  readonly isUndecided: boolean;
+}
+
+/** Without a member list: the one that was read last, else the members that this host knows, else the endpoints. */
+export async function recallMembers({
+  client,
+  previous,
+}: Look): Promise<Pick<KnownMembers, 'members' | 'sources'>> {
+  if (previous?.knownFrom.includes('cluster') === true) {
+    return { members: previous.members, sources: previous.knownFrom };
+  }
+  const known = await client.readKnownMembers?.();
+  // Behind a proxy each answer at an endpoint may come from another member, so earlier ids are not kept.
+  return known === undefined || known.members.every(({ peerUrls }) => peerUrls.length === 0)
+    ? { members: client.endpoints.map(toEndpointMember), sources: [] }
+    : { members: known.members.toSorted(compareByName), sources: known.sources };
+}
+
+function toEndpointMember(endpoint: string): Listed {
+  return { id: undefined, name: '', clientUrls: [endpoint], peerUrls: [], isLearner: false };
+}

@@ -1,0 +1,148 @@
+/** Adds etcd's metrics to the evidence. */
+
+import type { EtcdClient } from '../../etcd/client/api.js';
+import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
+import { type MetricsReading, readMetricsPage } from '../../etcd/metrics/reading.js';
+import { summarizeReadings } from '../../etcd/metrics/summarize-readings.js';
+import type { Answer, ClusterEvidence, MemberEvidence, MemberStatus } from '../etcd/evidence.js';
+import { findMemberOnHost } from '../etcd/host.js';
+import { answerTimeoutMs, buildNoAnswer, captureAnswer } from './status.js';
+
+interface MetricsPorts {
+  readonly client: EtcdClient;
+  readonly signal?: AbortSignal | undefined;
+  /** Wall time in milliseconds. */
+  nowMs(): number;
+}
+
+/** Metrics are read less often than the status, because a page has some hundred kilobytes. */
+const everyMs = 10_000;
+/** The pause after a failure. A URL that serves no metrics will not do so a moment later. */
+const retryMs = 60_000;
+/** Looks end a little before or after a full second. */
+const slackMs = 500;
+
+/** The metrics of one member. */
+interface Known {
+  readonly answer: Answer<MemberMetrics>;
+  /** The readings so far, the oldest first. A failure does not end them. */
+  readonly readings: readonly MetricsReading[];
+  readonly dueMs: number;
+}
+
+/** Reads the metrics of a cluster's members, and remembers them for comparison. Use one for each client. */
+export class MetricsReader {
+  readonly #ports: MetricsPorts;
+  readonly #known = new Map<bigint, Known>();
+  readonly #running = new Map<bigint, Promise<void>>();
+
+  constructor(ports: MetricsPorts) {
+    this.#ports = ports;
+  }
+
+  /**
+   * Adds the metrics of the members that answer. Those read less than ten seconds ago are not read again, unless
+   * `isNow` is set. Those that could not be read are left alone for a minute in any case. `patience` ends the
+   * waiting: a page that arrives later is in the next evidence.
+   */
+  async addMetrics(
+    evidence: ClusterEvidence,
+    { isNow = false, patience }: { readonly isNow?: boolean; readonly patience?: Promise<unknown> } = {},
+  ): Promise<ClusterEvidence> {
+    const all = Promise.all(evidence.members.map((member) => this.#update(evidence, member, isNow)));
+    await (patience === undefined ? all : Promise.race([all, patience]));
+    return { ...evidence, members: evidence.members.map((member) => this.#attach(member)) };
+  }
+
+  #update(evidence: ClusterEvidence, member: MemberEvidence, isNow: boolean): Promise<void> {
+    const { id, status, endpoint } = member;
+    if (id === undefined || endpoint === undefined || !status.known) {
+      return Promise.resolve();
+    }
+    const known = this.#known.get(id);
+    const isDue =
+      known === undefined || (isNow && known.answer.known) || known.dueMs <= this.#ports.nowMs() + slackMs;
+    const running = this.#running.get(id);
+    if (running !== undefined || !isDue) {
+      return running ?? Promise.resolve();
+    }
+    const isOnHost = findMemberOnHost(evidence) === member;
+    const urls = [endpoint, ...(isOnHost ? (evidence.host?.etcd?.metricsUrls ?? []) : [])];
+    const reading = this.#read(id, urls).finally(() => this.#running.delete(id));
+    this.#running.set(id, reading);
+    return reading;
+  }
+
+  /** Asks the URL that answered last time first. */
+  async #read(id: bigint, urls: readonly string[]): Promise<void> {
+    const before = this.#known.get(id);
+    const last = before?.answer.known === true ? before.answer.value.url : undefined;
+    const ordered = urls.toSorted((one, other) => Number(other === last) - Number(one === last));
+    const reasons: string[] = [];
+    for (const url of ordered) {
+      const answer = await this.#readPage(url, id);
+      if (answer.known) {
+        const metrics = summarizeReadings(url, answer.value, before?.readings ?? []);
+        const dueMs = answer.value.atMs + everyMs;
+        this.#known.set(id, { answer: { known: true, value: metrics }, readings: metrics.readings, dueMs });
+        return;
+      }
+      reasons.push(answer.why.message);
+    }
+    this.#known.set(id, {
+      answer: buildNoAnswer('failed', reasons.join('; ')),
+      readings: before?.readings ?? [],
+      dueMs: this.#ports.nowMs() + retryMs,
+    });
+  }
+
+  async #readPage(url: string, id: bigint): Promise<Answer<MetricsReading>> {
+    const { client, signal } = this.#ports;
+    const timeoutMs = answerTimeoutMs(client);
+    const page = await captureAnswer(client.metricsPage(url, { timeoutMs, ...(signal && { signal }) }));
+    if (!page.known) {
+      return page;
+    }
+    const reading = readMetricsPage(page.value, this.#ports.nowMs());
+    if (reading === undefined) {
+      return buildNoAnswer('failed', `${url}/metrics is not a page of etcd's metrics`);
+    }
+    // A proxy, or a loopback URL that a member on another host advertises, leads to somebody else's metrics.
+    return reading.memberId === id
+      ? { known: true, value: reading }
+      : buildNoAnswer('failed', `${url}/metrics is not about this member`);
+  }
+
+  #attach(member: MemberEvidence): MemberEvidence {
+    const { id, status } = member;
+    if (!status.known) {
+      return { ...member, metrics: buildNoAnswer('not-asked', 'the member does not answer') };
+    }
+    const answer = id === undefined ? undefined : this.#known.get(id)?.answer;
+    if (answer === undefined) {
+      return member;
+    }
+    return answer.known
+      ? {
+          ...member,
+          metrics: answer,
+          status: { known: true, value: completeStatus(status.value, answer.value) },
+        }
+      : { ...member, metrics: answer };
+  }
+}
+
+/** Adds what etcd before 3.6 leaves out of its status. */
+function completeStatus(status: MemberStatus, { quota, dbSizeInUse }: MemberMetrics): MemberStatus {
+  const isReported = status.quota.kind === 'reported' || status.quota.kind === 'none';
+  return {
+    ...status,
+    dbSizeInUse: status.dbSizeInUse ?? (dbSizeInUse || undefined),
+    quota:
+      isReported || quota === undefined
+        ? status.quota
+        : quota === 'none'
+          ? { kind: 'none' }
+          : { kind: 'reported', bytes: quota },
+  };
+}

@@ -1,0 +1,141 @@
+/** Asks a member for its status, and turns errors into evidence. */
+
+import type * as etcd from '../../../proto/generated/etcdserverpb.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
+import type {
+  AlarmEvidence,
+  Answer,
+  MemberStatus,
+  QuotaEvidence,
+  UnansweredReason,
+} from '../etcd/evidence.js';
+
+const shortestAnswerMs = 1_500;
+
+/**
+ * The time limit for each request of a look, in milliseconds. A look makes up to three requests in a row,
+ * which together fit into `--command-timeout`. A higher value there helps when members are slow.
+ */
+export function answerTimeoutMs({ commandTimeoutMs }: EtcdClient): number {
+  return Math.max(shortestAnswerMs, 0.3 * commandTimeoutMs);
+}
+
+const reasons: Readonly<Record<EtcdErrorKind, UnansweredReason>> = {
+  unreachable: 'unreachable',
+  timeout: 'timeout',
+  cancelled: 'timeout',
+  tls: 'tls',
+  'not-etcd': 'failed',
+  unauthenticated: 'not-permitted',
+  'permission-denied': 'not-permitted',
+  'no-leader': 'no-leader',
+  'no-space': 'failed',
+  compacted: 'failed',
+  'future-revision': 'failed',
+  'too-large': 'failed',
+  'not-found': 'failed',
+  unimplemented: 'not-supported',
+  'invalid-argument': 'failed',
+  'failed-precondition': 'failed',
+  learner: 'not-supported',
+  'other-cluster': 'other-cluster',
+  'two-clusters': 'other-cluster',
+  internal: 'failed',
+};
+
+export function buildNoAnswer(reason: UnansweredReason, message: string): Answer<never> {
+  return { known: false, why: { reason, message } };
+}
+
+/** Returns the promise's value, or the client's error as evidence. */
+export async function captureAnswer<T>(call: Promise<T>): Promise<Answer<T>> {
+  try {
+    return { known: true, value: await call };
+  } catch (error) {
+    if (!(error instanceof EtcdError)) {
+      throw error;
+    }
+    return buildNoAnswer(reasons[error.kind], error.message);
+  }
+}
+
+/** Asks the member at `endpoint` for its status, whichever cluster it belongs to. */
+export async function askStatus(
+  client: EtcdClient,
+  endpoint: string,
+  nowMs: () => number,
+  signal?: AbortSignal,
+): Promise<Answer<MemberStatus>> {
+  const askedMs = nowMs();
+  const options = {
+    endpoint,
+    timeoutMs: answerTimeoutMs(client),
+    anyCluster: true,
+    ...(signal === undefined ? {} : { signal }),
+  };
+  const answer = await captureAnswer(client.maintenance.status(options));
+  if (!answer.known) {
+    return answer;
+  }
+  const { header } = answer.value;
+  if (header === undefined) {
+    return buildNoAnswer('failed', `${endpoint} sent a status without a header`);
+  }
+  const answeredAtMs = nowMs();
+  return {
+    known: true,
+    value: {
+      ...readStatus(answer.value, header),
+      answeredAtMs,
+      latencyMs: answeredAtMs - askedMs,
+      connectedSinceMs: client.connectedSinceMs(endpoint),
+    },
+  };
+}
+
+function readStatus(
+  status: etcd.StatusResponse,
+  header: etcd.ResponseHeader,
+): Omit<MemberStatus, 'answeredAtMs' | 'latencyMs' | 'connectedSinceMs'> {
+  return {
+    clusterId: header.clusterId,
+    memberId: header.memberId,
+    version: status.version,
+    revision: header.revision,
+    leader: status.leader === 0n ? undefined : status.leader,
+    term: status.raftTerm,
+    raftIndex: status.raftIndex,
+    appliedIndex: status.raftAppliedIndex,
+    dbSize: status.dbSize,
+    dbSizeInUse: status.dbSizeInUse === 0 ? undefined : status.dbSizeInUse,
+    quota: readQuota(status.dbSizeQuota),
+    isLearner: status.isLearner,
+    downgradeTo: status.downgradeInfo?.enabled === true ? status.downgradeInfo.targetVersion : undefined,
+    storageVersion: status.storageVersion === '' ? undefined : status.storageVersion,
+    alarms: status.errors.flatMap(readAlarm),
+    errors: status.errors.filter((error) => readAlarm(error).length === 0 && error !== noLeader),
+  };
+}
+
+/** An error that is left out, because `leader` already shows it (etcd: ErrNoLeader). */
+const noLeader = 'etcdserver: no leader';
+
+/** Servers before 3.6 leave the field out. A negative value means that there is no quota. */
+function readQuota(bytes: number): QuotaEvidence {
+  if (bytes === 0) {
+    return { kind: 'not-reported' };
+  }
+  return bytes < 0 ? { kind: 'none' } : { kind: 'reported', bytes };
+}
+
+/**
+ * Reads an alarm from an error in the status, such as `memberID:7383792418829112008 alarm:NOSPACE `. An alarm
+ * that names no member is only `alarm:CORRUPT `. A look does not list alarms with the Alarm call, because
+ * etcd sends even that through the Raft log.
+ */
+function readAlarm(error: string): readonly AlarmEvidence[] {
+  const match = /^(?:memberID:(\d+)\s+)?alarm:(\w+)\s*$/.exec(error);
+  const [, memberId = '0', alarm] = match ?? [];
+  return alarm === undefined ? [] : [{ memberId: BigInt(memberId), alarm }];
+}

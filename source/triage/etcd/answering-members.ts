@@ -1,0 +1,159 @@
+import { hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { Answer, ClusterEvidence, MemberEvidence, MemberStatus, Unanswered } from './evidence.js';
+
+/** Functions that several triage rules share: which members answer, who leads, and how to name them. */
+
+/** A member that returned its status. */
+export interface AnsweringMember {
+  readonly member: MemberEvidence;
+  readonly status: MemberStatus;
+}
+
+export function findAnsweringMembers(evidence: ClusterEvidence): readonly AnsweringMember[] {
+  return evidence.members.flatMap((member) =>
+    member.status.known ? [{ member, status: member.status.value }] : [],
+  );
+}
+
+/** True when the member responds, or cannot be asked but is connected to one that responds. */
+export const isRunning = ({ status, contact }: MemberEvidence): boolean =>
+  status.known || contact?.isConnected === true;
+
+export function findVoters(evidence: ClusterEvidence): readonly MemberEvidence[] {
+  return evidence.members.filter((member) => !member.isLearner);
+}
+
+/** The number of voters that must agree before an entry is committed. */
+export function quorumSize(voterCount: number): number {
+  return Math.floor(voterCount / 2) + 1;
+}
+
+/**
+ * The member's name for a screen. If it has none: its endpoint, else its peer URL, else its id. Safe text.
+ */
+export function memberLabel(member: MemberEvidence): string {
+  const place = member.name || member.endpoint || member.peerUrls[0];
+  return place === undefined ? idLabel(member.id) : safeText(place);
+}
+
+/** The name of the member with this id, or the id as etcdctl prints it. Safe text. */
+export function labelOf(evidence: ClusterEvidence, id: bigint): string {
+  const member = evidence.members.find((each) => each.id === id);
+  return member === undefined ? hexId(id) : memberLabel(member);
+}
+
+function idLabel(id: bigint | undefined): string {
+  return id === undefined ? 'a member' : hexId(id);
+}
+
+/** `m1`, `m1 and m2`, `m1, m2 and m3`. */
+export function formatList(parts: readonly string[]): string {
+  const last = parts.at(-1) ?? '';
+  return parts.length < 2 ? last : `${parts.slice(0, -1).join(', ')} and ${last}`;
+}
+
+/**
+ * The leader in the newest term for which a member reports one. Undefined when no member sees a leader. A learner counts
+ * only if no voter responds: it begins no election, so it names its last leader for ever.
+ */
+export function findLeader(
+  statuses: readonly MemberStatus[],
+): { readonly id: bigint; readonly term: number } | undefined {
+  const voters = statuses.filter(({ isLearner }) => !isLearner);
+  const newest = (voters.length > 0 ? voters : statuses)
+    .toSorted((a, b) => b.term - a.term)
+    .find((status) => status.leader !== undefined);
+  return newest?.leader === undefined ? undefined : { id: newest.leader, term: newest.term };
+}
+
+/**
+ * Voters that answer clients but have no contact with the leader that a majority follows. They do not count
+ * for the quorum. Empty while no majority agrees on a leader.
+ */
+export function findCutOffVoters(evidence: ClusterEvidence): readonly MemberEvidence[] {
+  const leader = findLeader(findAnsweringMembers(evidence).map(({ status }) => status));
+  const voters = findVoters(evidence);
+  const isFollowing = ({ status }: MemberEvidence): boolean =>
+    status.known && status.value.leader === leader?.id;
+  return leader === undefined || voters.filter(isFollowing).length < quorumSize(voters.length)
+    ? []
+    : voters.filter((member) => member.status.known && !isFollowing(member));
+}
+
+/** The leader with its own status. Undefined when there is no leader, or it does not answer. */
+export function findAnsweringLeader(evidence: ClusterEvidence): AnsweringMember | undefined {
+  const all = findAnsweringMembers(evidence);
+  const leader = findLeader(all.map(({ status }) => status));
+  return all.find(({ member }) => member.id !== undefined && member.id === leader?.id);
+}
+
+/**
+ * True when a missing answer says nothing about the member's health: it refused this user, or it was never
+ * asked.
+ */
+export function isInconclusive({ reason }: Unanswered): boolean {
+  return reason === 'not-permitted' || reason === 'not-asked';
+}
+
+/**
+ * Like `isInconclusive`, but also true when only a certificate prevents the question. Such a member runs and
+ * votes.
+ */
+export function mayBeWell(why: Unanswered): boolean {
+  return isInconclusive(why) || why.reason === 'tls';
+}
+
+const loopback = /^https?:\/\/(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:\d+)?\/?$/iu;
+
+export const isLoopback = (url: string): boolean => loopback.test(url);
+
+type Advertised = Pick<MemberEvidence, 'id' | 'clientUrls' | 'peerUrls'>;
+
+/**
+ * True when a member advertises only loopback URLs although clients on other hosts use it: its peer URL is no
+ * loopback, or another member advertises the same URL. Such a URL leads each client to its own host, so what
+ * answers there must not be taken for the member.
+ */
+export function advertisesLoopback(member: Advertised, all: readonly Advertised[]): boolean {
+  const { clientUrls, peerUrls } = member;
+  if (clientUrls.length === 0 || !clientUrls.every(isLoopback) || all.length < 2) {
+    return false;
+  }
+  const others = all.filter(({ id }) => id !== member.id).flatMap((other) => other.clientUrls);
+  return peerUrls.some((url) => !isLoopback(url)) || clientUrls.some((url) => others.includes(url));
+}
+
+/** True for a member that was added and has never started. One rule reports it, and the others skip it. */
+export function isUnstarted({ status }: MemberEvidence): boolean {
+  return !status.known && status.why.reason === 'not-started';
+}
+
+/** The reason for a missing answer, as one safe sentence. Undefined when there is an answer. */
+export function describeMissingAnswer(answer: Answer<unknown>): string | undefined {
+  return answer.known ? undefined : safeText(answer.why.message);
+}
+
+/**
+ * The reason why nothing can be done to any member: none answers, or they refuse this user. Safe text without
+ * a full stop.
+ */
+export function describeMissingMembers({ members }: ClusterEvidence): string {
+  const refused = members.find(({ status }) => !status.known && status.why.reason === 'not-permitted');
+  const why = refused === undefined ? undefined : describeMissingAnswer(refused.status);
+  return why?.replace(/\.$/u, '') ?? 'no member answers';
+}
+
+/** New log entries a second over the last ten looks. 0 when there was only one look. */
+export function entriesPerSecond(evidence: ClusterEvidence): number {
+  const recent = evidence.history.samples.slice(-10);
+  const first = recent[0];
+  const last = recent.at(-1);
+  if (first === undefined || last === undefined || last.atMs <= first.atMs) {
+    return 0;
+  }
+  const newest = (indexes: readonly { readonly raftIndex: number }[]) =>
+    Math.max(0, ...indexes.map(({ raftIndex }) => raftIndex));
+  const grown = newest(last.members) - newest(first.members);
+  return Math.max(0, (grown * 1000) / (last.atMs - first.atMs));
+}

@@ -1,0 +1,402 @@
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { KnownMember, MemberSource, StoredCluster } from '../../etcd/distributions/known-members.js';
+import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
+
+/**
+ * Everything that one look at a cluster found out, and the reasons for what is missing. Triage rules judge
+ * only this, and nothing in it is guessed. Names, URLs, versions and messages come from the cluster and are
+ * hostile text: escape them before they reach a terminal.
+ */
+export interface ClusterEvidence {
+  /** Wall time at which the look began, in milliseconds. */
+  readonly lookedAtMs: number;
+  readonly durationMs: number;
+  /** The cluster that this evidence describes. Undefined when no member answered. */
+  readonly clusterId: bigint | undefined;
+  /** Other clusters that answered at a member's URL or at a configured endpoint. */
+  readonly otherClusters: readonly OtherCluster[];
+  /** True when etcdscope cannot decide whether `clusterId` or one of the others is the real cluster. */
+  readonly isUndecided: boolean;
+  /**
+   * The result of reading the member list. If it failed, `members` has the last list that was read, the
+   * members that this host knows, or else the endpoints.
+   */
+  readonly membership: Answer<'listed'>;
+  readonly members: readonly MemberEvidence[];
+  /** The sources of `members`. Empty when they are only the endpoints. */
+  readonly knownFrom: readonly MemberSource[];
+  /** Endpoints of this cluster that belong to a member that is not in the member list. */
+  readonly strangers: readonly Stranger[];
+  /**
+   * Configured endpoints that no member advertises and that do not answer, although every member answers at
+   * another URL.
+   */
+  readonly deadEndpoints: readonly DeadEndpoint[];
+  /**
+   * The reason, in one sentence, why no configured endpoint answers although members answer at other URLs.
+   */
+  readonly cutOff?: string | undefined;
+  /** The result of a linearizable read. Only a leader with a quorum can serve one. */
+  readonly quorumRead: Answer<QuorumRead>;
+  /** Ids of members whose revisions cannot come from the same log. Empty when there is no conflict. */
+  readonly revisionConflict: readonly bigint[];
+  /**
+   * The result of comparing the data of all members. Undefined until the operator asks for it, because it is
+   * expensive.
+   */
+  readonly dataCheck?: DataCheck | undefined;
+  readonly history: ClusterHistory;
+  /** The etcd that this host's files describe. Undefined when they were not read. */
+  readonly host?: HostEvidence | undefined;
+  /** The cluster that the same members had earlier. Undefined when there was none. */
+  readonly seenBefore?: SeenCluster | undefined;
+  /** The directories on this host that are known to get backups of the cluster. */
+  readonly backups?: readonly BackupDirectory[] | undefined;
+  /** The certificate files of this host. Undefined unless its files provided the connection. */
+  readonly certificateFiles?: (CertificateFilesEvidence & { readonly readAtMs: number }) | undefined;
+}
+
+export interface QuorumRead {
+  readonly latencyMs: number;
+  /** No member had a later revision when the read began. Undefined when this user may not read the key. */
+  readonly revision?: number | undefined;
+}
+
+/** A cluster as it was seen last, or as its data on this host shows it. */
+export interface SeenCluster {
+  /** Undefined when only its data is known: a database does not hold the id. */
+  readonly clusterId: bigint | undefined;
+  /** The newest revision that was seen. */
+  readonly revision: number;
+  /** Wall time in milliseconds. */
+  readonly seenAtMs: number;
+  /** Its data directories on this host with later revisions than the cluster has now, the newest first. */
+  readonly olderData: readonly OlderData[];
+}
+
+export interface BackupDirectory {
+  readonly path: string;
+  /** Undefined when there is no good one. */
+  readonly newest:
+    | {
+        readonly path: string;
+        /** Wall time in milliseconds. */
+        readonly savedAtMs: number;
+        /** The state of the file, as a few words. */
+        readonly state: string;
+      }
+    | undefined;
+  /** The usual time between two backups in milliseconds. Undefined when there are too few to say. */
+  readonly usualGapMs: number | undefined;
+  /** The path of a file that is dated in the future. It does not count as the newest. */
+  readonly futureDated?: string;
+  /** The reason why the directory cannot be read, as a sentence. */
+  readonly problem: string | undefined;
+}
+
+export interface OlderData {
+  /** The data directory. */
+  readonly path: string;
+  readonly revision: number;
+  /** Wall time in milliseconds. */
+  readonly writtenAtMs: number;
+}
+
+export interface FormerMember {
+  readonly name: string;
+  readonly clusterId: bigint;
+  /** The number of voters in its own member list. */
+  readonly voters: number;
+}
+
+export interface HostEvidence {
+  /** The member that runs on this host. It may belong to another cluster: `findMemberOnHost` checks that. */
+  readonly etcd: HostEtcd | undefined;
+  /** True when this host's files provided the connection, so that the member belongs to this cluster. */
+  readonly isSource: boolean;
+  /**
+   * The cluster in the member's data directory; the value is undefined when it has no data. Only read while the
+   * member does not serve.
+   */
+  readonly stored?: Answer<StoredCluster | undefined> | undefined;
+  /** True when the member's client port accepts connections. Checked when `stored` is read. */
+  readonly isListening?: boolean | undefined;
+  /** Members of this host's `--initial-cluster` that the member list lacks, and that run. */
+  readonly formerMembers?: readonly FormerMember[] | undefined;
+  /** The members before the rescue on this host, as long as their data is kept here. */
+  readonly membersBeforeRescue?: readonly KnownMember[] | undefined;
+  /** The free bytes on the file system of the member's data directory. Undefined when they could not be read. */
+  readonly diskFreeBytes?: number | undefined;
+  /** The memory of this host in bytes. */
+  readonly memoryBytes?: number;
+  /** Wall time, in milliseconds. */
+  readonly readAtMs: number;
+}
+
+/** An answer, or the reason why it is missing. */
+export type Answer<T> =
+  { readonly known: true; readonly value: T } | { readonly known: false; readonly why: Unanswered };
+
+export interface Unanswered {
+  readonly reason: UnansweredReason;
+  /** One sentence. */
+  readonly message: string;
+}
+
+export type UnansweredReason =
+  /** Nothing listens there, or the network does not lead there. */
+  | 'unreachable'
+  /** No answer came within the time limit. */
+  | 'timeout'
+  | 'tls'
+  /** The server that answers belongs to another cluster. */
+  | 'other-cluster'
+  | 'no-leader'
+  /** This user may not ask for it. */
+  | 'not-permitted'
+  /** The server does not know the request. */
+  | 'not-supported'
+  /** No request was sent, because no URL that may be used leads to the member. */
+  | 'not-asked'
+  /** The member was added and has never started. */
+  | 'not-started'
+  | 'failed';
+
+export interface MemberEvidence {
+  /** Undefined only when there is no member list and the endpoint did not answer. */
+  readonly id: bigint | undefined;
+  /** Empty for a member that was added and has not started. */
+  readonly name: string;
+  readonly clientUrls: readonly string[];
+  readonly peerUrls: readonly string[];
+  readonly isLearner: boolean;
+  /** The URL at which the member was last asked, even if it did not answer. */
+  readonly endpoint: string | undefined;
+  /**
+   * `configured` means that its advertised URLs cannot be reached from here, but a configured endpoint can.
+   */
+  readonly route: 'advertised' | 'configured' | 'none';
+  readonly status: Answer<MemberStatus>;
+  /** For a member that cannot be asked from this host: whether a member that responds is connected to it. */
+  readonly contact?: { readonly isConnected: boolean; readonly atMs: number } | undefined;
+  /** The certificate from the TLS handshake. The value is undefined on a connection without TLS. */
+  readonly certificate: Answer<CertificateEvidence | undefined>;
+  /** Wall time of that handshake. Undefined when there was none yet. */
+  readonly certificateAtMs: number | undefined;
+  /**
+   * Figures from the member's `/metrics`. Not known unless the look included them, or when they cannot be read.
+   * Everything else is known without them.
+   */
+  readonly metrics: Answer<MemberMetrics>;
+}
+
+/** The status that a member reports about itself. */
+export interface MemberStatus {
+  readonly clusterId: bigint;
+  readonly memberId: bigint;
+  /**
+   * Wall time of the answer, in milliseconds. It differs between members, which are not read at the same
+   * instant.
+   */
+  readonly answeredAtMs: number;
+  readonly latencyMs: number;
+  /** Wall time since when the connection has lasted. A member that was restarted has a new one. */
+  readonly connectedSinceMs: number | undefined;
+  readonly version: string;
+  readonly revision: number;
+  /** The leader as this member sees it. Undefined when it sees none. */
+  readonly leader: bigint | undefined;
+  readonly term: number;
+  /** The last log index that this member knows to be committed. */
+  readonly raftIndex: number;
+  readonly appliedIndex: number;
+  /** The size of the database file, in bytes. */
+  readonly dbSize: number;
+  /** The part of `dbSize` that holds data, in bytes. Undefined when the server does not report it. */
+  readonly dbSizeInUse: number | undefined;
+  readonly quota: QuotaEvidence;
+  readonly isLearner: boolean;
+  /**
+   * The target version of a downgrade, such as `3.6.0`. Undefined when none is enabled, and before etcd 3.6.
+   */
+  readonly downgradeTo: string | undefined;
+  /** The release whose format the stored data has, such as `3.6.0`. Undefined before etcd 3.6. */
+  readonly storageVersion: string | undefined;
+  readonly alarms: readonly AlarmEvidence[];
+  /** Errors in the member's status, except alarms and a missing leader. */
+  readonly errors: readonly string[];
+}
+
+export type QuotaEvidence =
+  | { readonly kind: 'reported'; readonly bytes: number }
+  /** The member runs without a quota. */
+  | { readonly kind: 'none' }
+  /**
+   * The member does not report it, but this host's files have one. `isOwn` is true when the files are about
+   * this member. Otherwise it is assumed to have the same quota.
+   */
+  | { readonly kind: 'configured'; readonly bytes: number; readonly isOwn: boolean }
+  /** Servers before 3.6 do not report it. */
+  | { readonly kind: 'not-reported' };
+
+export interface AlarmEvidence {
+  /** 0 when the alarm names no member. etcd raises CORRUPT like that when no majority holds the same data. */
+  readonly memberId: bigint;
+  /** `NOSPACE`, `CORRUPT`, or a name that only a newer server knows. */
+  readonly alarm: string;
+}
+
+/** The certificate that a member shows on its client port. Dates are wall time, in milliseconds. */
+export interface CertificateEvidence {
+  readonly subject: string;
+  readonly validFromMs: number;
+  readonly validToMs: number;
+}
+
+/** The certificate files that this host's etcd and its clients use. */
+export interface CertificateFilesEvidence {
+  readonly certificates: readonly DiskCertificateEvidence[];
+  readonly problems: readonly {
+    readonly path: string;
+    /** The problem, and how to fix it. */
+    readonly sentence: string;
+    /** True when this user may not read the file. */
+    readonly isForbidden: boolean;
+  }[];
+}
+
+/** A certificate in a file. Dates are wall time, in milliseconds. */
+export interface DiskCertificateEvidence {
+  readonly path: string;
+  readonly subject: string;
+  readonly validFromMs: number;
+  readonly validToMs: number;
+  /** The way to renew it, usually a command. */
+  readonly renewal?: string | undefined;
+}
+
+/** A member that answers for this cluster and is not in its member list. */
+export interface Stranger {
+  readonly endpoint: string;
+  readonly memberId: bigint;
+}
+
+/**
+ * A cluster other than the one that the evidence describes, such as a member that was set up again on its
+ * own.
+ */
+export interface OtherCluster {
+  readonly clusterId: bigint;
+  /** The names in its member list, or the ids of the members that answered when it returned no list. */
+  readonly memberNames: readonly string[];
+  /** The endpoints that answered for it. */
+  readonly answers: readonly OtherClusterAnswer[];
+}
+
+/** The hashes of all members' data at one revision. */
+export interface DataCheck {
+  /** Wall time in milliseconds. */
+  readonly comparedAtMs: number;
+  readonly revision: number;
+  readonly members: readonly HashedMember[];
+}
+
+export interface HashedMember {
+  readonly id: bigint;
+  readonly version: string;
+  readonly hash: Answer<DataHash>;
+}
+
+/**
+ * The hash of a member's data. Two hashes are comparable only if both members were last compacted at the same
+ * revision.
+ */
+export interface DataHash {
+  readonly hash: number;
+  readonly compactRevision: number;
+}
+
+export interface OtherClusterAnswer {
+  readonly endpoint: string;
+  readonly revision: number;
+  /**
+   * The member of the described cluster that should answer there. Undefined when no member advertises the
+   * URL.
+   */
+  readonly insteadOf: bigint | undefined;
+}
+
+export interface DeadEndpoint {
+  readonly endpoint: string;
+  /** The reason for the missing answer, in one sentence. */
+  readonly message: string;
+}
+
+/** Changes and figures of all looks so far. Every list is bounded, and begins with the oldest. */
+export interface ClusterHistory {
+  /** Wall time of the first look. */
+  readonly sinceMs: number;
+  readonly looks: number;
+  /** The leader that was seen last. Undefined until one was seen. */
+  readonly leader: LeaderSeen | undefined;
+  readonly leaderChanges: readonly LeaderChange[];
+  readonly memberChanges: readonly MemberChange[];
+  /** Members that answered over a new connection in place of the one before. */
+  readonly reconnections: readonly Reconnection[];
+  readonly samples: readonly Sample[];
+  /** The sizes of the database files, about once a minute for the last hours. */
+  readonly sizes: readonly SizeSample[];
+}
+
+export interface SizeSample {
+  readonly atMs: number;
+  readonly members: readonly Pick<MemberSample, 'id' | 'dbSize'>[];
+}
+
+export interface Reconnection {
+  readonly atMs: number;
+  readonly id: bigint;
+}
+
+export interface LeaderSeen {
+  readonly id: bigint;
+  readonly term: number;
+  readonly sinceMs: number;
+}
+
+export interface LeaderChange {
+  readonly atMs: number;
+  readonly from: bigint;
+  readonly to: bigint;
+  /**
+   * The number of terms that passed: 1 for a single election, more after split votes or several elections.
+   */
+  readonly terms: number;
+  /** True when etcdscope itself moved the leadership, before it defragmented the old leader. */
+  readonly isOwn?: boolean;
+}
+
+export interface MemberChange {
+  readonly atMs: number;
+  readonly id: bigint;
+  readonly name: string;
+  /** `strayed` means that it now answers for another cluster. */
+  readonly what: 'lost' | 'strayed' | 'back' | 'added' | 'started' | 'removed';
+}
+
+/** The figures of one look. */
+export interface Sample {
+  readonly atMs: number;
+  /** The newest revision that any member reported. */
+  readonly revision: number;
+  readonly members: readonly MemberSample[];
+}
+
+export interface MemberSample {
+  readonly id: bigint;
+  readonly atMs: number;
+  /** The member's response time. */
+  readonly latencyMs: number;
+  readonly raftIndex: number;
+  readonly dbSize: number;
+}

@@ -1,0 +1,89 @@
+/** Works out the state of this host's member while it does not serve, and whether it may be started. */
+
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import { serviceControl } from '../../etcd/distributions/service-control.js';
+import { mayBeWell } from './answering-members.js';
+import type { ClusterEvidence, MemberEvidence } from './evidence.js';
+import { findHostEtcd, findMemberOnHost } from './host.js';
+import { findRescuedRevision } from './rescued-cluster.js';
+import { newestRevision } from './rules/same-cluster.js';
+import { shellCommand, type TypedCommand } from './typed-command.js';
+
+export interface DownMember {
+  readonly etcd: HostEtcd;
+  /** Undefined when the cluster does not list it. */
+  readonly member: MemberEvidence | undefined;
+  /**
+   * The content of its data directory. `other-cluster` and `unlisted` are data that the cluster which answers does
+   * not accept. `ahead` has revisions that the cluster never had.
+   */
+  readonly data: 'intact' | 'empty' | 'unreadable' | 'other-cluster' | 'unlisted' | 'ahead';
+  /** True when its client port accepts connections: the process runs, or is frozen. */
+  readonly isRunning: boolean;
+}
+
+/** Returns undefined when this host's member answers or may be healthy, and when its data directory is not known. */
+export function findDownMember(evidence: ClusterEvidence): DownMember | undefined {
+  const [etcd, member] = [findHostEtcd(evidence), findMemberOnHost(evidence)];
+  const { stored, isListening = false } = evidence.host ?? {};
+  if (etcd?.dataDirectory === undefined || stored === undefined) {
+    return undefined;
+  }
+  const data = classifyData(evidence, member);
+  // This host's files may name a member that is listed in another way, for example by a DNS name.
+  const isDown =
+    member === undefined
+      ? !isListening || data === 'other-cluster' || data === 'unlisted'
+      : !member.status.known && !mayBeWell(member.status.why);
+  return isDown ? { etcd, member, data, isRunning: isListening } : undefined;
+}
+
+function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefined): DownMember['data'] {
+  const { host, membership, members, clusterId } = evidence;
+  if (host?.stored?.known !== true) {
+    return 'unreadable';
+  }
+  const stored = host.stored.value;
+  if (stored === undefined) {
+    return 'empty';
+  }
+  if (!membership.known) {
+    return 'intact';
+  }
+  if (stored.clusterId !== undefined && stored.clusterId !== clusterId) {
+    return 'other-cluster';
+  }
+  const memberId = stored.memberId ?? member?.id;
+  if (!members.some(({ id }) => id === memberId)) {
+    return 'unlisted';
+  }
+  // A member that runs may have applied more since the others were asked.
+  const isAhead =
+    evidence.quorumRead.known &&
+    host.isListening === false &&
+    (stored.revision ?? 0) > newestRevision(evidence);
+  return isAhead ? 'ahead' : 'intact';
+}
+
+/**
+ * The commands that start the member, or restart it if it runs. Empty when a start could begin another cluster:
+ * without its data, or with `force-new-cluster`.
+ */
+export function listStartCommands({ etcd, data, isRunning }: DownMember): readonly TypedCommand[] {
+  const control = serviceControl(etcd);
+  if (control === undefined || data !== 'intact' || etcd.forceNewClusterIn !== undefined) {
+    return [];
+  }
+  // The kubelet starts a pod when its manifest appears, so one that is in place has to leave first.
+  const needsStop = 'manifest' in etcd.installation ? etcd.parkedManifest === undefined : isRunning;
+  return [...(needsStop ? [control.stop] : []), control.start].map((line) => shellCommand(line));
+}
+
+/** True when this host has the data of another cluster than the one that responds, and no rescue explains that. */
+export function mayBeAccident({ host, clusterId }: ClusterEvidence): boolean {
+  const storedId = host?.stored?.known === true ? host.stored.value?.clusterId : undefined;
+  return storedId !== undefined && storedId !== clusterId && findRescuedRevision(clusterId) === undefined;
+}
+
+export const accidentAdvice =
+  'If nobody has restored that cluster on purpose, it was begun by accident: stop it, and start the member of this host.';

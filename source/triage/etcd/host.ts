@@ -1,0 +1,118 @@
+import { safeText } from '../../base/text/safe-text.js';
+import { type EtcdCommands, etcdCommands, type HostEtcd } from '../../etcd/distributions/installation.js';
+import type { KnownMember } from '../../etcd/distributions/known-members.js';
+import type { ClusterEvidence, MemberEvidence, QuotaEvidence } from './evidence.js';
+
+/**
+ * Adds to the evidence what this host's files show: its member, the commands of its installation, and the
+ * quota.
+ */
+
+/**
+ * The member of this cluster that runs on this host. Undefined when there is none, or when this host's files
+ * do not show which one it is.
+ */
+export function findMemberOnHost({
+  host,
+  members,
+  deadEndpoints,
+}: ClusterEvidence): MemberEvidence | undefined {
+  const etcd = host?.etcd;
+  if (etcd === undefined) {
+    return undefined;
+  }
+  const sharesUrl = (urls: readonly string[], others: readonly string[]): boolean =>
+    urls.some((url) => others.map(plainUrl).includes(plainUrl(url)));
+  const stored = host?.stored?.known === true ? host.stored.value : undefined;
+  // The only member of a cluster is on another host if it answers while this host's endpoint does not.
+  const isOwnDead = deadEndpoints.some(({ endpoint }) => sharesUrl([endpoint], etcd.clientUrls));
+  const mayBeOwn = ({ route, clientUrls }: MemberEvidence): boolean =>
+    route === 'configured' ||
+    sharesUrl(clientUrls, etcd.clientUrls) ||
+    (etcd.peerUrls.length === 0 && !isOwnDead);
+  const candidates = [
+    members.filter(({ peerUrls }) => sharesUrl(peerUrls, etcd.peerUrls)),
+    members.filter(({ id }) => id !== undefined && id === stored?.memberId && host?.isSource === true),
+    // Without an answer there is no member list. The evidence then has only the endpoints that were asked.
+    members.filter(({ id, clientUrls }) => id === undefined && sharesUrl(clientUrls, etcd.clientUrls)),
+    members.filter(({ name }) => name !== '' && name === etcd.name),
+    host?.isSource === true && etcd.peerUrls.length === 0
+      ? members.filter(({ clientUrls }) => sharesUrl(clientUrls, etcd.clientUrls))
+      : [],
+    host?.isSource === true ? members.filter((member) => members.length === 1 && mayBeOwn(member)) : [],
+  ];
+  return candidates.find(({ length }) => length === 1)?.[0];
+}
+
+/**
+ * The etcd on this host, if it belongs to this cluster. The other members are assumed to be installed and set
+ * up in the same way.
+ */
+export function findHostEtcd(evidence: ClusterEvidence): HostEtcd | undefined {
+  const { host } = evidence;
+  const isOfCluster = host?.isSource === true || findMemberOnHost(evidence) !== undefined;
+  return isOfCluster ? host?.etcd : undefined;
+}
+
+/** Commands to type on the hosts of this cluster's members. Safe text. */
+export function commandsOf(evidence: ClusterEvidence): EtcdCommands {
+  const { status, log, restart, renewal, quota } = etcdCommands(findHostEtcd(evidence)?.installation);
+  return {
+    status: safeText(status),
+    log: safeText(log),
+    restart: safeText(restart),
+    renewal,
+    quota: safeText(quota),
+  };
+}
+
+/**
+ * Adds the quota in this host's files to members that do not report their own. It is known for the member on
+ * this host and assumed for the others. If the files do not show which member is on this host, it is assumed
+ * for all.
+ */
+export function addHostQuota(evidence: ClusterEvidence): ClusterEvidence {
+  const own = findMemberOnHost(evidence);
+  const etcd = evidence.host?.etcd;
+  const isOfCluster = evidence.host?.isSource === true || own !== undefined;
+  if (!isOfCluster || etcd?.quotaBytes === undefined) {
+    return evidence;
+  }
+  const members = evidence.members.map((member) => {
+    const { status } = member;
+    if (!status.known || status.value.quota.kind !== 'not-reported') {
+      return member;
+    }
+    const quota = configuredQuota(etcd.quotaBytes, member === own);
+    return { ...member, status: { known: true, value: { ...status.value, quota } } as const };
+  });
+  return { ...evidence, members };
+}
+
+function configuredQuota(bytes: HostEtcd['quotaBytes'], isOwn: boolean): QuotaEvidence {
+  if (bytes === undefined) {
+    return { kind: 'not-reported' };
+  }
+  return bytes === 'none' ? { kind: 'none' } : { kind: 'configured', bytes, isOwn };
+}
+
+/**
+ * Drops what does not matter when URLs are compared: `http://10.0.0.1:2380/` and `HTTPS://10.0.0.1:2380` are
+ * the same place.
+ */
+export function plainUrl(url: string): string {
+  return url
+    .toLowerCase()
+    .replace(/^https?:\/\//u, '')
+    .replace(/\/+$/u, '');
+}
+
+/** Lists the members from before a rescue that have not joined again. Empty once others have taken their places. */
+export function listAbsentMembers(evidence: ClusterEvidence): readonly KnownMember[] {
+  const { host, members } = evidence;
+  const before = findMemberOnHost(evidence) === undefined ? [] : (host?.membersBeforeRescue ?? []);
+  const listed = members.flatMap(({ peerUrls }) => peerUrls.map(plainUrl));
+  return members.length >= before.length
+    ? []
+    : before.filter(({ peerUrls }) => !peerUrls.some((url) => listed.includes(plainUrl(url))));
+}

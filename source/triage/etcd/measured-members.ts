@@ -1,0 +1,88 @@
+import { duration } from '../../base/text/quantities.js';
+import { estimateQuantile } from '../../etcd/metrics/histogram.js';
+import type { MemberMetrics, Timing, TimingFigures } from '../../etcd/metrics/member-metrics.js';
+import { memberLabel } from './answering-members.js';
+import type { ClusterEvidence, MemberEvidence } from './evidence.js';
+
+/** Functions that the rules about metrics share. */
+
+export interface MeasuredMember {
+  readonly member: MemberEvidence;
+  /** Safe text. */
+  readonly name: string;
+  readonly metrics: MemberMetrics;
+}
+
+export function findMeasuredMembers({ members }: ClusterEvidence): readonly MeasuredMember[] {
+  return members.flatMap((member) =>
+    member.metrics.known ? [{ member, name: memberLabel(member), metrics: member.metrics.value }] : [],
+  );
+}
+
+/**
+ * The members that received Raft messages from a silent one, between two readings of their metrics since it fell
+ * silent.
+ */
+export function findMembersInContact(evidence: ClusterEvidence, id: bigint | undefined): readonly string[] {
+  const { memberChanges, sinceMs } = evidence.history;
+  const silentSinceMs =
+    memberChanges.findLast((change) => change.id === id && change.what === 'lost')?.atMs ?? sinceMs;
+  return findMeasuredMembers(evidence)
+    .filter(({ metrics }) => {
+      const received = metrics.readings
+        .filter(({ atMs }) => atMs >= silentSinceMs)
+        .map(({ peers }) => peers.find((peer) => peer.id === id)?.receivedBytes ?? 0);
+      return received.length > 1 && (received.at(-1) ?? 0) > (received.at(-2) ?? 0);
+    })
+    .map(({ name }) => name);
+}
+
+/** The time that a figure covers: the last minutes of this session, or all since the member was started. */
+export type Period = 'recent' | 'since-start';
+
+export interface CurrentFigures extends TimingFigures {
+  readonly period: Period;
+}
+
+/** Less than this says nothing about a disk or a network. */
+const recentMinMs = 9_000;
+const recentMinCount = 5;
+
+/** The figures of the last minutes. Those since the start if too little happened in that time. */
+export function chooseFigures(
+  { recentMs = 0 }: MemberMetrics,
+  timing: Timing | undefined,
+): CurrentFigures | undefined {
+  const { recent, sinceStart } = timing ?? {};
+  if (recent !== undefined && recentMs >= recentMinMs && recent.count >= recentMinCount) {
+    return { ...recent, period: 'recent' };
+  }
+  return sinceStart && { ...sinceStart, period: 'since-start' };
+}
+
+/** A member that runs for less time was busy with its start, and figures since then say little about its disk. */
+const uptimeMinMs = 10 * 60_000;
+
+/**
+ * True when more than 1 of 100 took longer than this, and at least `slowMin` did. A few slow ones prove nothing,
+ * and neither does the start of a member.
+ */
+export function areSlow(
+  { uptimeMs = 0 }: MemberMetrics,
+  { period, histogram, count }: CurrentFigures,
+  limitMs: number,
+  slowMin: number,
+): boolean {
+  const share = Math.min(0.99, 1 - slowMin / count);
+  const seconds = share < 0 ? undefined : estimateQuantile(histogram, share);
+  const isMeaningful = period === 'recent' || uptimeMs >= uptimeMinMs;
+  return isMeaningful && seconds !== undefined && seconds * 1000 > limitMs;
+}
+
+/** `in the last 5 m`, `since its start 19 d ago`. */
+export function formatPeriod({ recentMs, uptimeMs }: MemberMetrics, period: Period): string {
+  if (period === 'recent') {
+    return `in the last ${duration(recentMs ?? 0)}`;
+  }
+  return uptimeMs === undefined ? 'since its start' : `since its start ${duration(uptimeMs)} ago`;
+}

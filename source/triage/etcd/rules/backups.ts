@@ -1,0 +1,102 @@
+/** Findings about backups. */
+
+import { duration } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { formatList } from '../answering-members.js';
+import type { BackupDirectory, ClusterEvidence } from '../evidence.js';
+import { reportUnknown, type Verdict, wholeCluster } from '../finding.js';
+import { etcdscopeCommand, hostCommand, type TypedCommand } from '../typed-command.js';
+
+const dayMs = 86_400_000;
+/** The age that is too old when nothing shows how often there should be a backup. */
+const ageMaxMs = 8 * dayMs;
+/** Backups that may fail in a row. */
+const gapsMax = 3;
+
+/** Says how old the last good backup is. Returns nothing when no directory of backups is known. */
+export function judgeBackups({ backups = [], lookedAtMs }: ClusterEvidence): readonly Verdict[] {
+  const misdated = backups.flatMap(judgeDates);
+  const newest = findNewestBackup(backups);
+  if (newest?.newest === undefined) {
+    return misdated.length > 0 ? misdated : judgeMissing(backups);
+  }
+  return [...misdated, ...judgeAge(newest, newest.newest, lookedAtMs)];
+}
+
+function judgeDates({ path, futureDated }: BackupDirectory): readonly Verdict[] {
+  return futureDated === undefined
+    ? []
+    : [
+        {
+          severity: 'warning',
+          subject: wholeCluster,
+          title: 'a backup is dated in the future',
+          why: 'the clock of this host is behind, or was ahead when it was saved. Its age is unknown, and the backups from before it are not removed',
+          evidence: safeText(futureDated),
+          next: 'correct the clock, or move the backups with wrong dates to another directory',
+          commands: [hostCommand('etcdscope', 'snapshot', 'list', path)],
+        },
+      ];
+}
+
+function judgeAge(
+  directory: BackupDirectory,
+  { path, savedAtMs, state }: NonNullable<BackupDirectory['newest']>,
+  lookedAtMs: number,
+): readonly Verdict[] {
+  const age = duration(Math.max(0, lookedAtMs - savedAtMs));
+  const file = `${safeText(path)}, ${state}`;
+  if (lookedAtMs - savedAtMs <= limitOf(directory)) {
+    const title = `the last good backup is ${age} old`;
+    return [{ severity: 'ok', subject: wholeCluster, title, why: file, evidence: '', next: '' }];
+  }
+  const usual =
+    directory.usualGapMs === undefined
+      ? ''
+      : `; usually there is one every ${duration(directory.usualGapMs)}`;
+  return [
+    {
+      severity: 'warning',
+      subject: wholeCluster,
+      title: `the last good backup is ${age} old`,
+      why: 'if the majority of the members is lost, so is everything that was written since',
+      evidence: `${file}${usual}`,
+      next: 'save one now, and find out why there was none since: read the log of what saves them',
+      commands: [saveCommand(directory)],
+    },
+  ];
+}
+
+/** The directory with the newest backup. undefined when none has one. */
+export const findNewestBackup = (backups: readonly BackupDirectory[]): BackupDirectory | undefined =>
+  backups
+    .filter(({ newest }) => newest !== undefined)
+    .toSorted((a, b) => (b.newest?.savedAtMs ?? 0) - (a.newest?.savedAtMs ?? 0))[0];
+
+const limitOf = ({ usualGapMs }: BackupDirectory): number =>
+  usualGapMs === undefined ? ageMaxMs : Math.max(dayMs, gapsMax * usualGapMs);
+
+export const saveCommand = ({ path }: BackupDirectory): TypedCommand =>
+  etcdscopeCommand('snapshot', 'save', '--dir', path);
+
+function judgeMissing(backups: readonly BackupDirectory[]): readonly Verdict[] {
+  const [first] = backups;
+  if (first === undefined) {
+    return [];
+  }
+  const unreadable = backups.find(({ problem }) => problem !== undefined);
+  if (unreadable?.problem !== undefined) {
+    return [reportUnknown('age of the last backup', safeText(unreadable.problem), 'run etcdscope with sudo')];
+  }
+  return [
+    {
+      severity: 'warning',
+      subject: wholeCluster,
+      title: `there is no good backup in ${formatList(backups.map(({ path }) => safeText(path)))}`,
+      why: 'if the majority of the members is lost, so is all data',
+      evidence: '',
+      next: 'save one now, and see what is in the directory',
+      commands: [saveCommand(first), hostCommand('etcdscope', 'snapshot', 'list', first.path)],
+    },
+  ];
+}

@@ -1,0 +1,110 @@
+import { calendarDay, duration, formatCount } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { Renewal } from '../../../etcd/distributions/installation.js';
+import type { CertificateFilesEvidence, ClusterEvidence, DiskCertificateEvidence } from '../evidence.js';
+import { reportOk, reportUnknown, type Verdict } from '../finding.js';
+import { commandsOf } from '../host.js';
+import { judgeValidity, suggestRenewal } from './validity.js';
+
+const subject = 'this host';
+
+/**
+ * Judges the certificate files that this host's etcd and its clients use. Returns nothing when the cluster
+ * was not found by this host's files.
+ */
+export function judgeCertificateFiles(evidence: ClusterEvidence): readonly Verdict[] {
+  const { certificateFiles, lookedAtMs } = evidence;
+  if (certificateFiles === undefined) {
+    return [];
+  }
+  const verdicts = [
+    ...judgeDates(certificateFiles, lookedAtMs, commandsOf(evidence).renewal),
+    ...certificateFiles.problems
+      .filter(({ isForbidden }) => !isForbidden)
+      .map(({ path, sentence }) => reportUnusableFile(path, sentence)),
+    ...judgeForbidden(certificateFiles),
+  ];
+  return verdicts.length > 0 ? verdicts : [summariseFiles(certificateFiles, lookedAtMs)];
+}
+
+/** Reports files that expire at the same time as one finding: they are renewed together. */
+function judgeDates(
+  { certificates }: CertificateFilesEvidence,
+  nowMs: number,
+  usualRenewal: Renewal,
+): readonly Verdict[] {
+  const groups = Map.groupBy(findFirstToExpire(certificates), (each) => judgeValidity(each, nowMs)?.text);
+  return [...groups.values()].flatMap((group): readonly Verdict[] => {
+    const [first] = group;
+    const judged = first && judgeValidity(first, nowMs);
+    if (first === undefined || judged === undefined) {
+      return [];
+    }
+    const isOne = group.length === 1;
+    const plural = judged.text.replace(/^expires/u, 'expire').replace(/^is /u, 'are ');
+    return [
+      {
+        severity: judged.severity,
+        subject,
+        title: isOne
+          ? `${safeText(first.path)} ${judged.text}`
+          : `${group.length} certificate files ${plural}`,
+        why: 'a certificate is refused outside its dates: the API server loses etcd, or the members lose each other',
+        evidence: `${group.map(fileText).join('; ')}; by this machine’s clock`,
+        ...(isOne && first.renewal !== undefined
+          ? { next: first.renewal }
+          : suggestRenewal(usualRenewal, group.length, 'one member at a time: ')),
+      },
+    ];
+  });
+}
+
+/** Takes from each file the certificate that expires first. */
+function findFirstToExpire(
+  certificates: readonly DiskCertificateEvidence[],
+): readonly DiskCertificateEvidence[] {
+  const byPath = Map.groupBy(certificates, ({ path }) => path);
+  return [...byPath.values()].flatMap((group) =>
+    group.toSorted((a, b) => a.validToMs - b.validToMs).slice(0, 1),
+  );
+}
+
+function fileText({ path, subject: holder, validFromMs, validToMs }: DiskCertificateEvidence): string {
+  const dates = `${calendarDay(validFromMs)} to ${calendarDay(validToMs)}`;
+  return `${safeText(path)} (${safeText(holder.replaceAll('\n', ', '))}) ${dates}`;
+}
+
+function reportUnusableFile(path: string, sentence: string): Verdict {
+  return {
+    severity: 'warning',
+    subject,
+    title: `${safeText(path)} cannot be used`,
+    why: 'the configuration on this host names this file, and etcd or its clients cannot load it: they fail at the next restart or connection',
+    evidence: safeText(sentence),
+    next: 'create the file again with the tool that made it, or correct the configuration that names it',
+  };
+}
+
+function judgeForbidden({ problems }: CertificateFilesEvidence): readonly Verdict[] {
+  const forbidden = problems.filter(({ isForbidden }) => isForbidden);
+  const [first] = forbidden;
+  if (first === undefined) {
+    return [];
+  }
+  const files = formatCount(forbidden.length, 'certificate file');
+  return [
+    reportUnknown(`${files} of this host`, safeText(first.sentence), 'run etcdscope with sudo', subject),
+  ];
+}
+
+function summariseFiles({ certificates }: CertificateFilesEvidence, nowMs: number): Verdict {
+  const files = new Set(certificates.map(({ path }) => path)).size;
+  if (files === 0) {
+    return reportOk('no certificate files on this host', subject);
+  }
+  const first = Math.min(...certificates.map(({ validToMs }) => validToMs));
+  return reportOk(
+    `${formatCount(files, 'certificate file')} for ${duration(first - nowMs)} or longer`,
+    subject,
+  );
+}

@@ -1,0 +1,81 @@
+import { calendarDay, duration, formatCount } from '../../../base/text/quantities.js';
+import { describeMissingAnswer, formatList, isUnstarted, memberLabel } from '../answering-members.js';
+import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../evidence.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
+import { commandsOf } from '../host.js';
+import { judgeValidity, suggestRenewal } from './validity.js';
+
+/** Judges the certificates that members show on their client ports, by this machine's clock. */
+export function judgeCertificates(evidence: ClusterEvidence): readonly Verdict[] {
+  const { members, lookedAtMs } = evidence;
+  if (members.every(isUnstarted)) {
+    return [reportUnknown('certificates', 'no member is known')];
+  }
+  const unknown = members.flatMap((member) => judgeUnknown(member));
+  const served = members.flatMap((member) => {
+    const { certificate } = member;
+    return certificate.known && certificate.value !== undefined
+      ? [{ name: memberLabel(member), certificate: certificate.value }]
+      : [];
+  });
+  // Certificates with the same text expire together and are renewed together.
+  const groups = Map.groupBy(served, ({ certificate }) => judgeValidity(certificate, lookedAtMs)?.text);
+  const expiring = [...groups.values()].flatMap((group) => judgeGroup(evidence, group));
+  const notable = [...expiring, ...unknown];
+  return notable.length > 0 ? notable : [summariseCertificates(evidence)];
+}
+
+/** Returns nothing for a member that does not answer, because another rule reports it. */
+function judgeUnknown(member: MemberEvidence): readonly Verdict[] {
+  const { certificate, status } = member;
+  if (certificate.known || !status.known) {
+    return [];
+  }
+  const name = memberLabel(member);
+  return [reportUnknown(`${name}: certificate`, describeMissingAnswer(certificate) ?? '', '', name)];
+}
+
+interface Served {
+  readonly name: string;
+  readonly certificate: CertificateEvidence;
+}
+
+function judgeGroup(evidence: ClusterEvidence, group: readonly Served[]): readonly Verdict[] {
+  const [first] = group;
+  if (first === undefined) {
+    return [];
+  }
+  const judged = judgeValidity(first.certificate, evidence.lookedAtMs);
+  if (judged === undefined) {
+    return [];
+  }
+  const names = group.map(({ name }) => name);
+  return [
+    {
+      severity: judged.severity,
+      ...buildSubject(names),
+      title: `certificate of ${formatList(names)} ${judged.text}`,
+      why: 'clients that check the certificate, such as Kubernetes, cannot connect outside its dates',
+      evidence: `the served certificate is valid from ${formatValidity(first.certificate)}, by this machine’s clock`,
+      ...suggestRenewal(commandsOf(evidence).renewal, 1, 'on its host, one member at a time: '),
+    },
+  ];
+}
+
+function formatValidity({ validFromMs, validToMs }: CertificateEvidence): string {
+  return `${calendarDay(validFromMs)} to ${calendarDay(validToMs)}`;
+}
+
+function summariseCertificates({ members, lookedAtMs }: ClusterEvidence): Verdict {
+  const ends = members.flatMap(({ certificate }) =>
+    certificate.known && certificate.value !== undefined ? [certificate.value.validToMs] : [],
+  );
+  if (ends.length === 0) {
+    return members.some(({ certificate }) => certificate.known)
+      ? reportOk('no TLS on the client port')
+      : reportUnknown('certificates', 'no member answers');
+  }
+  return reportOk(
+    `${formatCount(ends.length, 'certificate')} for ${duration(Math.min(...ends) - lookedAtMs)} or longer`,
+  );
+}

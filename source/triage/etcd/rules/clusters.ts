@@ -1,0 +1,130 @@
+import { formatNumber, hexId } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { findAnsweringMembers, formatList, memberLabel } from '../answering-members.js';
+import type { ClusterEvidence, MemberEvidence, OtherCluster } from '../evidence.js';
+import { type Verdict, wholeCluster } from '../finding.js';
+import { findHostEtcd } from '../host.js';
+import { etcdscopeCommand, type TypedCommand } from '../typed-command.js';
+import { measureMargin } from './quorum.js';
+import { suggestReplacement } from './replace-member.js';
+
+/** Reports when more than one cluster answers. Empty when all is well. */
+export function judgeClusters(evidence: ClusterEvidence): readonly Verdict[] {
+  const { otherClusters, isUndecided } = evidence;
+  if (isUndecided) {
+    const verdict = otherClusters.length === 0 ? judgeLonely(evidence) : judgeUndecided(evidence);
+    const isOnMember = evidence.host?.isSource === true && findHostEtcd(evidence) !== undefined;
+    return [isOnMember ? { ...verdict, ...suggestDecision } : verdict];
+  }
+  return otherClusters.map((other) => {
+    const strays = findStrays(evidence, other);
+    return strays.length === 0 ? judgeForeign(evidence, other) : judgeStrays(evidence, other, strays);
+  });
+}
+
+const suggestDecision: Pick<Verdict, 'next' | 'commands'> = {
+  next: 'if nobody has recovered the cluster on another host, start the members that are down. Otherwise this shows how to go on with the member of this host',
+  commands: [etcdscopeCommand('recover')],
+};
+
+/** The members of this cluster that answer for the other one. */
+function findStrays({ members }: ClusterEvidence, { answers }: OtherCluster): readonly MemberEvidence[] {
+  const ids = new Set(answers.map(({ insteadOf }) => insteadOf));
+  return members.filter(({ id }) => id !== undefined && ids.has(id));
+}
+
+function judgeStrays(
+  evidence: ClusterEvidence,
+  other: OtherCluster,
+  strays: readonly MemberEvidence[],
+): Verdict {
+  const names = formatList(strays.map(memberLabel));
+  const isOne = strays.length === 1;
+  return {
+    severity: 'critical',
+    subject: isOne ? names : wholeCluster,
+    title:
+      isOne && other.memberNames.length === 1
+        ? `${names} runs as a cluster of its own`
+        : `${names} ${isOne ? 'runs' : 'run'} as another cluster`,
+    why: `clients that reach ${isOne ? 'it' : 'them'} read and write another database; ${lossText(evidence, isOne)}`,
+    evidence: `${describeThisCluster(evidence)}; ${describeOtherCluster(other)}`,
+    ...suggestReplacement(evidence, strays[0]),
+  };
+}
+
+function lossText(evidence: ClusterEvidence, isOne: boolean): string {
+  const isLast = evidence.quorumRead.known && measureMargin(evidence).spare === 0;
+  const missing = `this cluster lacks ${isOne ? 'it' : 'them'}`;
+  return isLast ? `${missing}, and stops at the next failure` : missing;
+}
+
+function judgeForeign(evidence: ClusterEvidence, other: OtherCluster): Verdict {
+  const endpoints = formatList(other.answers.map(({ endpoint }) => safeText(endpoint)));
+  const isOne = other.answers.length === 1;
+  return {
+    severity: 'critical',
+    subject: wholeCluster,
+    title: `${endpoints} ${isOne ? 'belongs' : 'belong'} to another cluster`,
+    why: 'clients given these endpoints read and write two different databases',
+    evidence: `${describeThisCluster(evidence)}; ${describeOtherCluster(other)}`,
+    next: `remove ${endpoints} from the clients’ endpoints`,
+  };
+}
+
+function judgeUndecided(evidence: ClusterEvidence): Verdict {
+  const others = evidence.otherClusters;
+  const endpoint = findAnsweringMembers(evidence)[0]?.member.endpoint ?? '';
+  const silent = evidence.members.filter(
+    ({ status }) => !status.known && status.why.reason !== 'other-cluster',
+  );
+  const start =
+    silent.length === 0 ? '' : `start ${formatList(silent.map(memberLabel))}, which may decide it; or `;
+  return {
+    severity: 'critical',
+    subject: wholeCluster,
+    title: `${others.length === 1 ? 'two' : others.length + 1} clusters answer, and none has a majority`,
+    why: 'they hold different data, and etcdscope cannot decide which one is yours: it reads and changes nothing',
+    evidence: [describeThisCluster(evidence), ...others.map(describeOtherCluster)].join('; '),
+    next: `${start}look at each of them alone, and continue with the one that has your data`,
+    commands: [endpoint, ...others.map(({ answers }) => answers[0]?.endpoint ?? '')].map(commandForEndpoint),
+  };
+}
+
+/**
+ * Only one member answers. The other configured endpoints are silent, and its member list does not have them.
+ */
+function judgeLonely(evidence: ClusterEvidence): Verdict {
+  const all = findAnsweringMembers(evidence);
+  const names = formatList(all.map(({ member }) => memberLabel(member)));
+  const silent = evidence.deadEndpoints.map((each) => safeText(each.endpoint));
+  return {
+    severity: 'critical',
+    subject: wholeCluster,
+    title: `only ${names || 'one member'} answers, and its cluster does not include the others`,
+    why: 'it may have been set up again on its own, with a different database than the members that are down',
+    evidence: `${describeThisCluster(evidence)}; silent and not listed: ${formatList(silent) || 'the other endpoints'}`,
+    next: 'start the other members. To look at this one anyway',
+    commands: [commandForEndpoint(all[0]?.member.endpoint ?? '')],
+  };
+}
+
+const commandForEndpoint = (endpoint: string): TypedCommand => ({
+  ...etcdscopeCommand(),
+  endpoints: [endpoint],
+});
+
+/** `cluster 1f2e of m1, m2 and m3 (revision 812), answered by m1 and m2` */
+function describeThisCluster(evidence: ClusterEvidence): string {
+  const all = findAnsweringMembers(evidence);
+  const members = evidence.members.map(memberLabel);
+  const by = all.map(({ member }) => memberLabel(member));
+  const revision = Math.max(0, ...all.map(({ status }) => status.revision));
+  const answeredBy = by.length === members.length ? '' : `, answered by ${formatList(by)}`;
+  return `cluster ${hexId(evidence.clusterId ?? 0n)} of ${formatList(members)} (revision ${formatNumber(revision)})${answeredBy}`;
+}
+
+function describeOtherCluster({ clusterId, memberNames, answers }: OtherCluster): string {
+  const revision = Math.max(0, ...answers.map((answer) => answer.revision));
+  return `cluster ${hexId(clusterId)} of ${formatList(memberNames.map((name) => safeText(name)))} (revision ${formatNumber(revision)})`;
+}

@@ -1,0 +1,149 @@
+/** Findings about members whose data differs. */
+
+import { byteSize, duration, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import {
+  describeMissingAnswer,
+  findAnsweringMembers,
+  formatList,
+  labelOf,
+  memberLabel,
+} from '../answering-members.js';
+import type { ClusterEvidence, DataCheck, HashedMember } from '../evidence.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
+import { etcdscopeCommand } from '../typed-command.js';
+import { suggestReplacement } from './replace-member.js';
+
+/** Members with the same data. `mark` is the revision or the hash that they share, as a text. */
+interface Group {
+  readonly mark: string;
+  readonly ids: readonly bigint[];
+}
+
+/**
+ * Judges whether all members hold the same data. Returns nothing when their revisions show no conflict and no
+ * comparison was made.
+ */
+export function judgeData(evidence: ClusterEvidence): readonly Verdict[] {
+  const { revisionConflict, dataCheck } = evidence;
+  if (revisionConflict.length > 0) {
+    return [reportDifference(evidence, revisionGroups(evidence), byRevision)];
+  }
+  return dataCheck === undefined ? [] : [judgeCheck(evidence, dataCheck)];
+}
+
+/**
+ * Describes what a comparison of all data costs, for the operator who confirms it. It continues "Comparing".
+ */
+export function comparisonCost(evidence: ClusterEvidence): string {
+  const sizes = findAnsweringMembers(evidence).map(
+    ({ member, status }) => `${memberLabel(member)} ${byteSize(status.dbSizeInUse ?? status.dbSize)}`,
+  );
+  return `makes each member read its whole database, one member after the other (${sizes.join(', ')}); a member may answer more slowly meanwhile`;
+}
+
+const byRevision = 'although they applied the same log';
+
+function revisionGroups(evidence: ClusterEvidence): readonly Group[] {
+  const marks = findAnsweringMembers(evidence).map(({ status }) => ({
+    id: status.memberId,
+    mark: `revision ${formatNumber(status.revision)}`,
+  }));
+  return groupsOf(marks);
+}
+
+function groupsOf(marked: readonly { readonly id: bigint; readonly mark: string }[]): readonly Group[] {
+  const marks = [...new Set(marked.map(({ mark }) => mark))];
+  return marks
+    .map((mark) => ({ mark, ids: marked.filter((each) => each.mark === mark).map(({ id }) => id) }))
+    .toSorted((one, other) => other.ids.length - one.ids.length);
+}
+
+function judgeCheck(evidence: ClusterEvidence, check: DataCheck): Verdict {
+  const failed = check.members.filter(({ hash }) => !hash.known);
+  if (failed.length > 0) {
+    return reportNotCompared(evidence, failed);
+  }
+  const at = `at revision ${formatNumber(check.revision)}, compared ${duration(Math.max(0, evidence.lookedAtMs - check.comparedAtMs))} ago`;
+  const marked = check.members.map((member) => ({ id: member.id, mark: hashText(member) }));
+  const groups = groupsOf(marked);
+  if (groups.length < 2) {
+    return reportOk(`the same data on ${formatCount(marked.length, 'member')} ${at}`);
+  }
+  const obstacle = describeIncomparable(check.members);
+  return obstacle === undefined
+    ? reportDifference(evidence, groups, at)
+    : reportUnknown('data of the members', `their hashes differ, but ${obstacle}`);
+}
+
+function reportNotCompared(evidence: ClusterEvidence, failed: readonly HashedMember[]): Verdict {
+  const names = formatList(failed.map(({ id }) => labelOf(evidence, id)));
+  const why = failed.map(({ hash }) => describeMissingAnswer(hash) ?? '')[0] ?? '';
+  return reportUnknown(
+    `data of ${names}`,
+    why,
+    'compare again when the member answers and this user has the permission',
+  );
+}
+
+const hashText = ({ hash }: HashedMember): string =>
+  hash.known ? `hash ${hexId(BigInt(hash.value.hash))}` : 'no hash';
+
+/**
+ * Returns the reason why different hashes do not prove different data, or undefined when they do. The members
+ * must have the same last compaction, which takes revisions out of the hash, and the same minor version,
+ * because etcd changed what it hashes.
+ */
+function describeIncomparable(members: readonly HashedMember[]): string | undefined {
+  const compactions = new Set(members.map(({ hash }) => (hash.known ? hash.value.compactRevision : 0)));
+  if (compactions.size > 1) {
+    return 'the members were compacted at different revisions: compare again';
+  }
+  const versions = new Set(members.map(({ version }) => /^\d+\.\d+/u.exec(version)?.[0] ?? version));
+  return versions.size > 1
+    ? `etcd ${formatList([...versions].map((version) => safeText(version)))} hash differently: compare again when all members run the same version`
+    : undefined;
+}
+
+function reportDifference(evidence: ClusterEvidence, groups: readonly Group[], how: string): Verdict {
+  const texts = groups.map(
+    ({ mark, ids }) =>
+      `${formatList(ids.map((id) => labelOf(evidence, id)))} ${ids.length === 1 ? 'has' : 'have'} ${mark}`,
+  );
+  return {
+    severity: 'critical',
+    subject: wholeCluster,
+    title: 'members hold different data',
+    why: 'the same read returns different data on different members, and every write may add to the difference',
+    evidence: `${texts.join('; ')}; ${how}`,
+    ...suggestRemedy(evidence, groups),
+  };
+}
+
+/**
+ * Keeps the data of the majority. The other members may have writes that the majority lacks, so their data is
+ * saved first.
+ */
+function suggestRemedy(
+  evidence: ClusterEvidence,
+  [most, ...others]: readonly Group[],
+): Pick<Verdict, 'next' | 'commands'> {
+  const odd = others.flatMap(({ ids }) => ids);
+  const all = (most?.ids.length ?? 0) + odd.length;
+  const [first] = odd;
+  const member = evidence.members.find(({ id }) => id === first);
+  if (2 * (most?.ids.length ?? 0) <= all || member === undefined || first === undefined) {
+    return {
+      next: 'stop all clients that write, save a snapshot of each member, and restore all members from the one with the right data',
+    };
+  }
+  const { next, commands = [] } = suggestReplacement(evidence, member);
+  const save = {
+    ...etcdscopeCommand('snapshot', 'save', `${hexId(first)}.db`),
+    endpoints: [member.endpoint ?? ''],
+  };
+  return {
+    next: `save the data of ${labelOf(evidence, first)}, which may have writes that the others lack. Then ${next}`,
+    commands: [save, ...commands],
+  };
+}

@@ -1,0 +1,107 @@
+/** Findings about slow disks. */
+
+import { shortDuration } from '../../../base/text/quantities.js';
+import type { Timing } from '../../../etcd/metrics/member-metrics.js';
+import { formatList } from '../answering-members.js';
+import type { ClusterEvidence } from '../evidence.js';
+import { buildSubject, reportOk, reportUnknown, type Severity, type Verdict } from '../finding.js';
+import {
+  areSlow,
+  type CurrentFigures,
+  chooseFigures,
+  findMeasuredMembers,
+  formatPeriod,
+  type MeasuredMember,
+} from '../measured-members.js';
+import { diskCheck } from './lag.js';
+
+/**
+ * The limits of etcd's own alert rules (500, 1,000 and 250 ms, for 99 of 100 writes), moved to the next bound of the
+ * histogram: what lies between two bounds is an estimate.
+ */
+const fsyncWarningMs = 512;
+const fsyncCriticalMs = 1_024;
+const commitWarningMs = 256;
+
+/** Fewer slow writes than this may be one hiccup of the disk. */
+const slowMin = 5;
+/** A slow disk is only critical when it stays slow. */
+const lastingMs = 4 * 60_000;
+
+/** A kind of writes of one member that is slow. */
+interface SlowWrites {
+  readonly of: MeasuredMember;
+  readonly what: string;
+  readonly figures: CurrentFigures;
+  readonly severity: Severity;
+}
+
+/** Judges the time that members need to write to their disks. */
+export function judgeDiskSpeed(evidence: ClusterEvidence): readonly Verdict[] {
+  const measured = findMeasuredMembers(evidence);
+  if (measured.length === 0) {
+    return [];
+  }
+  const slow = measured.flatMap(findSlowWrites);
+  if (slow.length === 0) {
+    return [summarizeDisks(measured)];
+  }
+  const names = [...new Set(slow.map(({ of }) => of.name))];
+  const [them, their] = names.length === 1 ? ['it', 'its'] : ['them', 'their'];
+  return [
+    {
+      severity: slow.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
+      ...buildSubject(names),
+      title: `the ${names.length === 1 ? 'disk' : 'disks'} of ${formatList(names)} ${names.length === 1 ? 'is' : 'are'} slow`,
+      why: 'every write waits until a majority has it on the disk, and a leader with a slow disk loses the leadership',
+      evidence: `1 in 100 takes longer than this: ${slow.map(describeSlowWrites).join('; ')}`,
+      next: `check what else uses ${their} disk (column wa, on the host), and give ${them} an SSD that nothing else uses`,
+      commands: [diskCheck],
+    },
+  ];
+}
+
+function findSlowWrites(of: MeasuredMember): readonly SlowWrites[] {
+  const { walFsync, backendCommit } = of.metrics;
+  const judge = (what: string, timing: Timing | undefined, warningMs: number): readonly SlowWrites[] => {
+    const figures = chooseFigures(of.metrics, timing);
+    return figures !== undefined && areSlow(of.metrics, figures, warningMs, slowMin)
+      ? [{ of, what, figures, severity: 'warning' }]
+      : [];
+  };
+  return [
+    ...judge('fsync of the log', walFsync, fsyncWarningMs).map((writes) => ({
+      ...writes,
+      severity: isCritical(writes) ? ('critical' as const) : writes.severity,
+    })),
+    ...judge('commit of the database', backendCommit, commitWarningMs),
+  ];
+}
+
+function isCritical({ of, figures }: SlowWrites): boolean {
+  const isLasting = figures.period === 'since-start' || (of.metrics.recentMs ?? 0) >= lastingMs;
+  return isLasting && figures.p99Ms > fsyncCriticalMs;
+}
+
+const describeSlowWrites = ({ of, what, figures }: SlowWrites): string =>
+  `${of.name} ${what} ${shortDuration(figures.p99Ms)} ${formatPeriod(of.metrics, figures.period)}`;
+
+function summarizeDisks(measured: readonly MeasuredMember[]): Verdict {
+  const times = measured.flatMap(({ metrics }) =>
+    // A member with --unsafe-no-fsync only measures commits.
+    [metrics.walFsync, metrics.backendCommit].flatMap(
+      (timing) => chooseFigures(metrics, timing)?.p99Ms ?? [],
+    ),
+  );
+  return times.length === 0
+    ? reportUnknown('disk speed', 'nothing was written yet')
+    : reportOk(`disk writes within ${shortDuration(Math.max(...times))}`);
+}
+
+/** True when a write between the last two readings was slow. That is a reason to watch for a while. */
+export function mayDiskBeSlow(evidence: ClusterEvidence): boolean {
+  return findMeasuredMembers(evidence).some(({ metrics: { walFsync, backendCommit } }) => {
+    const isSlow = (timing: Timing | undefined) => (timing?.recent?.p99Ms ?? 0) > commitWarningMs;
+    return isSlow(walFsync) || isSlow(backendCommit);
+  });
+}

@@ -1,0 +1,113 @@
+/** Findings about settings of this host's member that do harm later. */
+
+import { hexId } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { formatList, isLoopback, memberLabel, quorumSize } from '../answering-members.js';
+import type { ClusterEvidence } from '../evidence.js';
+import { buildSubject, reportOk, type Verdict, wholeCluster } from '../finding.js';
+import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../host.js';
+import { etcdscopeCommand } from '../typed-command.js';
+
+export function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict[] {
+  return [
+    ...judgeFormerMembers(evidence),
+    ...judgeForcedCluster(evidence),
+    ...judgeLoopbackPeer(evidence),
+    ...judgeAbsentMembers(evidence),
+  ];
+}
+
+/** Each side of a split brain is healthy by all other rules. */
+function judgeFormerMembers({ host, clusterId = 0n }: ClusterEvidence): readonly Verdict[] {
+  // A removed member runs on for a moment with its old list. One that lists only itself is a cluster, whatever its id.
+  const strays = (host?.formerMembers ?? []).filter(
+    (each) => each.clusterId !== clusterId || each.voters === 1,
+  );
+  return [...Map.groupBy(strays, (each) => each.clusterId)].map(([otherId, members]) => {
+    const names = members.map(({ name }) => safeText(name));
+    const hasQuorum = members.length >= quorumSize(members[0]?.voters ?? 1);
+    const runs = `${formatList(names)} ${names.length === 1 ? 'runs' : 'run'}`;
+    return {
+      severity: hasQuorum ? 'critical' : 'warning',
+      ...buildSubject(names),
+      title: hasQuorum
+        ? `split brain: ${runs} as a second cluster`
+        : `${runs} in another cluster, without a quorum`,
+      why: hasQuorum
+        ? 'both clusters take writes, and clients see different data at different endpoints'
+        : 'with more of its members, it would be a second cluster that takes writes',
+      evidence: `this host’s --initial-cluster names ${formatList(names)}, of cluster ${hexId(otherId)} now; this is cluster ${hexId(clusterId)}`,
+      next: `${hasQuorum ? 'decide which cluster has the right data, and stop the other. ' : ''}On each host that leaves its cluster: etcdscope rejoin`,
+    };
+  });
+}
+
+/** This is a remark and not a warning, because their hosts may be gone, and the cluster works. */
+function judgeAbsentMembers(evidence: ClusterEvidence): readonly Verdict[] {
+  const names = listAbsentMembers(evidence).map(({ name, peerUrls }) => safeText(name || peerUrls.join()));
+  return names.length === 0
+    ? []
+    : [
+        {
+          ...reportOk(
+            `${formatList(names)} ${names.length === 1 ? 'has' : 'have'} not joined since the rescue`,
+          ),
+          why: 'the cluster survives fewer failures than before, and old members that start together are a second cluster',
+          next: 'bring each one back, or replace it. This shows how',
+          commands: [etcdscopeCommand('recover')],
+        },
+      ];
+}
+
+function judgeForcedCluster(evidence: ClusterEvidence): readonly Verdict[] {
+  const etcd = findHostEtcd(evidence);
+  if (etcd?.forceNewClusterIn === undefined) {
+    return [];
+  }
+  const member = findMemberOnHost(evidence);
+  const files = formatList(etcd.forceNewClusterIn.map((path) => safeText(path))) || 'its configuration';
+  const isAlone = evidence.membership.known && evidence.members.every((each) => each === member);
+  const isInUnit = etcd.forceNewClusterIn.some((path) => path.includes('/systemd/'));
+  return [
+    {
+      severity: isAlone ? 'warning' : 'critical',
+      subject: member === undefined ? wholeCluster : memberLabel(member),
+      title: 'force-new-cluster is set for the etcd of this host',
+      why: `each start with it removes all other members from this member’s cluster${isAlone ? ', also those that are added later' : ': they stop, or go on as a second cluster'}`,
+      evidence: `it is set in ${files}`,
+      next: `remove it from ${files} before etcd starts again${isInUnit ? ', then reload the units: systemctl daemon-reload' : ''}`,
+    },
+  ];
+}
+
+/** A restore without `--initial-advertise-peer-urls` leaves this, and etcd then ignores the flag of its unit. */
+function judgeLoopbackPeer(evidence: ClusterEvidence): readonly Verdict[] {
+  const member = findMemberOnHost(evidence);
+  const configured = findHostEtcd(evidence)?.peerUrls.filter((url) => !isLoopback(url)) ?? [];
+  if (
+    member?.id === undefined ||
+    configured.length === 0 ||
+    member.peerUrls.length === 0 ||
+    !member.peerUrls.every(isLoopback)
+  ) {
+    return [];
+  }
+  const name = memberLabel(member);
+  const listed = safeText(member.peerUrls.join());
+  return [
+    {
+      severity: 'warning',
+      subject: name,
+      title: `${name} has the peer URL ${listed}, which other hosts cannot reach`,
+      why: 'a member that is added cannot join, and one that votes at once stops the cluster',
+      evidence: `the member list has ${listed}, and this host’s files have ${safeText(configured.join())}`,
+      next: 'give the member the peer URL of this host. It needs no restart',
+      commands: [
+        {
+          program: 'etcdctl',
+          words: ['member', 'update', hexId(member.id), `--peer-urls=${configured.join()}`],
+        },
+      ],
+    },
+  ];
+}

@@ -1,0 +1,232 @@
+/** Findings and advice about this host's member while it does not serve. */
+
+import { formatNumber, hexId } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import {
+  describeMissingAnswer,
+  findAnsweringMembers,
+  findVoters,
+  formatList,
+  memberLabel,
+  quorumSize,
+} from '../answering-members.js';
+import type { ClusterEvidence } from '../evidence.js';
+import { type Verdict, wholeCluster } from '../finding.js';
+import { commandsOf, findHostEtcd } from '../host.js';
+import {
+  accidentAdvice,
+  type DownMember,
+  findDownMember,
+  listStartCommands,
+  mayBeAccident,
+} from '../host-member.js';
+import { etcdscopeCommand } from '../typed-command.js';
+import { isFarBelow, newestRevision } from './same-cluster.js';
+
+type Advice = Pick<Verdict, 'next' | 'commands'>;
+
+const nameOf = ({ member, etcd }: DownMember): string =>
+  safeText(member?.name || etcd.name || 'the member of this host');
+
+const directoryOf = ({ etcd }: DownMember): string => safeText(etcd.dataDirectory ?? '');
+
+/**
+ * Reports this host's member while the other members answer.
+ * @param margin `hasQuorum` is false when that is not known; `isLast` when one more failure stops the cluster
+ */
+export function judgeDownMember(
+  evidence: ClusterEvidence,
+  down: DownMember,
+  { hasQuorum, isLast }: { readonly hasQuorum: boolean; readonly isLast: boolean },
+): Verdict {
+  const others = findAnsweringMembers(evidence).map(({ member }) => memberLabel(member));
+  const isVoter = down.member?.isLearner === false;
+  const needsRejoin = hasQuorum && down.data !== 'intact' && down.data !== 'unreadable';
+  return {
+    severity: 'warning',
+    subject: nameOf(down),
+    title: `${nameOf(down)} ${describeState(down)}${isLast && isVoter ? ': the next failure stops the cluster' : ''}`,
+    why: [
+      ...(hasQuorum
+        ? [
+            `${formatList(others)} ${others.length === 1 ? 'has' : 'have'} a quorum, so the cluster needs no recovery`,
+          ]
+        : []),
+      isVoter
+        ? 'until this member is back, do not restart, defragment or upgrade another one'
+        : 'clients that use only this host cannot reach the cluster',
+    ].join('; '),
+    evidence: [
+      down.member && describeMissingAnswer(down.member.status)?.replace(/\.$/u, ''),
+      describeData(evidence, down),
+    ]
+      .filter((part) => part !== undefined)
+      .join('; '),
+    ...(needsRejoin ? suggestRejoin(evidence, down) : suggestStart(evidence, down)),
+  };
+}
+
+function describeState({ data }: DownMember): string {
+  switch (data) {
+    case 'intact':
+    case 'unreadable':
+      return 'does not answer';
+    case 'empty':
+      return 'has no data';
+    case 'other-cluster':
+      return 'has the data of another cluster';
+    case 'unlisted':
+      return 'has the data of a removed member';
+    case 'ahead':
+      return 'has later revisions than the cluster';
+  }
+}
+
+function describeData({ host, clusterId = 0n }: ClusterEvidence, down: DownMember): string {
+  const directory = directoryOf(down);
+  const stored = host?.stored?.known === true ? host.stored.value : undefined;
+  switch (down.data) {
+    case 'intact':
+      return `this host has its data in ${directory}`;
+    case 'ahead':
+      return `${directory} on this host has revision ${formatNumber(stored?.revision ?? 0)}, so its data and that of the cluster have diverged`;
+    case 'unreadable':
+      return (host?.stored && describeMissingAnswer(host.stored)) ?? '';
+    case 'empty':
+      return `${directory} on this host is empty or missing`;
+    case 'other-cluster':
+      return `${directory} on this host is of cluster ${hexId(stored?.clusterId ?? 0n)}, and cluster ${hexId(clusterId)} answers`;
+    case 'unlisted':
+      return `${directory} on this host is of ${stored?.memberId === undefined ? 'a member' : `member ${hexId(stored.memberId)}`}, which the cluster does not list`;
+  }
+}
+
+function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advice {
+  const stored = evidence.host?.stored;
+  const [own, theirs] = [(stored?.known === true && stored.value?.revision) || 0, newestRevision(evidence)];
+  const doubt = mayBeAccident(evidence) ? `check whose data you want. ${accidentAdvice} Otherwise ` : '';
+  const caution =
+    isFarBelow(theirs, own) || down.data === 'ahead'
+      ? `this host has revision ${formatNumber(own)} and the cluster only ${formatNumber(theirs)}, so first make sure that it has the data that you want. Then `
+      : doubt;
+  return {
+    next:
+      down.data === 'empty'
+        ? `${describeEmpty(down)}. If the data is lost, join the member to the cluster again`
+        : `${caution}join the member to the cluster again. Its present data is kept aside`,
+    commands: [etcdscopeCommand('rejoin')],
+  };
+}
+
+const describeEmpty = (down: DownMember): string =>
+  `do not start ${nameOf(down)} without its data: it could begin an empty cluster. Check that the disk of ${directoryOf(down)} is mounted`;
+
+function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
+  const commands = listStartCommands(down);
+  const { member } = down;
+  // A new member votes only once it is promoted.
+  const isNew = commands.length > 0 && member?.isLearner === true && member.name === '';
+  return {
+    next: describeStart(evidence, down) + (isNew ? '. The last command waits for it and promotes it' : ''),
+    commands: [
+      ...commands,
+      ...(isNew ? [etcdscopeCommand('member', 'promote', hexId(member.id ?? 0n), '--wait')] : []),
+    ],
+  };
+}
+
+function describeStart(evidence: ClusterEvidence, down: DownMember): string {
+  const { status, log } = commandsOf(evidence);
+  const { data, etcd, isRunning } = down;
+  const name = nameOf(down);
+  const check = `check etcd: ${status}; read its log: ${log}`;
+  if (data === 'empty') {
+    return describeEmpty(down);
+  }
+  if (data === 'unreadable') {
+    return `on this host, ${check}. Start ${name} only if ${directoryOf(down)} has its data`;
+  }
+  if (data !== 'intact') {
+    return `leave ${name} on this host as it is until the others have a quorum: they do not accept its data`;
+  }
+  if (etcd.forceNewClusterIn !== undefined) {
+    return `do not start ${name} on this host before force-new-cluster is removed from its configuration`;
+  }
+  if (etcd.parkedManifest !== undefined) {
+    return `start ${name} on this host: its manifest was moved to ${safeText(etcd.parkedManifest)}`;
+  }
+  if (isRunning) {
+    return `${name} runs on this host, but does not serve; ${check}. Unless it is starting or defragmenting, stop it, wait until its process has ended, and start it`;
+  }
+  const how =
+    'manifest' in etcd.installation ? ': the kubelet does so when the manifest is moved away and back' : '';
+  const revision = evidence.host?.stored?.known === true ? evidence.host.stored.value?.revision : undefined;
+  const has =
+    revision === undefined || evidence.quorumRead.known
+      ? ''
+      : `, whose database has revision ${formatNumber(revision)}`;
+  return `start ${name} on this host${has}${how}. If it stays down, ${check}`;
+}
+
+/**
+ * Says what to do when no quorum answers: start this host's member if that is safe and can help, then `recover`.
+ * @param forOthers the advice about the members on other hosts
+ */
+export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: string): Advice {
+  // If that cluster is the result of a recovery, a quorum of the old members would be a second one that takes writes.
+  if (evidence.host?.isSource === true && evidence.otherClusters.length > 0) {
+    return {
+      next: 'another cluster answers in place of a member: start no member before you know which cluster goes on. This shows both',
+      commands: [etcdscopeCommand('recover')],
+    };
+  }
+  const down = findDownMember(evidence);
+  const voters = findVoters(evidence);
+  const canComplete = voters.filter(({ status }) => status.known).length + 1 >= quorumSize(voters.length);
+  // An etcd that was started without a quorum serves nobody until it has one. A restart does not change that.
+  const isWaiting = down?.data === 'intact' && down.isRunning && !canComplete;
+  const forOwn =
+    down &&
+    (isWaiting
+      ? `${nameOf(down)} runs on this host, and may be waiting for a quorum`
+      : describeStart(evidence, down));
+  const parts = [
+    forOwn ?? '',
+    forOthers,
+    'if the quorum cannot come back, the last command shows how to recover the cluster',
+  ];
+  return {
+    next: parts
+      .filter((part) => part !== '')
+      .map((part, index) => (index === 0 ? part : part.charAt(0).toUpperCase() + part.slice(1)))
+      .join('. '),
+    commands: [
+      ...(down === undefined || isWaiting ? [] : listStartCommands(down)),
+      etcdscopeCommand('recover'),
+    ],
+  };
+}
+
+/** Reports that no source on this host is sure to name all members, so that the others may run unseen. */
+export function judgeUnknownMembers(evidence: ClusterEvidence): readonly Verdict[] {
+  const { knownFrom, members, host } = evidence;
+  if (
+    host?.isSource !== true ||
+    findHostEtcd(evidence) === undefined ||
+    knownFrom.includes('cluster') ||
+    knownFrom.includes('data')
+  ) {
+    return [];
+  }
+  const why = (host.stored && describeMissingAnswer(host.stored)) ?? 'the data directory lists no members';
+  return [
+    {
+      severity: 'critical',
+      subject: wholeCluster,
+      title: 'the members of the cluster are not known',
+      why: 'members that this host does not know may be healthy, and have a quorum',
+      evidence: `${why}; the other files of this host name ${formatList(members.map(memberLabel))}, which may not be all`,
+      next: 'run triage on another host of the cluster, or name another member with --endpoints',
+    },
+  ];
+}

@@ -1,0 +1,158 @@
+/** Findings about members that are behind, in their log or in applying it. */
+
+import { formatCount, formatNumber } from '../../../base/text/quantities.js';
+import {
+  type AnsweringMember,
+  entriesPerSecond,
+  findAnsweringLeader,
+  findAnsweringMembers,
+  formatList,
+  memberLabel,
+} from '../answering-members.js';
+import type { ClusterEvidence, MemberStatus } from '../evidence.js';
+import { reportOk, reportUnknown, type Verdict } from '../finding.js';
+import { hostCommand } from '../typed-command.js';
+
+/** Shows how long processors wait for the disk, in column wa. `iostat` is missing on many hosts. */
+export const diskCheck = hostCommand('vmstat', '1', '5');
+
+/**
+ * Entries behind the leader. etcd keeps 5,000 for slow followers. A follower further behind needs the whole
+ * database.
+ */
+export const raftLagWarning = 1_000;
+const raftLagCritical = 5_000;
+
+/**
+ * Entries that are committed but not applied. Above 5,000 etcd refuses requests (`etcdserver: too many
+ * requests`).
+ */
+const applyLagWarning = 500;
+const applyLagCritical = 5_000;
+
+/**
+ * The number of entries that this member is certainly behind the leader. Undefined when the leader does not
+ * answer. Members are read a few milliseconds apart, so entries that the leader may have committed in that
+ * time are subtracted.
+ */
+export function raftLag(evidence: ClusterEvidence, status: MemberStatus): number | undefined {
+  const leader = findAnsweringLeader(evidence)?.status;
+  if (leader === undefined) {
+    return undefined;
+  }
+  const apartMs = Math.max(0, leader.answeredAtMs - status.answeredAtMs);
+  const meanwhile = Math.ceil((entriesPerSecond(evidence) * apartMs) / 1000);
+  return Math.max(0, leader.raftIndex - status.raftIndex - meanwhile);
+}
+
+export function judgeRaftLag(evidence: ClusterEvidence): readonly Verdict[] {
+  const leader = findAnsweringLeader(evidence);
+  if (leader === undefined) {
+    return [reportUnknown('raft lag', 'the leader did not return its status')];
+  }
+  const followers = findAnsweringMembers(evidence).filter(
+    ({ member, status }) => !member.isLearner && status !== leader.status,
+  );
+  const behind = followers.map((follower) => ({
+    follower,
+    entries: raftLag(evidence, follower.status) ?? 0,
+  }));
+  const late = behind.filter(({ entries }) => entries >= raftLagWarning);
+  if (late.length === 0) {
+    return [reportOk(followers.length === 0 ? 'no followers to lag' : 'no raft lag')];
+  }
+  const upToDate = behind.filter(({ entries }) => entries < raftLagWarning);
+  return late.map(({ follower, entries }) =>
+    judgeLate(
+      evidence,
+      follower,
+      entries,
+      leader,
+      upToDate.map((each) => each.follower),
+    ),
+  );
+}
+
+function judgeLate(
+  evidence: ClusterEvidence,
+  { member, status }: AnsweringMember,
+  entries: number,
+  leader: AnsweringMember,
+  upToDate: readonly AnsweringMember[],
+): Verdict {
+  const name = memberLabel(member);
+  return {
+    severity: entries > raftLagCritical ? 'critical' : 'warning',
+    subject: name,
+    title: `${name} is ${formatCount(entries, 'entry', 'entries')} behind the leader${describeTrend(evidence, status, entries)}`,
+    why: `only ${formatList([leader, ...upToDate].map((each) => memberLabel(each.member)))} can take over without delay if another member fails`,
+    evidence: `index ${formatNumber(status.raftIndex)} against ${formatNumber(leader.status.raftIndex)}`,
+    next: `check the disk of ${name} first (column wa, on its host), then the network to ${memberLabel(leader.member)}`,
+    commands: [diskCheck],
+  };
+}
+
+/** Compares the lag with that of the previous look. */
+function describeTrend(evidence: ClusterEvidence, status: MemberStatus, entries: number): string {
+  const before = evidence.history.samples.at(-2);
+  const own = before?.members.find(({ id }) => id === status.memberId);
+  if (before === undefined || own === undefined) {
+    return '';
+  }
+  const entriesBefore = Math.max(...before.members.map(({ raftIndex }) => raftIndex)) - own.raftIndex;
+  if (entries === entriesBefore) {
+    return '';
+  }
+  return entries > entriesBefore ? ' and falling back' : ' and catching up';
+}
+
+export function judgeApplyLag(evidence: ClusterEvidence): readonly Verdict[] {
+  const all = findAnsweringMembers(evidence);
+  if (all.length === 0) {
+    return [reportUnknown('apply lag', 'no member returned its status')];
+  }
+  const late = all.flatMap(({ member, status }) => {
+    const entries = status.raftIndex - status.appliedIndex;
+    if (entries <= applyLagWarning) {
+      return [];
+    }
+    const others = all.filter((each) => each.status !== status);
+    const hasTheirData = others.length > 0 && others.every((each) => each.status.revision <= status.revision);
+    const name = memberLabel(member);
+    return [hasTheirData ? judgeStaleIndex(name, status, entries) : judgeSlowApply(name, status, entries)];
+  });
+  return late.length > 0 ? late : [reportOk('no apply lag')];
+}
+
+/**
+ * Reports a member that received a whole database. It returns its old applied index until it applies the next
+ * entry, and refuses writes by that old index (seen on etcd 3.6.16, and in its code: setAppliedIndex).
+ */
+function judgeStaleIndex(name: string, status: MemberStatus, entries: number): Verdict {
+  return {
+    severity: 'warning',
+    subject: name,
+    title: `${name} has all data, but does not count it as applied yet`,
+    why:
+      entries > applyLagCritical
+        ? 'it refuses writes until one arrives through another member: etcdserver: too many requests'
+        : 'it received the whole database, and reports its old applied index until the next write',
+    evidence: `revision ${formatNumber(status.revision)}, no member has a newer one; applied ${formatNumber(status.appliedIndex)} of ${formatNumber(status.raftIndex)}`,
+    next: 'nothing if clients write to the cluster. If it is idle, one write through another member solves it',
+  };
+}
+
+function judgeSlowApply(name: string, status: MemberStatus, entries: number): Verdict {
+  const refuses = entries > applyLagCritical;
+  return {
+    severity: refuses ? 'critical' : 'warning',
+    subject: name,
+    title: `${name} has not applied ${formatCount(entries, 'committed entry', 'committed entries')}`,
+    why: refuses
+      ? 'above 5,000 a member refuses requests: etcdserver: too many requests'
+      : 'it serves older data than the others, and refuses requests when it is more than 5,000 behind',
+    evidence: `applied ${formatNumber(status.appliedIndex)} of ${formatNumber(status.raftIndex)}`,
+    next: `check whether ${name} is being defragmented or serves large reads, then check its disk (column wa, on its host)`,
+    commands: [diskCheck],
+  };
+}

@@ -1,0 +1,145 @@
+/** Findings about learners that wait for their promotion. */
+
+import { duration, formatCount, formatNumber, hexId, percent } from '../../../base/text/quantities.js';
+import {
+  type AnsweringMember,
+  describeMissingAnswer,
+  findAnsweringLeader,
+  findAnsweringMembers,
+  memberLabel,
+} from '../answering-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
+import { reportOk, reportUnknown, type Verdict } from '../finding.js';
+import { etcdscopeCommand } from '../typed-command.js';
+import { raftLag, raftLagWarning } from './lag.js';
+import { promotionCommand } from './repair-commands.js';
+
+/**
+ * etcd promotes a learner only when its index has reached this share of the leader's (etcd:
+ * readyPercentThreshold).
+ */
+const readyRatio = 0.9;
+
+/** A learner that is behind and has not moved for this long does not catch up by itself. */
+const stuckAfterMs = 60_000;
+
+export function judgeLearner(evidence: ClusterEvidence): readonly Verdict[] {
+  if (!evidence.membership.known) {
+    return [judgeOnlyLearners(evidence) ?? reportUnknown('learners', 'the members are not known')];
+  }
+  const learners = evidence.members.filter(({ isLearner }) => isLearner);
+  if (learners.length === 0) {
+    return [reportOk('no learners')];
+  }
+  // Another rule reports learners that do not answer.
+  return learners.filter(({ status }) => status.known).map((member) => judgeLearnerMember(evidence, member));
+}
+
+/**
+ * Reports that only learners answer. That happens on a master whose join was not finished: etcdscope finds
+ * its own learner, which does not list the other members.
+ */
+function judgeOnlyLearners(evidence: ClusterEvidence): Verdict | undefined {
+  const all = findAnsweringMembers(evidence);
+  const [first] = all;
+  // Other rules report voters that this host knows.
+  const knowsVoters = evidence.members.some(({ isLearner, peerUrls }) => !isLearner && peerUrls.length > 0);
+  if (first === undefined || knowsVoters || !all.every(({ status }) => status.isLearner)) {
+    return undefined;
+  }
+  const name = memberLabel(first.member);
+  return {
+    severity: 'warning',
+    subject: name,
+    title: `connected only to a learner: ${name}`,
+    why: 'a learner serves only snapshots and reads that may be old. Without writes, watches and the member list, the cluster cannot be judged',
+    evidence: describeMissingAnswer(evidence.membership) ?? '',
+    next: `name the voting members with --endpoints. If ${name} is to become one of them, triage on those says when it is ready`,
+  };
+}
+
+interface LearnerProgress {
+  /** The number of entries that it is behind the leader. */
+  readonly entries: number;
+  /** The part of the leader's log that it has. */
+  readonly ratio: number;
+  /** True when it can be promoted. */
+  readonly isReady: boolean;
+}
+
+/** Undefined when the learner or the leader does not answer. */
+export function learnerProgress(
+  evidence: ClusterEvidence,
+  { status }: MemberEvidence,
+): LearnerProgress | undefined {
+  const leader = findAnsweringLeader(evidence)?.status;
+  if (!status.known || leader === undefined) {
+    return undefined;
+  }
+  const entries = raftLag(evidence, status.value) ?? 0;
+  const ratio = leader.raftIndex > 0 ? status.value.raftIndex / leader.raftIndex : 0;
+  return { entries, ratio, isReady: ratio >= readyRatio && entries < raftLagWarning };
+}
+
+function judgeLearnerMember(evidence: ClusterEvidence, member: MemberEvidence): Verdict {
+  const name = memberLabel(member);
+  const leader = findAnsweringLeader(evidence)?.status;
+  const progress = learnerProgress(evidence, member);
+  if (!member.status.known) {
+    return reportUnknown(`learner ${name}`, 'it does not answer', '', name);
+  }
+  if (leader === undefined || progress === undefined) {
+    return reportUnknown(`learner ${name}`, 'the leader did not return its status', '', name);
+  }
+  const learner = { member, status: member.status.value };
+  const stoodMs = measureStandstillMs(evidence, learner);
+  if (progress.entries >= raftLagWarning && stoodMs >= stuckAfterMs) {
+    return reportStuck(learner, leader.raftIndex, stoodMs);
+  }
+  return progress.isReady
+    ? reportReady(member)
+    : reportOk(
+        `learner ${name} is catching up: ${formatCount(progress.entries, 'entry', 'entries')} to go`,
+        name,
+      );
+}
+
+/**
+ * This is a remark and not a warning, because kubeadm, k3s and RKE2 promote a learner themselves within
+ * seconds.
+ */
+function reportReady(member: MemberEvidence): Verdict {
+  const name = memberLabel(member);
+  return {
+    severity: 'ok',
+    subject: name,
+    title: `learner ${name} has caught up: promote it`,
+    why: 'until then it has no vote and does not help to survive a failure, and etcd accepts no other learner',
+    evidence: '',
+    next: 'make it a voting member',
+    commands: [promotionCommand(member.id ?? 0n)],
+  };
+}
+
+function reportStuck({ member, status }: AnsweringMember, leaderIndex: number, stoodMs: number): Verdict {
+  const name = memberLabel(member);
+  return {
+    severity: 'warning',
+    subject: name,
+    title: `learner ${name} is stuck at ${percent(status.raftIndex / leaderIndex)} of the log`,
+    why: 'it cannot be promoted, and etcd accepts no other learner while it is there',
+    evidence: `index ${formatNumber(status.raftIndex)} for ${duration(stoodMs)}, the leader is at ${formatNumber(leaderIndex)}`,
+    next: `read the log of ${name} for snapshot errors, and check that its peer port and disk work. If nothing helps, remove it, then add it again with an empty data directory`,
+    commands: [etcdscopeCommand('member', 'remove', hexId(member.id ?? 0n))],
+  };
+}
+
+/** The time for which the samples show the learner at the same index, in milliseconds. */
+function measureStandstillMs(evidence: ClusterEvidence, { status }: AnsweringMember): number {
+  const own = evidence.history.samples.flatMap(({ members }) =>
+    members.filter(({ id }) => id === status.memberId),
+  );
+  const lastMove = own.findLastIndex(({ raftIndex }) => raftIndex !== status.raftIndex);
+  const since = own[lastMove + 1];
+  return since === undefined ? 0 : status.answeredAtMs - since.atMs;
+}

@@ -1,0 +1,175 @@
+/** Findings about the answers and errors of members, and about endpoints. */
+
+import { formatCount, hexId } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { findAnsweringMembers, formatList, isInconclusive, memberLabel } from '../answering-members.js';
+import type { ClusterEvidence, DeadEndpoint, MemberEvidence, Stranger, Unanswered } from '../evidence.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
+import { commandsOf, findHostEtcd } from '../host.js';
+import { findDownMember } from '../host-member.js';
+import { judgeAdvertised } from './advertised.js';
+import { judgeClusters } from './clusters.js';
+import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from './host-member.js';
+import { hasQuorum, isQuorumLost, measureMargin } from './quorum.js';
+import { hasBadDates, judgeSilentMembers, messagesOf, namesOf } from './silent-members.js';
+
+export function judgeMembersAnswer(evidence: ClusterEvidence): readonly Verdict[] {
+  const { members, lookedAtMs } = evidence;
+  if (members.every(isUnreached)) {
+    const isExplained = members.length > 0 && members.every((member) => hasBadDates(member, lookedAtMs));
+    return isExplained ? [] : reportNoAnswers(evidence);
+  }
+  const down = findDownMember(evidence);
+  const silent = members.filter(
+    (member) => !member.status.known && !isOfOtherCluster(member.status.why) && member !== down?.member,
+  );
+  // The findings about a lost quorum and about several clusters say what to do on this host.
+  const isReported =
+    isQuorumLost(evidence) ||
+    evidence.isUndecided ||
+    (down?.member?.status.known === false && isOfOtherCluster(down.member.status.why));
+  const margin = { hasQuorum: hasQuorum(evidence), isLast: measureMargin(evidence).spare === 0 };
+  return silent.length > 0 || down !== undefined
+    ? [
+        ...(down === undefined || isReported ? [] : [judgeDownMember(evidence, down, margin)]),
+        ...judgeSilentMembers(evidence, silent),
+      ]
+    : [reportOk(`${formatCount(findAnsweringMembers(evidence).length, 'member')} answering`)];
+}
+
+/** True for a member that answers for another cluster, which `judgeClusters` reports. */
+const isOfOtherCluster = ({ reason }: Unanswered): boolean => reason === 'other-cluster';
+
+function isUnreached({ status }: MemberEvidence): boolean {
+  return !status.known && !isInconclusive(status.why);
+}
+
+/** The title does not say that the cluster is down, because a broken network looks the same from here. */
+function reportNoAnswers(evidence: ClusterEvidence): readonly Verdict[] {
+  const { members } = evidence;
+  const commands = commandsOf(evidence);
+  const isTls = members.every(({ status }) => !status.known && status.why.reason === 'tls');
+  if (isTls && members.length > 0) {
+    return [reportNoTls(members)];
+  }
+  const own = findDownMember(evidence)?.member;
+  const check = `on ${own === undefined ? 'a member’s host' : 'the other hosts'}, check etcd: ${commands.status}; read its log: ${commands.log}; then check the network to ${own === undefined ? 'it' : 'them'}`;
+  const verdict: Verdict = {
+    severity: 'critical',
+    subject: wholeCluster,
+    title: 'no member answers',
+    why: 'nothing can be read or written from here',
+    evidence: messagesOf(members) || 'no member is known',
+    ...(findHostEtcd(evidence) === undefined
+      ? { next: check }
+      : suggestWithoutQuorum(evidence, members.every((member) => member === own) ? '' : check)),
+  };
+  return [...judgeUnknownMembers(evidence), verdict];
+}
+
+/** The members run. The problem is a certificate, or an address that the certificate does not have. */
+function reportNoTls(members: ClusterEvidence['members']): Verdict {
+  return {
+    severity: 'critical',
+    subject: wholeCluster,
+    title: 'no TLS connection to any member',
+    why: 'the members may be well, but nothing can be read or written from here',
+    evidence: messagesOf(members),
+    next: 'correct what the evidence names. etcdscope reads changed certificate files again; if you change its flags, start it again',
+  };
+}
+
+export function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict[] {
+  const all = findAnsweringMembers(evidence);
+  if (all.length === 0) {
+    return [reportUnknown('members’ own errors', 'no member returned its status')];
+  }
+  const complaints = all.flatMap(({ member, status }) => status.errors.map((error) => ({ member, error })));
+  const byError = Map.groupBy(complaints, ({ error }) => error);
+  if (byError.size === 0) {
+    return [reportOk('no errors in status')];
+  }
+  return [...byError].map(([error, group]): Verdict => {
+    const names = namesOf(group.map(({ member }) => member));
+    return {
+      severity: 'warning',
+      ...buildSubject(group.map(({ member }) => memberLabel(member))),
+      title: `${names} ${group.length === 1 ? 'reports' : 'report'}: ${safeText(error)}`,
+      why: 'the member itself reports a problem',
+      evidence: 'errors in its status',
+      next: `read the log on its host: ${commandsOf(evidence).log}`,
+    };
+  });
+}
+
+export function judgeEndpoints(evidence: ClusterEvidence): readonly Verdict[] {
+  const clusters = judgeClusters(evidence);
+  const strange = evidence.strangers.map((stranger) => judgeStranger(stranger, evidence.clusterId));
+  const ownUrls = findDownMember(evidence)?.etcd.clientUrls ?? [];
+  const dead = evidence.deadEndpoints
+    .filter(({ endpoint }) => !ownUrls.includes(endpoint))
+    .map(judgeDeadEndpoint);
+  const cutOff = evidence.cutOff === undefined ? [] : [judgeCutOff(evidence, evidence.cutOff)];
+  const bad = [...clusters, ...cutOff, ...strange, ...dead, ...judgeAdvertised(evidence)];
+  if (bad.length > 0) {
+    return bad;
+  }
+  const indirect = evidence.members.filter(({ route }) => route === 'configured');
+  if (indirect.length > 0) {
+    return indirect.map(reportOtherAddress);
+  }
+  return findAnsweringMembers(evidence).length === 0
+    ? [reportUnknown('endpoints', 'no member returned its status')]
+    : [reportOk('endpoints of one cluster')];
+}
+
+/**
+ * Reports that no configured endpoint answers while members do at other URLs. Keys and watches use only the
+ * configured endpoints.
+ */
+function judgeCutOff(evidence: ClusterEvidence, message: string): Verdict {
+  const others = findAnsweringMembers(evidence).map(({ member }) => member);
+  const urls = others.flatMap(({ endpoint }) => endpoint ?? []);
+  return {
+    severity: 'warning',
+    subject: wholeCluster,
+    title: `no configured endpoint answers, but ${formatList(others.map(memberLabel))} ${others.length === 1 ? 'does' : 'do'}`,
+    why: 'keys and watches use only the configured endpoints: they stand still, although the cluster may be well',
+    evidence: safeText(message),
+    next: 'start etcdscope again with the endpoints that answer',
+    commands: [{ program: 'etcdscope', words: [], endpoints: urls }],
+  };
+}
+
+function judgeStranger(stranger: Stranger, clusterId: bigint | undefined): Verdict {
+  const endpoint = safeText(stranger.endpoint);
+  return {
+    severity: 'critical',
+    subject: wholeCluster,
+    title: `${endpoint} belongs to a member that is not in the member list`,
+    why: 'a removed member still serves old data to the clients that use it',
+    evidence: `member ${hexId(stranger.memberId)} of cluster ${hexId(clusterId ?? 0n)}`,
+    next: `remove ${endpoint} from the clients’ endpoints`,
+  };
+}
+
+function judgeDeadEndpoint({ endpoint: url, message }: DeadEndpoint): Verdict {
+  const endpoint = safeText(url);
+  return {
+    severity: 'warning',
+    subject: wholeCluster,
+    title: `dead endpoint ${endpoint}`,
+    why: 'clients with this endpoint lose time on it, and have one endpoint less than it seems',
+    evidence: `no member advertises it; ${safeText(message)}`,
+    next: `correct ${endpoint}, or remove it from the endpoints`,
+  };
+}
+
+function reportOtherAddress(member: MemberEvidence): Verdict {
+  const name = memberLabel(member);
+  const why =
+    member.clientUrls.length === 0
+      ? 'it advertises no client URL'
+      : 'its advertised URL cannot be reached from here';
+  return reportOk(`${name} is asked at ${safeText(member.endpoint ?? '')}: ${why}`, name);
+}

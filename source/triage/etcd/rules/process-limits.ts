@@ -1,0 +1,76 @@
+import { byteSize, formatNumber, percent } from '../../../base/text/quantities.js';
+import { formatList } from '../answering-members.js';
+import type { ClusterEvidence } from '../evidence.js';
+import { buildSubject, reportOk, type Verdict } from '../finding.js';
+import { findMemberOnHost } from '../host.js';
+import { findMeasuredMembers } from '../measured-members.js';
+
+/** Judges what the operating system gives to a member: open files and memory. */
+
+const filesWarning = 0.8;
+const filesCritical = 0.95;
+
+export function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict[] {
+  const used = findMeasuredMembers(evidence).flatMap(({ name, metrics: { openFiles, openFilesMax } }) =>
+    openFiles === undefined || !openFilesMax
+      ? []
+      : [{ name, openFiles, openFilesMax, ratio: openFiles / openFilesMax }],
+  );
+  const [first] = used;
+  if (first === undefined) {
+    return [];
+  }
+  const most = Math.max(...used.map(({ ratio }) => ratio));
+  const scarce = used.filter(({ ratio }) => ratio >= filesWarning);
+  if (scarce.length === 0) {
+    const fullest = used.find(({ ratio }) => ratio === most) ?? first;
+    return [
+      reportOk(`${formatNumber(fullest.openFiles)} of ${formatNumber(fullest.openFilesMax)} files open`),
+    ];
+  }
+  const names = scarce.map(({ name }) => name);
+  return [
+    {
+      severity: most >= filesCritical ? 'critical' : 'warning',
+      ...buildSubject(names),
+      title: `${formatList(names)} ${names.length === 1 ? 'has' : 'have'} used ${percent(most)} of the open files that are allowed`,
+      why: 'each connection is an open file. At the limit a member accepts no clients, and cannot reach the others',
+      evidence: scarce
+        .map((each) => `${each.name} ${formatNumber(each.openFiles)} of ${formatNumber(each.openFilesMax)}`)
+        .join(', '),
+      next: 'find out which clients open so many connections (ss -tnp, on the host), and raise the limit of the service (LimitNOFILE)',
+    },
+  ];
+}
+
+const memoryWarning = 0.7;
+
+/**
+ * Judges the memory of the member on this host, because only this host's memory is known. Pages of the database
+ * file are left out: the kernel can drop them.
+ */
+export function judgeMemory(evidence: ClusterEvidence): readonly Verdict[] {
+  const measured = findMeasuredMembers(evidence);
+  const sizes = measured.flatMap(({ metrics }) => metrics.residentBytes ?? []);
+  if (sizes.length === 0) {
+    return [];
+  }
+  const own = findMemberOnHost(evidence);
+  const here = measured.find(({ member }) => member === own);
+  const { residentBytes = 0, dbSize = 0 } = here?.metrics ?? {};
+  const ownBytes = Math.max(0, residentBytes - dbSize);
+  const hostBytes = evidence.host?.memoryBytes;
+  if (here === undefined || hostBytes === undefined || ownBytes < hostBytes * memoryWarning) {
+    return [reportOk(`${byteSize(Math.max(...sizes))} of memory`)];
+  }
+  return [
+    {
+      severity: 'warning',
+      subject: here.name,
+      title: `${here.name} uses ${percent(ownBytes / hostBytes)} of the memory of its host`,
+      why: 'when the memory is used up, the kernel kills a process, usually the largest',
+      evidence: `${byteSize(ownBytes)} of ${byteSize(hostBytes)}, without the database file`,
+      next: 'find clients that read very many keys at once or keep many watches, and see what else runs on the host',
+    },
+  ];
+}

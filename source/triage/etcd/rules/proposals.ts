@@ -1,0 +1,43 @@
+/** Findings about failed proposals. */
+
+import { duration, formatNumber } from '../../../base/text/quantities.js';
+import type { ClusterEvidence } from '../evidence.js';
+import { buildSubject, reportOk, type Verdict } from '../finding.js';
+import { findMeasuredMembers } from '../measured-members.js';
+
+/** The limit of etcd's own alert rules. */
+const failedPerSecondMax = 5;
+/** An election fails many writes at once, and is over within seconds. */
+const recentMinMs = 60_000;
+
+/**
+ * Judges writes that failed after a member had accepted them. Without a quorum all of them fail, and another rule
+ * says so.
+ */
+export function judgeProposals(evidence: ClusterEvidence): readonly Verdict[] {
+  const measured = findMeasuredMembers(evidence);
+  if (measured.length === 0 || !evidence.quorumRead.known) {
+    return [];
+  }
+  const failing = measured.flatMap(({ name, metrics: { recentMs = 0, failedProposals } }) => {
+    const failed = failedProposals?.recent ?? 0;
+    const rate = recentMs >= recentMinMs ? (failed * 1000) / recentMs : 0;
+    return rate > failedPerSecondMax ? [{ name, failed, rate, recentMs }] : [];
+  });
+  if (failing.length === 0) {
+    return [reportOk('no failed writes')];
+  }
+  const rate = failing.reduce((sum, each) => sum + each.rate, 0);
+  return [
+    {
+      severity: 'warning',
+      ...buildSubject(failing.map(({ name }) => name)),
+      title: `${formatNumber(rate)} writes a second fail within the cluster`,
+      why: 'clients get errors, and cannot know whether their change was made: etcdserver: request timed out',
+      evidence: failing
+        .map((each) => `${each.name} ${formatNumber(each.failed)} in the last ${duration(each.recentMs)}`)
+        .join(', '),
+      next: 'look for elections and slow disks first. If there are none, the cluster gets more writes than it can commit: find out who sends them with the Watch pane',
+    },
+  ];
+}

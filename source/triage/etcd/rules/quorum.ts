@@ -1,0 +1,208 @@
+/** Findings about the quorum and the number of voters. */
+
+import { formatCount } from '../../../base/text/quantities.js';
+import {
+  describeMissingAnswer,
+  findAnsweringMembers,
+  findCutOffVoters,
+  findVoters,
+  formatList,
+  isLoopback,
+  isRunning,
+  mayBeWell,
+  memberLabel,
+  quorumSize,
+} from '../answering-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
+import { commandsOf } from '../host.js';
+import { findDownMember } from '../host-member.js';
+import { suggestWithoutQuorum } from './host-member.js';
+import { learnerProgress } from './learner.js';
+import { promotionCommand } from './repair-commands.js';
+
+/** Counts of the voting members. */
+interface Margin {
+  readonly voters: number;
+  /** Those that answer, and are not cut off from the others. */
+  readonly answer: number;
+  readonly needed: number;
+  /** The number of voters that may still fail. Negative when fewer answer than a quorum needs. */
+  readonly spare: number;
+  /** Voters that could not be asked and may be well. */
+  readonly unasked: number;
+}
+
+export function measureMargin(evidence: ClusterEvidence): Margin {
+  const all = findVoters(evidence);
+  const answer = all.filter(isRunning).length - findCutOffVoters(evidence).length;
+  const needed = quorumSize(all.length);
+  const unasked = all.filter(
+    ({ status, contact }) => !status.known && mayBeWell(status.why) && contact === undefined,
+  ).length;
+  return { voters: all.length, answer, needed, spare: answer - needed, unasked };
+}
+
+/**
+ * Judges by a linearizable read first. It succeeds only with a quorum, even if some members cannot be reached
+ * from here.
+ */
+export function judgeQuorum(evidence: ClusterEvidence): readonly Verdict[] {
+  const { membership, quorumRead } = evidence;
+  const margin = measureMargin(evidence);
+  if (findAnsweringMembers(evidence).length === 0 && !quorumRead.known) {
+    return [reportUnknown('quorum', 'no member returned its status')];
+  }
+  if (!quorumRead.known && cannotServe.has(quorumRead.why.reason)) {
+    return [reportFailedReads(evidence, margin, describeMissingAnswer(quorumRead) ?? '')];
+  }
+  if (!membership.known) {
+    return [
+      reportUnknown('quorum margin', `the members are not known: ${describeMissingAnswer(membership)}`),
+    ];
+  }
+  return [
+    quorumRead.known
+      ? judgeWorking(margin)
+      : judgeByCount(evidence, margin, describeMissingAnswer(quorumRead) ?? ''),
+  ];
+}
+
+const cannotServe: ReadonlySet<string> = new Set(['no-leader', 'timeout', 'unreachable', 'failed']);
+
+/**
+ * True when the quorum is lost. The finding about the quorum then names the members that are down, so other
+ * rules do not.
+ */
+export function isQuorumLost(evidence: ClusterEvidence): boolean {
+  const { quorumRead } = evidence;
+  const { answer, spare, unasked } = measureMargin(evidence);
+  // A failed read says nothing about members that were not asked, unless a member that runs has failed it.
+  return (
+    spare < 0 &&
+    !quorumRead.known &&
+    ((answer > 0 && cannotServe.has(quorumRead.why.reason)) || spare + unasked < 0)
+  );
+}
+
+/** True when a linearizable read was answered, or when enough members answer and this user may not read. */
+export function hasQuorum(evidence: ClusterEvidence): boolean {
+  const { quorumRead, membership } = evidence;
+  return (
+    quorumRead.known ||
+    (quorumRead.why.reason === 'not-permitted' && membership.known && measureMargin(evidence).spare >= 0)
+  );
+}
+
+function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: string): Verdict {
+  // A member that runs as another cluster is left out: another rule reports it, and starting it again would
+  // not help.
+  const silent = findVoters(evidence).filter(
+    ({ status, contact }) => !status.known && status.why.reason !== 'other-cluster' && !contact?.isConnected,
+  );
+  const names = formatList(silent.map(memberLabel));
+  const isLost = margin.spare < 0 && silent.length > 0;
+  const { status, log } = commandsOf(evidence);
+  const own = findDownMember(evidence)?.member;
+  const others = silent.filter((member) => member !== own).map(memberLabel);
+  const start = `start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}, but only on the old data. On the host, check etcd: ${status}; read its log: ${log}. Do not remove a member while the quorum is lost`;
+  return {
+    severity: 'critical',
+    subject: wholeCluster,
+    title: isLost
+      ? `quorum is lost: ${names} ${silent.length === 1 ? 'does' : 'do'} not answer`
+      : 'linearizable reads are not answered',
+    why: 'every write and every linearizable read needs a quorum, and fails',
+    evidence: `${describeAnswers(margin)}; ${message}`,
+    ...(isLost
+      ? suggestWithoutQuorum(evidence, others.length === 0 ? '' : start)
+      : { next: `find out why the members do not agree on a leader. Read the log on their hosts: ${log}` }),
+  };
+}
+
+function judgeWorking(margin: Margin): Verdict {
+  if (margin.spare < 0) {
+    return reportUnknown(
+      'quorum margin',
+      `linearizable reads work, although ${describeAnswers(margin)}: some members run but cannot be reached from here`,
+      'run etcdscope on a host that can reach every client URL',
+    );
+  }
+  return judgeSpare(margin);
+}
+
+function judgeByCount(evidence: ClusterEvidence, margin: Margin, message: string): Verdict {
+  return margin.spare + margin.unasked < 0
+    ? reportFailedReads(evidence, margin, message)
+    : judgeSpare(margin);
+}
+
+/** Returns ok even when members are missing, because another rule reports them. */
+function judgeSpare({ voters: all, answer, spare, unasked }: Margin): Verdict {
+  if (unasked > 0) {
+    return reportUnknown('quorum margin', `${formatCount(unasked, 'voting member')} could not be asked`);
+  }
+  const margin = all === 1 ? '' : `, survives ${formatCount(spare, 'failure')}`;
+  return reportOk(`quorum ${answer}/${all}${margin}`);
+}
+
+function describeAnswers(margin: Margin): string {
+  return `${margin.answer} of ${formatCount(margin.voters, 'voting member')} answer, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
+}
+
+export function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict[] {
+  if (!evidence.membership.known) {
+    return [reportUnknown('member count', describeMissingAnswer(evidence.membership) ?? '')];
+  }
+  const all = findVoters(evidence);
+  if (all.length === 1) {
+    return [judgeSingle(all)];
+  }
+  if (all.length % 2 === 1) {
+    return [reportOk(formatCount(all.length, 'voting member'))];
+  }
+  // If one of an even number is missing, it was probably replaced already. The finding about it says to
+  // remove it.
+  return all.every(({ status }) => status.known) ? [judgeEven(evidence, all.length)] : [];
+}
+
+function judgeEven(evidence: ClusterEvidence, count: number): Verdict {
+  const survives = count - quorumSize(count);
+  const learner = evidence.members.find(({ isLearner }) => isLearner);
+  return {
+    severity: 'warning',
+    subject: wholeCluster,
+    title: `an even number of voting members: ${count}`,
+    why: `${count} members survive ${formatCount(survives, 'failure')}, no more than ${count - 1}, and there is one more that can fail`,
+    evidence: `a quorum of ${count} is ${quorumSize(count)}`,
+    ...suggestNextMember(evidence, learner),
+  };
+}
+
+function suggestNextMember(
+  evidence: ClusterEvidence,
+  learner: MemberEvidence | undefined,
+): Pick<Verdict, 'next' | 'commands'> {
+  if (learner?.id === undefined) {
+    return { next: 'add one member, or remove one that is not needed' };
+  }
+  const name = memberLabel(learner);
+  return learnerProgress(evidence, learner)?.isReady === true
+    ? { next: `promote the learner ${name}`, commands: [promotionCommand(learner.id)] }
+    : { next: `promote the learner ${name} once it has caught up` };
+}
+
+/** This is a remark and not a warning, because kind, minikube and a first k3s server have a single member. */
+function judgeSingle(all: readonly MemberEvidence[]): Verdict {
+  if (all.every(servesThisHostOnly)) {
+    return reportOk('a single member, for clients on its own host only');
+  }
+  return {
+    ...reportOk('a single member: any failure stops the cluster'),
+    why: 'if its disk or host is lost, only a snapshot that is kept elsewhere still has the data',
+  };
+}
+
+function servesThisHostOnly(member: MemberEvidence): boolean {
+  return member.clientUrls.length > 0 && member.clientUrls.every(isLoopback);
+}

@@ -1,0 +1,60 @@
+import { calendarDay, clockTime, hexId } from '../../../base/text/quantities.js';
+import { findAnsweringMembers, findVoters, formatList, memberLabel } from '../answering-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
+import { type EtcdscopeCommand, etcdscopeCommand, type TypedCommand } from '../typed-command.js';
+
+/** Commands that several findings recommend. Each runs as it is typed. */
+
+/** The file name has the time of the first look, so that no earlier snapshot is overwritten. */
+export function nameSnapshot({ history }: ClusterEvidence): string {
+  const day = calendarDay(history.sinceMs).replaceAll('-', '');
+  const time = clockTime(history.sinceMs).replaceAll(':', '');
+  return `etcd-${day}-${time}.db`;
+}
+
+export const saveSnapshotCommand = (evidence: ClusterEvidence): TypedCommand =>
+  etcdscopeCommand('snapshot', 'save', nameSnapshot(evidence));
+
+/** Shows what uses the space, and frees what can be freed without deleting keys. */
+export const freeSpaceCommands = (evidence: ClusterEvidence): readonly TypedCommand[] => [
+  etcdscopeCommand('du'),
+  etcdscopeCommand('reclaim', '--snapshot', nameSnapshot(evidence)),
+];
+
+/**
+ * The start of a sentence that says to bring back missing voting members first, because `defrag` refuses to
+ * run without them. Empty when none is missing.
+ */
+export function describeMissingFirst(evidence: ClusterEvidence): string {
+  const missing = findVoters(evidence).filter(({ status }) => !status.known);
+  return missing.length === 0
+    ? ''
+    : `first bring back ${formatList(missing.map(memberLabel))}, or remove it; then `;
+}
+
+const keptMax = 10_000;
+const keptPart = 0.1;
+
+/**
+ * Keeps enough revisions for clients that list and then watch. Of a short history it keeps a tenth, so that
+ * there is something to remove.
+ */
+export function revisionsToKeep(evidence: ClusterEvidence): number {
+  const newest = Math.max(0, ...findAnsweringMembers(evidence).map(({ status }) => status.revision));
+  return Math.min(keptMax, Math.floor(newest * keptPart));
+}
+
+export const promotionCommand = (id: bigint): TypedCommand =>
+  etcdscopeCommand('member', 'promote', hexId(id));
+
+export const removalCommand = (id: bigint): EtcdscopeCommand =>
+  etcdscopeCommand('member', 'remove', hexId(id));
+
+/**
+ * Removes a lost member, adds a new one, shows how to start it, waits for it and promotes it. A member whose
+ * name is unknown can only be removed.
+ */
+export const replacementCommand = ({ id = 0n, name, peerUrls }: MemberEvidence): EtcdscopeCommand =>
+  name === '' || peerUrls.length === 0
+    ? removalCommand(id)
+    : etcdscopeCommand('member', 'replace', hexId(id));

@@ -1,0 +1,105 @@
+/** Findings about a cluster that was replaced or has lost revisions. */
+
+import { duration, formatNumber, hexId } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { findAnsweringMembers } from '../answering-members.js';
+import type { ClusterEvidence, OlderData, SeenCluster } from '../evidence.js';
+import { type Verdict, wholeCluster } from '../finding.js';
+import { findRescuedRevision } from '../rescued-cluster.js';
+import { etcdscopeCommand, hostCommand } from '../typed-command.js';
+import { findNewestBackup } from './backups.js';
+
+/** Revisions that the cluster may be behind what was seen, because a member that lags answers. */
+const revisionSlack = 1_000;
+
+export const isFarBelow = (revision: number, seen: number): boolean => revision + revisionSlack < seen;
+
+/**
+ * Says whether the cluster is not the one that was seen before at the same members: `anew` when it has another id,
+ * `older` when its data went back.
+ */
+export function findReplacement(
+  evidence: ClusterEvidence,
+  seen: Pick<SeenCluster, 'clusterId' | 'revision'> & Partial<Pick<SeenCluster, 'seenAtMs'>>,
+): 'anew' | 'older' | undefined {
+  const { clusterId, isUndecided, quorumRead } = evidence;
+  if (clusterId === undefined || isUndecided) {
+    return undefined;
+  }
+  if (seen.clusterId !== undefined && clusterId !== seen.clusterId) {
+    // A rescue is no accident. It is reported only if it has left out revisions that were seen.
+    return (findRescuedRevision(clusterId) ?? -1) >= seen.revision ? undefined : 'anew';
+  }
+  // Without a quorum, the members with the newest data may be silent.
+  if (!quorumRead.known) {
+    return undefined;
+  }
+  // A linearizable read is never behind a revision that was seen before it began.
+  const wasSeenBefore = seen.seenAtMs !== undefined && seen.seenAtMs < evidence.lookedAtMs;
+  const { revision } = quorumRead.value;
+  const isBehind =
+    wasSeenBefore && revision !== undefined
+      ? Math.max(revision, newestRevision(evidence)) < seen.revision
+      : isFarBelow(newestRevision(evidence), seen.revision);
+  return isBehind ? 'older' : undefined;
+}
+
+/** The newest revision that a member reports; 0 when none answers. */
+export const newestRevision = (evidence: ClusterEvidence): number =>
+  Math.max(0, ...findAnsweringMembers(evidence).map(({ status }) => status.revision));
+
+/**
+ * Reports a cluster that took the place of another one. An empty etcd is healthy by all other rules. Returns nothing
+ * when nothing is known about the members' past.
+ */
+export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict[] {
+  const seen = evidence.seenBefore;
+  const replacement = seen && findReplacement(evidence, seen);
+  if (seen === undefined || replacement === undefined) {
+    return [];
+  }
+  const now = formatNumber(newestRevision(evidence));
+  const before = formatNumber(seen.revision);
+  const age = duration(evidence.lookedAtMs - seen.seenAtMs);
+  const earlier =
+    seen.clusterId === undefined
+      ? `this host has data of the same members at revision ${before}, written ${age} ago`
+      : `cluster ${hexId(seen.clusterId)} at revision ${before}, seen ${age} ago`;
+  const [older] = seen.olderData;
+  return [
+    {
+      severity: 'critical',
+      subject: wholeCluster,
+      title:
+        replacement === 'anew'
+          ? `the cluster was set up anew: the one before had revision ${before}, this one has ${now}`
+          : `the data went back from revision ${before} to ${now}`,
+      why: 'if nobody did this on purpose, data is lost although etcd is healthy: Kubernetes no longer knows its objects, and kubelets end pods that it does not know',
+      evidence: `${earlier}; now cluster ${hexId(evidence.clusterId ?? 0n)} at revision ${now}`,
+      next: `${older === undefined ? adviceWithoutData : describeOlderData(seen.olderData, evidence.lookedAtMs)}${describeBackup(evidence)}. If it was restored or rebuilt on purpose, accept it with the last command`,
+      commands: [
+        ...(older === undefined ? [] : [hostCommand('etcdscope', 'open', older.path)]),
+        etcdscopeCommand('triage', '--accept-cluster'),
+      ],
+    },
+  ];
+}
+
+const adviceWithoutData =
+  'stop the API servers, so that no more is lost. Then look for the old data: run etcdscope triage as root on each host of a member, which names older data directories there';
+
+/** Names the last backup, as the end of a sentence. */
+function describeBackup({ backups = [], lookedAtMs }: ClusterEvidence): string {
+  const newest = findNewestBackup(backups)?.newest;
+  return newest === undefined
+    ? ', or restore the last backup'
+    : `, or restore the last backup: ${safeText(newest.path)}, ${duration(lookedAtMs - newest.savedAtMs)} old`;
+}
+
+function describeOlderData(all: readonly OlderData[], nowMs: number): string {
+  const places = all.map(
+    ({ path, revision, writtenAtMs }) =>
+      `${safeText(path)} (revision ${formatNumber(revision)}, written ${duration(nowMs - writtenAtMs)} ago)`,
+  );
+  return `stop the API servers, so that no more is lost. This host still has older data: ${places.join(', ')}. Look into it, then restore it`;
+}

@@ -1,0 +1,225 @@
+/** Findings about members that do not answer. */
+
+import { hexId } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { EtcdCommands } from '../../../etcd/distributions/installation.js';
+import {
+  describeMissingAnswer,
+  findVoters,
+  formatList,
+  isInconclusive,
+  isUnstarted,
+  memberLabel,
+} from '../answering-members.js';
+import type { ClusterEvidence, MemberEvidence, UnansweredReason } from '../evidence.js';
+import { buildSubject, reportUnknown, type Verdict } from '../finding.js';
+import { commandsOf } from '../host.js';
+import { findMembersInContact } from '../measured-members.js';
+import { etcdscopeCommand, type TypedCommand } from '../typed-command.js';
+import { isQuorumLost, measureMargin } from './quorum.js';
+import { removalCommand, replacementCommand } from './repair-commands.js';
+
+/** Reports members that did not return their status, with one finding for each cause. */
+export function judgeSilentMembers(
+  evidence: ClusterEvidence,
+  silent: readonly MemberEvidence[],
+): readonly Verdict[] {
+  const unstarted = silent.filter(isUnstarted);
+  const unasked = silent.filter(({ status }) => !status.known && isInconclusive(status.why));
+  const untrusted = silent.filter(({ status }) => !status.known && status.why.reason === 'tls');
+  const down = silent.filter((member) => ![...unstarted, ...unasked, ...untrusted].includes(member));
+  // If the quorum is lost, the finding about it names these members.
+  const downVoters = isQuorumLost(evidence) ? [] : down.filter(({ isLearner }) => !isLearner);
+  const downLearners = down.filter(({ isLearner }) => isLearner);
+  const hidden = downVoters.filter((member) => mayRun(evidence, member));
+  const lost = downVoters.filter((member) => !hidden.includes(member));
+  return [
+    ...(lost.length === 0 ? [] : [judgeDownVoters(evidence, lost)]),
+    ...(hidden.length === 0 ? [] : [judgeHiddenVoters(evidence, hidden)]),
+    ...(downLearners.length === 0 ? [] : [judgeDownLearners(downLearners, commandsOf(evidence))]),
+    ...untrusted.filter((member) => !hasBadDates(member, evidence.lookedAtMs)).map(judgeUntrusted),
+    ...unstarted.map((member) => judgeUnstarted(member, measureMargin(evidence).spare === 0)),
+    ...[...Map.groupBy(unasked, reasonOf).values()].map(judgeUnasked),
+  ];
+}
+
+const reasonOf = ({ status }: MemberEvidence): UnansweredReason | undefined =>
+  status.known ? undefined : status.why.reason;
+
+export const namesOf = (members: readonly MemberEvidence[]): string => formatList(members.map(memberLabel));
+
+/** The reasons why these members gave no answer. Reasons that differ only in the endpoint appear once. */
+export function messagesOf(members: readonly MemberEvidence[]): string {
+  const answers = members.map((member) => ({
+    member,
+    message: describeMissingAnswer(member.status)?.replace(/\.$/u, '') ?? '',
+  }));
+  const endpoints = members.flatMap(({ endpoint }) => endpoint ?? []);
+  const causeOf = (message: string) => endpoints.reduce((rest, url) => rest.replaceAll(url, ''), message);
+  const byCause = Map.groupBy(answers, ({ message }) => causeOf(message));
+  const causes = [...byCause.values()].map(([first, ...others]) => {
+    const message = first?.message ?? '';
+    const isOfEndpoint = others.some((other) => other.message !== message);
+    return isOfEndpoint ? `${message}; the same at ${namesOf(others.map(({ member }) => member))}` : message;
+  });
+  return causes.join('; ');
+}
+
+function judgeDownVoters(evidence: ClusterEvidence, down: readonly MemberEvidence[]): Verdict {
+  const { status, log } = commandsOf(evidence);
+  const names = namesOf(down);
+  const [verb, host] = down.length === 1 ? ['does', 'its host'] : ['do', 'their hosts'];
+  const isLast = measureMargin(evidence).spare === 0;
+  return {
+    severity: 'warning',
+    ...buildSubject(down.map(memberLabel)),
+    title: `${names} ${verb} not answer${isLast ? ': the next failure stops the cluster' : ''}`,
+    why: 'a member counts for the quorum even when it is down. Until it is back, do not restart, defragment or upgrade another one',
+    evidence: messagesOf(down),
+    next: `on ${host}, check etcd: ${status}; read its log: ${log}. ${replacementText(evidence, down)}`,
+    commands: replacementCommands(evidence, down),
+  };
+}
+
+/**
+ * True for a member that does not answer here, but runs: others hear from it. Also true when the cluster has a
+ * quorum that those that answer cannot form, as seen through an SSH tunnel to one member: some of the silent ones
+ * run then.
+ */
+function mayRun(evidence: ClusterEvidence, { id }: MemberEvidence): boolean {
+  return (
+    findMembersInContact(evidence, id).length > 0 ||
+    (evidence.quorumRead.known && measureMargin(evidence).spare < 0)
+  );
+}
+
+/** Recommends no replacement, because the members may be well. */
+function judgeHiddenVoters(evidence: ClusterEvidence, hidden: readonly MemberEvidence[]): Verdict {
+  const { status, log } = commandsOf(evidence);
+  const [verb, object, urls, host] =
+    hidden.length === 1
+      ? ['does', 'it', 'its client URL', 'its host']
+      : ['do', 'them', 'their client URLs', 'their hosts'];
+  const contacts = hidden.map(({ id }) => findMembersInContact(evidence, id));
+  const names = [...new Set(contacts.flat())];
+  // A follower hears from the leader only.
+  const reason = contacts.every(({ length }) => length > 0)
+    ? `${formatList(names)} ${names.length === 1 ? 'hears' : 'hear'} from ${object}`
+    : 'the cluster has a quorum';
+  return {
+    severity: 'warning',
+    ...buildSubject(hidden.map(memberLabel)),
+    title: `${namesOf(hidden)} ${verb} not answer here, but ${reason}`,
+    why: `this host does not reach ${object}, which is usual behind a tunnel. So etcdscope cannot judge ${object}`,
+    evidence: messagesOf(hidden),
+    next: `run etcdscope on a host that reaches ${urls}, or name more endpoints with --endpoints. If that does not help, check etcd on ${host}: ${status}; read its log: ${log}`,
+  };
+}
+
+/** True when the number of voters is even. The replacement was then probably added already. */
+const isProbablyReplaced = (evidence: ClusterEvidence): boolean => findVoters(evidence).length % 2 === 0;
+
+function replacementText(evidence: ClusterEvidence, down: readonly MemberEvidence[]): string {
+  const [first] = down;
+  if (first === undefined || !evidence.quorumRead.known) {
+    return '';
+  }
+  const name = memberLabel(first);
+  const isGone = `If the host or the disk of ${name} is gone for good`;
+  return isProbablyReplaced(evidence)
+    ? `${isGone}, remove the member: the others are enough`
+    : `${isGone}, replace the member while the others have a quorum. This shows what to do on the new host`;
+}
+
+/**
+ * Replaces only the first member, because etcd accepts no second new member before the first has caught up.
+ */
+function replacementCommands(
+  evidence: ClusterEvidence,
+  down: readonly MemberEvidence[],
+): readonly TypedCommand[] {
+  const [first] = down;
+  if (first?.id === undefined || !evidence.quorumRead.known) {
+    return [];
+  }
+  return [isProbablyReplaced(evidence) ? removalCommand(first.id) : replacementCommand(first)];
+}
+
+/** True when the certificate is outside its dates. The finding about certificates then reports the member. */
+export function hasBadDates({ certificate }: MemberEvidence, nowMs: number): boolean {
+  if (!certificate.known || certificate.value === undefined) {
+    return false;
+  }
+  return certificate.value.validToMs <= nowMs || certificate.value.validFromMs > nowMs;
+}
+
+function judgeUntrusted(member: MemberEvidence): Verdict {
+  const name = memberLabel(member);
+  return {
+    severity: 'warning',
+    subject: name,
+    title: `no TLS connection to ${name}`,
+    why: 'it may run and vote, but clients that check certificates cannot use it',
+    evidence: messagesOf([member]),
+    next: `compare its certificate and its --trusted-ca-file with those of the other members`,
+  };
+}
+
+function judgeDownLearners(down: readonly MemberEvidence[], { status, log }: EtcdCommands): Verdict {
+  const names = namesOf(down);
+  const [first] = down;
+  return {
+    severity: 'warning',
+    ...buildSubject(down.map(memberLabel)),
+    title: `learner ${names} does not answer`,
+    why: 'it cannot catch up, and etcd accepts no other learner while it is there',
+    evidence: messagesOf(down),
+    next: `on its host, check etcd: ${status}; read its log: ${log}. If the learner is not needed any more, remove it`,
+    commands: first?.id === undefined ? [] : [removalCommand(first.id)],
+  };
+}
+
+const adviceByReason: Readonly<Partial<Record<UnansweredReason, string>>> = {
+  'not-permitted':
+    'start etcdscope with --user NAME, for a user that has the permission. It asks for the password, or reads it from --password-file',
+  'not-asked': 'name an endpoint that leads to it with --endpoints',
+};
+
+function judgeUnasked(members: readonly MemberEvidence[]): Verdict {
+  const names = namesOf(members);
+  const [first] = members;
+  const reason = first === undefined ? undefined : reasonOf(first);
+  return reportUnknown(
+    `${names}: status`,
+    messagesOf(members),
+    members.every(({ contact }) => contact?.isConnected)
+      ? 'connected to its peers; for its status, run etcdscope triage on its own host'
+      : ((reason && adviceByReason[reason]) ?? ''),
+    names,
+  );
+}
+
+function judgeUnstarted(member: MemberEvidence, isLast: boolean): Verdict {
+  const id = hexId(member.id ?? 0n);
+  return {
+    severity: 'warning',
+    subject: memberLabel(member),
+    title: `never started: the member added for ${safeText(member.peerUrls[0] ?? 'an unknown peer URL')}`,
+    why: member.isLearner
+      ? 'etcd accepts no other learner while it is there'
+      : `it counts for the quorum already: ${isLast ? 'the next failure stops the cluster' : 'the cluster survives one failure less'}`,
+    evidence: `member ${id} has no name and no client URL`,
+    ...(member.isLearner
+      ? {
+          next: 'start it, or remove it if it is not needed. The first command shows how to start it, waits for it and promotes it, the second removes it',
+          commands: [
+            etcdscopeCommand('member', 'promote', id, '--wait'),
+            etcdscopeCommand('member', 'remove', id),
+          ],
+        }
+      : {
+          next: 'start etcd on that host with --initial-cluster-state=existing. If the member is not needed, remove it',
+          commands: [etcdscopeCommand('member', 'remove', id)],
+        }),
+  };
+}

@@ -1,0 +1,252 @@
+/** Findings about the quota and the free space in the database. */
+
+import { byteSize, duration, percent } from '../../../base/text/quantities.js';
+import { defaultQuotaBytes, type EtcdCommands } from '../../../etcd/distributions/installation.js';
+import { type AnsweringMember, findAnsweringMembers, formatList, memberLabel } from '../answering-members.js';
+import type { ClusterEvidence, MemberStatus } from '../evidence.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
+import { forecastFull, type Growth, roughTime } from '../forecast.js';
+import { commandsOf } from '../host.js';
+import { etcdscopeCommand } from '../typed-command.js';
+import { describeMissingFirst, freeSpaceCommands } from './repair-commands.js';
+
+const quotaWarning = 0.8;
+/** A member that uses this share of its quota counts as full. */
+export const fullRatio = 0.95;
+
+/** A member's quota in bytes, and the share of it that is used. */
+export interface QuotaUse {
+  readonly bytes: number;
+  readonly ratio: number;
+  /**
+   * True when the member's own quota is not known. `bytes` is then the quota of the member on this host, or
+   * else etcd's default.
+   */
+  readonly assumed: boolean;
+}
+
+/**
+ * Returns undefined when there is no quota to compare with: it is turned off, or it is unknown and the size
+ * of the file contradicts the one that would be assumed.
+ */
+export function measureQuotaUse({ status }: AnsweringMember): QuotaUse | undefined {
+  const { quota, dbSize } = status;
+  switch (quota.kind) {
+    case 'reported':
+      return { bytes: quota.bytes, ratio: dbSize / quota.bytes, assumed: false };
+    case 'none':
+      return undefined;
+    case 'configured':
+      return quota.isOwn
+        ? { bytes: quota.bytes, ratio: dbSize / quota.bytes, assumed: false }
+        : assumeQuotaUse(status, quota.bytes);
+    case 'not-reported':
+      return assumeQuotaUse(status, defaultQuotaBytes);
+  }
+}
+
+/** Free pages at the end can make a full file a little larger than its quota. */
+const fullMax = 1.1;
+
+/**
+ * Checks an assumed quota. A NOSPACE alarm confirms it if the file is about as large, and contradicts it
+ * otherwise. A file that is larger than the quota also contradicts it.
+ */
+function assumeQuotaUse(status: MemberStatus, bytes: number): QuotaUse | undefined {
+  const { memberId, alarms, dbSize } = status;
+  const ratio = dbSize / bytes;
+  const isFull = alarms.some((each) => each.memberId === memberId && each.alarm === 'NOSPACE');
+  if (isFull) {
+    return ratio >= fullRatio && ratio < fullMax ? { bytes, ratio, assumed: false } : undefined;
+  }
+  return ratio > 1 ? undefined : { bytes, ratio, assumed: true };
+}
+
+export function judgeQuota(evidence: ClusterEvidence): readonly Verdict[] {
+  const all = findAnsweringMembers(evidence);
+  if (all.length === 0) {
+    return [reportUnknown('quota', 'no member returned its status')];
+  }
+  if (hasNoSpaceAlarm(all)) {
+    return [];
+  }
+  const commands = commandsOf(evidence);
+  const filling = all.flatMap((answer) => {
+    const use = measureQuotaUse(answer);
+    return use === undefined || use.ratio < quotaWarning ? [] : [{ answer, use }];
+  });
+  const unknown = all
+    .filter((answer) => measureQuotaUse(answer) === undefined && answer.status.quota.kind !== 'none')
+    .map((answer) => reportUnknownQuota(answer, memberLabel(answer.member), commands));
+  const soonest = findSoonestFull(evidence, all);
+  const isSoon = soonest !== undefined && soonest.growth.leftMs < soonMs;
+  const notable = [
+    ...(filling.length === 0 ? [] : [judgeFilling(evidence, filling, commands, soonest)]),
+    ...(filling.length === 0 && isSoon ? [reportSoonFull(evidence, soonest)] : []),
+    ...unknown,
+  ];
+  return notable.length > 0 ? notable : [summariseQuota(all, soonest)];
+}
+
+/** etcd's own alert rules warn this long before the quota is full. */
+const soonMs = 4 * 3_600_000;
+
+interface SoonFull {
+  readonly answer: AnsweringMember;
+  readonly growth: Growth;
+  readonly quotaBytes: number;
+}
+
+/** The member whose database will be full first. Undefined when that cannot be said of any. */
+function findSoonestFull(
+  { history }: ClusterEvidence,
+  all: readonly AnsweringMember[],
+): SoonFull | undefined {
+  const growing = all.flatMap((answer): readonly SoonFull[] => {
+    const use = measureQuotaUse(answer);
+    const growth = use?.assumed === false ? forecastFull(history, answer, use.bytes) : undefined;
+    return use === undefined || growth === undefined ? [] : [{ answer, growth, quotaBytes: use.bytes }];
+  });
+  return growing.toSorted((one, other) => one.growth.leftMs - other.growth.leftMs)[0];
+}
+
+function reportSoonFull(evidence: ClusterEvidence, { answer, growth, quotaBytes }: SoonFull): Verdict {
+  return {
+    severity: 'warning',
+    subject: wholeCluster,
+    title: `the quota will be full in ${roughTime(growth.leftMs)}`,
+    why: 'when the quota is full the cluster refuses writes until space is freed by hand',
+    evidence: `${memberLabel(answer.member)} grew by ${byteSize(growth.grownBytes)} in ${duration(growth.watchedMs)}, and has ${byteSize(answer.status.dbSize)} of ${byteSize(quotaBytes)}`,
+    next: `${describeMissingFirst(evidence)}find out what writes so much with the Watch pane, see what uses the space, and free some`,
+    commands: freeSpaceCommands(evidence),
+  };
+}
+
+const forecastText = (soonest: SoonFull | undefined): string =>
+  soonest === undefined ? '' : `, full in ${roughTime(soonest.growth.leftMs)} at this rate`;
+
+/**
+ * True when NOSPACE is active. The finding about that alarm then has the figures and the next steps, and the
+ * rules here stay silent.
+ */
+function hasNoSpaceAlarm(all: readonly AnsweringMember[]): boolean {
+  return all.some(({ status }) => status.alarms.some(({ alarm }) => alarm === 'NOSPACE'));
+}
+
+interface Filling {
+  readonly answer: AnsweringMember;
+  readonly use: QuotaUse;
+}
+
+/** Reports all filling members as one finding: they hold the same data, so they fill up together. */
+function judgeFilling(
+  evidence: ClusterEvidence,
+  filling: readonly Filling[],
+  { quota }: EtcdCommands,
+  soonest: SoonFull | undefined,
+): Verdict {
+  const names = formatList(filling.map(({ answer }) => memberLabel(answer.member)));
+  const most = Math.max(...filling.map(({ use }) => use.ratio));
+  const isAssumed = filling.every(({ use }) => use.assumed);
+  const isFull = filling.some(({ use }) => use.ratio >= fullRatio && !use.assumed);
+  const [have, their] = filling.length === 1 ? ['has', 'its'] : ['have', 'their'];
+  return {
+    severity: isFull ? 'critical' : 'warning',
+    ...buildSubject(filling.map(({ answer }) => memberLabel(answer.member))),
+    title: `${names} ${isAssumed ? 'may have' : have} used ${percent(most)} of ${their} quota`,
+    why: 'when the quota is full the cluster refuses writes until space is freed by hand',
+    evidence: `${filling
+      .map(
+        ({ answer, use }) =>
+          `${memberLabel(answer.member)} ${byteSize(answer.status.dbSize)} of ${quotaText(use)}`,
+      )
+      .join(', ')}${forecastText(soonest)}`,
+    next: `${describeMissingFirst(evidence)}see what uses the space, and free some. Raise the quota only after that, to 8 GB at most (${quota})`,
+    commands: freeSpaceCommands(evidence),
+  };
+}
+
+function reportUnknownQuota({ status }: AnsweringMember, name: string, commands: EtcdCommands): Verdict {
+  const [bytes, whose] =
+    status.quota.kind === 'configured'
+      ? [status.quota.bytes, 'the quota of the member on this host']
+      : [defaultQuotaBytes, 'the default'];
+  const refuted =
+    status.dbSize > bytes
+      ? `the file of ${byteSize(status.dbSize)} is larger than ${whose}`
+      : `NOSPACE at a file of ${byteSize(status.dbSize)} contradicts ${whose}`;
+  return reportUnknown(
+    `${name}: quota`,
+    `this version does not report its quota, and ${refuted}`,
+    `check where it is set (${commands.quota}), or read etcd_server_quota_backend_bytes in its metrics`,
+    name,
+  );
+}
+
+function summariseQuota(all: readonly AnsweringMember[], soonest: SoonFull | undefined): Verdict {
+  const [fullest] = all
+    .flatMap((answer) => measureQuotaUse(answer) ?? [])
+    .toSorted((one, other) => other.ratio - one.ratio || Number(one.assumed) - Number(other.assumed));
+  return fullest === undefined
+    ? reportOk('no quota set')
+    : reportOk(`quota ${percent(fullest.ratio)} of ${quotaText(fullest)}${forecastText(soonest)}`);
+}
+
+function quotaText({ bytes, assumed }: QuotaUse): string {
+  return assumed ? `${byteSize(bytes)} (assumed: only 3.6 and later report it)` : byteSize(bytes);
+}
+
+/**
+ * Bytes that must be free in a file. A defragmentation stops the member for a while, and less is not worth
+ * that.
+ */
+const reclaimableMin = 100 * 1000 ** 2;
+const fragmentedMin = 0.5;
+
+/** The bytes that a defragmentation frees. Undefined when the server does not report how much is in use. */
+export function reclaimableBytes({ status }: AnsweringMember): number | undefined {
+  return status.dbSizeInUse === undefined ? undefined : Math.max(0, status.dbSize - status.dbSizeInUse);
+}
+
+/** Leaves out learners, which refuse to be defragmented. */
+export function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict[] {
+  const all = findAnsweringMembers(evidence).filter(({ member }) => !member.isLearner);
+  if (hasNoSpaceAlarm(all)) {
+    return [];
+  }
+  const known = all.flatMap((answer) => {
+    const bytes = reclaimableBytes(answer);
+    return bytes === undefined ? [] : [{ answer, bytes, ratio: ratioOf(bytes, answer.status.dbSize) }];
+  });
+  const notReported = all.length - known.length;
+  if (known.length === 0 || notReported > 0) {
+    const why =
+      all.length === 0 ? 'no member returned its status' : 'a member does not report how much is in use';
+    return [reportUnknown('fragmentation', why)];
+  }
+  const bad = known.filter(({ bytes, ratio }) => bytes >= reclaimableMin && ratio >= fragmentedMin);
+  if (bad.length === 0) {
+    return [reportOk(`fragmentation ${percent(Math.max(...known.map(({ ratio }) => ratio)))}`)];
+  }
+  const total = bad.reduce((sum, { bytes }) => sum + bytes, 0);
+  const figures = bad.map(
+    ({ answer, bytes, ratio }) => `${memberLabel(answer.member)} ${byteSize(bytes)} (${percent(ratio)})`,
+  );
+  return [
+    {
+      severity: 'warning',
+      ...(bad.length === all.length
+        ? { subject: wholeCluster }
+        : buildSubject(bad.map(({ answer }) => memberLabel(answer.member)))),
+      title: `the database is fragmented: ${byteSize(total)} can be freed`,
+      why: 'the quota counts the whole file, with its free pages. A member with a smaller file also starts faster',
+      evidence: figures.join(', '),
+      next: 'defragment when all members are well, one after the other, the leader last',
+      commands: [etcdscopeCommand('defrag')],
+    },
+  ];
+}
+
+function ratioOf(bytes: number, dbSize: number): number {
+  return dbSize > 0 ? bytes / dbSize : 0;
+}

@@ -1,0 +1,42 @@
+import { calendarDay, duration } from '../../../base/text/quantities.js';
+import type { Renewal } from '../../../etcd/distributions/installation.js';
+import type { CertificateEvidence } from '../evidence.js';
+import type { Verdict } from '../finding.js';
+import { shellCommand } from '../typed-command.js';
+
+const dayMs = 86_400_000;
+const warningMs = 30 * dayMs;
+const criticalMs = 7 * dayMs;
+
+/** Judges the dates of a certificate. Returns undefined when they are fine. */
+export function judgeValidity(
+  { validFromMs, validToMs }: Pick<CertificateEvidence, 'validFromMs' | 'validToMs'>,
+  nowMs: number,
+): { readonly severity: 'critical' | 'warning'; readonly text: string } | undefined {
+  const leftMs = validToMs - nowMs;
+  if (validFromMs > nowMs) {
+    return { severity: 'critical', text: `is not valid before ${calendarDay(validFromMs)}` };
+  }
+  if (leftMs <= 0) {
+    return { severity: 'critical', text: `expired ${duration(-leftMs)} ago` };
+  }
+  if (leftMs > warningMs) {
+    return undefined;
+  }
+  return { severity: leftMs <= criticalMs ? 'critical' : 'warning', text: `expires in ${duration(leftMs)}` };
+}
+
+/**
+ * Returns the next step for so many certificates, with a command that can be copied.
+ * @param before words that begin the step
+ */
+export function suggestRenewal(
+  { text, command }: Renewal,
+  count: number,
+  before = '',
+): Pick<Verdict, 'next' | 'commands'> {
+  return {
+    next: before + (count === 1 ? text : text.replace(/(renews?|created) it\b/gu, '$1 them')),
+    commands: command === undefined ? [] : [shellCommand(command)],
+  };
+}

@@ -1,0 +1,188 @@
+/** Findings about the versions of etcd that the members run. */
+
+import { safeText } from '../../../base/text/safe-text.js';
+import { type AnsweringMember, findAnsweringMembers, formatList, memberLabel } from '../answering-members.js';
+import { type Defect, findDefects, findFixedVersion } from '../defects.js';
+import type { ClusterEvidence } from '../evidence.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
+import type { TypedCommand } from '../typed-command.js';
+import { parseVersion, type Version } from '../version.js';
+
+/** The newest minor version of etcd 3 that gets no more fixes. */
+const endOfLifeMinor = 4;
+
+/**
+ * The patch release that all members must run before the first one runs the next minor version, by minor
+ * version. It comes from etcd's upgrade guides (https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/ and
+ * https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/).
+ */
+const patchBeforeUpgrade: ReadonlyMap<number, { readonly patch: number; readonly why: string }> = new Map([
+  [
+    5,
+    {
+      patch: 32,
+      why: 'after an upgrade from a release before 3.5.26, removed members can come back in 3.6',
+    },
+  ],
+  [6, { patch: 11, why: 'earlier releases may not work together with 3.7' }],
+]);
+
+interface Running extends AnsweringMember {
+  readonly version: Version;
+}
+
+export function judgeVersions(evidence: ClusterEvidence): readonly Verdict[] {
+  const all = findAnsweringMembers(evidence);
+  if (all.length === 0) {
+    return [reportUnknown('versions', 'no member returned its status')];
+  }
+  const running = all.flatMap((answer): readonly Running[] => {
+    const version = parseVersion(answer.status.version);
+    return version === undefined ? [] : [{ ...answer, version }];
+  });
+  const unreadable = all.find(({ status }) => parseVersion(status.version) === undefined);
+  if (unreadable !== undefined) {
+    const name = memberLabel(unreadable.member);
+    const said = safeText(unreadable.status.version) || 'nothing';
+    return [reportUnknown(`${name}: version`, `it reports ${said}`, '', name)];
+  }
+  const changes = judgeChange(running);
+  return [...(changes.length > 0 ? changes : [judgeSame(running)]), ...judgeDefects(evidence, running)];
+}
+
+/** Reports an upgrade or a downgrade that is not finished. */
+function judgeChange(all: readonly Running[]): readonly Verdict[] {
+  const target = all.find(({ status }) => status.downgradeTo !== undefined)?.status.downgradeTo;
+  const goal = target === undefined ? undefined : parseVersion(target);
+  if (goal !== undefined) {
+    return all.some(({ version }) => version.minor > goal.minor) ? [judgeDowngrade(all, goal)] : [];
+  }
+  const minors = [...new Set(all.map(({ version }) => version.minor))].toSorted((a, b) => a - b);
+  const [oldest = 0] = minors;
+  const newest = minors.at(-1) ?? 0;
+  return oldest === newest ? [] : [judgeUpgrade(all, oldest, newest)];
+}
+
+function judgeDowngrade(all: readonly Running[], { major, minor }: Version): Verdict {
+  const goal = `${major}.${minor}`;
+  const newer = all.filter(({ version }) => version.minor > minor);
+  const isBegun = newer.length < all.length;
+  const cancel: TypedCommand = { program: 'etcdctl', words: ['downgrade', 'cancel'] };
+  const names = namesOf(newer);
+  const unprepared = newer.filter(({ status }) => storedMinor(status.storageVersion) > minor);
+  if (unprepared.length > 0) {
+    return {
+      severity: 'warning',
+      subject: wholeCluster,
+      title: `a downgrade to ${goal} is being prepared: do not start ${goal} yet`,
+      why: `the data still has the format of a newer version, and ${goal} does not start with it`,
+      evidence: unprepared
+        .map(({ member, status }) => `${memberLabel(member)} stores ${safeText(status.storageVersion ?? '')}`)
+        .join(', '),
+      next: 'wait until the members have converted their data, then check again. That takes seconds while all of them run. To stay with the newer version, cancel',
+      commands: [cancel],
+    };
+  }
+  return {
+    severity: 'warning',
+    subject: wholeCluster,
+    title: isBegun
+      ? `a downgrade to ${goal} is under way`
+      : `a downgrade to ${goal} is enabled, and no member runs ${goal} yet`,
+    why: `the cluster already works like ${goal}. Features of newer versions are off until the downgrade is finished or cancelled`,
+    evidence: versionsText(all),
+    next: isBegun
+      ? `replace etcd on ${names} with the last ${goal} release, one member at a time, each healthy before the next. To go back instead, start the newer version on every member, then cancel`
+      : `replace etcd with the last ${goal} release, one member at a time, each healthy before the next. To stay with the newer version, cancel`,
+    commands: [cancel],
+  };
+}
+
+const storedMinor = (storageVersion = ''): number => parseVersion(storageVersion)?.minor ?? 0;
+
+function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): Verdict {
+  const common = { severity: 'warning', subject: wholeCluster, evidence: versionsText(all) } as const;
+  const upgrade = `an upgrade from 3.${oldest} to 3.${newest} is under way`;
+  const behind = all.filter(({ version }) => version.minor === oldest);
+  if (newest - oldest > 1) {
+    return {
+      ...common,
+      title: `members run 3.${oldest} and 3.${newest}, which do not work together`,
+      why: 'an upgrade that skips a minor version can stop the older members',
+      next: `take the members that run 3.${newest} back to 3.${oldest + 1}, and upgrade one minor version at a time`,
+    };
+  }
+  const first = patchBeforeUpgrade.get(oldest);
+  const early = behind.filter(({ version }) => first !== undefined && version.patch < first.patch);
+  if (first !== undefined && early.length > 0) {
+    return {
+      ...common,
+      title: `${upgrade}, and began too early: 3.${oldest}.${first.patch} comes first`,
+      why: first.why,
+      next: `upgrade no other member to 3.${newest} before ${namesOf(early)} ${early.length === 1 ? 'runs' : 'run'} 3.${oldest}.${first.patch} or later. Then continue, one member at a time`,
+    };
+  }
+  return {
+    ...common,
+    title: upgrade,
+    why: 'until the upgrade is finished, the cluster works like the older version and is harder to repair',
+    next: `upgrade ${namesOf(behind)} to 3.${newest}, one member at a time, each healthy before the next`,
+  };
+}
+
+const namesOf = (all: readonly AnsweringMember[]): string =>
+  formatList(all.map(({ member }) => memberLabel(member)));
+
+const versionsText = (all: readonly AnsweringMember[]): string =>
+  all.map(({ member, status }) => `${memberLabel(member)} ${safeText(status.version)}`).join(', ');
+
+function judgeDefects({ members }: ClusterEvidence, all: readonly Running[]): readonly Verdict[] {
+  const byVersion = Map.groupBy(all, ({ status }) => safeText(status.version));
+  return [...byVersion].flatMap(([version, running]) => {
+    const known = findDefects(version, members);
+    if (known.length === 0) {
+      return [];
+    }
+    const names = namesOf(running);
+    const likely = known.filter(({ isRare }) => isRare !== true);
+    const isOfDefragmentation = likely.length > 0 && likely.every((defect) => defect.isOfDefragmentation);
+    const fault = isOfDefragmentation
+      ? 'in which defragmenting can corrupt a member'
+      : `which can corrupt data${likely.length === 0 ? ' in rare cases' : ''}`;
+    const care = isOfDefragmentation
+      ? '. Until then, defragment only while no member is joining or far behind; etcdscope checks that'
+      : '';
+    return [
+      {
+        severity: likely.every(({ isGuarded }) => isGuarded === true) ? 'ok' : 'warning',
+        ...buildSubject(running.map(({ member }) => memberLabel(member))),
+        title: `${names} ${running.length === 1 ? 'runs' : 'run'} ${version}, ${fault}`,
+        why: known.map(({ what }) => what).join('; '),
+        evidence: `version ${version}, fixed in ${findFixedVersion(known)}`,
+        next: `upgrade to ${findPatchRelease(known)} or a later patch release, one member at a time${care}`,
+      },
+    ];
+  });
+}
+
+/**
+ * The release that has these fixes, and from which the next minor version can be reached: one upgrade is then
+ * enough.
+ */
+function findPatchRelease(known: readonly Defect[]): string {
+  const fixed = findFixedVersion(known);
+  const { minor = 0, patch = 0 } = parseVersion(fixed) ?? {};
+  return `3.${minor}.${Math.max(patch, patchBeforeUpgrade.get(minor)?.patch ?? 0)}`;
+}
+
+function judgeSame(all: readonly Running[]): Verdict {
+  const versions = [...new Set(all.map(({ status }) => safeText(status.version)))].toSorted();
+  const oldest = Math.min(...all.map(({ version }) => version.minor));
+  const first = patchBeforeUpgrade.get(oldest);
+  const isEarly = first !== undefined && all.some(({ version }) => version.patch < first.patch);
+  const hints = [
+    ...(oldest <= endOfLifeMinor ? [`3.${oldest} gets no more fixes: plan an upgrade`] : []),
+    ...(isEarly ? [`upgrade to 3.${oldest}.${first.patch} or later before 3.${oldest + 1}`] : []),
+  ];
+  return reportOk(`version ${formatList(versions)}${hints.length === 0 ? '' : ` (${hints.join('; ')})`}`);
+}

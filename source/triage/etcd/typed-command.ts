@@ -1,0 +1,106 @@
+/** The commands that findings suggest, before the flags of the connection are added. */
+
+import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { safeText } from '../../base/text/safe-text.js';
+
+export interface EtcdscopeCommand {
+  readonly program: 'etcdscope';
+  readonly words: readonly string[];
+  /** Endpoints for this command alone, in place of those of the session. */
+  readonly endpoints?: readonly string[];
+}
+
+/** A command for the operator to type. `commandText` adds the flags that lead to the cluster. */
+export type TypedCommand =
+  | EtcdscopeCommand
+  | {
+      readonly program: 'etcdctl';
+      readonly words: readonly string[];
+      /** Flags of etcdctl for this command alone, such as the `endpoints` of one member. */
+      readonly settings?: Readonly<Record<string, string>>;
+      /** The lines that etcdctl reads from its standard input. */
+      readonly input?: readonly string[];
+    }
+  /** Any other program. The finding says on which host to type it. */
+  | { readonly program: 'host'; readonly words: readonly string[] }
+  /** The same, with patterns that the shell has to read. The words must hold no text from a cluster. */
+  | { readonly program: 'shell'; readonly words: readonly string[] };
+
+/**
+ * The flags with which a command reaches the cluster of this session, from the shell that started etcdscope.
+ */
+export interface CommandFlags {
+  /** Flags for etcdscope. Empty when it finds the cluster by itself. */
+  readonly etcdscope: readonly string[];
+  /** The same flags without `--endpoints`, for a command that has endpoints of its own. */
+  readonly withoutEndpoints: readonly string[];
+  /** Flags for etcdctl by name. They are complete, because etcdctl finds no cluster by itself. */
+  readonly etcdctl: Readonly<Record<string, string>>;
+  /**
+   * ETCDCTL_* variables that the shell exports. etcdctl refuses to run when a flag repeats such a variable.
+   */
+  readonly exported: Readonly<Record<string, string>>;
+}
+
+export const noCommandFlags: CommandFlags = {
+  etcdscope: [],
+  withoutEndpoints: [],
+  etcdctl: {},
+  exported: {},
+};
+
+export const etcdscopeCommand = (...words: readonly string[]): EtcdscopeCommand => ({
+  program: 'etcdscope',
+  words,
+});
+
+export const shellCommand = (...words: readonly string[]): TypedCommand => ({ program: 'shell', words });
+
+export const hostCommand = (...words: readonly string[]): TypedCommand => ({ program: 'host', words });
+
+/** The command as one line for a shell. Safe text. */
+export function commandText(command: TypedCommand, flags: CommandFlags): string {
+  switch (command.program) {
+    case 'etcdscope':
+      return formatCommandLine(['etcdscope', ...command.words, ...etcdscopeFlags(command.endpoints, flags)]);
+    case 'host':
+      return formatCommandLine(command.words);
+    case 'shell':
+      return safeText(command.words.join(' '));
+    case 'etcdctl':
+      return etcdctlText(command, flags);
+  }
+}
+
+function etcdscopeFlags(
+  endpoints: readonly string[] | undefined,
+  { etcdscope, withoutEndpoints }: CommandFlags,
+): readonly string[] {
+  return endpoints === undefined ? etcdscope : [`--endpoints=${endpoints.join(',')}`, ...withoutEndpoints];
+}
+
+const formatCommandLine = (words: readonly string[]): string =>
+  words.map((word) => shellWord(safeText(word))).join(' ');
+
+function etcdctlText(
+  { words, settings, input }: Extract<TypedCommand, { program: 'etcdctl' }>,
+  { etcdctl, exported }: CommandFlags,
+): string {
+  const assignments: string[] = [];
+  const given: string[] = [];
+  for (const [name, value] of Object.entries({ ...etcdctl, ...settings })) {
+    const variable = variableName(name);
+    const now = exported[variable];
+    if (now === undefined) {
+      given.push(`--${name}=${value}`);
+    } else if (now !== value) {
+      assignments.push(`${variable}=${shellWord(safeText(value))}`);
+    }
+  }
+  const line = [...assignments, formatCommandLine(['etcdctl', ...given, ...words])].join(' ');
+  return input === undefined
+    ? line
+    : `${formatCommandLine(['printf', String.raw`%s\n`, ...input])} | ${line}`;
+}
+
+const variableName = (flag: string): string => `ETCDCTL_${flag.toUpperCase().replaceAll('-', '_')}`;

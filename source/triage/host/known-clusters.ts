@@ -1,0 +1,161 @@
+import { createHash } from 'node:crypto';
+import { readdir, readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { makeDirectory } from '../../../node-core/ports/make-directory.js';
+import { writeFileAtomically } from '../../base/files/write-atomically.js';
+import { hexId } from '../../base/text/quantities.js';
+import type { KnownMember } from '../../etcd/distributions/known-members.js';
+
+/** A cluster that this user has looked at. */
+export interface KnownCluster {
+  /** Peer URLs of its members, without the scheme. */
+  readonly peers: readonly string[];
+  /** Undefined in a file of the first release. */
+  readonly members?: readonly KnownMember[] | undefined;
+  /** The endpoints at which it was asked, without the scheme. */
+  readonly endpoints: readonly string[];
+  readonly clusterId: bigint;
+  /** The newest revision that was seen. */
+  readonly revision: number;
+  /** Wall time in milliseconds. */
+  readonly seenAtMs: number;
+  /** The directory in which this user saved backups of it. */
+  readonly backups: string | undefined;
+}
+
+interface Stored extends KnownCluster {
+  readonly path: string;
+}
+
+/** More are forgotten, the longest unseen first. */
+const clustersMax = 100;
+const endpointsMax = 20;
+
+/**
+ * The clusters that this user has looked at. Each has a small file of its own, so that programs that write at the same
+ * time do not undo what the others wrote. There are no secrets in them.
+ */
+export class KnownClusters {
+  readonly #directory: string;
+
+  constructor(stateDirectory: string) {
+    this.#directory = join(stateDirectory, 'clusters');
+  }
+
+  /** Finds the cluster, or the one that was there before. */
+  async find(cluster: KnownCluster): Promise<KnownCluster | undefined> {
+    const all = (await this.#readAll()).filter((each) => isSamePlace(each, cluster));
+    return all.find(({ clusterId }) => clusterId === cluster.clusterId) ?? all[0];
+  }
+
+  /** Finds the cluster that was last seen with a member at one of these peer URLs, which have no scheme. */
+  async findByPeer(peers: readonly string[]): Promise<KnownCluster | undefined> {
+    return (await this.#readAll()).find((each) => each.peers.some((peer) => peers.includes(peer)));
+  }
+
+  /** Remembers the cluster, in place of those that were there before. */
+  async remember(cluster: KnownCluster): Promise<void> {
+    const before = (await this.#readAll()).filter((each) => isSamePlace(each, cluster));
+    const endpoints = [...cluster.endpoints, ...before.flatMap((each) => each.endpoints)];
+    const backups = cluster.backups ?? before.find((each) => each.backups !== undefined)?.backups;
+    const path = join(this.#directory, nameOf(cluster));
+    const text = format({ ...cluster, endpoints: [...new Set(endpoints)].slice(0, endpointsMax), backups });
+    await makeDirectory(this.#directory);
+    await writeFileAtomically(path, 'replace', (file) => file.writeFile(text));
+    const others = (await this.#readAll()).filter((each) => each.path !== path);
+    for (const each of new Set([...before, ...others.slice(clustersMax - 1)])) {
+      if (each.path !== path) {
+        await rm(each.path, { force: true });
+      }
+    }
+  }
+
+  /** Reads all files, the last seen first, and leaves out those that are damaged. */
+  async #readAll(): Promise<readonly Stored[]> {
+    const names = await readdir(this.#directory).catch(() => []);
+    const texts = names
+      .filter((name) => name.endsWith('.json'))
+      .map(async (name) => {
+        const path = join(this.#directory, name);
+        const cluster = parse(await readFile(path, 'utf8').catch(() => ''));
+        return cluster === undefined ? [] : [{ ...cluster, path }];
+      });
+    return (await Promise.all(texts)).flat().toSorted((a, b) => b.seenAtMs - a.seenAtMs);
+  }
+}
+
+/**
+ * True for the same cluster, and for two that were set up one after the other. Members alone do not show that, because
+ * private networks use the same addresses, and endpoints alone do not, because a tunnel may lead to any cluster.
+ */
+function isSamePlace(one: KnownCluster, other: KnownCluster): boolean {
+  const haveCommon = (a: readonly string[], b: readonly string[]): boolean =>
+    a.some((each) => b.includes(each));
+  return (
+    haveCommon(one.peers, other.peers) &&
+    (one.clusterId === other.clusterId || haveCommon(one.endpoints, other.endpoints))
+  );
+}
+
+const nameOf = ({ peers, clusterId }: KnownCluster): string =>
+  `${createHash('sha256')
+    .update([clusterId, ...peers.toSorted()].join())
+    .digest('hex')
+    .slice(0, 16)}.json`;
+
+function format(cluster: KnownCluster): string {
+  const { peers, endpoints, clusterId, revision, seenAtMs, backups } = cluster;
+  const members = cluster.members?.map(({ name, peerUrls, clientUrls, isLearner }) => ({
+    name,
+    peerUrls,
+    clientUrls,
+    isLearner,
+  }));
+  const seenAt = new Date(seenAtMs).toISOString();
+  return `${JSON.stringify({ cluster: hexId(clusterId), revision, seenAt, peers, endpoints, backups, members })}\n`;
+}
+
+/** undefined for a text that `format` has not made. */
+function parse(text: string): KnownCluster | undefined {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  const { peers, endpoints, cluster, revision, seenAt, backups, members } = {
+    ...(value as Readonly<Record<string, unknown>> | null),
+  };
+  const seenAtMs = Date.parse(String(seenAt));
+  const isValid =
+    Array.isArray(peers) &&
+    Array.isArray(endpoints) &&
+    typeof cluster === 'string' &&
+    /^[0-9a-f]{1,16}$/u.test(cluster) &&
+    typeof revision === 'number' &&
+    !Number.isNaN(seenAtMs);
+  return isValid
+    ? {
+        peers: peers.map(String),
+        members: Array.isArray(members) ? members.map(parseMember) : undefined,
+        endpoints: endpoints.map(String),
+        clusterId: BigInt(`0x${cluster}`),
+        revision,
+        seenAtMs,
+        backups: typeof backups === 'string' ? backups : undefined,
+      }
+    : undefined;
+}
+
+/** Ids are not remembered: a member that was replaced since has another one at the same URLs. */
+function parseMember(value: Readonly<Record<string, unknown>> | null): KnownMember {
+  const { name, peerUrls, clientUrls, isLearner } = { ...value };
+  const toUrls = (urls: unknown): readonly string[] => (Array.isArray(urls) ? urls.map(String) : []);
+  return {
+    id: undefined,
+    name: typeof name === 'string' ? name : '',
+    peerUrls: toUrls(peerUrls),
+    clientUrls: toUrls(clientUrls),
+    isLearner: isLearner === true,
+  };
+}

@@ -1,0 +1,77 @@
+/** Gathers the members of this host's cluster from its files, for when its own member cannot list them. */
+
+import { stateDirectory } from '../../base/files/state-directory.js';
+import { userHome } from '../../base/files/user-home.js';
+import { findApiServer } from '../../etcd/connect/discovery/api-server.js';
+import { splitUrls } from '../../etcd/connect/discovery/etcd-server.js';
+import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
+import { ignoreUnreadable } from '../../etcd/connect/discovery/optional-files.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { KnownMembers, StoredCluster } from '../../etcd/distributions/known-members.js';
+import type { Answer } from '../etcd/evidence.js';
+import { plainUrl } from '../etcd/host.js';
+import { KnownClusters } from './known-clusters.js';
+import { mergeMembers } from './merge-members.js';
+import { readStoredCluster } from './stored-cluster.js';
+import { waitAtMost } from './wait-at-most.js';
+
+export interface MemberSearch {
+  readonly host: HostFiles;
+  readonly etcd: HostEtcd;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** False keeps a password from being sent without TLS to a URL that is only a guess. */
+  readonly canGuess: boolean;
+}
+
+/** Never rejects: a source that cannot be read is left out. */
+export async function readKnownMembers({
+  host,
+  etcd,
+  environment,
+  canGuess,
+}: MemberSearch): Promise<KnownMembers> {
+  const [stored, apiServer, remembered] = await Promise.all([
+    readHostData(host, etcd),
+    ignoreUnreadable(findApiServer(host)),
+    waitAtMost(
+      new KnownClusters(stateDirectory(environment, userHome())).findByPeer(etcd.peerUrls.map(plainUrl)),
+      undefined,
+    ),
+  ]);
+  return mergeMembers({
+    etcd,
+    stored: stored.known ? stored.value : undefined,
+    etcdServers: splitUrls(apiServer?.settings.get('etcd-servers') ?? ''),
+    remembered,
+    canGuess,
+  });
+}
+
+/** A disk that hangs may be the reason why the member is silent. */
+const readTimeoutMs = 10_000;
+
+/** Reads the cluster in the data directory of this host's member. The value is undefined when there is no data. */
+export async function readHostData(
+  host: HostFiles,
+  { dataDirectory, walDirectory }: HostEtcd,
+): Promise<Answer<StoredCluster | undefined>> {
+  if (dataDirectory === undefined) {
+    return {
+      known: false,
+      why: { reason: 'not-asked', message: "this host's files name no data directory" },
+    };
+  }
+  const read = async (): Promise<Answer<StoredCluster | undefined>> => {
+    try {
+      const wal = walDirectory === undefined ? undefined : await host.actualPath(walDirectory);
+      return { known: true, value: await readStoredCluster(await host.actualPath(dataDirectory), wal) };
+    } catch (error) {
+      return {
+        known: false,
+        why: { reason: 'failed', message: error instanceof Error ? error.message : String(error) },
+      };
+    }
+  };
+  const message = `${dataDirectory} was not read within ${readTimeoutMs / 1000} s: check its disk`;
+  return waitAtMost(read(), { known: false, why: { reason: 'timeout', message } }, readTimeoutMs);
+}

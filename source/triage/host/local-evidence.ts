@@ -1,0 +1,201 @@
+/** Remembers clusters from one run to the next, and looks for their backups. */
+
+import { stateDirectory } from '../../base/files/state-directory.js';
+import { userHome } from '../../base/files/user-home.js';
+import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
+import { isLoopback } from '../etcd/answering-members.js';
+import type { BackupDirectory, ClusterEvidence, OlderData, SeenCluster } from '../etcd/evidence.js';
+import { findHostEtcd, findMemberOnHost, plainUrl } from '../etcd/host.js';
+import { findReplacement, isFarBelow, newestRevision } from '../etcd/rules/same-cluster.js';
+import { type KnownCluster, KnownClusters } from './known-clusters.js';
+import { waitAtMost } from './wait-at-most.js';
+
+export interface LocalEvidenceOptions {
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** The endpoints that the operator gave, or that were found. */
+  readonly endpoints: readonly string[];
+  /** A directory of backups that the operator named. */
+  readonly backups?: string | undefined;
+}
+
+interface Recalled {
+  readonly seenBefore: SeenCluster | undefined;
+  readonly backups: readonly BackupDirectory[];
+}
+
+/** The age at which files are read and written again. */
+const ageMaxMs = 60_000;
+/** A finding goes away soon after the operator has accepted the cluster. */
+const ageOfFindingMaxMs = 6_000;
+/** A cluster that has run without its earlier data for a week was rebuilt on purpose. */
+const ageOfDataMaxMs = 7 * 86_400_000;
+
+/** Adds to the evidence what this user and this host know about the cluster from earlier. */
+export class LocalEvidence {
+  readonly #clusters: KnownClusters;
+  readonly #options: LocalEvidenceOptions;
+  #latest: { readonly atMs: number; readonly clusterId: bigint; readonly recalled: Recalled } | undefined;
+  #olderData: Promise<readonly OlderData[]> | undefined;
+  /** The directories that are being read. They stay here when their file system hangs. */
+  #reading: readonly string[] | undefined;
+
+  constructor(options: LocalEvidenceOptions) {
+    this.#options = options;
+    this.#clusters = new KnownClusters(stateDirectory(options.environment, userHome()));
+  }
+
+  /** Never rejects: a home directory that cannot be read or written must not stop triage. */
+  async add(evidence: ClusterEvidence): Promise<ClusterEvidence> {
+    const { lookedAtMs, clusterId } = evidence;
+    if (clusterId === undefined) {
+      return evidence;
+    }
+    const latest = this.#latest;
+    const maxMs = latest?.recalled.seenBefore === undefined ? ageMaxMs : ageOfFindingMaxMs;
+    if (latest?.clusterId === clusterId && lookedAtMs - latest.atMs < maxMs) {
+      return { ...evidence, ...latest.recalled };
+    }
+    const recalled = await this.#recall(evidence, clusterId);
+    this.#latest = { atMs: lookedAtMs, clusterId, recalled };
+    return { ...evidence, ...recalled };
+  }
+
+  /** Takes the cluster as it is now for the right one. @throws the errors of the file system */
+  async accept(evidence: ClusterEvidence): Promise<void> {
+    const now = this.#describe(evidence);
+    if (now !== undefined) {
+      await this.#clusters.remember(now);
+    }
+    this.#latest = undefined;
+  }
+
+  /** Remembers where backups of the cluster are saved. @throws the errors of the file system */
+  async rememberBackups(evidence: ClusterEvidence, directory: string): Promise<void> {
+    const now = this.#describe(evidence);
+    if (now !== undefined) {
+      await this.#clusters.remember({ ...((await this.#clusters.find(now)) ?? now), backups: directory });
+    }
+  }
+
+  async #recall(evidence: ClusterEvidence, clusterId: bigint): Promise<Recalled> {
+    const now = this.#describe(evidence);
+    const before = now && (await this.#clusters.find(now));
+    const seenBefore = now && (await this.#compare(evidence, now, before).catch(() => undefined));
+    const directories = [this.#options.backups, before?.backups].filter((path) => path !== undefined);
+    // After an accident, the backups of the cluster before are the ones that count.
+    const id = seenBefore?.clusterId ?? clusterId;
+    const backups = await this.#readBackups(evidence, id, directories).catch(() => []);
+    return { seenBefore, backups };
+  }
+
+  async #readBackups(
+    evidence: ClusterEvidence,
+    clusterId: bigint,
+    directories: readonly string[],
+  ): Promise<readonly BackupDirectory[]> {
+    const silent = (this.#reading ?? directories).map((path) => ({
+      path,
+      newest: undefined,
+      usualGapMs: undefined,
+      problem: `${path} does not answer: check the disk or server behind it.`,
+    }));
+    if (this.#reading !== undefined) {
+      return silent;
+    }
+    const { readBackups } = await import('./backups.js');
+    this.#reading = directories;
+    const reading = readBackups(
+      this.#openHost(),
+      directories,
+      findHostEtcd(evidence),
+      clusterId,
+      evidence.lookedAtMs,
+    ).finally(() => {
+      this.#reading = undefined;
+    });
+    return waitAtMost(reading, silent);
+  }
+
+  /** @returns the earlier cluster if this is not the same. Otherwise the present state is remembered. */
+  async #compare(
+    evidence: ClusterEvidence,
+    now: KnownCluster,
+    before: KnownCluster | undefined,
+  ): Promise<SeenCluster | undefined> {
+    const earlier = await (before === undefined
+      ? this.#findInData(evidence, now)
+      : this.#findInMemory(evidence, now, before));
+    if (earlier === undefined) {
+      const isOlder = before !== undefined && before.revision > now.revision;
+      await this.#clusters.remember(
+        isOlder ? { ...now, revision: before.revision, seenAtMs: before.seenAtMs } : now,
+      );
+      this.#olderData = undefined;
+    }
+    return earlier;
+  }
+
+  async #findInMemory(
+    evidence: ClusterEvidence,
+    now: KnownCluster,
+    before: KnownCluster,
+  ): Promise<SeenCluster | undefined> {
+    const { clusterId, revision, seenAtMs } = before;
+    return findReplacement(evidence, before) === undefined
+      ? undefined
+      : { clusterId, revision, seenAtMs, olderData: await this.#findOlderData(now) };
+  }
+
+  /** Many look for the first time after the accident. Then only the data on a member's host shows it. */
+  async #findInData(evidence: ClusterEvidence, now: KnownCluster): Promise<SeenCluster | undefined> {
+    const all = evidence.host?.etcd === undefined ? [] : await this.#findOlderData(now);
+    const olderData = all.filter(
+      ({ revision, writtenAtMs }) =>
+        isFarBelow(now.revision, revision) && evidence.lookedAtMs - writtenAtMs < ageOfDataMaxMs,
+    );
+    const [newest] = olderData;
+    return (
+      newest && { clusterId: undefined, revision: newest.revision, seenAtMs: newest.writtenAtMs, olderData }
+    );
+  }
+
+  /** Looks once for each accident, and loads the code that reads databases only then. */
+  #findOlderData({ revision, peers }: KnownCluster): Promise<readonly OlderData[]> {
+    const isOfCluster = (urls: readonly string[]): boolean =>
+      urls.some((url) => peers.includes(plainUrl(url)));
+    this.#olderData ??= import('./older-data.js').then(({ findOlderData }) =>
+      findOlderData(this.#openHost(), revision, { isOfCluster }),
+    );
+    return waitAtMost(this.#olderData, []);
+  }
+
+  #openHost() {
+    return machineHostFiles(this.#options.environment['ETCDSCOPE_ROOT'] || '/');
+  }
+
+  /** undefined when no member answers, or when peer URLs are loopback ones, which many clusters have. */
+  #describe(evidence: ClusterEvidence): KnownCluster | undefined {
+    const { clusterId, isUndecided, membership, members, lookedAtMs, durationMs } = evidence;
+    // A restored member may be listed with localhost. The peer URL in its host's files still identifies it.
+    const own = findMemberOnHost(evidence);
+    const urls = members.flatMap((member) =>
+      member === own && member.peerUrls.every(isLoopback)
+        ? (evidence.host?.etcd?.peerUrls ?? [])
+        : member.peerUrls,
+    );
+    const peers = urls.filter((url) => /^https?:/iu.test(url) && !isLoopback(url)).map(plainUrl);
+    const endpoints = this.#options.endpoints.map(plainUrl);
+    const revision = newestRevision(evidence);
+    return clusterId === undefined || isUndecided || !membership.known || peers.length === 0 || revision === 0
+      ? undefined
+      : {
+          peers,
+          members,
+          endpoints,
+          clusterId,
+          revision,
+          seenAtMs: lookedAtMs + durationMs,
+          backups: undefined,
+        };
+  }
+}

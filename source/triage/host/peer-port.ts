@@ -1,0 +1,127 @@
+/**
+ * Requests to a member's peer port. A member that has started without a quorum serves no client, but it responds
+ * there. An open port also shows a member that refuses this user, or that is frozen.
+ */
+
+import { request as requestPlain } from 'node:http';
+import { request as requestSecure } from 'node:https';
+import { connect } from 'node:net';
+import { decodeMemberJson } from '../../../node-core/membership/member-json.js';
+import { errorCode } from '../../base/files/error-code.js';
+import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
+import { parseEndpointUrl } from '../../etcd/connect/endpoint.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { KnownMember } from '../../etcd/distributions/known-members.js';
+
+/** `closed`: the host is up, and nothing listens. `unreachable`: nothing is known about the host. */
+export type PortState = 'open' | 'closed' | 'unreachable';
+
+/** Sends nothing. */
+export function probePort(url: string, timeoutMs: number): Promise<PortState> {
+  const address = parseEndpointUrl(url);
+  if (address === undefined) {
+    return Promise.resolve('unreachable');
+  }
+  return new Promise((resolve) => {
+    const socket = connect({ host: address.host, port: address.port, timeout: timeoutMs });
+    const finish = (state: PortState): void => {
+      socket.destroy();
+      resolve(state);
+    };
+    socket.once('connect', () => finish('open'));
+    socket.once('timeout', () => finish('unreachable'));
+    socket.once('error', (error) => finish(errorCode(error) === 'ECONNREFUSED' ? 'closed' : 'unreachable'));
+  });
+}
+
+/** The contents of PEM files. */
+export interface PeerTls {
+  readonly ca: Buffer | undefined;
+  readonly cert: Buffer | undefined;
+  readonly key: Buffer | undefined;
+}
+
+/** Reads the files with which this host's member talks to the others. Those that cannot be read are left out. */
+export async function readPeerTls(host: HostFiles, etcd: HostEtcd | undefined): Promise<PeerTls> {
+  const [ca, cert, key] = await Promise.all(
+    ['peer-trusted-ca-file', 'peer-cert-file', 'peer-key-file'].map((flag) => {
+      const path = etcd?.settings?.get(flag);
+      return path === undefined ? undefined : host.read(path).catch(() => undefined);
+    }),
+  );
+  return { ca, cert, key };
+}
+
+export interface PeerOptions {
+  readonly tls: PeerTls;
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal;
+}
+
+export interface PeerCluster {
+  readonly clusterId: bigint;
+  readonly members: readonly KnownMember[];
+}
+
+/** Reads the member list that a member has. Undefined without a response. */
+export async function readPeerCluster(url: string, options: PeerOptions): Promise<PeerCluster | undefined> {
+  const response = await get(url, '/members', '', options);
+  if (response === undefined || !/^[0-9a-f]{1,16}$/u.test(response.clusterId)) {
+    return undefined;
+  }
+  // Each member is an object without nested ones. JSON.parse would round their ids.
+  const objects = response.body.match(/\{[^{}]*\}/gu) ?? [];
+  try {
+    return {
+      clusterId: BigInt(`0x${response.clusterId}`),
+      members: objects.map((text) => decodeMemberJson(text)),
+    };
+  } catch {
+    return undefined;
+  }
+}
+
+/** The member hashes its whole database for this, the only request there that has the revision. */
+export async function readPeerRevision(url: string, options: PeerOptions): Promise<number | undefined> {
+  const response = await get(url, '/members/hashkv', '{"revision":0}', options);
+  const revision = /"header":\{[^{}]*"revision":(\d{1,15})\b/u.exec(response?.body ?? '')?.[1];
+  return revision === undefined ? undefined : Number(revision);
+}
+
+const bodyLengthMax = 64 * 1024;
+
+function get(
+  url: string,
+  path: string,
+  body: string,
+  { tls, timeoutMs, signal }: PeerOptions,
+): Promise<{ readonly clusterId: string; readonly body: string } | undefined> {
+  return new Promise<{ readonly clusterId: string; readonly body: string } | undefined>((resolve) => {
+    const options = {
+      ...tls,
+      agent: false,
+      headers: { 'content-length': body.length },
+      signal: AbortSignal.any([...(signal ? [signal] : []), AbortSignal.timeout(timeoutMs)]),
+    };
+    const sent = (url.startsWith('https:') ? requestSecure : requestPlain)(
+      new URL(path, url),
+      options,
+      (response) => {
+        let text = '';
+        response.setEncoding('latin1').on('data', (piece: string) => {
+          text = (text + piece).slice(0, bodyLengthMax);
+        });
+        response.once('error', () => resolve(undefined));
+        response.once('end', () =>
+          resolve(
+            response.statusCode === 200
+              ? { clusterId: String(response.headers['x-etcd-cluster-id']), body: text }
+              : undefined,
+          ),
+        );
+      },
+    );
+    sent.on('error', () => resolve(undefined)).end(body);
+    // A key that does not fit its certificate is thrown at once.
+  }).catch(() => undefined);
+}

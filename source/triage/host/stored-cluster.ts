@@ -1,0 +1,87 @@
+/** Reads the members of a cluster from one member's data directory, also while etcd runs there. */
+
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { findSegments } from '../../../node-core/wal/segment-name.js';
+import { errorCode } from '../../base/files/error-code.js';
+import type { StoredCluster, StoredMember } from '../../etcd/distributions/known-members.js';
+import { applyChanges, readLog } from './stored/log.js';
+import { type Membership, readDatabase, readRaftSnapshot } from './stored/membership.js';
+
+/**
+ * Takes the members from the database or the newest Raft snapshot, whichever is newer, and applies the later
+ * configuration changes of the log. A damaged part is left out.
+ * @param walDirectory `--wal-dir`. Both paths are as this process sees them.
+ * @returns undefined when there is no data
+ * @throws Error with a sentence when there is data, but no part of it can be read
+ */
+export async function readStoredCluster(
+  dataDirectory: string,
+  walDirectory: string | undefined,
+): Promise<StoredCluster | undefined> {
+  const snap = join(dataDirectory, 'member', 'snap');
+  const wal = walDirectory ?? join(dataDirectory, 'member', 'wal');
+  const [names, segments] = [await listFiles(snap), findSegments(await listFiles(wal))];
+  const snapshot = await readRaftSnapshot(snap, names);
+  const problems: unknown[] = [];
+  const noteProblem = (error: unknown): undefined => void problems.push(error);
+  const database = names.includes('db') ? await readDatabase(join(snap, 'db')).catch(noteProblem) : undefined;
+  const newer = database !== undefined && database.index > snapshot.index ? database : snapshot;
+  // After a restore by etcd 3.4 the database lists the old cluster. So it counts only where the snapshot agrees.
+  const start = haveSameIds(newer, snapshot) ? newer : snapshot;
+  const log =
+    segments.length === 0 ? undefined : await readLog(wal, segments, start.index).catch(noteProblem);
+  const base = log?.isComplete === true ? start : newer;
+  const listed = log === undefined ? base.members : applyChanges(base, log, database);
+  const members = listed.map((member) => addPublished(member, database, newer === database));
+  if (members.length === 0 && (problems.length > 0 || log?.isComplete === false)) {
+    throw describeUnreadable(dataDirectory, problems[0] ?? 'its log is incomplete');
+  }
+  // An etcd that fails to start on an empty directory leaves an empty database.
+  return log === undefined && members.length === 0 && (database?.revision ?? 0) <= 1
+    ? undefined
+    : { clusterId: log?.clusterId, memberId: log?.memberId, members, revision: database?.revision };
+}
+
+const haveSameIds = (one: Membership, other: Membership): boolean =>
+  one.members.length === other.members.length &&
+  one.members.every(({ id }) => other.members.some((each) => each.id === id));
+
+/** A member publishes its name and client URLs at each start, in entries that are not read from the log. */
+function addPublished(
+  member: StoredMember,
+  database: Membership | undefined,
+  isNewer: boolean,
+): StoredMember {
+  const stored = database?.members.find(({ id }) => id === member.id);
+  if (stored === undefined) {
+    return member;
+  }
+  const { name, clientUrls } = isNewer || member.clientUrls.length === 0 ? stored : member;
+  return {
+    ...member,
+    name,
+    clientUrls,
+    peerUrls: member.peerUrls.length > 0 ? member.peerUrls : stored.peerUrls,
+  };
+}
+
+async function listFiles(directory: string): Promise<readonly string[]> {
+  try {
+    return await readdir(directory);
+  } catch (error) {
+    if (errorCode(error) === 'ENOENT') {
+      return [];
+    }
+    throw describeUnreadable(directory, error);
+  }
+}
+
+function describeUnreadable(path: string, error: unknown): Error {
+  const reason = error instanceof Error ? error.message : String(error);
+  return new Error(
+    errorCode(error) === 'EACCES'
+      ? `${path} cannot be read by this user: run etcdscope as root, or as the user of etcd`
+      : `the members cannot be read from ${path}: ${reason}`,
+  );
+}

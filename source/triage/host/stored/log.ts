@@ -1,0 +1,150 @@
+/** Reads the ids and the configuration changes in a write-ahead log, without keeping its other entries. */
+
+import { join } from 'node:path';
+import { decodeMemberJson, isPromotion } from '../../../../node-core/membership/member-json.js';
+import { recordType } from '../../../../node-core/wal/record.js';
+import { contiguousTail, type SegmentName } from '../../../../node-core/wal/segment-name.js';
+import { readSegment } from '../../../../node-core/wal/segment-reader.js';
+import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
+import {
+  ConfChange,
+  ConfChangeType,
+  Entry,
+  EntryType,
+  HardState,
+} from '../../../../proto/generated/raftpb.js';
+import type * as walpb from '../../../../proto/generated/walpb.js';
+import type { StoredMember } from '../../../etcd/distributions/known-members.js';
+import type { Membership } from './membership.js';
+import { withFile } from './read-file.js';
+
+export interface StoredLog {
+  readonly clusterId: bigint;
+  readonly memberId: bigint;
+  readonly changes: readonly Change[];
+  /** A lower bound: etcd does not sync the log for a new commit index alone. */
+  readonly commitIndex: number;
+  /** False when some of the wanted entries were not read. */
+  readonly isComplete: boolean;
+}
+
+interface Change extends ConfChange {
+  readonly index: number;
+}
+
+/** Most segments that are read. Each has 64 MB. */
+const segmentsMax = 6;
+
+/**
+ * Reads the segments with the entries after an index, up to the first damage.
+ * @throws WalCorruptError and the errors of the file system when not even the ids can be read
+ */
+export async function readLog(
+  directory: string,
+  segments: readonly SegmentName[],
+  afterIndex: number,
+): Promise<StoredLog> {
+  const newest = contiguousTail(segments).slice(-segmentsMax);
+  const first = newest.findLastIndex(({ index }) => index <= afterIndex + 1);
+  const scan = new LogScan();
+  let damage: unknown;
+  try {
+    for (const segment of newest.slice(Math.max(first, 0))) {
+      const path = join(directory, segment.file);
+      await withFile(path, ({ size, read }) =>
+        readSegment(
+          { file: { size: async () => size, read }, path, newest: segment === newest.at(-1) },
+          undefined,
+          (record) => scan.add(record),
+        ),
+      );
+    }
+  } catch (error) {
+    damage = error;
+  }
+  const { metadata, changes, commitIndex } = scan;
+  if (metadata === undefined) {
+    throw damage ?? new Error(`the log in ${directory} is empty`);
+  }
+  const isComplete = first >= 0 && damage === undefined;
+  return { clusterId: metadata.clusterID, memberId: metadata.nodeID, changes, commitIndex, isComplete };
+}
+
+class LogScan {
+  metadata: Metadata | undefined;
+  commitIndex = 0;
+  readonly changes: Change[] = [];
+
+  add({ type, data }: walpb.Record): void {
+    if (type === recordType.metadata) {
+      this.metadata = Metadata.decode(data);
+    } else if (type === recordType.hardState) {
+      this.commitIndex = HardState.decode(data).commit;
+    } else if (type === recordType.entry) {
+      this.#addEntry(Entry.decode(data));
+    }
+  }
+
+  /** An entry whose index exists already replaces that entry and all after it. */
+  #addEntry({ type, index, data }: Entry): void {
+    while ((this.changes.at(-1)?.index ?? -1) >= index) {
+      this.changes.pop();
+    }
+    if (type === EntryType.EntryConfChange) {
+      // The copy lets go of the reader's buffer.
+      this.changes.push({ ...ConfChange.decode(Uint8Array.from(data)), index });
+    }
+  }
+}
+
+const isAddition = ({ type }: Change): boolean =>
+  type === ConfChangeType.ConfChangeAddNode || type === ConfChangeType.ConfChangeAddLearnerNode;
+
+/**
+ * Applies the changes after `base`. Of those that may not be committed only additions count, so that no member
+ * that may exist is left out.
+ * @param database shows which changes etcd has applied
+ */
+export function applyChanges(
+  base: Membership,
+  log: StoredLog,
+  database: Membership | undefined,
+): readonly StoredMember[] {
+  const commitIndex = Math.max(log.commitIndex, database?.index ?? 0);
+  const changes = log.changes.filter(
+    (change) => change.index > base.index && (change.index <= commitIndex || isAddition(change)),
+  );
+  // etcd refuses a second learner, unless --max-learners allows it. Then the database or a later change has it.
+  const isRefused = (members: readonly StoredMember[], { type, nodeId, index }: Change): boolean =>
+    type === ConfChangeType.ConfChangeAddLearnerNode &&
+    members.some(({ isLearner }) => isLearner) &&
+    !database?.members.some(({ id }) => id === nodeId) &&
+    !changes.some((later) => later.nodeId === nodeId && later.index > index);
+  return changes.reduce(
+    (members, change) => (isRefused(members, change) ? members : applyChange(members, change)),
+    base.members,
+  );
+}
+
+/** The log also has the changes that etcd refused when it applied them (etcd: ValidateConfigurationChange). */
+function applyChange(members: readonly StoredMember[], change: Change): readonly StoredMember[] {
+  const { type, nodeId: id } = change;
+  const others = members.filter((member) => member.id !== id);
+  if (type === ConfChangeType.ConfChangeRemoveNode) {
+    return others;
+  }
+  const update = (fields: Partial<StoredMember>) =>
+    members.map((member) => (member.id === id ? { ...member, ...fields } : member));
+  const json = Buffer.from(change.context).toString();
+  if (isPromotion(json)) {
+    return update({ isLearner: false });
+  }
+  const member = decodeMemberJson(json);
+  if (others.some(({ peerUrls }) => peerUrls.some((url) => member.peerUrls.includes(url)))) {
+    return members;
+  }
+  if (!isAddition(change)) {
+    return update({ peerUrls: member.peerUrls });
+  }
+  return others.length === members.length ? [...members, member] : members;
+}

@@ -1,0 +1,98 @@
+/** Reads the members in the two files of `member/snap` that list them: the database and the Raft snapshot. */
+
+import { join } from 'node:path';
+import { openDatabase } from '../../../../node-core/bbolt/reader.js';
+import { crc32c } from '../../../../node-core/checksum/crc32c.js';
+import { decodeMemberJson } from '../../../../node-core/membership/member-json.js';
+import { decodeCounter, metaKeys } from '../../../../node-core/schema/meta.js';
+import { decodeRevisionKey } from '../../../../node-core/schema/revision-key.js';
+import { Snapshot } from '../../../../proto/generated/raftpb.js';
+import * as snappb from '../../../../proto/generated/snappb.js';
+import type { StoredMember } from '../../../etcd/distributions/known-members.js';
+import { withFile } from './read-file.js';
+
+/** The members after the log entry with this index. */
+export interface Membership {
+  readonly index: number;
+  readonly members: readonly StoredMember[];
+}
+
+const membersMax = 100;
+
+/** @throws CorruptDatabaseError, MalformedMemberError and the errors of the file system */
+export function readDatabase(path: string): Promise<Membership & { readonly revision: number | undefined }> {
+  const read = () =>
+    withFile(path, async (file) => {
+      const database = await openDatabase(file);
+      const members: StoredMember[] = [];
+      for await (const batch of (await database.findBucket('members'))?.entries() ?? []) {
+        if (
+          members.push(...batch.map(({ value }) => decodeMemberJson(Buffer.from(value).toString()))) >
+          membersMax
+        ) {
+          throw new Error(`${path} lists more than ${membersMax} members`);
+        }
+      }
+      const index = decodeCounter(await (await database.findBucket('meta'))?.get(metaKeys.consistentIndex));
+      // Damage among the keys does not concern the members.
+      const revision = await database
+        .findBucket('key')
+        .then((keys) => keys?.lastEntry())
+        .then((last) => (last === undefined ? 1 : decodeRevisionKey(last.key).main))
+        .catch(() => undefined);
+      return { index, members, revision };
+    });
+  // A running etcd may reuse a page while it is read.
+  return read().catch(read);
+}
+
+/** Reads the newest `.snap` file that is intact. Without one, the result is the state before the first entry. */
+export async function readRaftSnapshot(directory: string, names: readonly string[]): Promise<Membership> {
+  const newestFirst = names
+    .filter((name) => /^[0-9a-f]{16}-[0-9a-f]{16}\.snap$/u.test(name))
+    .sort()
+    .reverse();
+  for (const name of newestFirst.slice(0, 5)) {
+    const membership = await withFile(join(directory, name), async (file) =>
+      decodeRaftSnapshot(await file.read(0, file.size)),
+    ).catch(() => undefined);
+    if (membership !== undefined) {
+      return membership;
+    }
+  }
+  return { index: 0, members: [] };
+}
+
+function decodeRaftSnapshot(bytes: Uint8Array): Membership | undefined {
+  const { crc, data } = snappb.Snapshot.decode(bytes);
+  const { metadata, data: store } = Snapshot.decode(data);
+  if (crc !== crc32c(data) || metadata?.confState === undefined) {
+    return undefined;
+  }
+  const { voters, learners } = metadata.confState;
+  const root = parseFields(Buffer.from(store).toString())['Root'];
+  const members = [...voters, ...learners].slice(0, membersMax).map((id) => {
+    const read = (name: string): Fields =>
+      parseFields(findValue(root, ['0', 'members', id.toString(16), name]));
+    const json = JSON.stringify({ id: String(id), ...read('raftAttributes'), ...read('attributes') });
+    return { ...decodeMemberJson(json), isLearner: learners.includes(id) };
+  });
+  return { index: metadata.index, members };
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const toFields = (value: unknown): Fields => (typeof value === 'object' ? { ...value } : {});
+
+function parseFields(json: unknown): Fields {
+  try {
+    return toFields(JSON.parse(String(json)));
+  } catch {
+    return {};
+  }
+}
+
+/** Finds a value in the tree of etcd's v2 store, which a Raft snapshot holds as JSON. */
+function findValue(root: unknown, path: readonly string[]): unknown {
+  return toFields(path.reduce((node, name) => toFields(toFields(node)['Children'])[name], root))['Value'];
+}

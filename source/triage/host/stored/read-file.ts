@@ -1,0 +1,23 @@
+import { constants } from 'node:fs';
+import { open } from 'node:fs/promises';
+import type { ReadAt } from '../../../../node-core/bbolt/read-at.js';
+
+/** A damaged length must not make the reader allocate gigabytes. */
+const readBytesMax = 64 * 1024 * 1024;
+
+/** Opens a file for reading without a lock, so that an etcd may have it open, and closes it after `use`. */
+export async function withFile<T>(path: string, use: (file: ReadAt) => Promise<T>): Promise<T> {
+  // Without O_NONBLOCK a named pipe would wait for a writer.
+  const handle = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    const { size } = await handle.stat();
+    const read = async (offset: number, length: number): Promise<Uint8Array> => {
+      const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(length, size - offset, readBytesMax)));
+      const { bytesRead } = await handle.read(buffer, 0, buffer.length, offset);
+      return buffer.subarray(0, bytesRead);
+    };
+    return await use({ size, read });
+  } finally {
+    await handle.close();
+  }
+}

@@ -1,0 +1,81 @@
+/** Reads the endpoints behind webhooks and aggregated APIs. */
+
+import { listAt, textAt, valueAt } from '../../kubernetes/codec/tree.js';
+import { KindCatalog } from '../../kubernetes/objects/catalog.js';
+import type { BackendEvidence, Reading, ServiceName } from './evidence.js';
+import type { ObjectReader } from './read-objects.js';
+
+/** More services than this are not looked up. */
+const servicesMax = 100;
+const slicesMax = 1_000;
+
+const catalog = new KindCatalog();
+const [serviceKind, sliceKind] = [catalog.find('services'), catalog.find('endpointslices')];
+
+interface SliceCount {
+  readonly service: string;
+  readonly ready: number;
+  readonly waiting: number;
+}
+
+export const serviceText = ({ namespace, name }: ServiceName): string => `${namespace}/${name}`;
+
+/** Finds out which of the services have an endpoint that is ready. */
+export async function readBackends(
+  reader: ObjectReader,
+  services: readonly ServiceName[],
+): Promise<readonly BackendEvidence[]> {
+  const unique = [...new Map(services.map((service) => [serviceText(service), service])).values()];
+  const byNamespace = Map.groupBy(unique.slice(0, servicesMax), ({ namespace }) => namespace);
+  const found = await Promise.all(
+    [...byNamespace].map(async ([namespace, group]) => {
+      const slices = await readSlices(reader, namespace);
+      return Promise.all(group.map((service) => judgeService(reader, service, slices)));
+    }),
+  );
+  return found.flat();
+}
+
+async function readSlices(reader: ObjectReader, namespace: string): Promise<Reading<SliceCount>> {
+  if (sliceKind === undefined) {
+    return { items: [], read: 0, total: 0 };
+  }
+  const fields = ['metadata.labels', 'endpoints.addresses', 'endpoints.conditions'];
+  return reader.read({ kind: sliceKind, namespace, fields, limit: slicesMax }, (slice) => {
+    const endpoints = listAt(slice, 'endpoints');
+    // A condition that is not set means that the endpoint is ready.
+    const ready = endpoints.filter((each) => valueAt(each, 'conditions', 'ready') !== false).length;
+    const service = textAt(slice, 'metadata', 'labels', 'kubernetes.io/service-name');
+    return [{ service, ready, waiting: endpoints.length - ready }];
+  });
+}
+
+async function judgeService(
+  reader: ObjectReader,
+  service: ServiceName,
+  slices: Reading<SliceCount>,
+): Promise<BackendEvidence> {
+  const own = slices.items.filter((slice) => slice.service === service.name);
+  const waiting = own.reduce((sum, slice) => sum + slice.waiting, 0);
+  if (own.some(({ ready }) => ready > 0)) {
+    return { service, state: 'ready', waiting };
+  }
+  const state = await readServiceState(reader, service);
+  const isAllRead = slices.problem === undefined && slices.read >= slices.total;
+  return { service, state: state === 'not-ready' && !isAllRead ? 'unknown' : state, waiting };
+}
+
+async function readServiceState(
+  reader: ObjectReader,
+  service: ServiceName,
+): Promise<'not-ready' | 'no-service' | 'elsewhere' | 'unknown'> {
+  if (serviceKind === undefined) {
+    return 'unknown';
+  }
+  const range = { kind: serviceKind, ...service, fields: ['spec.type'], limit: 1 };
+  const { items, read, problem } = await reader.read(range, (object) => [textAt(object, 'spec', 'type')]);
+  if (read === 0) {
+    return problem === undefined ? 'no-service' : 'unknown';
+  }
+  return items[0] === 'ExternalName' ? 'elsewhere' : items[0] === undefined ? 'unknown' : 'not-ready';
+}

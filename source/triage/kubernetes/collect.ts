@@ -1,0 +1,260 @@
+/** Collects the evidence for the triage of Kubernetes. */
+
+import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
+import { openShiftKubernetesRoot } from '../../kubernetes/codec/resources.js';
+import { textAt } from '../../kubernetes/codec/tree.js';
+import { KindCatalog } from '../../kubernetes/objects/catalog.js';
+import type { ObjectKind } from '../../kubernetes/objects/kind.js';
+import type { ObjectSource } from '../../kubernetes/objects/object-source.js';
+import { tableOf } from '../../kubernetes/objects/tables/table.js';
+import { readBackends } from './backends.js';
+import { findClusterTime, findOldLeases } from './cluster-time.js';
+import {
+  type HostEvidence,
+  type KubernetesEvidence,
+  type NodeEvidence,
+  nodesMax,
+  type PodEvidence,
+  type Reading,
+  type WebhookEvidence,
+} from './evidence.js';
+import { findFingerprints } from './host/certificates.js';
+import { readKubernetesHost } from './host/read-host.js';
+import {
+  apiServiceFields,
+  certificateRequestFields,
+  conversionFields,
+  leaseFields,
+  namespaceFields,
+  nodeFields,
+  readApiService,
+  readCertificateRequest,
+  readConversion,
+  readLease,
+  readNamespace,
+  readNode,
+  readPod,
+  readWebhooks,
+  webhookFields,
+} from './object-evidence.js';
+import { ObjectReader, type ReadRange } from './read-objects.js';
+
+/** Objects of each kind that one look reads at most. */
+export const readMax = {
+  leases: 10_000,
+  configurations: 500,
+  namespaces: 5_000,
+  certificateRequests: 1_000,
+  secrets: 20,
+} as const;
+
+/** The parts of Kubernetes, and the network plugins that nodes need before they can run anything. */
+const systemNamespaces = ['kube-system', 'kube-flannel', 'calico-system', 'tigera-operator', 'cilium'];
+
+const openShiftNamespaces = [
+  'openshift-apiserver',
+  'openshift-dns',
+  'openshift-etcd',
+  'openshift-kube-apiserver',
+  'openshift-kube-controller-manager',
+  'openshift-kube-scheduler',
+  'openshift-multus',
+  'openshift-oauth-apiserver',
+  'openshift-ovn-kubernetes',
+  'openshift-sdn',
+];
+
+export interface LookPorts {
+  /** Pods that are read at most of each namespace of Kubernetes itself. Large clusters have thousands. */
+  readonly podsMax: number;
+  readonly source: ObjectSource;
+  /** Undefined for a backup: what this host has now says nothing about the time of the backup. */
+  readonly host: HostFiles | undefined;
+  /** True when this host's files led to the cluster. Otherwise the cluster's authority has to be on this host. */
+  readonly isHostOfCluster: boolean;
+  readonly nowMs: () => number;
+  readonly signal: AbortSignal;
+}
+
+const catalog = new KindCatalog();
+
+function findKind(name: string): ObjectKind {
+  const kind = catalog.find(name);
+  if (kind === undefined) {
+    throw new Error(`no built-in kind ${name}`);
+  }
+  return kind;
+}
+
+/** The signs of life that API servers keep in etcd. They are no kind that is served. */
+const masterLeases: ObjectKind = {
+  ...findKind('endpoints'),
+  plural: 'masterleases',
+  isNamespaced: false,
+  directory: 'masterleases/',
+};
+
+const rangeOf = (kind: string, fields: readonly string[], limit: number, namespace?: string): ReadRange => ({
+  kind: findKind(kind),
+  namespace,
+  fields,
+  limit,
+});
+
+/** Looks at Kubernetes once. It reads a bounded number of objects, and changes nothing. */
+export async function collectKubernetesEvidence(ports: LookPorts): Promise<KubernetesEvidence> {
+  const { source, nowMs, signal } = ports;
+  const lookedAtMs = nowMs();
+  const reader = new ObjectReader(source, signal);
+  const host = readOwnHost(reader, ports);
+  const [aliveApiServers, systemLeases, nodeLeases] = await Promise.all([
+    reader.read({ kind: masterLeases, fields: [], limit: readMax.configurations }, (_, { name }) => [name]),
+    readSystemLeases(reader, source.root),
+    readLeases(reader, 'kube-node-lease'),
+  ]);
+  const heartbeats = { lookedAtMs, aliveApiServers, systemLeases, nodeLeases };
+  const silent = findOldLeases(nodeLeases.items, heartbeats).map(({ name }) => name);
+  const { judgedAtMs } = findClusterTime(heartbeats);
+  const [nodes, pods, webhooks, conversions, apiServices, namespaces, certificateRequests] =
+    await Promise.all([
+      readNodes(reader, nodeLeases.total, silent),
+      readPods(reader, source.root, ports.podsMax, judgedAtMs),
+      readAllWebhooks(reader),
+      // Definitions have long schemas. Few have a conversion webhook.
+      reader.read(
+        { ...rangeOf('crd', conversionFields, readMax.configurations), word: 'Webhook' },
+        readConversion,
+      ),
+      reader.read(rangeOf('apiservices', apiServiceFields, readMax.configurations), readApiService),
+      reader.read(rangeOf('namespaces', namespaceFields, readMax.namespaces), (object, stored) => [
+        readNamespace(object, stored),
+      ]),
+      reader.read(
+        rangeOf('csr', certificateRequestFields, readMax.certificateRequests),
+        readCertificateRequest,
+      ),
+      // A few are enough to see the key that Secrets are encrypted with. Their data is not decoded.
+      reader.read(rangeOf('secrets', [], readMax.secrets, 'kube-system'), () => []),
+    ]);
+  const services = [webhooks, conversions, apiServices].flatMap(({ items }) =>
+    items.map(({ service }) => service),
+  );
+  const backends = await readBackends(reader, services);
+  return {
+    ...heartbeats,
+    nodes,
+    pods,
+    webhooks,
+    conversions,
+    apiServices,
+    namespaces,
+    certificateRequests,
+    backends,
+    host: await host,
+    objectsRead: reader.objectsRead,
+    bytesRead: reader.bytesRead,
+    objectsDecoded: reader.objectsDecoded,
+    damaged: reader.damaged,
+    encryptionKeys: reader.encryptionKeys,
+    durationMs: nowMs() - lookedAtMs,
+  };
+}
+
+/** Undefined when this host belongs to another cluster, or to none. */
+async function readOwnHost(
+  reader: ObjectReader,
+  { host, isHostOfCluster }: LookPorts,
+): Promise<HostEvidence | undefined> {
+  const found = host && (await readKubernetesHost(host));
+  if (found === undefined || isHostOfCluster) {
+    return found?.evidence;
+  }
+  // The controller manager puts the cluster's authority into every namespace.
+  const range = { ...rangeOf('configmaps', ['data'], 1, 'kube-system'), name: 'kube-root-ca.crt' };
+  const { items } = await reader.read(range, (object) => findFingerprints(textAt(object, 'data', 'ca.crt')));
+  return items.some((fingerprint) => found.authorities.includes(fingerprint)) ? found.evidence : undefined;
+}
+
+const readLeases = (reader: ObjectReader, namespace: string) =>
+  reader.read(rangeOf('leases', leaseFields, readMax.leases, namespace), (object, stored) => [
+    readLease(object, stored),
+  ]);
+
+const isOpenShift = (root: string): boolean => root === openShiftKubernetesRoot;
+
+/** OpenShift's scheduler keeps its lease in a namespace of its own. */
+const readSystemLeases = async (reader: ObjectReader, root: string) =>
+  joinReadings(
+    await Promise.all(
+      ['kube-system', ...(isOpenShift(root) ? ['openshift-kube-scheduler'] : [])].map((namespace) =>
+        readLeases(reader, namespace),
+      ),
+    ),
+  );
+
+/** Nodes are large, so in a large cluster only those are read whose lease is old. */
+async function readNodes(
+  reader: ObjectReader,
+  count: number,
+  silent: readonly string[],
+): Promise<Reading<NodeEvidence>> {
+  const range = rangeOf('nodes', nodeFields, nodesMax);
+  const read = (name?: string) =>
+    reader.read({ ...range, name }, (object, stored) => [readNode(object, stored)]);
+  if (count <= nodesMax) {
+    return read();
+  }
+  const names = silent.length <= nodesMax ? silent : [];
+  return joinReadings(await Promise.all(names.map((name) => read(name))));
+}
+
+async function readPods(
+  reader: ObjectReader,
+  root: string,
+  podsMax: number,
+  nowMs: number,
+): Promise<Reading<PodEvidence>> {
+  const fields = [
+    'metadata.creationTimestamp',
+    'metadata.deletionTimestamp',
+    'spec.containers.name',
+    'spec.initContainers.name',
+    'spec.initContainers.restartPolicy',
+    'spec.nodeName',
+    'status',
+  ];
+  const table = tableOf(findKind('pods'));
+  const namespaces = [...systemNamespaces, ...(isOpenShift(root) ? openShiftNamespaces : [])];
+  return joinReadings(
+    await Promise.all(
+      namespaces.map((namespace) =>
+        reader.read(rangeOf('pods', fields, podsMax, namespace), (object, stored) =>
+          // A pod that failed for good was replaced, and only its record is left.
+          textAt(object, 'status', 'phase') === 'Failed' || table.isWell(object, nowMs)
+            ? []
+            : [readPod(object, stored)],
+        ),
+      ),
+    ),
+  );
+}
+
+async function readAllWebhooks(reader: ObjectReader): Promise<Reading<WebhookEvidence>> {
+  const kinds = ['ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'] as const;
+  return joinReadings(
+    await Promise.all(
+      kinds.map((kind) =>
+        reader.read(rangeOf(kind, webhookFields, readMax.configurations), readWebhooks(kind)),
+      ),
+    ),
+  );
+}
+
+function joinReadings<T>(readings: readonly Reading<T>[]): Reading<T> {
+  return {
+    items: readings.flatMap(({ items }) => items),
+    read: readings.reduce((sum, { read }) => sum + read, 0),
+    total: readings.reduce((sum, { total }) => sum + total, 0),
+    problem: readings.find(({ problem }) => problem !== undefined)?.problem,
+  };
+}

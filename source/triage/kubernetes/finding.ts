@@ -1,0 +1,35 @@
+/** The types and phrases that all rules about Kubernetes share. */
+
+import { formatList } from '../etcd/answering-members.js';
+import type { Finding, Verdict } from '../etcd/finding.js';
+import type { KubernetesEvidence } from './evidence.js';
+
+export type KubernetesRule =
+  | 'api-server'
+  | 'static-pods'
+  | 'host-certificates'
+  | 'encryption'
+  | 'values'
+  | 'controllers'
+  | 'webhooks'
+  | 'nodes'
+  | 'system-pods'
+  | 'api-services'
+  | 'namespaces'
+  | 'certificate-requests'
+  | 'reading';
+
+export type KubernetesFinding = Finding<KubernetesRule>;
+
+/** A rule judges all of the evidence. It returns nothing when it does not apply to this cluster or host. */
+export type KubernetesJudge = (evidence: KubernetesEvidence) => readonly Verdict[];
+
+export const thisHost = 'this host';
+
+const namesMax = 3;
+
+/** `a`, `a and b`, `a, b, c and 9 more`. */
+export function formatNames(names: readonly string[]): string {
+  const more = names.length - namesMax;
+  return formatList(more > 0 ? [...names.slice(0, namesMax), `${more} more`] : names);
+}

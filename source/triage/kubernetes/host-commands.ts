@@ -1,0 +1,53 @@
+/** The commands that findings suggest for a master. */
+
+import { safeText } from '../../base/text/safe-text.js';
+import { hostCommand, shellCommand, type TypedCommand } from '../etcd/typed-command.js';
+import type { HostEvidence } from './evidence.js';
+
+const rke2Crictl = ['/var/lib/rancher/rke2/bin/crictl', '-c', '/var/lib/rancher/rke2/agent/etc/crictl.yaml'];
+
+const showService = (unit: string): readonly TypedCommand[] => [
+  hostCommand('systemctl', 'status', unit),
+  hostCommand('journalctl', '-u', unit, '-n', '100'),
+];
+
+/**
+ * Commands that show why a part of the control plane does not run. They need no API server. Without a known
+ * host they are those of static pods, as kubeadm and most others use them.
+ */
+export function showProgram(host: HostEvidence | undefined, program: string): readonly TypedCommand[] {
+  switch (host?.kind) {
+    case 'k3s':
+      return showService('k3s');
+    case 'k0s':
+      return showService('k0scontroller');
+    default: {
+      const crictl = host?.kind === 'rke2' ? rke2Crictl : ['crictl'];
+      return [
+        hostCommand(...crictl, 'ps', '-a', '--name', program),
+        // The file can be read when the container runtime does not answer, too.
+        shellCommand('tail', '-n', '50', `/var/log/pods/*_${program}-*/${program}/*.log`),
+      ];
+    }
+  }
+}
+
+/** The program’s last words on this host, as a part of the evidence. Empty if it did not end by itself. */
+export function describeLastWords(host: HostEvidence | undefined, program: string): readonly string[] {
+  const lastWords = host?.staticPods.find((pod) => pod.program === program)?.lastWords;
+  return lastWords === undefined ? [] : [`its log on this host ends with: ${safeText(lastWords)}`];
+}
+
+/** Commands that show why a kubelet does not report. */
+export function showKubelet(host: HostEvidence | undefined): readonly TypedCommand[] {
+  switch (host?.kind) {
+    case 'k3s':
+      return showService('k3s-agent');
+    case 'rke2':
+      return showService('rke2-agent');
+    case 'k0s':
+      return showService('k0sworker');
+    default:
+      return showService('kubelet');
+  }
+}

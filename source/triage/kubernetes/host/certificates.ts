@@ -1,0 +1,152 @@
+/** Finds the certificates of Kubernetes on this host. */
+
+import type { X509Certificate } from 'node:crypto';
+import { ConnectionError } from '../../../etcd/connect/connection-error.js';
+import { directoryOf } from '../../../etcd/connect/discovery/shell-words.js';
+import { findYamlValue, itemsOf, textOf } from '../../../etcd/connect/discovery/yaml/yaml-value.js';
+import { parseCertificates } from '../../../etcd/connect/pem-files.js';
+import type { HostCertificate, HostKind } from '../evidence.js';
+import type { HostReader } from './host-reader.js';
+import type { ManifestProgram } from './manifest.js';
+
+/** The part of Kubernetes that needs a certificate, by the name of its file. The first match counts. */
+const users: readonly (readonly [name: RegExp, user: string])[] = [
+  [/apiserver-kubelet-client/u, 'kubectl logs and exec'],
+  [/kubelet-client|client-kubelet|^kubelet\.conf$/u, 'the kubelet of this host'],
+  [/apiserver-etcd-client/u, 'the API server'],
+  [/^(?:apiserver|serving-kube-apiserver|server)\.crt$/u, 'the API server'],
+  [/front-proxy|client-auth-proxy|aggregator/u, 'aggregated APIs'],
+  [/controller(?:-manager)?\b/u, 'the controller manager'],
+  [/scheduler/u, 'the scheduler'],
+  [/admin/u, 'kubectl of administrators'],
+  [/kube-proxy/u, 'kube-proxy'],
+];
+
+const describeUser = (path: string): string => {
+  const name = path.slice(path.lastIndexOf('/') + 1);
+  return users.find(([pattern]) => pattern.test(name))?.[1] ?? 'a part of the control plane';
+};
+
+const kubeletCertificates = '/var/lib/kubelet/pki/kubelet-client-current.pem';
+const kubeconfigs = ['admin', 'super-admin', 'controller-manager', 'scheduler', 'kubelet'].map(
+  (name) => `/etc/kubernetes/${name}.conf`,
+);
+
+export interface HostCertificates {
+  readonly certificates: readonly HostCertificate[];
+  /** Fingerprints of the authorities that sign for the API server. They show which cluster this host belongs to. */
+  readonly authorities: readonly string[];
+  /** The name of this node, from the kubelet's certificate. */
+  readonly nodeName: string | undefined;
+}
+
+/** Reads the certificates of the control plane and the kubelet. Those of etcd are judged by etcd's own triage. */
+export async function readHostCertificates(
+  host: HostReader,
+  kind: HostKind,
+  apiServer: ManifestProgram | undefined,
+): Promise<HostCertificates> {
+  const paths = await listCertificatePaths(host, kind, apiServer);
+  const [inFiles, inKubeconfigs] = await Promise.all([
+    Promise.all(paths.map((path) => readCertificateFile(host, path))),
+    Promise.all(kubeconfigs.map((path) => readKubeconfig(host, path))),
+  ]);
+  // kubespray has a second name for the directory.
+  const found = keepFirst([...inFiles, ...inKubeconfigs].flat());
+  return {
+    certificates: found.map(({ path, certificate }) => ({
+      path,
+      user: certificate.ca ? 'everything that this authority signed' : describeUser(path),
+      isAuthority: certificate.ca,
+      validFromMs: Date.parse(certificate.validFrom),
+      validToMs: Date.parse(certificate.validTo),
+    })),
+    authorities: found.flatMap(({ certificate }) => (certificate.ca ? [certificate.fingerprint256] : [])),
+    nodeName: found
+      .filter(({ path }) => path === kubeletCertificates || path.endsWith('/kubelet.conf'))
+      .flatMap(({ certificate }) => /^CN=system:node:(.+)$/mu.exec(certificate.subject)?.[1] ?? [])[0],
+  };
+}
+
+async function listCertificatePaths(
+  host: HostReader,
+  kind: HostKind,
+  apiServer: ManifestProgram | undefined,
+): Promise<readonly string[]> {
+  const named = apiServer?.settings.get('client-ca-file');
+  const directories: Readonly<Record<HostKind, readonly string[]>> = {
+    k3s: ['/var/lib/rancher/k3s/server/tls', '/var/lib/rancher/k3s/agent'],
+    rke2: ['/var/lib/rancher/rke2/server/tls', '/var/lib/rancher/rke2/agent'],
+    k0s: ['/var/lib/k0s/pki'],
+    kubeadm: ['/etc/kubernetes/pki', '/etc/kubernetes/ssl'],
+    openshift: await listOpenShiftDirectories(host),
+    'static-pods': named === undefined ? [] : [directoryOf(apiServer?.hostPath(named) ?? named)],
+  };
+  const files = await Promise.all(
+    directories[kind].map(async (directory) =>
+      (await host.list(directory))
+        .filter((name) => /\.(?:crt|pem)$/u.test(name) && !/key|^etcd/u.test(name))
+        .map((name) => `${directory}/${name}`),
+    ),
+  );
+  return [...files.flat(), kubeletCertificates];
+}
+
+async function listOpenShiftDirectories(host: HostReader): Promise<readonly string[]> {
+  const parent = '/etc/kubernetes/static-pod-resources/kube-apiserver-certs/secrets';
+  return (await host.list(parent)).map((name) => `${parent}/${name}`);
+}
+
+interface FoundCertificate {
+  readonly path: string;
+  readonly certificate: X509Certificate;
+}
+
+function keepFirst(found: readonly FoundCertificate[]): readonly FoundCertificate[] {
+  const groups = Map.groupBy(found, ({ certificate }) => certificate.fingerprint256);
+  return [...groups.values()].flatMap((group) => group.slice(0, 1));
+}
+
+/** The first certificate of a file is the holder's own. */
+async function readCertificateFile(host: HostReader, path: string): Promise<readonly FoundCertificate[]> {
+  const file = await host.readText(path);
+  return file.kind === 'text' ? parseFirst(path, Buffer.from(file.text)) : [];
+}
+
+function parseFirst(path: string, pem: Buffer): readonly FoundCertificate[] {
+  try {
+    const [certificate] = parseCertificates(pem, { value: path, source: 'host' }, 'certificate');
+    return certificate === undefined ? [] : [{ path, certificate }];
+  } catch (error) {
+    if (error instanceof ConnectionError) {
+      return [];
+    }
+    throw error;
+  }
+}
+
+/** A kubeconfig has the certificate in it, or names a file that is read anyway. */
+async function readKubeconfig(host: HostReader, path: string): Promise<readonly FoundCertificate[]> {
+  const file = await host.readYaml(path);
+  const users = file.kind === 'yaml' ? itemsOf(findYamlValue(file.value, 'users')) : [];
+  const data = users.flatMap(
+    (user) => textOf(findYamlValue(user, 'user', 'client-certificate-data')) ?? [],
+  )[0];
+  return data === undefined ? [] : parseFirst(path, Buffer.from(data, 'base64'));
+}
+
+/** Returns the fingerprints of the certificates in a PEM text. */
+export function findFingerprints(pem: string): readonly string[] {
+  try {
+    return parseCertificates(
+      Buffer.from(pem),
+      { value: 'kube-root-ca.crt', source: 'cluster' },
+      'certificate',
+    ).map(({ fingerprint256 }) => fingerprint256);
+  } catch (error) {
+    if (error instanceof ConnectionError) {
+      return [];
+    }
+    throw error;
+  }
+}

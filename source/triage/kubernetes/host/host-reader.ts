@@ -1,0 +1,89 @@
+import { errorCode } from '../../../base/files/error-code.js';
+import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
+import { directoryOf } from '../../../etcd/connect/discovery/shell-words.js';
+import type { YamlValue } from '../../../etcd/connect/discovery/yaml/yaml-value.js';
+
+/** A file that was read, or the reason why not. */
+export type FileText =
+  | { readonly kind: 'text'; readonly text: string }
+  | { readonly kind: 'missing' }
+  | { readonly kind: 'forbidden' }
+  | { readonly kind: 'unreadable'; readonly problem: string };
+
+export type FileYaml =
+  Exclude<FileText, { kind: 'text' }> | { readonly kind: 'yaml'; readonly value: YamlValue };
+
+const forbiddenCodes: ReadonlySet<string> = new Set(['EACCES', 'EPERM']);
+const missingCodes: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR']);
+
+/** Reads this host's files, and remembers those that this user may not read. */
+export class HostReader {
+  readonly files: HostFiles;
+  readonly forbidden = new Set<string>();
+
+  constructor(files: HostFiles) {
+    this.files = files;
+  }
+
+  async readText(path: string): Promise<FileText> {
+    try {
+      return { kind: 'text', text: (await this.files.read(path)).toString() };
+    } catch (error) {
+      return this.#explain(path, error);
+    }
+  }
+
+  async readYaml(path: string): Promise<FileYaml> {
+    const file = await this.readText(path);
+    if (file.kind !== 'text') {
+      return file;
+    }
+    const { parseYaml, YamlError } = await import('../../../etcd/connect/discovery/yaml/read-yaml.js');
+    try {
+      return { kind: 'yaml', value: parseYaml(file.text) };
+    } catch (error) {
+      if (error instanceof YamlError) {
+        return { kind: 'unreadable', problem: `it is not valid YAML, ${error.message}` };
+      }
+      throw error;
+    }
+  }
+
+  /** The names in a directory; none when it is missing or closed to this user. */
+  async list(directory: string): Promise<readonly string[]> {
+    try {
+      return await this.files.list(directory);
+    } catch (error) {
+      this.#explain(directory, error);
+      return [];
+    }
+  }
+
+  /** True only when the path is certainly not there. */
+  async isMissing(path: string): Promise<boolean> {
+    if (path === '/' || (await this.files.exists(path))) {
+      return false;
+    }
+    const directory = directoryOf(path);
+    try {
+      return !(await this.files.list(directory)).includes(path.slice(directory.length).replace(/^\//u, ''));
+    } catch (error) {
+      return this.#explain(directory, error).kind === 'missing';
+    }
+  }
+
+  #explain(path: string, error: unknown): Exclude<FileText, { kind: 'text' }> {
+    const code = errorCode(error);
+    if (code === undefined) {
+      throw error;
+    }
+    if (missingCodes.has(code)) {
+      return { kind: 'missing' };
+    }
+    if (forbiddenCodes.has(code)) {
+      this.forbidden.add(path);
+      return { kind: 'forbidden' };
+    }
+    return { kind: 'unreadable', problem: error instanceof Error ? error.message : code };
+  }
+}

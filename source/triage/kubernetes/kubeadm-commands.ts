@@ -1,0 +1,95 @@
+/**
+ * The commands with which kubeadm writes a file of this node again. Without an address kubeadm takes that of the
+ * default route, which is the wrong one on a master with two networks.
+ */
+
+import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { Verdict } from '../etcd/finding.js';
+import { etcdscopeCommand, hostCommand, shellCommand } from '../etcd/typed-command.js';
+import type { KubeadmNode } from './evidence.js';
+
+type Repair = Pick<Verdict, 'next' | 'commands'>;
+
+const toWord = (text: string): string => shellWord(safeText(text));
+
+/** kubeadm refuses the placeholder. */
+const findEndpoint = (node: KubeadmNode | undefined) =>
+  node?.apiEndpoint ?? { address: 'ADDRESS', port: 6443 };
+
+const explainAddress = (node: KubeadmNode | undefined): string =>
+  node?.apiEndpoint === undefined ? '. ADDRESS is the one at which the other masters reach this host' : '';
+
+/** @param component `apiserver`, `controller-manager` or `scheduler` */
+export function rewriteManifest(component: string, node: KubeadmNode | undefined): Repair {
+  const next =
+    'save the lines below ClusterConfiguration, without their indentation, as cluster.yaml; then let kubeadm write the manifest again';
+  const read = etcdscopeCommand('kube', 'get', 'cm', 'kubeadm-config', '-n', 'kube-system', '-o', 'yaml');
+  const phase = ['kubeadm', 'init', 'phase', 'control-plane', component];
+  if (component !== 'apiserver') {
+    return { next, commands: [read, hostCommand(...phase, '--config=cluster.yaml')] };
+  }
+  // kubeadm takes no address as a flag next to --config, and the ConfigMap has none.
+  const { address, port } = findEndpoint(node);
+  const lines = [
+    'kind: InitConfiguration',
+    `localAPIEndpoint: {advertiseAddress: "${address}", bindPort: ${port}}`,
+    '---',
+  ];
+  const write = String.raw`{ grep ^apiVersion cluster.yaml && printf '%s\n' ${lines.map(toWord).join(' ')} && cat cluster.yaml; } > node.yaml`;
+  return {
+    next: next + explainAddress(node),
+    commands: [read, shellCommand(write, '&&', ...phase, '--config=node.yaml')],
+  };
+}
+
+/** @param component `controller-manager` or `scheduler` */
+export function rewriteKubeconfig(component: string, node: KubeadmNode | undefined): Repair {
+  const { address, port } = findEndpoint(node);
+  const flags = [`--apiserver-advertise-address=${address}`, `--apiserver-bind-port=${port}`];
+  return {
+    next: `let kubeadm write it again${explainAddress(node)}`,
+    commands: [hostCommand('kubeadm', 'init', 'phase', 'kubeconfig', component, ...flags)],
+  };
+}
+
+const kubeconfig = '/etc/kubernetes/kubelet.conf';
+const created = `${kubeconfig}.new`;
+const pki = '/var/lib/kubelet/pki';
+const current = `${pki}/kubelet-client-current.pem`;
+const restart = 'systemctl restart kubelet';
+
+/** Follows Kubernetes' guide, but creates the new file before the old ones are deleted. */
+export function renewKubelet(node: KubeadmNode | undefined): Repair {
+  const guide =
+    'the kubelet renews it while the API server and the controller manager work. If it is too late, follow "Kubelet client certificate rotation fails" in Kubernetes’ page "Troubleshooting kubeadm"';
+  if (node?.name === undefined || node.kubeletServer === undefined) {
+    return { next: guide };
+  }
+  const user = toWord(`system:node:${node.name}`);
+  const create = `(umask 077 && kubeadm kubeconfig user --org system:nodes --client-name ${user} > ${created})`;
+  const steps = [
+    ...(node.hasAuthorityKey ? [[create]] : []),
+    [
+      `grep -q client-key-data ${created}`,
+      `kubectl --kubeconfig=${created} config set-cluster "$(kubectl --kubeconfig=${created} config view -o 'jsonpath={.clusters[0].name}')" ${toWord(`--server=${node.kubeletServer}`)}`,
+      `cp -a ${kubeconfig} ${pki} "$(mktemp -d /etc/kubernetes/kubelet.before-XXXXXX)"`,
+      `rm -f ${pki}/kubelet-client*`,
+      `mv ${created} ${kubeconfig}`,
+      restart,
+    ],
+    [
+      `openssl x509 -checkend 0 -in ${current}`,
+      `kubectl --kubeconfig=${kubeconfig} config set-credentials ${user} --client-certificate=${current} --client-key=${current}`,
+      restart,
+    ],
+    [`kubectl --kubeconfig=${kubeconfig} get node ${toWord(node.name)}`],
+  ];
+  const first = node.hasAuthorityKey
+    ? ''
+    : `. First type this on a master, and move the file here: ${create}`;
+  return {
+    next: `${guide}${first}. Repeat the command with openssl until the kubelet has its new certificate; the node then becomes Ready`,
+    commands: steps.map((commands) => shellCommand(commands.join(' && '))),
+  };
+}

@@ -1,0 +1,245 @@
+/** Functions that take from an object what the rules need. Each has the fields that it reads. */
+
+import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../kubernetes/codec/tree.js';
+import type { StoredObject } from '../../kubernetes/objects/object-source.js';
+import { summarizePod } from '../../kubernetes/objects/tables/pods.js';
+import type {
+  ApiServiceEvidence,
+  CertificateRequestEvidence,
+  ConditionEvidence,
+  ConversionEvidence,
+  LabelRequirement,
+  LeaseEvidence,
+  NamespaceEvidence,
+  NodeEvidence,
+  PodEvidence,
+  ServiceName,
+  WebhookEvidence,
+} from './evidence.js';
+
+export const leaseFields = ['metadata.labels', 'spec'];
+
+export function readLease(object: KubeMap, { namespace, name, revision }: StoredObject): LeaseEvidence {
+  const labels = mapAt(object, 'metadata', 'labels');
+  return {
+    namespace,
+    name,
+    holder: textAt(object, 'spec', 'holderIdentity'),
+    renewedAtMs: timeAt(object, 'spec', 'renewTime'),
+    durationMs: Number(valueAt(object, 'spec', 'leaseDurationSeconds') ?? 0) * 1_000,
+    revision,
+    isApiServer: labels.has('apiserver.kubernetes.io/identity'),
+    hostname: textAt(labels, 'kubernetes.io/hostname'),
+  };
+}
+
+/** NaN when there is no time. */
+const timeAt = (tree: KubeTree | undefined, ...path: readonly string[]): number =>
+  Date.parse(textAt(tree, ...path));
+
+const textsAt = (tree: KubeTree | undefined, ...path: readonly string[]): readonly string[] =>
+  listAt(tree, ...path).filter((each) => typeof each === 'string');
+
+const readConditions = (object: KubeMap): readonly ConditionEvidence[] =>
+  listAt(object, 'status', 'conditions').map((condition) => ({
+    type: textAt(condition, 'type'),
+    status: textAt(condition, 'status'),
+    reason: textAt(condition, 'reason'),
+    message: textAt(condition, 'message'),
+    sinceMs: timeAt(condition, 'lastTransitionTime'),
+  }));
+
+export const nodeFields = [
+  'metadata.creationTimestamp',
+  'metadata.labels',
+  'spec.unschedulable',
+  'status.conditions',
+];
+
+export function readNode(object: KubeMap, { name }: StoredObject): NodeEvidence {
+  const labels = mapAt(object, 'metadata', 'labels');
+  return {
+    name,
+    createdAtMs: timeAt(object, 'metadata', 'creationTimestamp'),
+    isUnschedulable: valueAt(object, 'spec', 'unschedulable') === true,
+    isMaster: ['control-plane', 'master'].some((role) => labels.has(`node-role.kubernetes.io/${role}`)),
+    conditions: readConditions(object),
+  };
+}
+
+/** Describes a pod that is not well. */
+export function readPod(object: KubeMap, { namespace, name }: StoredObject): PodEvidence {
+  const { status, restarts } = summarizePod(object);
+  const container = findTroubledContainer(object);
+  const scheduled = readConditions(object).find(({ type }) => type === 'PodScheduled');
+  return {
+    namespace,
+    name,
+    node: textAt(object, 'spec', 'nodeName'),
+    status,
+    restarts,
+    container: textAt(container, 'name'),
+    message:
+      textAt(container, 'state', 'waiting', 'message') ||
+      textAt(container, 'state', 'terminated', 'message') ||
+      textAt(object, 'status', 'message') ||
+      (scheduled?.status === 'False' ? scheduled.message : ''),
+    lastEnd: describeEnd(container),
+  };
+}
+
+/** The first container that is not ready, init containers first. */
+function findTroubledContainer(pod: KubeMap): KubeTree | undefined {
+  const isDone = (container: KubeTree): boolean =>
+    valueAt(container, 'ready') === true || valueAt(container, 'state', 'terminated', 'exitCode') === 0;
+  return [
+    ...listAt(pod, 'status', 'initContainerStatuses'),
+    ...listAt(pod, 'status', 'containerStatuses'),
+  ].find((container) => !isDone(container));
+}
+
+function describeEnd(container: KubeTree | undefined): string {
+  const ended = [mapAt(container, 'state', 'terminated'), mapAt(container, 'lastState', 'terminated')].find(
+    ({ size }) => size > 0,
+  );
+  const exitCode = valueAt(ended, 'exitCode');
+  return ended === undefined
+    ? ''
+    : [textAt(ended, 'reason'), exitCode === undefined ? '' : `exit code ${String(exitCode)}`]
+        .filter((part) => part !== '')
+        .join(', ');
+}
+
+export const webhookFields = ['webhooks'];
+
+/** The webhooks that refuse changes when their service is away. Only those that a service answers. */
+export function readWebhooks(
+  kind: WebhookEvidence['kind'],
+): (object: KubeMap, stored: StoredObject) => readonly WebhookEvidence[] {
+  return (object, { name: configuration }) =>
+    listAt(object, 'webhooks').flatMap((webhook, index): readonly WebhookEvidence[] => {
+      const service = readService(mapAt(webhook, 'clientConfig', 'service'));
+      // The v1 API always stores a policy; before it the default was Ignore.
+      if (service === undefined || textAt(webhook, 'failurePolicy') !== 'Fail') {
+        return [];
+      }
+      return [
+        {
+          kind,
+          configuration,
+          index,
+          name: textAt(webhook, 'name'),
+          service,
+          rules: listAt(webhook, 'rules').map((rule) => ({
+            operations: textsAt(rule, 'operations'),
+            apiGroups: textsAt(rule, 'apiGroups'),
+            resources: textsAt(rule, 'resources'),
+            scope: textAt(rule, 'scope'),
+          })),
+          namespaceSelector: readSelector(mapAt(webhook, 'namespaceSelector')),
+          isSelective:
+            readSelector(mapAt(webhook, 'objectSelector')).length > 0 ||
+            listAt(webhook, 'matchConditions').length > 0,
+        },
+      ];
+    });
+}
+
+function readService(service: KubeMap): ServiceName | undefined {
+  const [namespace, name] = [textAt(service, 'namespace'), textAt(service, 'name')];
+  return name === '' ? undefined : { namespace, name };
+}
+
+function readSelector(selector: KubeMap): readonly LabelRequirement[] {
+  return [
+    ...[...mapAt(selector, 'matchLabels')].map(([key, value]) => ({
+      key,
+      operator: 'In',
+      values: [String(value)],
+    })),
+    ...listAt(selector, 'matchExpressions').map((expression) => ({
+      key: textAt(expression, 'key'),
+      operator: textAt(expression, 'operator'),
+      values: textsAt(expression, 'values'),
+    })),
+  ];
+}
+
+export const conversionFields = ['spec.conversion'];
+
+/** API servers store definitions as v1beta1, which names the service in another place than v1. */
+export function readConversion(
+  object: KubeMap,
+  { name: definition }: StoredObject,
+): readonly ConversionEvidence[] {
+  const conversion = mapAt(object, 'spec', 'conversion');
+  const service =
+    readService(mapAt(conversion, 'webhookClientConfig', 'service')) ??
+    readService(mapAt(conversion, 'webhook', 'clientConfig', 'service'));
+  return textAt(conversion, 'strategy') === 'Webhook' && service !== undefined
+    ? [{ definition, service }]
+    : [];
+}
+
+export const apiServiceFields = ['spec.service', 'status.conditions'];
+
+export function readApiService(object: KubeMap, { name }: StoredObject): readonly ApiServiceEvidence[] {
+  const service = readService(mapAt(object, 'spec', 'service'));
+  const available = readConditions(object).find(({ type }) => type === 'Available');
+  return service === undefined ? [] : [{ name, service, available }];
+}
+
+export const namespaceFields = [
+  'metadata.labels',
+  'metadata.deletionTimestamp',
+  'metadata.finalizers',
+  'spec.finalizers',
+  'status.conditions',
+];
+
+export function readNamespace(object: KubeMap, { name }: StoredObject): NamespaceEvidence {
+  const deletedAtMs = timeAt(object, 'metadata', 'deletionTimestamp');
+  const labels = [...mapAt(object, 'metadata', 'labels')].map(
+    ([key, value]) => [key, String(value)] as const,
+  );
+  return {
+    name,
+    // API servers since 1.21 add this label when they read a namespace that lacks it.
+    labels: new Map([['kubernetes.io/metadata.name', name], ...labels]),
+    deletedAtMs: Number.isNaN(deletedAtMs) ? undefined : deletedAtMs,
+    finalizers: [
+      ...textsAt(object, 'spec', 'finalizers').filter((finalizer) => finalizer !== 'kubernetes'),
+      ...textsAt(object, 'metadata', 'finalizers'),
+    ],
+    conditions: readConditions(object),
+  };
+}
+
+export const certificateRequestFields = [
+  'metadata.creationTimestamp',
+  'spec.signerName',
+  'spec.username',
+  'status',
+];
+
+/** Requests that were denied or have failed are done. */
+export function readCertificateRequest(
+  object: KubeMap,
+  { name }: StoredObject,
+): readonly CertificateRequestEvidence[] {
+  const conditions = readConditions(object);
+  const isDone =
+    textAt(object, 'status', 'certificate') !== '' ||
+    conditions.some(({ type }) => type === 'Denied' || type === 'Failed');
+  return isDone
+    ? []
+    : [
+        {
+          name,
+          signer: textAt(object, 'spec', 'signerName'),
+          requester: textAt(object, 'spec', 'username'),
+          createdAtMs: timeAt(object, 'metadata', 'creationTimestamp'),
+          approvedAtMs: conditions.find(({ type }) => type === 'Approved')?.sinceMs,
+        },
+      ];
+}

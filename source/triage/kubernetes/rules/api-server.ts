@@ -1,0 +1,103 @@
+/** Findings about the API server. */
+
+import { clockTime, duration } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/finding.js';
+import { hostCommand } from '../../etcd/typed-command.js';
+import { findClusterTime, findOldLeases } from '../cluster-time.js';
+import type { KubernetesEvidence } from '../evidence.js';
+import { formatNames } from '../finding.js';
+import { describeLastWords, showProgram } from '../host-commands.js';
+
+const program = 'kube-apiserver';
+
+/** Judges whether an API server runs. Everything else in Kubernetes needs one. */
+export function judgeApiServer(evidence: KubernetesEvidence): readonly Verdict[] {
+  const { aliveApiServers, systemLeases, nodeLeases } = evidence;
+  const { judgedAtMs, halt } = findClusterTime(evidence);
+  if (halt !== undefined) {
+    return [halt === 'stopped' ? reportStopped(evidence, judgedAtMs) : reportCutOff(evidence, judgedAtMs)];
+  }
+  const alive = aliveApiServers.items.length;
+  if (alive === 0 && systemLeases.items.length + nodeLeases.items.length === 0) {
+    const why = aliveApiServers.problem ?? 'etcd holds no sign of life of one';
+    return [reportUnknown('whether an API server runs', safeText(why))];
+  }
+  const silent = judgeSilentServers(evidence);
+  return silent.length > 0
+    ? silent
+    : [
+        reportOk(
+          `${alive > 1 ? `${alive} API servers` : 'API server'}, last write ${describeLastWrite(evidence)}`,
+        ),
+      ];
+}
+
+function describeLastWrite({ systemLeases, nodeLeases, lookedAtMs }: KubernetesEvidence): string {
+  const ages = [...systemLeases.items, ...nodeLeases.items]
+    .map(({ renewedAtMs }) => lookedAtMs - renewedAtMs)
+    .filter((ageMs) => ageMs >= 0);
+  return ages.length === 0 ? 'just now' : `${duration(Math.min(...ages))} ago`;
+}
+
+function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdict {
+  const { host, lookedAtMs } = evidence;
+  const pod = host?.staticPods.find((each) => each.program === program);
+  const sign =
+    evidence.aliveApiServers.problem === undefined ? ['etcd holds no sign of life of an API server'] : [];
+  const isFoundHere = pod !== undefined && pod.state.kind !== 'there';
+  const place = host?.isMaster === true ? 'on this host' : 'on a master';
+  return {
+    severity: 'critical',
+    subject: wholeCluster,
+    title: `no API server has run for ${duration(lookedAtMs - stoppedAtMs)}`,
+    why: 'kubectl does not answer, and nothing is started, repaired or moved; containers that run go on. All other findings are of the time when it stopped',
+    evidence: [
+      `the last lease was renewed at ${clockTime(stoppedAtMs)}`,
+      ...sign,
+      ...describeLastWords(host, program),
+    ].join('; '),
+    next: isFoundHere
+      ? `first do what the finding about ${program} on this host says, then see whether it starts`
+      : `${place}, see why it does not run`,
+    commands: showProgram(host, program),
+  };
+}
+
+/** Certificates that expired on the same day are the usual cause. */
+function reportCutOff(evidence: KubernetesEvidence, cutOffAtMs: number): Verdict {
+  const kind = evidence.host?.kind;
+  return {
+    severity: 'critical',
+    subject: wholeCluster,
+    title: `the API server runs, but no node or controller has reached it for ${duration(evidence.lookedAtMs - cutOffAtMs)}`,
+    why: 'neither nodes nor controllers can work with it: nothing is started, repaired or moved. All other findings are of the time when that began',
+    evidence: `it renews its own sign of life in etcd, and all other leases were last renewed at ${clockTime(cutOffAtMs)} or before`,
+    next: 'see whether certificates expired, whether the address that nodes use leads to it, and whether a webhook refuses leases; its log says whom it refuses',
+    commands: [
+      ...(kind === undefined || kind === 'kubeadm'
+        ? [hostCommand('kubeadm', 'certs', 'check-expiration')]
+        : []),
+      ...showProgram(evidence.host, program),
+    ],
+  };
+}
+
+/** Reports API servers that stopped while others run. Each keeps a lease for an hour after its end. */
+function judgeSilentServers(evidence: KubernetesEvidence): readonly Verdict[] {
+  const leases = evidence.systemLeases.items.filter(({ isApiServer }) => isApiServer);
+  const hosts = findOldLeases(leases, evidence).map(({ hostname, name }) => safeText(hostname || name));
+  return hosts.length === 0
+    ? []
+    : [
+        {
+          severity: 'warning',
+          subject: wholeCluster,
+          title: `the API server on ${formatNames(hosts)} does not run`,
+          why: 'clients that are sent to it fail, and the next failure may stop the control plane',
+          evidence: 'it stopped renewing its lease within the last hour, while others go on',
+          next: 'on that host, see why; if it was removed on purpose, this goes away within an hour',
+          commands: showProgram(evidence.host, program),
+        },
+      ];
+}

@@ -1,0 +1,69 @@
+/** Findings about aggregated APIs. */
+
+import { formatCount } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { reportOk, type Verdict } from '../../etcd/finding.js';
+import { hostCommand } from '../../etcd/typed-command.js';
+import { serviceText } from '../backends.js';
+import { findClusterTime } from '../cluster-time.js';
+import type { ApiServiceEvidence, KubernetesEvidence } from '../evidence.js';
+import { formatNames } from '../finding.js';
+import { describeBackend, describeNeed, findDeadBackend, showPods } from './webhooks.js';
+
+/** A server that was just installed needs a while until it answers. */
+const startMs = 180_000;
+
+/** Reports groups of the API that no server answers for. */
+export function judgeApiServices(evidence: KubernetesEvidence): readonly Verdict[] {
+  const { items } = evidence.apiServices;
+  const away = items.filter((item) => isAway(item, evidence));
+  const { judgedAtMs } = findClusterTime(evidence);
+  const isNew = ({ available }: ApiServiceEvidence): boolean =>
+    available !== undefined && judgedAtMs - available.sinceMs <= startMs;
+  const groups = Map.groupBy(
+    away.filter((item) => !isNew(item)),
+    ({ service }) => serviceText(service),
+  );
+  if (groups.size > 0 || items.length === 0) {
+    return [...groups.values()].flatMap((group) => report(group, evidence));
+  }
+  return [
+    reportOk(
+      away.length === 0
+        ? `${formatCount(items.length, 'aggregated API')} can be asked`
+        : `${formatCount(away.length, 'new aggregated API')} ${away.length === 1 ? 'does' : 'do'} not answer yet`,
+    ),
+  ];
+}
+
+function isAway({ service, available }: ApiServiceEvidence, evidence: KubernetesEvidence): boolean {
+  return available?.status === 'False' || findDeadBackend(service, evidence) !== undefined;
+}
+
+function report(group: readonly ApiServiceEvidence[], evidence: KubernetesEvidence): readonly Verdict[] {
+  const [first] = group;
+  if (first === undefined) {
+    return [];
+  }
+  const names = group.map(({ name }) => safeText(name));
+  const backend = findDeadBackend(first.service, evidence);
+  return [
+    {
+      severity: 'warning',
+      subject: safeText(serviceText(first.service)),
+      title: `${group.length === 1 ? 'aggregated API' : `${group.length} aggregated APIs`} ${formatNames(names)} ${group.length === 1 ? 'does' : 'do'} not answer`,
+      why: 'its kinds cannot be used, no namespace can be deleted, and kubectl is slow or complains',
+      evidence:
+        backend === undefined
+          ? safeText(first.available?.message || first.available?.reason || 'it is not available')
+          : describeBackend(backend),
+      next: `see why its pods are not ready; if its program was removed, delete what is left of it (${describeNeed(evidence)})`,
+      commands: [
+        showPods(first.service.namespace),
+        ...(backend?.state === 'no-service'
+          ? group.map(({ name }) => hostCommand('kubectl', 'delete', 'apiservice', name))
+          : []),
+      ],
+    },
+  ];
+}

@@ -1,0 +1,44 @@
+/** Findings about gaps in the evidence. */
+
+import { formatNumber } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { reportUnknown, type Verdict } from '../../etcd/finding.js';
+import type { KubernetesEvidence, Reading } from '../evidence.js';
+import { formatNames } from '../finding.js';
+
+function listReadings(evidence: KubernetesEvidence): Readonly<Record<string, Reading<unknown>>> {
+  return {
+    'signs of life of API servers': evidence.aliveApiServers,
+    'leases of kube-system': evidence.systemLeases,
+    'leases of nodes': evidence.nodeLeases,
+    nodes: evidence.nodes,
+    'pods of kube-system': evidence.pods,
+    webhooks: evidence.webhooks,
+    'conversion webhooks': evidence.conversions,
+    APIServices: evidence.apiServices,
+    namespaces: evidence.namespaces,
+    'certificate requests': evidence.certificateRequests,
+  };
+}
+
+/** Says what could not be read, and of what there was too much to read all. */
+export function judgeReading(evidence: KubernetesEvidence): readonly Verdict[] {
+  const readings = Object.entries(listReadings(evidence));
+  const failed = Map.groupBy(
+    readings.filter(([, { problem }]) => problem !== undefined),
+    ([, { problem }]) => problem,
+  );
+  const partly = readings.filter(([, { problem, read, total }]) => problem === undefined && read < total);
+  return [
+    ...[...failed].map(([problem, group]) =>
+      reportUnknown(formatNames(group.map(([what]) => what)), safeText(problem ?? '')),
+    ),
+    ...partly.map(([what, { read, total }]) =>
+      reportUnknown(what, `only the first ${formatNumber(read)} of ${formatNumber(total)} were read`),
+    ),
+  ];
+}
+
+/** True when etcd answered nothing at all. */
+export const isBlind = (evidence: KubernetesEvidence): boolean =>
+  Object.values(listReadings(evidence)).every(({ problem, read }) => problem !== undefined && read === 0);

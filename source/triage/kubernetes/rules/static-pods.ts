@@ -1,0 +1,112 @@
+import { safeText } from '../../../base/text/safe-text.js';
+import { reportOk, type Verdict } from '../../etcd/finding.js';
+import { hostCommand } from '../../etcd/typed-command.js';
+import { findClusterTime } from '../cluster-time.js';
+import type { KubeadmNode, KubernetesEvidence, MissingFile, StaticPodEvidence } from '../evidence.js';
+import { formatNames, thisHost } from '../finding.js';
+import { rewriteKubeconfig, rewriteManifest } from '../kubeadm-commands.js';
+import { isControllerSilent } from './controllers.js';
+
+/** Judges the manifests of the control plane on this host. */
+export function judgeStaticPods(evidence: KubernetesEvidence): readonly Verdict[] {
+  const pods = evidence.host?.staticPods ?? [];
+  const verdicts = pods.flatMap((pod) => judgePod(pod, evidence));
+  return verdicts.length === 0 && pods.length > 0
+    ? [reportOk('the manifests of this host are complete', thisHost)]
+    : verdicts;
+}
+
+function judgePod(pod: StaticPodEvidence, evidence: KubernetesEvidence): readonly Verdict[] {
+  const { program, state } = pod;
+  const path = safeText(pod.path);
+  const common = {
+    // Other masters can do its work.
+    severity: isProgramMissed(program, evidence) ? 'critical' : 'warning',
+    subject: thisHost,
+    why:
+      state.kind === 'lacks-files'
+        ? 'it fails at its next start, if it did not stop already'
+        : `the kubelet runs no ${program} on this host without it`,
+  } as const;
+  switch (state.kind) {
+    case 'there':
+      return [];
+    case 'missing':
+      return [{ ...common, ...describeMissing(program, path, state.copies, evidence) }];
+    case 'not-understood':
+      return [
+        {
+          ...common,
+          title: `the manifest of ${program} cannot be read`,
+          evidence: `${path}: ${safeText(state.problem)}`,
+          next: `correct the file; the kubelet starts ${program} by itself then`,
+        },
+      ];
+    case 'lacks-files':
+      return [{ ...common, ...describeLackedFiles(program, path, state.files, evidence.host?.node) }];
+  }
+}
+
+function isProgramMissed(program: string, evidence: KubernetesEvidence): boolean {
+  return findClusterTime(evidence).halt === undefined ? isControllerSilent(program, evidence) : true;
+}
+
+type Description = Pick<Verdict, 'title' | 'evidence' | 'next' | 'commands'>;
+
+function describeMissing(
+  program: string,
+  path: string,
+  copies: readonly string[],
+  { host }: KubernetesEvidence,
+): Description {
+  const [copy] = copies;
+  const title = `the manifest of ${program} is missing`;
+  if (copy !== undefined) {
+    const isBackup = copy.includes('backup');
+    return {
+      title,
+      evidence: `${path} does not exist; ${formatNames(copies.map(safeText))} may be the file`,
+      next: isBackup
+        ? 'this is an older copy: compare it with the manifest of another master, then put it in place'
+        : 'if it was moved away to stop the control plane, move it back',
+      commands: [hostCommand(...(isBackup ? ['cp', copy] : ['mv', copy]), path)],
+    };
+  }
+  return host?.kind === 'kubeadm'
+    ? {
+        title,
+        evidence: `${path} does not exist, although other files of ${program} do`,
+        ...rewriteManifest(program.replace('kube-', ''), host.node),
+      }
+    : {
+        title,
+        evidence: `${path} does not exist, although other files of ${program} do`,
+        next: 'copy it from another master, and correct its addresses',
+      };
+}
+
+/** Nothing that was signed or encrypted with these can be replaced by new ones. */
+const authority = /(?:^|\/)(?:[\w-]*ca|sa)\.(?:crt|key|pub|pem)$/u;
+
+function describeLackedFiles(
+  program: string,
+  path: string,
+  files: readonly MissingFile[],
+  node: KubeadmNode | undefined,
+): Description {
+  const [first] = files;
+  const names = files.map((file) => safeText(file.path));
+  const isKubeconfig =
+    files.length === 1 && first?.path === `/etc/kubernetes/${program.replace('kube-', '')}.conf`;
+  return {
+    title: `${program} cannot start: ${formatNames(names)} ${files.length === 1 ? 'does' : 'do'} not exist`,
+    evidence: `named in ${path} by ${formatNames(files.map(({ namedBy }) => safeText(namedBy)))}`,
+    ...(isKubeconfig
+      ? rewriteKubeconfig(program.replace('kube-', ''), node)
+      : {
+          next: files.some((file) => authority.test(file.path))
+            ? 'copy it from another master or a backup. Do not make a new authority or key: nothing in the cluster would trust it'
+            : 'copy it from a backup, or make it again with the tool that set up this host',
+        }),
+  };
+}

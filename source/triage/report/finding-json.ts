@@ -1,0 +1,15 @@
+import type { Json } from '../../base/text/json-output.js';
+import { type Finding, nextText } from '../etcd/finding.js';
+import { type CommandFlags, commandText } from '../etcd/typed-command.js';
+
+/** `next` repeats the commands, for programs that read only this field. */
+export function findingJson(
+  { commands = [], members: _, ...finding }: Finding<string>,
+  flags: CommandFlags,
+): Json {
+  return {
+    ...finding,
+    next: nextText({ ...finding, commands }, flags),
+    commands: commands.map((command) => commandText(command, flags)),
+  };
+}

@@ -1,0 +1,137 @@
+/** The status of one member as a table row and as JSON, for `status` and for reports. */
+
+import type { Json } from '../../base/text/json-output.js';
+import { byteSize, formatNumber, hexId, percent, unknownText } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { MemberMetrics, Timing } from '../../etcd/metrics/member-metrics.js';
+import {
+  type AnsweringMember,
+  describeMissingAnswer,
+  findAnsweringMembers,
+  findLeader,
+  memberLabel,
+} from '../etcd/answering-members.js';
+import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../etcd/evidence.js';
+import { chooseFigures } from '../etcd/measured-members.js';
+import { alarmsOf, isAboutMember } from '../etcd/rules/alarms.js';
+import { raftLag } from '../etcd/rules/lag.js';
+import { measureQuotaUse } from '../etcd/rules/storage.js';
+
+export const statusColumns = [
+  { title: 'MEMBER' },
+  { title: 'ENDPOINT' },
+  { title: 'ROLE' },
+  { title: 'VERSION' },
+  { title: 'DB SIZE', align: 'right' },
+  { title: 'IN USE', align: 'right' },
+  { title: 'QUOTA', align: 'right' },
+  { title: 'TERM', align: 'right' },
+  { title: 'INDEX', align: 'right' },
+  { title: 'APPLIED', align: 'right' },
+  { title: 'LAG', align: 'right' },
+  { title: 'ERRORS' },
+] as const;
+
+export function statusRow(evidence: ClusterEvidence, member: MemberEvidence): string[] {
+  const head = [memberLabel(member), safeText(member.endpoint ?? unknownText)];
+  if (!member.status.known) {
+    const missing = statusColumns.slice(head.length, -1).map(() => unknownText);
+    return [...head, ...missing, describeMissingAnswer(member.status) ?? ''];
+  }
+  const known = member.status.value;
+  return [
+    ...head,
+    findRole(evidence, known),
+    safeText(known.version),
+    byteSize(known.dbSize),
+    known.dbSizeInUse === undefined || known.dbSize === 0
+      ? unknownText
+      : percent(known.dbSizeInUse / known.dbSize),
+    quotaText({ member, status: known }),
+    formatNumber(known.term),
+    formatNumber(known.raftIndex),
+    formatNumber(known.appliedIndex),
+    lagText(raftLag(evidence, known)),
+    describeProblems(evidence, known),
+  ];
+}
+
+function findRole(evidence: ClusterEvidence, status: MemberStatus): string {
+  const leader = findLeader(findAnsweringMembers(evidence).map((each) => each.status));
+  if (status.isLearner) {
+    return 'learner';
+  }
+  return leader?.id === status.memberId ? 'leader' : 'follower';
+}
+
+function quotaText(asked: AnsweringMember): string {
+  const use = measureQuotaUse(asked);
+  return use === undefined ? unknownText : percent(use.ratio);
+}
+
+const lagText = (lag: number | undefined): string => (lag === undefined ? unknownText : formatNumber(lag));
+
+function describeProblems(evidence: ClusterEvidence, status: MemberStatus): string {
+  const alarms = alarmsOf(evidence).filter((alarm) => isAboutMember(alarm, status.memberId));
+  return [...alarms.map(({ alarm }) => `alarm ${alarm}`), ...status.errors].map(safeText).join('; ');
+}
+
+export function memberJson(
+  evidence: ClusterEvidence,
+  member: MemberEvidence,
+): { readonly [name: string]: Json | undefined } {
+  const head = {
+    ...(member.id === undefined ? {} : { id: hexId(member.id) }),
+    name: member.name,
+    ...(member.endpoint === undefined ? {} : { endpoint: member.endpoint }),
+  };
+  if (!member.status.known) {
+    return { ...head, reachable: false, error: member.status.why.message };
+  }
+  const status = member.status.value;
+  const use = measureQuotaUse({ member, status });
+  return {
+    ...head,
+    reachable: true,
+    role: findRole(evidence, status),
+    version: status.version,
+    revision: status.revision,
+    dbSizeBytes: status.dbSize,
+    ...(status.dbSizeInUse === undefined ? {} : { dbSizeInUseBytes: status.dbSizeInUse }),
+    ...(use === undefined ? {} : { quotaUsed: Number(use.ratio.toFixed(4)) }),
+    raftTerm: status.term,
+    raftIndex: status.raftIndex,
+    raftAppliedIndex: status.appliedIndex,
+    ...(raftLag(evidence, status) === undefined ? {} : { lag: raftLag(evidence, status) }),
+    latencyMs: Math.round(status.latencyMs),
+    alarms: status.alarms.map(({ memberId, alarm }) => ({ memberId: hexId(memberId), alarm })),
+    errors: status.errors,
+    ...(member.metrics.known ? { metrics: metricsJson(member.metrics.value) } : {}),
+  };
+}
+
+/** Times are those that 99 of 100 did not exceed. */
+function metricsJson(metrics: MemberMetrics): Json {
+  const p99Ms = (timing: Timing | undefined): number | undefined => {
+    const ms = chooseFigures(metrics, timing)?.p99Ms;
+    return ms === undefined ? undefined : Number(ms.toFixed(2));
+  };
+  return {
+    url: metrics.url,
+    uptimeSeconds: metrics.uptimeMs && Math.round(metrics.uptimeMs / 1000),
+    walFsyncP99Ms: p99Ms(metrics.walFsync),
+    backendCommitP99Ms: p99Ms(metrics.backendCommit),
+    peers: metrics.peers.map(({ id, roundTrip }) => ({ id: hexId(id), roundTripP99Ms: p99Ms(roundTrip) })),
+    slowApplies: metrics.slowApplies?.sinceStart,
+    slowReadIndexes: metrics.slowReadIndexes?.sinceStart,
+    lateHeartbeats: metrics.lateHeartbeats?.sinceStart,
+    failedProposals: metrics.failedProposals?.sinceStart,
+    pendingProposals: metrics.pendingProposals,
+    leaderChanges: metrics.leaderChanges?.sinceStart,
+    defragmentations: metrics.defragmentations?.sinceStart,
+    slowWatchers: metrics.slowWatchers,
+    residentBytes: metrics.residentBytes,
+    openFiles: metrics.openFiles,
+    openFilesMax: metrics.openFilesMax,
+  };
+}

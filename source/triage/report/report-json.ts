@@ -1,0 +1,86 @@
+/** Formats the JSON file of `triage --report`. */
+
+import { type Json, jsonText } from '../../base/text/json-output.js';
+import { maskUrls } from '../../base/text/mask-secrets.js';
+import { hexId } from '../../base/text/quantities.js';
+import { programVersion } from '../../base/version.js';
+import type { ClusterEvidence, MemberEvidence } from '../etcd/evidence.js';
+import { worstSeverity } from '../etcd/judge.js';
+import { findingJson } from './finding-json.js';
+import { memberJson } from './member-status.js';
+import type { HostFacts, Report, Sizes } from './report.js';
+
+/** The report for programs. Fields that `triage`, `status` and `du` also print have the same names. */
+export function reportJson(report: Report): string {
+  const { evidence, findings, commandFlags, connection, sizes, notices } = report;
+  const json: Json = {
+    time: new Date(report.atMs).toISOString(),
+    etcdscope: programVersion,
+    connection,
+    ...(evidence.clusterId === undefined ? {} : { clusterId: hexId(evidence.clusterId) }),
+    verdict: worstSeverity(findings),
+    findings: findings.map((finding) => findingJson(finding, commandFlags)),
+    members: evidence.members.map((member) => describeMember(evidence, member)),
+    ...(sizes === undefined ? {} : { sizes: describeSizes(sizes) }),
+    host: describeHost(report.host),
+    notices: notices.map(({ atMs, from, text }) => ({ time: new Date(atMs).toISOString(), from, text })),
+  };
+  return `${jsonText(maskAll(json))}\n`;
+}
+
+function describeMember(evidence: ClusterEvidence, member: MemberEvidence): Json {
+  const certificate = member.certificate.known ? member.certificate.value : undefined;
+  return {
+    ...memberJson(evidence, member),
+    isLearner: member.isLearner,
+    peerUrls: member.peerUrls,
+    clientUrls: member.clientUrls,
+    ...(certificate === undefined
+      ? {}
+      : { certificateValidTo: new Date(certificate.validToMs).toISOString() }),
+  };
+}
+
+function describeSizes({ by, keys, bytes, errorBytes, sampled, groups }: Sizes): Json {
+  return {
+    by,
+    keys,
+    ...(bytes === undefined ? {} : { bytes, bytesError: errorBytes, sampled }),
+    groups: groups.map((group) => ({ ...group })),
+  };
+}
+
+function describeHost({ system, processors, memoryBytes, etcd }: HostFacts): Json {
+  return {
+    system,
+    processors,
+    memoryBytes,
+    ...(etcd === undefined
+      ? {}
+      : {
+          etcd: {
+            ...(etcd.member === undefined ? {} : { member: etcd.member }),
+            settings: Object.fromEntries(etcd.settings),
+          },
+        }),
+  };
+}
+
+/** Masks URLs in every text, because members may advertise any, and errors quote them. */
+function maskAll(value: Json | undefined): Json {
+  if (typeof value === 'string') {
+    return maskUrls(value);
+  }
+  if (typeof value !== 'object' || value === null) {
+    return value ?? null;
+  }
+  return isList(value)
+    ? value.map(maskAll)
+    : Object.fromEntries(
+        Object.entries(value).flatMap(([name, inner]) =>
+          inner === undefined ? [] : [[name, maskAll(inner)]],
+        ),
+      );
+}
+
+const isList = (value: Json): value is readonly Json[] => Array.isArray(value);

@@ -1,0 +1,151 @@
+/** Formats the Markdown page of `triage --report`. */
+
+import { markdownBlock, markdownCode, markdownTable, markdownText } from '../../base/text/markdown.js';
+import { maskUrls } from '../../base/text/mask-secrets.js';
+import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { severitySign } from '../../base/text/severity-sign.js';
+import { programVersion } from '../../base/version.js';
+import { memberLabel } from '../etcd/answering-members.js';
+import { describeMetrics } from '../etcd/describe-metrics.js';
+import type { ClusterEvidence } from '../etcd/evidence.js';
+import { type Finding, isRemark } from '../etcd/finding.js';
+import { type CommandFlags, commandText } from '../etcd/typed-command.js';
+import { statusColumns, statusRow } from './member-status.js';
+import type { HostFacts, Report, Sizes } from './report.js';
+
+/** The report for people, as Markdown. All text from the cluster stays text. */
+export function reportPage(report: Report): string {
+  const { evidence, findings, commandFlags } = report;
+  const shown = findings.filter((finding) => finding.severity !== 'ok' || isRemark(finding));
+  return [
+    '# Report about an etcd cluster',
+    describeOrigin(report),
+    '## Findings',
+    ...shown.map((finding) => describeFinding(finding, commandFlags)),
+    `${severitySign('ok').text} ${formatCount(findings.length - shown.length, 'check')} passed.`,
+    '## Members',
+    markdownTable(
+      statusColumns.map(({ title }) => title),
+      evidence.members.map((member) => statusRow(evidence, member).map(formatSentence)),
+    ),
+    ...describeFigures(evidence),
+    '## Sizes',
+    ...describeSizes(report.sizes),
+    '## This host',
+    ...describeHost(report.host),
+    '## Last hour',
+    ...describeNotices(report),
+    '',
+  ]
+    .join('\n\n')
+    .replace(/\n+$/u, '\n');
+}
+
+const formatCode = (text: string): string => markdownCode(maskUrls(text));
+const formatSentence = (text: string): string => markdownText(maskUrls(text));
+
+function describeOrigin({ atMs, evidence, connection }: Report): string {
+  const cluster = evidence.clusterId === undefined ? 'unknown' : hexId(evidence.clusterId);
+  return [
+    `- Made: ${new Date(atMs).toISOString()} by etcdscope ${formatCode(programVersion)}`,
+    `- Cluster: ${formatCode(cluster)}`,
+    `- Asked: ${connection.endpoints.map((endpoint) => formatCode(safeText(endpoint))).join(', ')} (found by ${formatCode(safeText(connection.source))})`,
+    '- It holds no values, passwords or tokens. Addresses, names of members and paths of files are in it.',
+  ].join('\n');
+}
+
+function describeFinding(
+  { severity, title, why, evidence, next, commands = [] }: Finding,
+  flags: CommandFlags,
+): string {
+  const details = [
+    ['Why it matters', why],
+    ['Evidence', evidence],
+    ['Next', next],
+  ].filter(([, sentence]) => sentence !== '');
+  return [
+    `### ${severitySign(severity).text} ${severity}: ${formatSentence(title)}`,
+    ...(details.length === 0
+      ? []
+      : [details.map(([name, sentence = '']) => `- ${name}: ${formatSentence(sentence)}`).join('\n')]),
+    ...(commands.length === 0
+      ? []
+      : [markdownBlock(commands.map((command) => maskUrls(commandText(command, flags))))]),
+  ].join('\n\n');
+}
+
+/** The figures of the members' own metrics. Empty when no member shows them. */
+function describeFigures(evidence: ClusterEvidence): readonly string[] {
+  const rows = evidence.members.flatMap((member) =>
+    member.metrics.known
+      ? describeMetrics(evidence, member.metrics.value).map((line) => [
+          formatCode(memberLabel(member)),
+          line.label,
+          formatSentence(line.text),
+        ])
+      : [],
+  );
+  return rows.length === 0
+    ? []
+    : [
+        '## Figures',
+        '99 of 100 writes and round trips did not take longer than these times.',
+        markdownTable(['MEMBER', 'ABOUT', 'FIGURES'], rows),
+      ];
+}
+
+function describeSizes(sizes: Sizes | undefined): readonly string[] {
+  if (sizes === undefined) {
+    return ['The keys could not be counted in a few seconds.'];
+  }
+  const { by, keys, bytes = 0, sampled, groups } = sizes;
+  const about = sampled < keys ? 'about ' : '';
+  if (keys === 0) {
+    return ['There are no keys.'];
+  }
+  return [
+    `${formatCount(keys, 'key')} with ${about}${byteSize(bytes)} of current data. History and free pages come on top.`,
+    markdownTable(
+      [by === 'kind' ? 'KIND' : 'PREFIX', 'KEYS', 'BYTES'],
+      groups.map((group) => [
+        formatCode(group.name),
+        formatNumber(group.keys),
+        `${about}${byteSize(group.bytes)}`,
+      ]),
+    ),
+  ];
+}
+
+function describeHost({ system, processors, memoryBytes, etcd }: HostFacts): readonly string[] {
+  const host = `${formatCode(safeText(system))}, ${formatCount(processors, 'processor')}, ${byteSize(memoryBytes)} of memory.`;
+  if (etcd === undefined) {
+    return [host, 'Its files show no settings of etcd.'];
+  }
+  const owner =
+    etcd.member === undefined
+      ? 'Its files describe an etcd, which may belong to another cluster:'
+      : `It runs the member ${formatCode(safeText(etcd.member))} with these settings:`;
+  return [
+    host,
+    owner,
+    markdownTable(
+      ['FLAG', 'VALUE'],
+      [...etcd.settings].map(([name, value]) => [
+        formatCode(safeText(`--${name}`)),
+        formatCode(safeText(value)),
+      ]),
+    ),
+  ];
+}
+
+function describeNotices({ notices }: Report): readonly string[] {
+  return notices.length === 0
+    ? ['Nothing is known to have happened.']
+    : [
+        markdownTable(
+          ['TIME', 'FROM', 'WHAT'],
+          notices.map(({ atMs, from, text: what }) => [new Date(atMs).toISOString(), from, formatCode(what)]),
+        ),
+      ];
+}

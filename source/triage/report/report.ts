@@ -1,0 +1,150 @@
+/** The contents of `triage --report`. */
+
+import { arch, cpus, release, totalmem, type } from 'node:os';
+import { isPlainName } from '../../base/text/mask-secrets.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { measureKinds } from '../../keyspace/largest-kinds.js';
+import { sumOfRows, type UsageSum } from '../../keyspace/search/describe-usage.js';
+import type { ListingPorts } from '../../keyspace/tree/listing.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
+import { findAnsweringMembers } from '../etcd/answering-members.js';
+import type { ClusterEvidence } from '../etcd/evidence.js';
+import type { Finding } from '../etcd/finding.js';
+import { findMemberOnHost } from '../etcd/host.js';
+import type { CommandFlags } from '../etcd/typed-command.js';
+import { listSeenChanges, type Notice, readAuditNotices, readEventNotices } from './notices.js';
+
+/**
+ * All that somebody else needs to help with a cluster. It holds no values and no secrets: what could have one
+ * is left out or masked where it is collected.
+ */
+export interface Report {
+  readonly atMs: number;
+  readonly evidence: ClusterEvidence;
+  readonly findings: readonly Finding[];
+  readonly commandFlags: CommandFlags;
+  readonly connection: {
+    /** How the cluster was found: `flags`, `kubeadm`. */
+    readonly source: string;
+    readonly endpoints: readonly string[];
+  };
+  readonly host: HostFacts;
+  /** Undefined when the keys could not be counted in a few seconds. */
+  readonly sizes: Sizes | undefined;
+  /** Oldest first. */
+  readonly notices: readonly Notice[];
+}
+
+/** The host on which etcdscope runs. */
+export interface HostFacts {
+  readonly system: string;
+  readonly processors: number;
+  readonly memoryBytes: number;
+  /** The etcd that this host's files describe. Undefined when there is none, or its settings are not known. */
+  readonly etcd:
+    | {
+        /** The name of the member of this cluster that it is. Undefined when the files do not show that. */
+        readonly member: string | undefined;
+        /** By the names of flags, with secrets masked. */
+        readonly settings: ReadonlyMap<string, string>;
+      }
+    | undefined;
+}
+
+/** Current keys and their sizes. The history and the free pages of the database come on top. */
+export interface Sizes extends UsageSum {
+  readonly by: 'kind' | 'prefix';
+  /** The largest first. */
+  readonly groups: readonly SizeOfGroup[];
+}
+
+export interface SizeOfGroup {
+  /** Safe text. */
+  readonly name: string;
+  readonly keys: number;
+  readonly bytes: number;
+}
+
+/** The look at the cluster that a report describes. */
+export type ReportSubject = Pick<Report, 'evidence' | 'findings' | 'commandFlags' | 'connection'>;
+
+/** The I/O that a report needs. */
+export interface ReportPorts {
+  readonly client: EtcdClient;
+  /** Bounded reads of keys and values. */
+  readonly reads: ListingPorts;
+  readonly registryRoot: string | undefined;
+  readonly auditPath: string;
+  readonly signal: AbortSignal;
+  /** Wall time in milliseconds. */
+  nowMs(): number;
+}
+
+/** Collects what triage has not read yet. What cannot be read is missing, because the cluster may be down. */
+export async function collectReport(subject: ReportSubject, ports: ReportPorts): Promise<Report> {
+  const { evidence } = subject;
+  const isAnswering = findAnsweringMembers(evidence).length > 0;
+  const [sizes, events, actions] = await Promise.all([
+    isAnswering ? readSizes(ports) : undefined,
+    isAnswering ? readEvents(ports) : [],
+    readAuditNotices(ports.auditPath, evidence.clusterId, ports.nowMs()),
+  ]);
+  ports.signal.throwIfAborted();
+  return {
+    ...subject,
+    atMs: ports.nowMs(),
+    host: describeHost(evidence),
+    sizes,
+    notices: [...listSeenChanges(evidence), ...actions, ...events].toSorted(
+      (one, other) => one.atMs - other.atMs,
+    ),
+  };
+}
+
+function describeHost(evidence: ClusterEvidence): HostFacts {
+  const settings = evidence.host?.etcd?.settings;
+  return {
+    system: `${type()} ${release()} ${arch()}`,
+    processors: cpus().length,
+    memoryBytes: totalmem(),
+    etcd: settings && { member: findMemberOnHost(evidence)?.name || undefined, settings },
+  };
+}
+
+const groupsMax = 40;
+const hiddenName = '(name not shown: it may hold a secret)';
+
+async function readSizes({ reads, registryRoot, signal }: ReportPorts): Promise<Sizes | undefined> {
+  const measured = await measureKinds({ reads, registryRoots: likelyRoots(registryRoot), signal });
+  if (measured === undefined) {
+    return undefined;
+  }
+  const by = measured.by === 'kind' ? 'kind' : 'prefix';
+  const groups = measured.rows
+    .map(({ group, estimate }) => ({
+      name: describeGroup(Buffer.from(group.name, 'latin1').toString()),
+      keys: group.keys,
+      bytes: estimate?.bytes ?? 0,
+    }))
+    .toSorted((one, other) => other.bytes - one.bytes);
+  return { by, ...sumOfRows(measured.rows), groups: groups.slice(0, groupsMax) };
+}
+
+function describeGroup(name: string): string {
+  if (name === '') {
+    return '(others)';
+  }
+  return isPlainName(name) ? safeText(name) : hiddenName;
+}
+
+async function readEvents(ports: ReportPorts): Promise<readonly Notice[]> {
+  const { client, registryRoot, signal } = ports;
+  try {
+    const root = await findObjectsRoot(client, likelyRoots(registryRoot), signal);
+    return root === undefined ? [] : await readEventNotices(client, root, signal, ports.nowMs());
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,85 @@
+/** Writes the files of `triage --report`. */
+
+import { access } from 'node:fs/promises';
+import { errorCode } from '../../base/files/error-code.js';
+import { writeFileAtomically } from '../../base/files/write-atomically.js';
+import { formatCount } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { formatList } from '../etcd/answering-members.js';
+import type { Report } from './report.js';
+import { reportJson } from './report-json.js';
+import { reportPage } from './report-page.js';
+
+/** The files of a report: for `--report FILE` both, for a name with `.md` or `.json` only that one. */
+export interface ReportFiles {
+  readonly paths: readonly string[];
+  /** True when files with these names may be replaced. */
+  readonly isReplacing: boolean;
+}
+
+export const listReportPaths = (name: string): readonly string[] =>
+  /\.(?:md|json)$/iu.test(name) ? [name] : [`${name}.md`, `${name}.json`];
+
+/** Returns those paths, as safe text, at which something is already. */
+export async function findExisting(paths: readonly string[]): Promise<readonly string[]> {
+  const areThere = await Promise.all(paths.map(exists));
+  return paths.filter((_, index) => areThere[index]).map((path) => safeText(path));
+}
+
+async function exists(path: string): Promise<boolean> {
+  try {
+    await access(path);
+    return true;
+  } catch (error) {
+    return errorCode(error) !== 'ENOENT';
+  }
+}
+
+/** Writes the files whole, readable by this user only. @throws Error that names the file */
+export async function saveReport(report: Report, { paths, isReplacing }: ReportFiles): Promise<void> {
+  for (const path of paths) {
+    const text = path.toLowerCase().endsWith('.json') ? reportJson(report) : reportPage(report);
+    try {
+      await writeFileAtomically(path, isReplacing ? 'replace' : 'new', (file) => file.writeFile(text));
+    } catch (error) {
+      throw new Error(`the report ${safeText(path)} was not written: ${describeReason(error)}`);
+    }
+  }
+}
+
+function describeReason(error: unknown): string {
+  switch (errorCode(error)) {
+    case 'EEXIST':
+      return 'somebody else made this file meanwhile; name another one';
+    case 'ENOENT':
+      return 'its directory does not exist';
+    case 'EACCES':
+    case 'EPERM':
+    case 'EROFS':
+      return 'this user may not write there; name a file in another directory';
+    case 'ENOSPC':
+      return 'the disk is full; name a file on another one';
+    default:
+      return error instanceof Error ? safeText(error.message) : 'for an unknown reason';
+  }
+}
+
+/** Says where a report lies and what it holds, in sentences of safe text. */
+export function describeReport(
+  { evidence, findings, sizes, host, notices }: Report,
+  paths: readonly string[],
+): readonly string[] {
+  const measured = evidence.members.filter((member) => member.metrics.known).length;
+  const contents = [
+    formatCount(evidence.members.length, 'member'),
+    measured === 0 ? 'no metrics, because none could be read' : `metrics of ${measured}`,
+    formatCount(findings.length, 'check'),
+    ...(sizes === undefined ? [] : [`sizes by ${sizes.by}`]),
+    host.etcd === undefined ? 'this host' : 'this host with its settings of etcd',
+    `${formatCount(notices.length, 'notice')} of the last hour`,
+  ];
+  return [
+    `Report written: ${formatList(paths.map((path) => safeText(path)))}`,
+    `It holds ${formatList(contents)}. It holds no values, passwords or tokens, but addresses and names: read it before you send it.`,
+  ];
+}
