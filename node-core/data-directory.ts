@@ -2,16 +2,12 @@
 
 import { statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { Passwords } from './auth/passwords.js';
 import { ConfigError } from './config/errors.js';
 import type { NodeConfig } from './config/node-config.js';
-import {
-  type EtcdDatabase,
-  type EtcdPlaces,
-  findEtcdDatabase,
-  inspectEtcdDatabase,
-  type RestoredCluster,
-} from './import/import-database.js';
+import { hasWal } from './formats/wal/read.js';
+import { requireConsent } from './offline/take-over/consent.js';
+import { formatMinute } from './offline/take-over/describe.js';
+import { takeOver } from './offline/take-over/take-over.js';
 import { errorCode } from './ports/disk-error.js';
 import { errorMessage } from './ports/error-message.js';
 import { FileLockedError, lockFile } from './ports/file-lock.js';
@@ -22,10 +18,14 @@ import { realEntropy } from './ports/real-entropy.js';
 import { lockFileName, realLocker } from './ports/real-lock.js';
 import { shellWord } from './ports/shell-word.js';
 import type { Logger } from './server/logger.js';
-import { requireConsent } from './take-over/consent.js';
-import { formatMinute } from './take-over/describe.js';
-import { takeOver } from './take-over/take-over.js';
-import { hasWal } from './wal/read.js';
+import { Passwords } from './storage/auth/passwords.js';
+import {
+  type EtcdDatabase,
+  type EtcdPlaces,
+  findEtcdDatabase,
+  inspectEtcdDatabase,
+  type RestoredCluster,
+} from './storage/import/import-database.js';
 
 /** Directories of a member's data. They exist and are locked. */
 export interface DataDirectories {

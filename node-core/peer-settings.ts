@@ -4,15 +4,12 @@ import { readFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
+import { removeUnusedSocket } from './api/rpc/transport/unix-socket.js';
 import { discoverCluster } from './config/dns-discovery.js';
 import { ConfigError } from './config/errors.js';
 import { readInitialCluster } from './config/initial-cluster.js';
 import type { NodeConfig, PeerConfig } from './config/node-config.js';
 import { openTls } from './config/open-tls.js';
-import { type DataOrigin, foundedOrigin, readOrigin } from './import/data-origin.js';
-import type { RestoredCluster } from './import/import-database.js';
-import { type FoundingCluster, foundingCluster } from './membership/founding-cluster.js';
-import { describeReplacement } from './membership/replacement.js';
 import { type FoundCluster, findCluster, findOwnId, JoinError } from './peers/find-cluster.js';
 import { openPeerListener, type PeerListener } from './peers/listener.js';
 import { createPeerClient, type PeerClient } from './peers/peer-client.js';
@@ -23,11 +20,14 @@ import type { NameService } from './ports/host-names.js';
 import { describeListenError } from './ports/listen-error.js';
 import { realClock } from './ports/real-clock.js';
 import type { TlsSource } from './ports/tls-source.js';
-import { removeUnusedSocket } from './rpc/transport/unix-socket.js';
 import type { PeerSettings } from './server/cluster/peer-network.js';
 import type { Logger } from './server/logger.js';
 import type { Founder } from './server/proposals/raft-log.js';
 import { etcdVersion } from './server/version.js';
+import { type DataOrigin, foundedOrigin, readOrigin } from './storage/import/data-origin.js';
+import type { RestoredCluster } from './storage/import/import-database.js';
+import { type FoundingCluster, foundingCluster } from './storage/membership/founding-cluster.js';
+import { describeReplacement } from './storage/membership/replacement.js';
 
 /** The connections with other members, over real ports. */
 export interface OpenedPeerSettings extends Omit<PeerSettings, 'contacts'> {

@@ -2,18 +2,18 @@
 
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { parseGoDuration } from '../ports/duration.js';
+import { errorMessage } from '../ports/error-message.js';
+import { plainPem } from '../ports/text-file.js';
 import {
   curveOf,
   familyOf,
   type JwtAlgorithmName,
   type JwtFamily,
   jwtAlgorithmNames,
-} from '../auth/jwt-algorithm.js';
-import type { JwtKeys } from '../auth/jwt-tokens.js';
-import type { TokenScheme } from '../auth/token-scheme.js';
-import { parseGoDuration } from '../ports/duration.js';
-import { errorMessage } from '../ports/error-message.js';
-import { plainPem } from '../ports/text-file.js';
+} from '../storage/auth/jwt-algorithm.js';
+import type { JwtKeys } from '../storage/auth/jwt-tokens.js';
+import type { TokenScheme } from '../storage/auth/token-scheme.js';
 import { ConfigError } from './errors.js';
 
 const usualJwtTtl = '5m';

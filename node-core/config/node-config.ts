@@ -1,7 +1,7 @@
 /** Turns the text of settings into a checked, typed configuration. */
 
 import { isIP } from 'node:net';
-import { largestBcryptCost, smallestBcryptCost } from '../auth/password-hash.js';
+import { largestBcryptCost, smallestBcryptCost } from '../storage/auth/password-hash.js';
 import { type AutoCompaction, parseAutoCompaction } from './auto-compaction.js';
 import { ConfigError } from './errors.js';
 import { type FeatureGates, parseFeatureGates } from './feature-gates.js';

@@ -1,7 +1,7 @@
 /** Finds the cluster that already runs at the peer URLs, and this member's id in it. */
 
-import { type ClusterMember, decodeMemberJson } from '../membership/member-json.js';
 import { errorMessage } from '../ports/error-message.js';
+import { type ClusterMember, decodeMemberJson } from '../storage/membership/member-json.js';
 import {
   clusterIdHeader,
   compareVersions,

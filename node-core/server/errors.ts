@@ -1,7 +1,7 @@
-import type { MembershipFailure } from '../membership/cluster.js';
-import { describeReplacement } from '../membership/replacement.js';
 import { errorMessage } from '../ports/error-message.js';
 import { LostEntriesError } from '../raft/invariant.js';
+import type { MembershipFailure } from '../storage/membership/cluster.js';
+import { describeReplacement } from '../storage/membership/replacement.js';
 
 /** Failures of requests, named as in etcd's server. rpc/errors.ts has their texts for clients. */
 export type RequestFailure =

@@ -1,8 +1,8 @@
 /** Brings a member from its open files to its first answer. */
 
-import { formatId } from '../membership/member-id.js';
 import { errorMessage } from '../ports/error-message.js';
 import { pause } from '../ports/pause.js';
+import { formatId } from '../storage/membership/member-id.js';
 import type { Cooperation } from './cluster/cooperation.js';
 import { DataDirectoryError } from './errors.js';
 import { requireOwnData } from './own-data.js';

@@ -6,12 +6,12 @@ import {
   AuthUserChangePasswordRequest,
   InternalAuthenticateRequest,
 } from '../../proto/generated/etcdserverpb.js';
-import type { AuthStore } from '../auth/auth-store.js';
-import { rootName } from '../auth/directory.js';
-import { AuthError } from '../auth/errors.js';
-import type { Passwords } from '../auth/passwords.js';
-import type { TokenScheme } from '../auth/token-scheme.js';
-import { anonymous, type Caller, type Credentials, type TokenProvider } from '../auth/types.js';
+import type { AuthStore } from '../storage/auth/auth-store.js';
+import { rootName } from '../storage/auth/directory.js';
+import { AuthError } from '../storage/auth/errors.js';
+import type { Passwords } from '../storage/auth/passwords.js';
+import type { TokenScheme } from '../storage/auth/token-scheme.js';
+import { anonymous, type Caller, type Credentials, type TokenProvider } from '../storage/auth/types.js';
 import type { Acknowledgement, AuthKind, LoginAnswer, ProposalAnswers } from './apply/answers.js';
 import type { Proposals } from './proposals/proposals.js';
 

@@ -8,15 +8,15 @@ import type {
   RangeRequest,
   TxnRequest,
 } from '../../proto/generated/etcdserverpb.js';
-import type { Credentials } from '../auth/types.js';
-import type { Backend } from '../backend/types.js';
-import type { LeaseView } from '../lease/types.js';
-import type { ClusterMember } from '../membership/member-json.js';
-import type { MvccStore } from '../mvcc/types.js';
 import type { Steps } from '../ports/turns.js';
 import type { RaftStatus } from '../raft/types.js';
-import type { DatabaseFile } from '../snapshot/database-file.js';
-import type { WatchHub } from '../watch/types.js';
+import type { Credentials } from '../storage/auth/types.js';
+import type { Backend } from '../storage/backend/types.js';
+import type { LeaseView } from '../storage/lease/types.js';
+import type { ClusterMember } from '../storage/membership/member-json.js';
+import type { MvccStore } from '../storage/mvcc/types.js';
+import type { DatabaseFile } from '../storage/snapshot/database-file.js';
+import type { WatchHub } from '../storage/watch/types.js';
 import type {
   Acknowledgement,
   AlarmAnswer,

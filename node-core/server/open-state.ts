@@ -1,14 +1,14 @@
 /** Builds the state of a member from its backend. */
 
-import { AlarmStore } from '../alarm/alarm-store.js';
-import { AuthStore } from '../auth/auth-store.js';
-import type { TokenProvider } from '../auth/types.js';
-import type { Backend } from '../backend/types.js';
-import { createLessor } from '../lease/lessor.js';
-import type { LessorOptions } from '../lease/types.js';
-import { Cluster } from '../membership/cluster.js';
-import { type MvccOptions, openMvccStore } from '../mvcc/store.js';
-import { createWatchHub, type WatchHubOptions } from '../watch/hub.js';
+import { AlarmStore } from '../storage/alarm/alarm-store.js';
+import { AuthStore } from '../storage/auth/auth-store.js';
+import type { TokenProvider } from '../storage/auth/types.js';
+import type { Backend } from '../storage/backend/types.js';
+import { createLessor } from '../storage/lease/lessor.js';
+import type { LessorOptions } from '../storage/lease/types.js';
+import { Cluster } from '../storage/membership/cluster.js';
+import { type MvccOptions, openMvccStore } from '../storage/mvcc/store.js';
+import { createWatchHub, type WatchHubOptions } from '../storage/watch/hub.js';
 import type { MemberState } from './state.js';
 
 export interface StateOptions {

@@ -1,5 +1,5 @@
-import type { Cluster } from '../membership/cluster.js';
-import { describeReplacement } from '../membership/replacement.js';
+import type { Cluster } from '../storage/membership/cluster.js';
+import { describeReplacement } from '../storage/membership/replacement.js';
 import { DataDirectoryError, MemberRemovedError } from './errors.js';
 import type { OpenedLog } from './proposals/raft-log.js';
 import type { StartOptions } from './start-options.js';

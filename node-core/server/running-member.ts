@@ -12,18 +12,18 @@ import {
   type TxnRequest,
 } from '../../proto/generated/etcdserverpb.js';
 import { ConfChangeType } from '../../proto/generated/raftpb.js';
-import { type Credentials, noCredentials } from '../auth/types.js';
-import type { Access } from '../auth/user-permissions.js';
-import { LeaseNotFoundError } from '../lease/errors.js';
-import { type ClusterMember, encodeMemberJson } from '../membership/member-json.js';
-import type { MvccStore, StoreView } from '../mvcc/types.js';
+import { unstatedStorageVersion } from '../formats/schema/storage-version.js';
 import type { Clock } from '../ports/clock.js';
 import { errorMessage } from '../ports/error-message.js';
 import type { Steps, Turns } from '../ports/turns.js';
 import { noNode, type RaftNode, type RaftStatus } from '../raft/types.js';
-import { unstatedStorageVersion } from '../schema/storage-version.js';
-import type { DatabaseFile } from '../snapshot/database-file.js';
-import type { SnapshotMaker } from '../snapshot/snapshot-maker.js';
+import { type Credentials, noCredentials } from '../storage/auth/types.js';
+import type { Access } from '../storage/auth/user-permissions.js';
+import { LeaseNotFoundError } from '../storage/lease/errors.js';
+import { type ClusterMember, encodeMemberJson } from '../storage/membership/member-json.js';
+import type { MvccStore, StoreView } from '../storage/mvcc/types.js';
+import type { DatabaseFile } from '../storage/snapshot/database-file.js';
+import type { SnapshotMaker } from '../storage/snapshot/snapshot-maker.js';
 import type {
   Acknowledgement,
   AlarmAnswer,

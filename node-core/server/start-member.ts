@@ -1,14 +1,14 @@
 /** Assembles a member from its parts. */
 
-import { Passwords } from '../auth/passwords.js';
-import { createTokenProvider } from '../auth/token-scheme.js';
-import type { TokenProvider } from '../auth/types.js';
-import { usualMaxLearners } from '../membership/cluster.js';
-import { defaultMvccOptions } from '../mvcc/store.js';
 import { errorMessage } from '../ports/error-message.js';
 import { Turns } from '../ports/turns.js';
 import { createRaftNode } from '../raft/node.js';
 import type { RaftNode } from '../raft/types.js';
+import { Passwords } from '../storage/auth/passwords.js';
+import { createTokenProvider } from '../storage/auth/token-scheme.js';
+import type { TokenProvider } from '../storage/auth/types.js';
+import { usualMaxLearners } from '../storage/membership/cluster.js';
+import { defaultMvccOptions } from '../storage/mvcc/store.js';
 import { Applier } from './apply/applier.js';
 import { EntryApplier } from './apply/entry-applier.js';
 import { Quota } from './apply/quota.js';

@@ -1,5 +1,5 @@
-import type { RunBcrypt } from '../auth/bcrypt-job.js';
 import type { Entropy } from '../ports/entropy.js';
+import type { RunBcrypt } from '../storage/auth/bcrypt-job.js';
 import type { PeerSettings } from './cluster/peer-network.js';
 import type { DataDirectoryError, MemberFailedError, MemberRemovedError } from './errors.js';
 import type { AuthSettings } from './member-auth.js';

@@ -1,10 +1,10 @@
-import type { AlarmStore } from '../alarm/alarm-store.js';
-import type { AuthStore } from '../auth/auth-store.js';
-import type { Backend } from '../backend/types.js';
-import type { Lessor } from '../lease/types.js';
-import type { Cluster } from '../membership/cluster.js';
-import type { MvccStore } from '../mvcc/types.js';
-import type { WatchHub } from '../watch/types.js';
+import type { AlarmStore } from '../storage/alarm/alarm-store.js';
+import type { AuthStore } from '../storage/auth/auth-store.js';
+import type { Backend } from '../storage/backend/types.js';
+import type { Lessor } from '../storage/lease/types.js';
+import type { Cluster } from '../storage/membership/cluster.js';
+import type { MvccStore } from '../storage/mvcc/types.js';
+import type { WatchHub } from '../storage/watch/types.js';
 
 /** The state that a member builds from its log: the backend, and the stores that use it. */
 export interface MemberState {

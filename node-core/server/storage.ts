@@ -1,16 +1,16 @@
 /** Opens the backend and the write-ahead log of a member together. */
 
 import { join } from 'node:path';
-import type { OpenEngine } from '../backend/engine.js';
-import { openBackend } from '../backend/open.js';
-import type { Backend } from '../backend/types.js';
-import { dropEtcdDatabase, importDatabase } from '../import/import-database.js';
-import { adoptReceived } from '../import/received-state.js';
-import { Cluster } from '../membership/cluster.js';
+import { hasWal } from '../formats/wal/read.js';
 import type { Clock } from '../ports/clock.js';
 import type { Disk } from '../ports/disk.js';
-import { SnapshotMaker } from '../snapshot/snapshot-maker.js';
-import { hasWal } from '../wal/read.js';
+import type { OpenEngine } from '../storage/backend/engine.js';
+import { openBackend } from '../storage/backend/open.js';
+import type { Backend } from '../storage/backend/types.js';
+import { dropEtcdDatabase, importDatabase } from '../storage/import/import-database.js';
+import { adoptReceived } from '../storage/import/received-state.js';
+import { Cluster } from '../storage/membership/cluster.js';
+import { SnapshotMaker } from '../storage/snapshot/snapshot-maker.js';
 import { checkDataFormat } from './data-format.js';
 import { DataDirectoryError } from './errors.js';
 import type { Logger } from './logger.js';

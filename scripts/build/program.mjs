@@ -99,8 +99,8 @@ function compile(text) {
 /** Returns the text of each part by its name, and esbuild's metafiles. */
 async function buildParts() {
   const [bcryptWorker, indexWorker, valueWorker] = await Promise.all([
-    buildThread('node-core/auth/bcrypt-worker.ts'),
-    buildThread('node-core/offline/index-worker.ts'),
+    buildThread('node-core/storage/auth/bcrypt-worker.ts'),
+    buildThread('node-core/offline/open/index-worker.ts'),
     buildThread('source/inspector/value/effects/worker.ts'),
   ]);
   const chunks = await build({

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { FileContents, LogOptions } from '../../node-core/offline/file-contents.js';
+import type { FileContents, LogOptions } from '../../node-core/offline/open/file-contents.js';
 import { findOwnProgram } from './own-program.js';
 import { makeTemporaryData, removeTemporaryData } from './temporary-data.js';
 

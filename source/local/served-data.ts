@@ -1,6 +1,6 @@
 /** Reads data through a server that this program has started. */
 
-import type { FileContents, LogOptions } from '../../node-core/offline/file-contents.js';
+import type { FileContents, LogOptions } from '../../node-core/offline/open/file-contents.js';
 import { formatProgress } from '../base/text/quantities.js';
 import type { EtcdClient } from '../etcd/client/api.js';
 import { systemEnvironment } from '../etcd/client/environment.js';

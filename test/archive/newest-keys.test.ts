@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { DatabaseEntry } from '../../node-core/bbolt/entry.js';
-import { encodeRevisionKey } from '../../node-core/schema/revision-key.js';
+import type { DatabaseEntry } from '../../node-core/formats/bbolt/entry.js';
+import { encodeRevisionKey } from '../../node-core/formats/schema/revision-key.js';
 import { KeyValue } from '../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../source/base/bytes/byte-string.js';
 import { readNewestKeys } from '../../source/etcd/snapshots/newest-keys.js';

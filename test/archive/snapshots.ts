@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { ReadAt } from '../../node-core/bbolt/read-at.js';
+import type { ReadAt } from '../../node-core/formats/bbolt/read-at.js';
 import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
 import { bytesOf } from '../node-core/bbolt/databases.js';
 import { etcdBuckets } from '../node-core/bbolt/etcd-buckets.js';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { openBackend } from '../../node-core/backend/open.js';
 import { realClock } from '../../node-core/ports/real-clock.js';
+import { openBackend } from '../../node-core/storage/backend/open.js';
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   type AlarmRequest,

@@ -3,7 +3,7 @@ import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { type TestContext, test } from 'node:test';
-import { readFromMemory } from '../../node-core/bbolt/read-at.js';
+import { readFromMemory } from '../../node-core/formats/bbolt/read-at.js';
 import type { Invocation } from '../../source/commands/shared/command.js';
 import { verifySnapshot } from '../../source/commands/snapshot/verify.js';
 import { openSnapshotFile } from '../../source/etcd/snapshots/snapshot-file.js';

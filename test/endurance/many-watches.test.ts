@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clientRoutes } from '../../node-core/http/routes.js';
+import { clientRoutes } from '../../node-core/api/http/routes.js';
+import { toStatus } from '../../node-core/api/rpc/errors.js';
+import { clientServices } from '../../node-core/api/rpc/services.js';
+import { openListener } from '../../node-core/api/rpc/transport/listener.js';
 import { realClock } from '../../node-core/ports/real-clock.js';
-import { toStatus } from '../../node-core/rpc/errors.js';
-import { clientServices } from '../../node-core/rpc/services.js';
-import { openListener } from '../../node-core/rpc/transport/listener.js';
 import { PutRequest, WatchCreateRequest, WatchService } from '../../proto/generated/etcdserverpb.js';
 import { WireClient } from '../conformance/wire-client.js';
 import { startTestMember } from '../node-core/server/test-member.js';

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import { encodeFields } from '../../node-core/http2/hpack-encoder.js';
-import { Flag, FrameType } from '../../node-core/http2/protocol.js';
+import { encodeFields } from '../../node-core/api/http2/hpack-encoder.js';
+import { Flag, FrameType } from '../../node-core/api/http2/protocol.js';
 import type { Dice } from '../differential/dice.js';
 import { data, frame, hello, request, settingsPayload, uint32 } from '../node-core/http2/raw-frames.js';
 

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { FrameParser } from '../../node-core/http2/frame-parser.js';
-import { encodeFields } from '../../node-core/http2/hpack-encoder.js';
-import { clientPreface, FrameType } from '../../node-core/http2/protocol.js';
-import { FrameReader } from '../../node-core/rpc/transport/frame.js';
+import { FrameParser } from '../../node-core/api/http2/frame-parser.js';
+import { encodeFields } from '../../node-core/api/http2/hpack-encoder.js';
+import { clientPreface, FrameType } from '../../node-core/api/http2/protocol.js';
+import { FrameReader } from '../../node-core/api/rpc/transport/frame.js';
 import { frameMessage } from '../conformance/raw-call.js';
 import { data, frame, request, settingsPayload, uint32 } from '../node-core/http2/raw-frames.js';
 import { eventually } from '../support/eventually.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { foundingCluster } from '../../node-core/membership/founding-cluster.js';
+import { foundingCluster } from '../../node-core/storage/membership/founding-cluster.js';
 import { createRescuedClusterId, findRescuedRevision } from '../../source/triage/etcd/rescued-cluster.js';
 
 test('the id of a rescued cluster gives back its revision, and differs by its nonce', () => {

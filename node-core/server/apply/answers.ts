@@ -1,6 +1,6 @@
 import type { Permission } from '../../../proto/generated/authpb.js';
 import type { AlarmMember } from '../../../proto/generated/etcdserverpb.js';
-import type { PackedKeyValues, StoredKeyValue } from '../../mvcc/types.js';
+import type { PackedKeyValues, StoredKeyValue } from '../../storage/mvcc/types.js';
 
 /** Answers to requests, before they are encoded. Stored key-values keep their bytes. */
 

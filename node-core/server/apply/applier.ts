@@ -19,16 +19,16 @@ import {
   DowngradeInfoSetRequest,
 } from '../../../proto/generated/membershippb.js';
 import { emptyBytes } from '../../../proto/wire.js';
-import type { AlarmStore } from '../../alarm/alarm-store.js';
-import type { AuthStore } from '../../auth/auth-store.js';
-import type { Caller } from '../../auth/types.js';
-import type { Lessor } from '../../lease/types.js';
-import type { Cluster } from '../../membership/cluster.js';
-import { CompactedError } from '../../mvcc/errors.js';
-import type { AppliedEntry, MvccStore, WriteTransaction } from '../../mvcc/types.js';
+import { storesVersion } from '../../formats/schema/storage-version.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Steps } from '../../ports/turns.js';
-import { storesVersion } from '../../schema/storage-version.js';
+import type { AlarmStore } from '../../storage/alarm/alarm-store.js';
+import type { AuthStore } from '../../storage/auth/auth-store.js';
+import type { Caller } from '../../storage/auth/types.js';
+import type { Lessor } from '../../storage/lease/types.js';
+import type { Cluster } from '../../storage/membership/cluster.js';
+import { CompactedError } from '../../storage/mvcc/errors.js';
+import type { AppliedEntry, MvccStore, WriteTransaction } from '../../storage/mvcc/types.js';
 import { RequestError } from '../errors.js';
 import type { Activity } from '../metrics/activity.js';
 import type { LoggedRequest } from '../proposals/proposal-codec.js';

@@ -14,8 +14,8 @@ import {
   AuthUserRevokeRoleRequest,
   InternalAuthenticateRequest,
 } from '../../../proto/generated/etcdserverpb.js';
-import type { AuthStore } from '../../auth/auth-store.js';
-import type { Caller } from '../../auth/types.js';
+import type { AuthStore } from '../../storage/auth/auth-store.js';
+import type { Caller } from '../../storage/auth/types.js';
 import type { AuthKind, ProposalAnswers } from './answers.js';
 
 type Handlers = {

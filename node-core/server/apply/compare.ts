@@ -6,8 +6,8 @@ import {
   Compare_CompareTarget as CompareTarget,
 } from '../../../proto/generated/etcdserverpb.js';
 import { emptyBytes } from '../../../proto/wire.js';
-import type { RangeReader, StoredKeyValue } from '../../mvcc/types.js';
 import type { Steps } from '../../ports/turns.js';
+import type { RangeReader, StoredKeyValue } from '../../storage/mvcc/types.js';
 import { readStoredValue } from './stored-value.js';
 
 /** Keys to compare before other requests get their turn. */

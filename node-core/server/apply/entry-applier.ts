@@ -1,10 +1,10 @@
 /** Decodes log entries into requests and changes of the members, and passes them on. */
 
 import { ConfChange, type Entry, EntryType } from '../../../proto/generated/raftpb.js';
-import type { Cluster } from '../../membership/cluster.js';
-import type { AppliedEntry, MvccStore } from '../../mvcc/types.js';
 import type { Steps } from '../../ports/turns.js';
 import type { RaftNode } from '../../raft/types.js';
+import type { Cluster } from '../../storage/membership/cluster.js';
+import type { AppliedEntry, MvccStore } from '../../storage/mvcc/types.js';
 import { RequestError } from '../errors.js';
 import { decodeProposal } from '../proposals/proposal-codec.js';
 import type { Outcome } from '../proposals/proposals.js';

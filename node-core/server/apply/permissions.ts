@@ -7,10 +7,10 @@ import type {
   TxnRequest,
 } from '../../../proto/generated/etcdserverpb.js';
 import { emptyBytes } from '../../../proto/wire.js';
-import type { AuthStore } from '../../auth/auth-store.js';
-import type { Caller } from '../../auth/types.js';
-import type { Access } from '../../auth/user-permissions.js';
-import type { Lessor } from '../../lease/types.js';
+import type { AuthStore } from '../../storage/auth/auth-store.js';
+import type { Caller } from '../../storage/auth/types.js';
+import type { Access } from '../../storage/auth/user-permissions.js';
+import type { Lessor } from '../../storage/lease/types.js';
 
 /**
  * Checks the permissions of requests for keys and leases. All checks throw AuthError, in etcd's order, which

@@ -5,9 +5,9 @@ import {
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
 } from '../../../proto/generated/etcdserverpb.js';
-import { packKeyValues } from '../../mvcc/packed-key-values.js';
-import type { RangeReader, StoredKeyValue } from '../../mvcc/types.js';
 import type { Steps } from '../../ports/turns.js';
+import { packKeyValues } from '../../storage/mvcc/packed-key-values.js';
+import type { RangeReader, StoredKeyValue } from '../../storage/mvcc/types.js';
 import type { RangeAnswer } from './answers.js';
 import { sortKeyValues } from './sort-key-values.js';
 

@@ -1,6 +1,6 @@
-import { AuthError } from '../../auth/errors.js';
-import { LeaseExistsError, LeaseNotFoundError, LeaseTtlTooLargeError } from '../../lease/errors.js';
-import { CompactedError, FutureRevisionError } from '../../mvcc/errors.js';
+import { AuthError } from '../../storage/auth/errors.js';
+import { LeaseExistsError, LeaseNotFoundError, LeaseTtlTooLargeError } from '../../storage/lease/errors.js';
+import { CompactedError, FutureRevisionError } from '../../storage/mvcc/errors.js';
 import { RequestError } from '../errors.js';
 
 const failures = [

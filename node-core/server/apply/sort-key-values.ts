@@ -5,8 +5,8 @@ import {
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
 } from '../../../proto/generated/etcdserverpb.js';
-import type { StoredKeyValue } from '../../mvcc/types.js';
 import type { Steps } from '../../ports/turns.js';
+import type { StoredKeyValue } from '../../storage/mvcc/types.js';
 import { readStoredValue } from './stored-value.js';
 
 /** Number of neighbouring items to sort in one step. Longer lists are merged from such runs. */

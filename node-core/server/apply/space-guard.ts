@@ -1,7 +1,7 @@
 /** Acts when the database reaches its quota. */
 
 import { AlarmType } from '../../../proto/generated/etcdserverpb.js';
-import type { AlarmStore } from '../../alarm/alarm-store.js';
+import type { AlarmStore } from '../../storage/alarm/alarm-store.js';
 import { RequestError } from '../errors.js';
 import type { Outcome, Proposals } from '../proposals/proposals.js';
 import type { Quota } from './quota.js';

@@ -1,5 +1,5 @@
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
-import type { StoredKeyValue } from '../../mvcc/types.js';
+import type { StoredKeyValue } from '../../storage/mvcc/types.js';
 
 /** Returns the value inside the stored bytes. */
 export function readStoredValue(kv: StoredKeyValue): Uint8Array {

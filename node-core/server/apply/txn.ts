@@ -8,11 +8,11 @@ import type {
   TxnRequest,
 } from '../../../proto/generated/etcdserverpb.js';
 import { emptyBytes } from '../../../proto/wire.js';
-import { LeaseNotFoundError } from '../../lease/errors.js';
-import type { Lessor } from '../../lease/types.js';
-import { CompactedError, FutureRevisionError } from '../../mvcc/errors.js';
-import type { RangeReader, StoredKeyValue, StoreView, WriteTransaction } from '../../mvcc/types.js';
 import type { Steps } from '../../ports/turns.js';
+import { LeaseNotFoundError } from '../../storage/lease/errors.js';
+import type { Lessor } from '../../storage/lease/types.js';
+import { CompactedError, FutureRevisionError } from '../../storage/mvcc/errors.js';
+import type { RangeReader, StoredKeyValue, StoreView, WriteTransaction } from '../../storage/mvcc/types.js';
 import { RequestError } from '../errors.js';
 import type { DeleteRangeAnswer, OperationAnswer, PutAnswer, TxnAnswer } from './answers.js';
 import { allHold } from './compare.js';

@@ -1,16 +1,16 @@
 /** Joins the parts that only a member with peers has. */
 
 import { type ConfChange, type Message, MessageType } from '../../../proto/generated/raftpb.js';
-import type { OpenEngine } from '../../backend/engine.js';
-import type { Cluster } from '../../membership/cluster.js';
-import type { ClusterMember } from '../../membership/member-json.js';
-import type { MvccStore } from '../../mvcc/types.js';
+import type { Wal } from '../../formats/wal/types.js';
 import type { Clock, Timer } from '../../ports/clock.js';
 import type { Disk } from '../../ports/disk.js';
 import { pause } from '../../ports/pause.js';
 import { noNode, type ProposalOutcome, type RaftStatus } from '../../raft/types.js';
-import type { SnapshotMaker } from '../../snapshot/snapshot-maker.js';
-import type { Wal } from '../../wal/types.js';
+import type { OpenEngine } from '../../storage/backend/engine.js';
+import type { Cluster } from '../../storage/membership/cluster.js';
+import type { ClusterMember } from '../../storage/membership/member-json.js';
+import type { MvccStore } from '../../storage/mvcc/types.js';
+import type { SnapshotMaker } from '../../storage/snapshot/snapshot-maker.js';
 import { DataDirectoryError, MemberRemovedError, RequestError } from '../errors.js';
 import type { Logger } from '../logger.js';
 import type { MemberIdentity } from '../member.js';

@@ -7,13 +7,13 @@ import {
   ResponseHeader,
 } from '../../../proto/generated/etcdserverpb.js';
 import { LeaseInternalRequest, LeaseInternalResponse } from '../../../proto/generated/leasepb.js';
-import type { Cluster } from '../../membership/cluster.js';
-import { encodeMemberJson } from '../../membership/member-json.js';
-import { CompactedError, FutureRevisionError } from '../../mvcc/errors.js';
-import type { MvccStore } from '../../mvcc/types.js';
+import { unstatedStorageVersion } from '../../formats/schema/storage-version.js';
 import type { PeerAnswer, PeerQuestion } from '../../peers/types.js';
 import { errorMessage } from '../../ports/error-message.js';
-import { unstatedStorageVersion } from '../../schema/storage-version.js';
+import type { Cluster } from '../../storage/membership/cluster.js';
+import { encodeMemberJson } from '../../storage/membership/member-json.js';
+import { CompactedError, FutureRevisionError } from '../../storage/mvcc/errors.js';
+import type { MvccStore } from '../../storage/mvcc/types.js';
 import { RequestError } from '../errors.js';
 import type { LeaseDetails } from '../member.js';
 

@@ -8,18 +8,18 @@ import {
   type Snapshot,
   SnapshotMetadata,
 } from '../../../proto/generated/raftpb.js';
-import type { OpenEngine } from '../../backend/engine.js';
-import { chooseReceived, storeReceived } from '../../import/received-state.js';
-import { readConfState, readMembers } from '../../membership/cluster.js';
-import type { ClusterMember } from '../../membership/member-json.js';
-import { encodeMemberStore } from '../../membership/member-store.js';
+import type { Wal } from '../../formats/wal/types.js';
 import type { PeerTransport } from '../../peers/types.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Disk } from '../../ports/disk.js';
 import { errorMessage } from '../../ports/error-message.js';
 import type { RaftStatus } from '../../raft/types.js';
-import type { SnapshotMaker } from '../../snapshot/snapshot-maker.js';
-import type { Wal } from '../../wal/types.js';
+import type { OpenEngine } from '../../storage/backend/engine.js';
+import { chooseReceived, storeReceived } from '../../storage/import/received-state.js';
+import { readConfState, readMembers } from '../../storage/membership/cluster.js';
+import type { ClusterMember } from '../../storage/membership/member-json.js';
+import { encodeMemberStore } from '../../storage/membership/member-store.js';
+import type { SnapshotMaker } from '../../storage/snapshot/snapshot-maker.js';
 import type { Logger } from '../logger.js';
 import { databaseFormatPath } from './peer-answers.js';
 

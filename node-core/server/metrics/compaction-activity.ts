@@ -1,4 +1,4 @@
-import type { CompactionObserver } from '../../mvcc/compaction.js';
+import type { CompactionObserver } from '../../storage/mvcc/compaction.js';
 import { compactionBoundsMs, compactionStepBoundsMs, Histogram } from './histogram.js';
 
 /** Counts the compactions of the history since the member's start. */

@@ -8,8 +8,8 @@ import {
   EntryType,
   type HardState,
 } from '../../../proto/generated/raftpb.js';
-import type { ConsistentPoint } from '../../backend/types.js';
-import type { WalContents } from '../../wal/types.js';
+import type { WalContents } from '../../formats/wal/types.js';
+import type { ConsistentPoint } from '../../storage/backend/types.js';
 
 /** The entries of a log that its cluster had accepted, and the members of the cluster after them. */
 export interface AcceptedLog {

@@ -1,8 +1,8 @@
 /** Starts and ends the timing of leases when this member gains or loses the leadership. */
 
-import type { Lessor } from '../../lease/types.js';
 import type { Clock } from '../../ports/clock.js';
 import { noNode, type SoftState } from '../../raft/types.js';
+import type { Lessor } from '../../storage/lease/types.js';
 import type { LeaseCheckpoints } from '../upkeep/lease-checkpoints.js';
 import type { LeaseExpiry } from '../upkeep/lease-expiry.js';
 

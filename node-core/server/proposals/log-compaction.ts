@@ -2,9 +2,9 @@
 
 import type { ConfState } from '../../../proto/generated/raftpb.js';
 import { emptyBytes } from '../../../proto/wire.js';
-import type { ConsistentPoint } from '../../backend/types.js';
+import type { Wal } from '../../formats/wal/types.js';
 import type { MemoryStorage } from '../../raft/memory-storage.js';
-import type { Wal } from '../../wal/types.js';
+import type { ConsistentPoint } from '../../storage/backend/types.js';
 
 /** Entries that stay in memory when a log is shortened. This is etcd's default. */
 const usualCatchUpEntries = 5_000;

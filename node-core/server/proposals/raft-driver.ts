@@ -1,6 +1,7 @@
 /** The loop that connects the pure Raft protocol with disk, clock, peers and state machine. */
 
 import type { ConfChange, Entry, HardState, Message, Snapshot } from '../../../proto/generated/raftpb.js';
+import type { Wal } from '../../formats/wal/types.js';
 import type { Clock, Timer } from '../../ports/clock.js';
 import type { MemoryStorage } from '../../raft/memory-storage.js';
 import {
@@ -11,7 +12,6 @@ import {
   type Ready,
   type SoftState,
 } from '../../raft/types.js';
-import type { Wal } from '../../wal/types.js';
 import { type MemberFailedError, toMemberFailedError } from '../errors.js';
 import { ReadRequests } from './read-requests.js';
 import type { RequestIds } from './request-ids.js';

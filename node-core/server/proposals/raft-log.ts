@@ -10,14 +10,14 @@ import {
   HardState,
   Snapshot,
 } from '../../../proto/generated/raftpb.js';
-import type { ConsistentPoint } from '../../backend/types.js';
-import { type FoundingCluster, foundingCluster } from '../../membership/founding-cluster.js';
-import { bootstrapClusterId, bootstrapMemberId } from '../../membership/member-id.js';
-import { type ClusterMember, encodeMemberJson } from '../../membership/member-json.js';
+import { createWal, openWal } from '../../formats/wal/open.js';
+import type { Wal, WalContents, WalOptions } from '../../formats/wal/types.js';
 import type { Disk } from '../../ports/disk.js';
 import { MemoryStorage } from '../../raft/memory-storage.js';
-import { createWal, openWal } from '../../wal/open.js';
-import type { Wal, WalContents, WalOptions } from '../../wal/types.js';
+import type { ConsistentPoint } from '../../storage/backend/types.js';
+import { type FoundingCluster, foundingCluster } from '../../storage/membership/founding-cluster.js';
+import { bootstrapClusterId, bootstrapMemberId } from '../../storage/membership/member-id.js';
+import { type ClusterMember, encodeMemberJson } from '../../storage/membership/member-json.js';
 import { DataDirectoryError } from '../errors.js';
 import type { MemberIdentity } from '../member.js';
 import { findAcceptedLog, leaveOthers, listOthers } from './forced-cluster.js';

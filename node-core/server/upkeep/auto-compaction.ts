@@ -1,7 +1,7 @@
 import { CompactionRequest } from '../../../proto/generated/etcdserverpb.js';
-import { CompactedError } from '../../mvcc/errors.js';
 import type { Clock } from '../../ports/clock.js';
 import { errorMessage } from '../../ports/error-message.js';
+import { CompactedError } from '../../storage/mvcc/errors.js';
 import type { Logger } from '../logger.js';
 
 /** The part of the history that a member keeps when it compacts automatically. */

@@ -1,9 +1,9 @@
 /** The hash of the whole database, for the maintenance service. */
 
-import type { BackendSnapshot } from '../../backend/types.js';
-import { crc32c } from '../../checksum/crc32c.js';
+import { crc32c } from '../../formats/checksum/crc32c.js';
+import { type BucketName, bucketNames } from '../../formats/schema/buckets.js';
 import type { Steps } from '../../ports/turns.js';
-import { type BucketName, bucketNames } from '../../schema/buckets.js';
+import type { BackendSnapshot } from '../../storage/backend/types.js';
 
 const bytesPerStep = 128 * 1024;
 const costPerEntryBytes = 1024;

@@ -1,7 +1,7 @@
-import type { CompactionHash } from '../../mvcc/compaction-hashes.js';
 import type { Clock } from '../../ports/clock.js';
 import { errorMessage } from '../../ports/error-message.js';
 import { quorumSize } from '../../raft/quorum.js';
+import type { CompactionHash } from '../../storage/mvcc/compaction-hashes.js';
 import { DataDirectoryError } from '../errors.js';
 import type { Logger } from '../logger.js';
 import type { KeyHash, PeerHash } from './peer-hashes.js';

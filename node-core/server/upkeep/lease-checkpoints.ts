@@ -1,5 +1,5 @@
-import type { LeaseCheckpoint, Lessor } from '../../lease/types.js';
 import type { Clock } from '../../ports/clock.js';
+import type { LeaseCheckpoint, Lessor } from '../../storage/lease/types.js';
 
 /** As in etcd, a check every 500 ms puts at most this many leases into one entry of the log. */
 const checkEveryMs = 500;

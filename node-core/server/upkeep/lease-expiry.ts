@@ -1,8 +1,8 @@
 /** The leader's timer for the end of leases. */
 
-import { revokesPerSecond } from '../../lease/expiry-spread.js';
-import type { Lessor } from '../../lease/types.js';
 import type { Clock } from '../../ports/clock.js';
+import { revokesPerSecond } from '../../storage/lease/expiry-spread.js';
+import type { Lessor } from '../../storage/lease/types.js';
 
 /** As in etcd, a check every 500 ms revokes at most half of the leases allowed per second. */
 const checkEveryMs = 500;

@@ -12,11 +12,11 @@ import {
   ClusterVersionSetRequest,
   DowngradeInfoSetRequest,
 } from '../../../proto/generated/membershippb.js';
-import type { Caller } from '../../auth/types.js';
-import type { LeaseCheckpoint } from '../../lease/types.js';
-import type { Cluster } from '../../membership/cluster.js';
-import { formatId } from '../../membership/member-id.js';
 import { errorMessage } from '../../ports/error-message.js';
+import type { Caller } from '../../storage/auth/types.js';
+import type { LeaseCheckpoint } from '../../storage/lease/types.js';
+import type { Cluster } from '../../storage/membership/cluster.js';
+import { formatId } from '../../storage/membership/member-id.js';
 import { RequestError } from '../errors.js';
 import type { Logger } from '../logger.js';
 import type { MemberIdentity } from '../member.js';

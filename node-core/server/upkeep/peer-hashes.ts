@@ -1,7 +1,7 @@
-import type { Cluster } from '../../membership/cluster.js';
-import type { ClusterMember } from '../../membership/member-json.js';
 import type { PeerTransport } from '../../peers/types.js';
 import { errorMessage } from '../../ports/error-message.js';
+import type { Cluster } from '../../storage/membership/cluster.js';
+import type { ClusterMember } from '../../storage/membership/member-json.js';
 import type { Logger } from '../logger.js';
 
 /** The hash of a member's keys at a revision, as HashKV computes it. */

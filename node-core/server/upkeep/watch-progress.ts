@@ -1,6 +1,6 @@
 import type { Clock } from '../../ports/clock.js';
 import type { Entropy } from '../../ports/entropy.js';
-import type { WatchHub } from '../../watch/types.js';
+import type { WatchHub } from '../../storage/watch/types.js';
 
 /** Sends periodic progress to the watches that requested it. */
 export class WatchProgress {

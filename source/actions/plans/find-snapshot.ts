@@ -2,8 +2,8 @@
 
 import { access, constants, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { openDatabase } from '../../../node-core/bbolt/reader.js';
-import { decodeRevisionKey } from '../../../node-core/schema/revision-key.js';
+import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
+import { decodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
 import { readFreeSpace } from '../../base/files/free-space.js';
 import { duration, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

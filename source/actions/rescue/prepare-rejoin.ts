@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { createWal } from '../../../node-core/formats/wal/open.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
-import { createWal } from '../../../node-core/wal/open.js';
 import { Metadata } from '../../../proto/generated/etcdserverpb.js';
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

@@ -1,6 +1,6 @@
 /** Reads what a data directory or a snapshot holds. */
 
-import type { LogOptions } from '../../../node-core/offline/file-contents.js';
+import type { LogOptions } from '../../../node-core/offline/open/file-contents.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';

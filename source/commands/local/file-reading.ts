@@ -1,4 +1,4 @@
-import type { FileContents } from '../../../node-core/offline/file-contents.js';
+import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
 import { errorMessage } from '../../etcd/client/error-message.js';
 import type { FileNews, FollowedFile } from '../../inspector/effects/followed-file.js';
 import type { ShownFile, UnreadFile } from '../../inspector/state/session.js';

@@ -1,4 +1,4 @@
-import type { DirectorySurvey } from '../../../node-core/offline/survey.js';
+import type { DirectorySurvey } from '../../../node-core/offline/open/survey.js';
 import { jsonText } from '../../base/text/json-output.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -9,7 +9,7 @@ import { write } from '../shared/output/write.js';
 
 /** Says which of several stopped members has the newest data. */
 export async function showNewest({ operands, flags, io }: Invocation): Promise<number> {
-  const { compareAge, surveyDirectory } = await import('../../../node-core/offline/survey.js');
+  const { compareAge, surveyDirectory } = await import('../../../node-core/offline/open/survey.js');
   const surveys = await Promise.all(operands.map(surveyDirectory));
   const sorted = surveys.toSorted((one, other) => compareAge(other, one));
   if (new Set(sorted.map(({ clusterId }) => clusterId)).size > 1) {

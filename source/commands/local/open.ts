@@ -54,7 +54,7 @@ async function runOpen(invocation: Invocation): Promise<number> {
 /** Serves the file to the program that started this one, until that program ends. */
 async function serveForParent(path: string, socket: string, io: CommandIo): Promise<number> {
   const { unpackInto } = await import('../../etcd/snapshots/unpack.js');
-  const { serveOffline } = await import('../../../node-core/offline/serve.js');
+  const { serveOffline } = await import('../../../node-core/offline/open/serve.js');
   const report = (message: FileServerReport) => write(io.stdout, `${JSON.stringify(message)}\n`);
   const stop = new AbortController();
   io.signal.addEventListener('abort', () => stop.abort(), { once: true });

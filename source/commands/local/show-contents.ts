@@ -1,4 +1,4 @@
-import type { FileContents } from '../../../node-core/offline/file-contents.js';
+import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
 import { jsonText } from '../../base/text/json-output.js';
 import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { Writable } from 'node:stream';
-import type { FileContents } from '../../../node-core/offline/file-contents.js';
+import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';

@@ -2,7 +2,7 @@
 
 import { stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
-import type { FileContents } from '../../../node-core/offline/file-contents.js';
+import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
 import { formatCount, formatProgress } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { openSnapshotFile } from '../../etcd/snapshots/snapshot-file.js';

@@ -1,8 +1,8 @@
 /** Finds keys of a database without reading all of it. */
 
-import { openDatabase } from '../../../node-core/bbolt/reader.js';
-import { type ByteString, fromBytes } from '../../../node-core/schema/byte-string.js';
-import { decodeRevisionKey } from '../../../node-core/schema/revision-key.js';
+import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
+import { type ByteString, fromBytes } from '../../../node-core/formats/schema/byte-string.js';
+import { decodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { SnapshotFile } from './snapshot-file.js';
 

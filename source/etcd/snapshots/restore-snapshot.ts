@@ -40,8 +40,8 @@ export async function restoreSnapshot(
 ) {
   // The server's code is loaded only here, because no other command on snapshots needs it.
   const [{ restoreDataDirectory }, { foundingCluster }, { realDisk }] = await Promise.all([
-    import('../../../node-core/restore/restore.js'),
-    import('../../../node-core/membership/founding-cluster.js'),
+    import('../../../node-core/offline/restore/restore.js'),
+    import('../../../node-core/storage/membership/founding-cluster.js'),
     import('../../../node-core/ports/real-disk.js'),
   ]);
   const { name, peerUrls, clusterToken } = target.member;

@@ -1,7 +1,7 @@
 /** Reads what a few pages of a database say about its cluster. */
 
-import { openDatabase } from '../../../node-core/bbolt/reader.js';
-import { decodeRevisionKey } from '../../../node-core/schema/revision-key.js';
+import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
+import { decodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
 import { ArchiveError } from './errors.js';
 import type { SnapshotFile } from './snapshot-file.js';
 import { readClusterRevision } from './survey-snapshot.js';

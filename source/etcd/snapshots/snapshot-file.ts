@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
-import type { ReadAt } from '../../../node-core/bbolt/read-at.js';
+import type { ReadAt } from '../../../node-core/formats/bbolt/read-at.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { beginningBytes, describeCompression } from './compression.js';
 import { ArchiveError } from './errors.js';

@@ -1,12 +1,12 @@
 /** Checks the contents of a snapshot, and counts them. */
 
-import { CorruptDatabaseError } from '../../../node-core/bbolt/errors.js';
-import { pageFlag, readMeta, readPageHeader } from '../../../node-core/bbolt/format.js';
-import { type Database, openDatabase } from '../../../node-core/bbolt/reader.js';
-import { crc32c } from '../../../node-core/checksum/crc32c.js';
-import { LivingKeys } from '../../../node-core/schema/living-keys.js';
-import { decodeCompactRevision, metaKeys } from '../../../node-core/schema/meta.js';
-import { decodeRevisionKey } from '../../../node-core/schema/revision-key.js';
+import { CorruptDatabaseError } from '../../../node-core/formats/bbolt/errors.js';
+import { pageFlag, readMeta, readPageHeader } from '../../../node-core/formats/bbolt/format.js';
+import { type Database, openDatabase } from '../../../node-core/formats/bbolt/reader.js';
+import { crc32c } from '../../../node-core/formats/checksum/crc32c.js';
+import { LivingKeys } from '../../../node-core/formats/schema/living-keys.js';
+import { decodeCompactRevision, metaKeys } from '../../../node-core/formats/schema/meta.js';
+import { decodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { ArchiveError } from './errors.js';
 import type { SnapshotFile } from './snapshot-file.js';

@@ -2,7 +2,7 @@
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { findSegments } from '../../../node-core/wal/segment-name.js';
+import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
 import { errorCode } from '../../base/files/error-code.js';
 import type { StoredCluster, StoredMember } from '../../etcd/distributions/known-members.js';
 import { applyChanges, readLog } from './stored/log.js';

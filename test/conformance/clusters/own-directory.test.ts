@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { compareAge, surveyDirectory } from '../../../node-core/offline/survey.js';
+import { compareAge, surveyDirectory } from '../../../node-core/offline/open/survey.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { saveSnapshot } from '../../../source/etcd/snapshots/save-snapshot.js';
 import { runProgram } from '../../e2e/run-program.js';

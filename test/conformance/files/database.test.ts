@@ -4,12 +4,12 @@ import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { readFromFile } from '../../../node-core/bbolt/read-at.js';
-import { openDatabase } from '../../../node-core/bbolt/reader.js';
-import type { BucketContent } from '../../../node-core/bbolt/writer.js';
-import { crc32c } from '../../../node-core/checksum/crc32c.js';
+import { readFromFile } from '../../../node-core/formats/bbolt/read-at.js';
+import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
+import type { BucketContent } from '../../../node-core/formats/bbolt/writer.js';
+import { crc32c } from '../../../node-core/formats/checksum/crc32c.js';
+import { decodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
-import { decodeRevisionKey } from '../../../node-core/schema/revision-key.js';
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import {
   appendHash,

@@ -3,7 +3,7 @@
  * Usage: `backend-child.ts DIRECTORY`. It prints each index that is on disk, one a line.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { openBackend } from '../../../node-core/backend/open.js';
+import { openBackend } from '../../../node-core/storage/backend/open.js';
 import { testClock } from '../../node-core/backend/clocks.js';
 import { writeEntry } from '../../node-core/backend/numbered-entries.js';
 

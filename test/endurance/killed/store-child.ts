@@ -3,9 +3,9 @@
  * DIRECTORY SEED`. It prints each Raft index that its backend reports as on disk, one a line.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { openBackend } from '../../../node-core/backend/open.js';
-import { createLessor } from '../../../node-core/lease/lessor.js';
-import { openMvccStore } from '../../../node-core/mvcc/store.js';
+import { openBackend } from '../../../node-core/storage/backend/open.js';
+import { createLessor } from '../../../node-core/storage/lease/lessor.js';
+import { openMvccStore } from '../../../node-core/storage/mvcc/store.js';
 import { testClock } from '../../node-core/backend/clocks.js';
 import { applyToStore, nextOperation } from '../../node-core/mvcc/random-operations.js';
 import { seededRandom } from '../../node-core/mvcc/seeded-random.js';

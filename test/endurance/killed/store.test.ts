@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { createLessor } from '../../../node-core/lease/lessor.js';
-import { openMvccStore } from '../../../node-core/mvcc/store.js';
+import { createLessor } from '../../../node-core/storage/lease/lessor.js';
+import { openMvccStore } from '../../../node-core/storage/mvcc/store.js';
 import { testClock } from '../../node-core/backend/clocks.js';
 import { openIn, temporaryDirectory } from '../../node-core/backend/temporary-backend.js';
 import { textOf } from '../../node-core/mvcc/byte-strings.js';

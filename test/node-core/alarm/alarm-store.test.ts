@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AlarmStore } from '../../../node-core/alarm/alarm-store.js';
+import { AlarmStore } from '../../../node-core/storage/alarm/alarm-store.js';
 import { AlarmType } from '../../../proto/generated/etcdserverpb.js';
 import { temporaryBackend } from '../backend/temporary-backend.js';
 

@@ -5,8 +5,8 @@ import {
   type JwtAlgorithmName,
   jwtAlgorithmNames,
   verifyJwt,
-} from '../../../node-core/auth/jwt-algorithm.js';
-import { type JwtKeys, JwtTokens } from '../../../node-core/auth/jwt-tokens.js';
+} from '../../../node-core/storage/auth/jwt-algorithm.js';
+import { type JwtKeys, JwtTokens } from '../../../node-core/storage/auth/jwt-tokens.js';
 import { SimulatedClock } from '../../support/ports/simulated-clock.js';
 
 const ttlMs = 60_000;

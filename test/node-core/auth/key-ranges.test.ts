@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { UserPermissions } from '../../../node-core/auth/user-permissions.js';
+import { UserPermissions } from '../../../node-core/storage/auth/user-permissions.js';
 import { Permission, Permission_Type as PermissionType } from '../../../proto/generated/authpb.js';
 
 const permit = (permType: PermissionType, key: string, rangeEnd = '') =>

@@ -1,5 +1,5 @@
-import { type Credentials, noCredentials } from '../../../node-core/auth/types.js';
 import type { Member } from '../../../node-core/server/member.js';
+import { type Credentials, noCredentials } from '../../../node-core/storage/auth/types.js';
 import { Permission, Permission_Type as PermissionType } from '../../../proto/generated/authpb.js';
 import {
   AuthEnableRequest,

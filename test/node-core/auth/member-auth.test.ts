@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { noCredentials } from '../../../node-core/auth/types.js';
 import type { Member } from '../../../node-core/server/member.js';
+import { noCredentials } from '../../../node-core/storage/auth/types.js';
 import { UserAddOptions } from '../../../proto/generated/authpb.js';
 import {
   AuthenticateRequest,

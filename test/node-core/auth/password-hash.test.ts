@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodePasswordHash, hashPassword, matchesPassword } from '../../../node-core/auth/password-hash.js';
 import { realEntropy } from '../../../node-core/ports/real-entropy.js';
+import {
+  decodePasswordHash,
+  hashPassword,
+  matchesPassword,
+} from '../../../node-core/storage/auth/password-hash.js';
 
 test('a hash looks as those of etcd do, and matches its password only', async () => {
   const hashed = await hashPassword('päss', 4, realEntropy);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { decodePasswordHash } from '../../../node-core/auth/password-hash.js';
-import { Passwords } from '../../../node-core/auth/passwords.js';
 import { realEntropy } from '../../../node-core/ports/real-entropy.js';
+import { decodePasswordHash } from '../../../node-core/storage/auth/password-hash.js';
+import { Passwords } from '../../../node-core/storage/auth/passwords.js';
 
 test('passwords are hashed in the order of the requests, and the event loop continues meanwhile', async () => {
   const passwords = new Passwords(10, realEntropy);

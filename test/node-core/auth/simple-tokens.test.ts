@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimpleTokens } from '../../../node-core/auth/simple-tokens.js';
+import { SimpleTokens } from '../../../node-core/storage/auth/simple-tokens.js';
 import { SimulatedClock } from '../../support/ports/simulated-clock.js';
 import { SimulatedEntropy } from '../../support/ports/simulated-entropy.js';
 

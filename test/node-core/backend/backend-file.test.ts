@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { openLmdbEngine } from '../../../node-core/backend/lmdb-engine.js';
-import type { Backend, BackendSnapshot } from '../../../node-core/backend/types.js';
-import { bucketNames } from '../../../node-core/schema/buckets.js';
+import { bucketNames } from '../../../node-core/formats/schema/buckets.js';
+import { openLmdbEngine } from '../../../node-core/storage/backend/lmdb-engine.js';
+import type { Backend, BackendSnapshot } from '../../../node-core/storage/backend/types.js';
 import { openIn, temporaryBackend, temporaryDirectory } from './temporary-backend.js';
 
 const keyOf = (number: number) => Buffer.from(`key ${String(number).padStart(6, '0')}`);

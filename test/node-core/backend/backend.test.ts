@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { BackendClosedError, KeyTooLongError } from '../../../node-core/backend/errors.js';
-import type { BackendReader, LentBytes } from '../../../node-core/backend/types.js';
-import type { BucketName } from '../../../node-core/schema/buckets.js';
+import type { BucketName } from '../../../node-core/formats/schema/buckets.js';
+import { BackendClosedError, KeyTooLongError } from '../../../node-core/storage/backend/errors.js';
+import type { BackendReader, LentBytes } from '../../../node-core/storage/backend/types.js';
 import { openIn, temporaryBackend, temporaryDirectory } from './temporary-backend.js';
 
 const bytes = (text: string) => Buffer.from(text, 'latin1');

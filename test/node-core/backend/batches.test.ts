@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BufferedBackend } from '../../../node-core/backend/buffered-backend.js';
-import type { Engine } from '../../../node-core/backend/engine.js';
-import { BackendWriteError } from '../../../node-core/backend/errors.js';
-import type { WriteBuffer } from '../../../node-core/backend/write-buffer.js';
+import { BufferedBackend } from '../../../node-core/storage/backend/buffered-backend.js';
+import type { Engine } from '../../../node-core/storage/backend/engine.js';
+import { BackendWriteError } from '../../../node-core/storage/backend/errors.js';
+import type { WriteBuffer } from '../../../node-core/storage/backend/write-buffer.js';
 import { eventually } from '../../support/eventually.js';
 import { ManualClock } from './clocks.js';
 

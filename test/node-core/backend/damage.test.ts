@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { LmdbEnvironment } from '../../../node-core/backend/lmdb-environment.js';
+import { LmdbEnvironment } from '../../../node-core/storage/backend/lmdb-environment.js';
 import { temporaryDirectory } from './temporary-backend.js';
 
 test('a scan that ends at a damaged page is not taken for the whole bucket', async (t) => {

@@ -3,7 +3,7 @@
  * prints, as JSON, the errors and the content of the disk at that time.
  */
 import { readdirSync } from 'node:fs';
-import { openBackend } from '../../../node-core/backend/open.js';
+import { openBackend } from '../../../node-core/storage/backend/open.js';
 import { testClock } from './clocks.js';
 import { actualKeys, writeEntry } from './numbered-entries.js';
 

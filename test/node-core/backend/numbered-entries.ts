@@ -1,4 +1,4 @@
-import type { Backend } from '../../../node-core/backend/types.js';
+import type { Backend } from '../../../node-core/storage/backend/types.js';
 
 const slots = 997;
 const stride = 7;

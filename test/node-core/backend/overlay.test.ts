@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EngineEntry } from '../../../node-core/backend/engine.js';
-import { findNewestWrite, overlayRange } from '../../../node-core/backend/overlay.js';
-import { BufferedBucket, WriteBuffer } from '../../../node-core/backend/write-buffer.js';
-import { type ByteString, fromBytes } from '../../../node-core/schema/byte-string.js';
+import { type ByteString, fromBytes } from '../../../node-core/formats/schema/byte-string.js';
+import type { EngineEntry } from '../../../node-core/storage/backend/engine.js';
+import { findNewestWrite, overlayRange } from '../../../node-core/storage/backend/overlay.js';
+import { BufferedBucket, WriteBuffer } from '../../../node-core/storage/backend/write-buffer.js';
 import { seededRandom, testSeed } from '../mvcc/seeded-random.js';
 
 function key(text: string): ByteString {

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { openBackend } from '../../../node-core/backend/open.js';
-import type { Backend } from '../../../node-core/backend/types.js';
 import type { Clock } from '../../../node-core/ports/clock.js';
+import { openBackend } from '../../../node-core/storage/backend/open.js';
+import type { Backend } from '../../../node-core/storage/backend/types.js';
 import { testClock } from './clocks.js';
 
 export function temporaryDirectory(t: TestContext): string {

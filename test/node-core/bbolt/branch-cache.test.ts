@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SyncDatabase } from '../../../node-core/bbolt/sync-reader.js';
+import { SyncDatabase } from '../../../node-core/formats/bbolt/sync-reader.js';
 import { sampleDatabase } from '../../archive/snapshots.js';
 
 const pageBytes = 4_096;

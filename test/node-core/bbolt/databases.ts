@@ -2,10 +2,14 @@ import { createHash } from 'node:crypto';
 import { appendFile, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { DatabaseEntry } from '../../../node-core/bbolt/entry.js';
-import { readFromMemory } from '../../../node-core/bbolt/read-at.js';
-import { type Bucket, type Database, openDatabase } from '../../../node-core/bbolt/reader.js';
-import { type BucketContent, type WriteOptions, writeDatabase } from '../../../node-core/bbolt/writer.js';
+import type { DatabaseEntry } from '../../../node-core/formats/bbolt/entry.js';
+import { readFromMemory } from '../../../node-core/formats/bbolt/read-at.js';
+import { type Bucket, type Database, openDatabase } from '../../../node-core/formats/bbolt/reader.js';
+import {
+  type BucketContent,
+  type WriteOptions,
+  writeDatabase,
+} from '../../../node-core/formats/bbolt/writer.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
 
 /** Helpers for the tests of the file format. */

@@ -1,8 +1,8 @@
-import type { DatabaseEntry } from '../../../node-core/bbolt/entry.js';
-import type { BucketContent } from '../../../node-core/bbolt/writer.js';
-import { bucketNames } from '../../../node-core/schema/buckets.js';
-import { encodeCounter, metaKeys } from '../../../node-core/schema/meta.js';
-import { encodeRevisionKey } from '../../../node-core/schema/revision-key.js';
+import type { DatabaseEntry } from '../../../node-core/formats/bbolt/entry.js';
+import type { BucketContent } from '../../../node-core/formats/bbolt/writer.js';
+import { bucketNames } from '../../../node-core/formats/schema/buckets.js';
+import { encodeCounter, metaKeys } from '../../../node-core/formats/schema/meta.js';
+import { encodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
 
 export interface Put {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CorruptDatabaseError } from '../../../node-core/bbolt/errors.js';
-import { SyncDatabase } from '../../../node-core/bbolt/sync-reader.js';
+import { CorruptDatabaseError } from '../../../node-core/formats/bbolt/errors.js';
+import { SyncDatabase } from '../../../node-core/formats/bbolt/sync-reader.js';
 import { seededRandom, testSeed } from '../mvcc/seeded-random.js';
 import { bytesOf, numbered, toText } from './databases.js';
 import { scatterPages } from './scattered-pages.js';

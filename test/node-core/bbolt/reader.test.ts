@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CorruptDatabaseError } from '../../../node-core/bbolt/errors.js';
-import { encodeMetaPage, readMeta } from '../../../node-core/bbolt/format.js';
-import { readFromFile } from '../../../node-core/bbolt/read-at.js';
-import { openDatabase } from '../../../node-core/bbolt/reader.js';
+import { CorruptDatabaseError } from '../../../node-core/formats/bbolt/errors.js';
+import { encodeMetaPage, readMeta } from '../../../node-core/formats/bbolt/format.js';
+import { readFromFile } from '../../../node-core/formats/bbolt/read-at.js';
+import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
 import { SimulatedEntropy } from '../../support/ports/simulated-entropy.js';
 import {

@@ -3,8 +3,8 @@ import {
   encodeMetaPage,
   readMeta,
   readPageHeader,
-} from '../../../node-core/bbolt/format.js';
-import { Page } from '../../../node-core/bbolt/page.js';
+} from '../../../node-core/formats/bbolt/format.js';
+import { Page } from '../../../node-core/formats/bbolt/page.js';
 import type { SeededRandom } from '../mvcc/seeded-random.js';
 
 const flagsOffset = 8;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DatabaseInputError } from '../../../node-core/bbolt/errors.js';
-import { writeDatabase } from '../../../node-core/bbolt/writer.js';
+import { DatabaseInputError } from '../../../node-core/formats/bbolt/errors.js';
+import { writeDatabase } from '../../../node-core/formats/bbolt/writer.js';
 import { SimulatedDisk } from '../../support/ports/simulated-disk.js';
 import { SimulatedEntropy } from '../../support/ports/simulated-entropy.js';
 import { bytesOf, entriesOf, entry, numbered, openBytes, toText } from './databases.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { crc32c } from '../../../node-core/checksum/crc32c.js';
+import { crc32c } from '../../../node-core/formats/checksum/crc32c.js';
 
 const ascending = Uint8Array.from({ length: 32 }, (_, i) => i);
 

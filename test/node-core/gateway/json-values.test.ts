@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { JsonTooLargeError, parseJsonValues } from '../../../node-core/gateway/json-values.js';
+import { JsonTooLargeError, parseJsonValues } from '../../../node-core/api/gateway/json-values.js';
 
 async function* chunksOf(text: string, size: number): AsyncGenerator<Uint8Array> {
   const bytes = Buffer.from(text);

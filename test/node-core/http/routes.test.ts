@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseHttpRequest } from '../../../node-core/http/request.js';
-import { clientRoutes, metricsRoutes } from '../../../node-core/http/routes.js';
+import { parseHttpRequest } from '../../../node-core/api/http/request.js';
+import { clientRoutes, metricsRoutes } from '../../../node-core/api/http/routes.js';
 import type { Member } from '../../../node-core/server/member.js';
 import {
   AlarmRequest_AlarmAction as AlarmAction,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HpackDecoder } from '../../../node-core/http2/hpack-decoder.js';
-import { encodeFields } from '../../../node-core/http2/hpack-encoder.js';
-import { decodeHuffman } from '../../../node-core/http2/huffman.js';
-import { ErrorCode } from '../../../node-core/http2/protocol.js';
+import { HpackDecoder } from '../../../node-core/api/http2/hpack-decoder.js';
+import { encodeFields } from '../../../node-core/api/http2/hpack-encoder.js';
+import { decodeHuffman } from '../../../node-core/api/http2/huffman.js';
+import { ErrorCode } from '../../../node-core/api/http2/protocol.js';
 
 type Pairs = readonly (readonly [name: string, value: string])[];
 

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clientPreface, ErrorCode, Flag, FrameType, SettingId } from '../../../node-core/http2/protocol.js';
+import {
+  clientPreface,
+  ErrorCode,
+  Flag,
+  FrameType,
+  SettingId,
+} from '../../../node-core/api/http2/protocol.js';
 import { Peer } from './peer.js';
 import { data, fields, frame, hello, request, settingsPayload, uint32 } from './raw-frames.js';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorCode, Flag, FrameType, SettingId } from '../../../node-core/http2/protocol.js';
+import { ErrorCode, Flag, FrameType, SettingId } from '../../../node-core/api/http2/protocol.js';
 import { okHeaders, Peer } from './peer.js';
 import { data, fields, frame, hello, parseFrames, request, settingsPayload, uint32 } from './raw-frames.js';
 

@@ -3,15 +3,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { openBackend } from '../../../node-core/backend/open.js';
-import { readAhead, readFromFile } from '../../../node-core/bbolt/read-at.js';
-import { openDatabase } from '../../../node-core/bbolt/reader.js';
-import { writeDatabase } from '../../../node-core/bbolt/writer.js';
-import { copyDatabase } from '../../../node-core/import/copy-database.js';
+import { readAhead, readFromFile } from '../../../node-core/formats/bbolt/read-at.js';
+import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
+import { writeDatabase } from '../../../node-core/formats/bbolt/writer.js';
+import { encodeCounter, metaKeys } from '../../../node-core/formats/schema/meta.js';
+import { encodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
 import { realClock } from '../../../node-core/ports/real-clock.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
-import { encodeCounter, metaKeys } from '../../../node-core/schema/meta.js';
-import { encodeRevisionKey } from '../../../node-core/schema/revision-key.js';
+import { openBackend } from '../../../node-core/storage/backend/open.js';
+import { copyDatabase } from '../../../node-core/storage/import/copy-database.js';
 
 /** Small and large values, which need several batches. Each differs from its neighbours. */
 const keys = Array.from({ length: 4_000 }, (_, at) => ({

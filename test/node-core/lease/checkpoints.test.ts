@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createLessor } from '../../../node-core/lease/lessor.js';
+import { createLessor } from '../../../node-core/storage/lease/lessor.js';
 import { openIn, temporaryBackend, temporaryDirectory } from '../backend/temporary-backend.js';
 
 const everyMs = 300_000;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Expiring, ExpiryQueue } from '../../../node-core/lease/expiry-queue.js';
+import { type Expiring, ExpiryQueue } from '../../../node-core/storage/lease/expiry-queue.js';
 import { seededRandom, testSeed } from '../mvcc/seeded-random.js';
 
 interface Item extends Expiring {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { revokesPerSecond, spreadDelays } from '../../../node-core/lease/expiry-spread.js';
-import { createLessor } from '../../../node-core/lease/lessor.js';
+import { revokesPerSecond, spreadDelays } from '../../../node-core/storage/lease/expiry-spread.js';
+import { createLessor } from '../../../node-core/storage/lease/lessor.js';
 import { temporaryBackend } from '../backend/temporary-backend.js';
 
 /** Counts the leases that expire in each whole second. */

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { decodeLease, leaseKey } from '../../../node-core/formats/schema/lease-record.js';
 import {
   LeaseExistsError,
   LeaseNotFoundError,
   LeaseTtlTooLargeError,
-} from '../../../node-core/lease/errors.js';
-import { createLessor } from '../../../node-core/lease/lessor.js';
-import { decodeLease, leaseKey } from '../../../node-core/schema/lease-record.js';
+} from '../../../node-core/storage/lease/errors.js';
+import { createLessor } from '../../../node-core/storage/lease/lessor.js';
 import { openIn, temporaryBackend, temporaryDirectory } from '../backend/temporary-backend.js';
 import { bytesOf, textOf } from '../mvcc/byte-strings.js';
 

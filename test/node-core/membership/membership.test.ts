@@ -1,9 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster } from '../../../node-core/membership/cluster.js';
-import { decodeConfStateJson, encodeConfStateJson } from '../../../node-core/membership/conf-state-json.js';
-import { bootstrapClusterId, bootstrapMemberId, formatId } from '../../../node-core/membership/member-id.js';
-import { decodeMemberJson, encodeMemberJson } from '../../../node-core/membership/member-json.js';
+import { Cluster } from '../../../node-core/storage/membership/cluster.js';
+import {
+  decodeConfStateJson,
+  encodeConfStateJson,
+} from '../../../node-core/storage/membership/conf-state-json.js';
+import {
+  bootstrapClusterId,
+  bootstrapMemberId,
+  formatId,
+} from '../../../node-core/storage/membership/member-id.js';
+import { decodeMemberJson, encodeMemberJson } from '../../../node-core/storage/membership/member-json.js';
 import { ConfChange, ConfChangeType, ConfState } from '../../../proto/generated/raftpb.js';
 import { openIn, temporaryBackend, temporaryDirectory } from '../backend/temporary-backend.js';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ChangeTable } from '../../../node-core/mvcc/change-table.js';
-import { encodeKeyValue, encodeTombstone } from '../../../node-core/mvcc/key-value-encoding.js';
-import type { RevisionKey } from '../../../node-core/schema/revision-key.js';
+import type { RevisionKey } from '../../../node-core/formats/schema/revision-key.js';
+import { ChangeTable } from '../../../node-core/storage/mvcc/change-table.js';
+import { encodeKeyValue, encodeTombstone } from '../../../node-core/storage/mvcc/key-value-encoding.js';
 import { listPackedKeys } from './packed-lines.js';
 import { type SeededRandom, seededRandom, testSeed } from './seeded-random.js';
 

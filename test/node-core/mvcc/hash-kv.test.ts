@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
-import type { Backend } from '../../../node-core/backend/types.js';
-import { createLessor } from '../../../node-core/lease/lessor.js';
-import { openMvccStore } from '../../../node-core/mvcc/store.js';
+import type { Backend } from '../../../node-core/storage/backend/types.js';
+import { createLessor } from '../../../node-core/storage/lease/lessor.js';
+import { openMvccStore } from '../../../node-core/storage/mvcc/store.js';
 import {
   DeleteRangeRequest,
   KVService,

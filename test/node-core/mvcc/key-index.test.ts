@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { KeyIndex } from '../../../node-core/mvcc/key-index.js';
-import { type KeyRange, keyRange } from '../../../node-core/mvcc/key-range.js';
-import { RunningSums } from '../../../node-core/mvcc/running-sums.js';
+import { type ByteString, fromBytes } from '../../../node-core/formats/schema/byte-string.js';
 import { runToEnd } from '../../../node-core/ports/turns.js';
-import { type ByteString, fromBytes } from '../../../node-core/schema/byte-string.js';
+import { KeyIndex } from '../../../node-core/storage/mvcc/key-index.js';
+import { type KeyRange, keyRange } from '../../../node-core/storage/mvcc/key-range.js';
+import { RunningSums } from '../../../node-core/storage/mvcc/running-sums.js';
 import { bytesOf } from './byte-strings.js';
 import { type SeededRandom, seededRandom, testSeed } from './seeded-random.js';
 

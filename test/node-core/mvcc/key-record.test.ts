@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { KeyRecord } from '../../../node-core/mvcc/key-record.js';
+import { KeyRecord } from '../../../node-core/storage/mvcc/key-record.js';
 
 const unlimited = Number.POSITIVE_INFINITY;
 

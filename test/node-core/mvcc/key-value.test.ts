@@ -1,13 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DamagedStoreError } from '../../../node-core/mvcc/errors.js';
-import { decodeKeyValue } from '../../../node-core/mvcc/key-value-decoding.js';
+import { DamagedStoreError } from '../../../node-core/storage/mvcc/errors.js';
+import { decodeKeyValue } from '../../../node-core/storage/mvcc/key-value-decoding.js';
 import {
   encodeKeyValue,
   encodeTombstone,
   tombstoneKeyValue,
-} from '../../../node-core/mvcc/key-value-encoding.js';
-import { sizeOfVarint, sizeOfVarint64, writeVarint, writeVarint64 } from '../../../node-core/mvcc/varint.js';
+} from '../../../node-core/storage/mvcc/key-value-encoding.js';
+import {
+  sizeOfVarint,
+  sizeOfVarint64,
+  writeVarint,
+  writeVarint64,
+} from '../../../node-core/storage/mvcc/varint.js';
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { bytesOf } from './byte-strings.js';
 

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Backend } from '../../../node-core/backend/types.js';
-import { createLessor } from '../../../node-core/lease/lessor.js';
-import type { Lessor } from '../../../node-core/lease/types.js';
-import { openMvccStore } from '../../../node-core/mvcc/store.js';
+import { runToEnd } from '../../../node-core/ports/turns.js';
+import type { Backend } from '../../../node-core/storage/backend/types.js';
+import { createLessor } from '../../../node-core/storage/lease/lessor.js';
+import type { Lessor } from '../../../node-core/storage/lease/types.js';
+import { openMvccStore } from '../../../node-core/storage/mvcc/store.js';
 import type {
   MvccStore,
   PackedKeyValues,
   StoredEvent,
   StoredKeyValue,
-} from '../../../node-core/mvcc/types.js';
-import { runToEnd } from '../../../node-core/ports/turns.js';
+} from '../../../node-core/storage/mvcc/types.js';
 import { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import { Event_EventType, KeyValue } from '../../../proto/generated/mvccpb.js';
 import { testClock } from '../backend/clocks.js';

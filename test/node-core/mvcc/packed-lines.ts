@@ -1,5 +1,5 @@
-import type { PackedIndex } from '../../../node-core/mvcc/change-table.js';
-import { IndexChunk } from '../../../node-core/mvcc/index-chunk.js';
+import type { PackedIndex } from '../../../node-core/storage/mvcc/change-table.js';
+import { IndexChunk } from '../../../node-core/storage/mvcc/index-chunk.js';
 
 /** Returns a line for each key of an index: the key in hexadecimal, its changes, its version and its lease. */
 export function listPackedKeys({ chunks }: PackedIndex): string[] {

@@ -1,6 +1,6 @@
-import type { Lessor } from '../../../node-core/lease/types.js';
-import type { MvccStore } from '../../../node-core/mvcc/types.js';
 import { runToEnd } from '../../../node-core/ports/turns.js';
+import type { Lessor } from '../../../node-core/storage/lease/types.js';
+import type { MvccStore } from '../../../node-core/storage/mvcc/types.js';
 import { bytesOf } from './byte-strings.js';
 import type { NaiveStore } from './naive-store.js';
 import type { SeededRandom } from './seeded-random.js';

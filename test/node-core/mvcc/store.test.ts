@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LeaseNotFoundError } from '../../../node-core/lease/errors.js';
+import { decodeCompactRevision, metaKeys } from '../../../node-core/formats/schema/meta.js';
+import { encodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
+import { runToEnd } from '../../../node-core/ports/turns.js';
+import { LeaseNotFoundError } from '../../../node-core/storage/lease/errors.js';
 import {
   CompactedError,
   DamagedStoreError,
   FutureRevisionError,
   StoreClosedError,
-} from '../../../node-core/mvcc/errors.js';
-import { openMvccStore } from '../../../node-core/mvcc/store.js';
-import { runToEnd } from '../../../node-core/ports/turns.js';
-import { decodeCompactRevision, metaKeys } from '../../../node-core/schema/meta.js';
-import { encodeRevisionKey } from '../../../node-core/schema/revision-key.js';
+} from '../../../node-core/storage/mvcc/errors.js';
+import { openMvccStore } from '../../../node-core/storage/mvcc/store.js';
 import { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { testClock } from '../backend/clocks.js';

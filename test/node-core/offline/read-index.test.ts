@@ -1,14 +1,19 @@
 import assert from 'node:assert/strict';
 import { open } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
-import { CorruptDatabaseError } from '../../../node-core/bbolt/errors.js';
-import { countStripes } from '../../../node-core/bbolt/file-order.js';
-import { encodeMetaPage, pageFlag, readMeta, readPageHeader } from '../../../node-core/bbolt/format.js';
-import type { TableContents } from '../../../node-core/mvcc/change-table.js';
-import { readChanges } from '../../../node-core/mvcc/restore.js';
-import { openDatabase } from '../../../node-core/offline/database-file.js';
-import { FileBackend } from '../../../node-core/offline/file-backend.js';
-import { readIndex } from '../../../node-core/offline/read-index.js';
+import { CorruptDatabaseError } from '../../../node-core/formats/bbolt/errors.js';
+import { countStripes } from '../../../node-core/formats/bbolt/file-order.js';
+import {
+  encodeMetaPage,
+  pageFlag,
+  readMeta,
+  readPageHeader,
+} from '../../../node-core/formats/bbolt/format.js';
+import { openDatabase } from '../../../node-core/offline/open/database-file.js';
+import { FileBackend } from '../../../node-core/offline/open/file-backend.js';
+import { readIndex } from '../../../node-core/offline/open/read-index.js';
+import type { TableContents } from '../../../node-core/storage/mvcc/change-table.js';
+import { readChanges } from '../../../node-core/storage/mvcc/restore.js';
 import { fileOf, sampleDatabase } from '../../archive/snapshots.js';
 import { listPackedKeys } from '../mvcc/packed-lines.js';
 

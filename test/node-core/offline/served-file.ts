@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { FileContents } from '../../../node-core/offline/file-contents.js';
-import { serveOffline } from '../../../node-core/offline/serve.js';
+import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
+import { serveOffline } from '../../../node-core/offline/open/serve.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { createEtcdClient } from '../../../source/etcd/client/client.js';
 import { systemEnvironment } from '../../../source/etcd/client/environment.js';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { encodeMetaPage, readMeta } from '../../../node-core/bbolt/format.js';
+import { encodeMetaPage, readMeta } from '../../../node-core/formats/bbolt/format.js';
 import { createEtcdClient } from '../../../source/etcd/client/client.js';
 import { systemEnvironment } from '../../../source/etcd/client/environment.js';
 import type { EtcdError } from '../../../source/etcd/client/errors.js';

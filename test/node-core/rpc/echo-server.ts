@@ -1,13 +1,13 @@
 import type { TestContext } from 'node:test';
-import { realClock } from '../../../node-core/ports/real-clock.js';
-import { toStatus } from '../../../node-core/rpc/errors.js';
-import type { MethodHandler, StreamContext } from '../../../node-core/rpc/transport/call.js';
+import { toStatus } from '../../../node-core/api/rpc/errors.js';
+import type { MethodHandler, StreamContext } from '../../../node-core/api/rpc/transport/call.js';
 import {
   type Listener,
   type ListenerOptions,
   openListener,
-} from '../../../node-core/rpc/transport/listener.js';
-import { RpcError, StatusCode } from '../../../node-core/rpc/transport/status.js';
+} from '../../../node-core/api/rpc/transport/listener.js';
+import { RpcError, StatusCode } from '../../../node-core/api/rpc/transport/status.js';
+import { realClock } from '../../../node-core/ports/real-clock.js';
 
 export const maxReceiveBytes = 1_000;
 

@@ -5,7 +5,7 @@ import {
   type OutgoingHttpHeaders,
 } from 'node:http2';
 import type { TestContext } from 'node:test';
-import { FrameReader, frameMessage } from '../../../node-core/rpc/transport/frame.js';
+import { FrameReader, frameMessage } from '../../../node-core/api/rpc/transport/frame.js';
 
 /** The end of a call at the level of HTTP/2. */
 export interface CallEnd {

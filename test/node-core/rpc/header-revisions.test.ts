@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { type OwnCalls, ownCalls } from '../../../node-core/api/rpc/services/own-calls.js';
+import { clientServices } from '../../../node-core/api/rpc/services.js';
+import type { CallContext } from '../../../node-core/api/rpc/transport/call.js';
+import { readWal } from '../../../node-core/formats/wal/read.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
-import { type OwnCalls, ownCalls } from '../../../node-core/rpc/services/own-calls.js';
-import { clientServices } from '../../../node-core/rpc/services.js';
-import type { CallContext } from '../../../node-core/rpc/transport/call.js';
 import { decodeProposal } from '../../../node-core/server/proposals/proposal-codec.js';
-import { readWal } from '../../../node-core/wal/read.js';
 import {
   AuthService as Auth,
   KVService,

@@ -6,7 +6,7 @@ import { type RequestOptions, request as requestSecurely } from 'node:https';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { HttpHandler } from '../../../node-core/http/request.js';
+import type { HttpHandler } from '../../../node-core/api/http/request.js';
 import { createAuthority } from '../../support/certificates.js';
 import { eventually } from '../../support/eventually.js';
 import { temporaryDirectory } from '../backend/temporary-backend.js';

@@ -1,5 +1,5 @@
-import type { StreamContext } from '../../../node-core/rpc/transport/call.js';
-import { joinMessage, type Message } from '../../../node-core/rpc/transport/message.js';
+import type { StreamContext } from '../../../node-core/api/rpc/transport/call.js';
+import { joinMessage, type Message } from '../../../node-core/api/rpc/transport/message.js';
 import type { MessageCodec } from '../../../proto/wire.js';
 
 /** A client that accepts `window` messages, and more when the test asks for them. */

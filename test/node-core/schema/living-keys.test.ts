@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LivingKeys } from '../../../node-core/schema/living-keys.js';
+import { LivingKeys } from '../../../node-core/formats/schema/living-keys.js';
 import { seededRandom, testSeed } from '../mvcc/seeded-random.js';
 
 const seed = testSeed();

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fromBytes, toBytes } from '../../../node-core/schema/byte-string.js';
-import { decodeLease, encodeLease, leaseKey } from '../../../node-core/schema/lease-record.js';
+import { fromBytes, toBytes } from '../../../node-core/formats/schema/byte-string.js';
+import { decodeLease, encodeLease, leaseKey } from '../../../node-core/formats/schema/lease-record.js';
 import {
   decodeCompactRevision,
   decodeCounter,
   encodeCompactRevision,
   encodeCounter,
-} from '../../../node-core/schema/meta.js';
+} from '../../../node-core/formats/schema/meta.js';
 import {
   decodeRevisionKey,
   encodeRevisionKey,
   MalformedRevisionKeyError,
-} from '../../../node-core/schema/revision-key.js';
+} from '../../../node-core/formats/schema/revision-key.js';
 
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
 const fromHex = (text: string) => Buffer.from(text, 'hex');

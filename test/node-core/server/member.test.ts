@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { openWal } from '../../../node-core/formats/wal/open.js';
 import type { Disk } from '../../../node-core/ports/disk.js';
 import { pause } from '../../../node-core/ports/pause.js';
 import { realClock } from '../../../node-core/ports/real-clock.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
 import type { Member } from '../../../node-core/server/member.js';
-import { openWal } from '../../../node-core/wal/open.js';
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   AlarmRequest,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { WalCorruptError } from '../../../node-core/wal/errors.js';
-import { createWal, openWal } from '../../../node-core/wal/open.js';
-import { readWal } from '../../../node-core/wal/read.js';
-import { findSegments, segmentName } from '../../../node-core/wal/segment-name.js';
+import { WalCorruptError } from '../../../node-core/formats/wal/errors.js';
+import { createWal, openWal } from '../../../node-core/formats/wal/open.js';
+import { readWal } from '../../../node-core/formats/wal/read.js';
+import { findSegments, segmentName } from '../../../node-core/formats/wal/segment-name.js';
 import type { SimulatedDisk } from '../../support/ports/simulated-disk.js';
 import {
   directory,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { WalBrokenError, WalWriteError } from '../../../node-core/wal/errors.js';
-import { createWal, openWal } from '../../../node-core/wal/open.js';
-import { hasWal, readWal } from '../../../node-core/wal/read.js';
+import { WalBrokenError, WalWriteError } from '../../../node-core/formats/wal/errors.js';
+import { createWal, openWal } from '../../../node-core/formats/wal/open.js';
+import { hasWal, readWal } from '../../../node-core/formats/wal/read.js';
 import {
   directory,
   entriesFrom,

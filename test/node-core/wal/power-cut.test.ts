@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createWal, openWal } from '../../../node-core/wal/open.js';
-import { hasWal } from '../../../node-core/wal/read.js';
-import type { Wal, WalContents } from '../../../node-core/wal/types.js';
+import { createWal, openWal } from '../../../node-core/formats/wal/open.js';
+import { hasWal } from '../../../node-core/formats/wal/read.js';
+import type { Wal, WalContents } from '../../../node-core/formats/wal/types.js';
 import type * as raftpb from '../../../proto/generated/raftpb.js';
 import type { SimulatedDisk } from '../../support/ports/simulated-disk.js';
 import { SimulatedEntropy } from '../../support/ports/simulated-entropy.js';

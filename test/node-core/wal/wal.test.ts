@@ -6,9 +6,9 @@ import {
   WalGapError,
   WalNotFoundError,
   WalSnapshotMissingError,
-} from '../../../node-core/wal/errors.js';
-import { createWal, openWal } from '../../../node-core/wal/open.js';
-import { hasWal, readWal } from '../../../node-core/wal/read.js';
+} from '../../../node-core/formats/wal/errors.js';
+import { createWal, openWal } from '../../../node-core/formats/wal/open.js';
+import { hasWal, readWal } from '../../../node-core/formats/wal/read.js';
 import {
   directory,
   entriesFrom,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { createWatchHub } from '../../../node-core/watch/hub.js';
-import type { WatchHub, WatchSpec, WatchStream } from '../../../node-core/watch/types.js';
+import { createWatchHub } from '../../../node-core/storage/watch/hub.js';
+import type { WatchHub, WatchSpec, WatchStream } from '../../../node-core/storage/watch/types.js';
 import { WatchCreateRequest_FilterType as FilterType } from '../../../proto/generated/etcdserverpb.js';
 import { ManualClock } from '../backend/clocks.js';
 import { textOf } from '../mvcc/byte-strings.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { createWatchHub, type WatchHubOptions } from '../../../node-core/watch/hub.js';
-import type { WatchHub, WatchStream } from '../../../node-core/watch/types.js';
+import { createWatchHub, type WatchHubOptions } from '../../../node-core/storage/watch/hub.js';
+import type { WatchHub, WatchStream } from '../../../node-core/storage/watch/types.js';
 import { WatchCreateRequest_FilterType as FilterType } from '../../../proto/generated/etcdserverpb.js';
 import { Event } from '../../../proto/generated/mvccpb.js';
 import { ManualClock } from '../backend/clocks.js';

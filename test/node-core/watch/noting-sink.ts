@@ -1,5 +1,5 @@
 import { runToEnd, type Steps } from '../../../node-core/ports/turns.js';
-import type { WatchBatch, WatchSink, WatchSpec } from '../../../node-core/watch/types.js';
+import type { WatchBatch, WatchSink, WatchSpec } from '../../../node-core/storage/watch/types.js';
 import { Event } from '../../../proto/generated/mvccpb.js';
 import { bytesOf, textOf } from '../mvcc/byte-strings.js';
 

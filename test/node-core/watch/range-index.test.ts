@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ByteString, fromBytes } from '../../../node-core/schema/byte-string.js';
-import { RangeIndex } from '../../../node-core/watch/range-index.js';
+import { type ByteString, fromBytes } from '../../../node-core/formats/schema/byte-string.js';
+import { RangeIndex } from '../../../node-core/storage/watch/range-index.js';
 import { bytesOf } from '../mvcc/byte-strings.js';
 import { type SeededRandom, seededRandom, testSeed } from '../mvcc/seeded-random.js';
 

@@ -1,6 +1,6 @@
-import { AuthRecords } from '../../../node-core/auth/auth-records.js';
-import type { AuthFailure } from '../../../node-core/auth/errors.js';
 import type { RunningMember } from '../../../node-core/server/running-member.js';
+import { AuthRecords } from '../../../node-core/storage/auth/auth-records.js';
+import type { AuthFailure } from '../../../node-core/storage/auth/errors.js';
 import { Permission_Type, type Role, type User } from '../../../proto/generated/authpb.js';
 import { require } from '../violation.js';
 import { type Keys, textOf } from './revisions.js';

@@ -1,4 +1,4 @@
-import type { StoredEvent } from '../../../node-core/mvcc/types.js';
+import type { StoredEvent } from '../../../node-core/storage/mvcc/types.js';
 import { Event_EventType, KeyValue } from '../../../proto/generated/mvccpb.js';
 import { require } from '../violation.js';
 

@@ -1,7 +1,7 @@
+import { createWal, openWal } from '../../../node-core/formats/wal/open.js';
+import type { Wal } from '../../../node-core/formats/wal/types.js';
 import type { Disk } from '../../../node-core/ports/disk.js';
 import { MemoryStorage } from '../../../node-core/raft/memory-storage.js';
-import { createWal, openWal } from '../../../node-core/wal/open.js';
-import type { Wal } from '../../../node-core/wal/types.js';
 import { type Entry, HardState, Snapshot } from '../../../proto/generated/raftpb.js';
 import { StateMachine } from './state-machine.js';
 

@@ -1,3 +1,4 @@
+import type { Wal } from '../../../node-core/formats/wal/types.js';
 import { isConfChangeEntry } from '../../../node-core/raft/conf-change.js';
 import type { MemoryStorage } from '../../../node-core/raft/memory-storage.js';
 import { createRaftNode } from '../../../node-core/raft/node.js';
@@ -12,7 +13,6 @@ import {
 import { LogCompaction } from '../../../node-core/server/proposals/log-compaction.js';
 import { RaftDriver } from '../../../node-core/server/proposals/raft-driver.js';
 import { RequestIds } from '../../../node-core/server/proposals/request-ids.js';
-import type { Wal } from '../../../node-core/wal/types.js';
 import {
   ConfChange,
   ConfChangeV2,

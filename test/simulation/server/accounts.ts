@@ -1,6 +1,6 @@
-import { AuthError, type AuthFailure } from '../../../node-core/auth/errors.js';
-import type { Credentials } from '../../../node-core/auth/types.js';
 import type { Member } from '../../../node-core/server/member.js';
+import { AuthError, type AuthFailure } from '../../../node-core/storage/auth/errors.js';
+import type { Credentials } from '../../../node-core/storage/auth/types.js';
 import { AuthenticateRequest } from '../../../proto/generated/etcdserverpb.js';
 import { type AuthState, type AuthStates, decide } from '../history/auth-states.js';
 import { textOf } from '../history/revisions.js';

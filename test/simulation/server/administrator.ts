@@ -1,6 +1,6 @@
-import { AuthError } from '../../../node-core/auth/errors.js';
-import type { Credentials } from '../../../node-core/auth/types.js';
 import type { Member } from '../../../node-core/server/member.js';
+import { AuthError } from '../../../node-core/storage/auth/errors.js';
+import type { Credentials } from '../../../node-core/storage/auth/types.js';
 import { Permission, Permission_Type, type Role } from '../../../proto/generated/authpb.js';
 import {
   AuthDisableRequest,

@@ -1,6 +1,6 @@
-import { AuthError } from '../../../node-core/auth/errors.js';
 import { RequestError, type RequestFailure } from '../../../node-core/server/errors.js';
 import type { Member } from '../../../node-core/server/member.js';
+import { AuthError } from '../../../node-core/storage/auth/errors.js';
 import type { Revisions } from '../history/revisions.js';
 import type { Agenda } from '../host/agenda.js';
 import type { Random } from '../host/random.js';

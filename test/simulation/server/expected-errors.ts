@@ -1,7 +1,11 @@
-import { AuthError } from '../../../node-core/auth/errors.js';
-import { LeaseNotFoundError } from '../../../node-core/lease/errors.js';
-import { CompactedError, FutureRevisionError, StoreClosedError } from '../../../node-core/mvcc/errors.js';
 import { RequestError } from '../../../node-core/server/errors.js';
+import { AuthError } from '../../../node-core/storage/auth/errors.js';
+import { LeaseNotFoundError } from '../../../node-core/storage/lease/errors.js';
+import {
+  CompactedError,
+  FutureRevisionError,
+  StoreClosedError,
+} from '../../../node-core/storage/mvcc/errors.js';
 
 /** Accepts the errors that the server has for clients. @throws any other error, which is a fault of the server */
 export function requireExpected(error: unknown): void {

@@ -1,5 +1,9 @@
-import { type BcryptJob, type BcryptResult, runBcryptNow } from '../../../node-core/auth/bcrypt-job.js';
 import { pause } from '../../../node-core/ports/pause.js';
+import {
+  type BcryptJob,
+  type BcryptResult,
+  runBcryptNow,
+} from '../../../node-core/storage/auth/bcrypt-job.js';
 import { textOf } from '../history/revisions.js';
 import type { Process } from '../host/process.js';
 

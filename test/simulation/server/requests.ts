@@ -1,6 +1,6 @@
-import type { Credentials } from '../../../node-core/auth/types.js';
 import type { OperationAnswer, RangeAnswer } from '../../../node-core/server/apply/answers.js';
 import type { Member } from '../../../node-core/server/member.js';
+import type { Credentials } from '../../../node-core/storage/auth/types.js';
 import {
   Compare,
   Compare_CompareResult,

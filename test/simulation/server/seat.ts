@@ -1,5 +1,4 @@
-import { smallestBcryptCost } from '../../../node-core/auth/password-hash.js';
-import type { TokenScheme } from '../../../node-core/auth/token-scheme.js';
+import { hasWal } from '../../../node-core/formats/wal/read.js';
 import type { PeerAddress } from '../../../node-core/peers/types.js';
 import { MemberRemovedError } from '../../../node-core/server/errors.js';
 import type { Founder } from '../../../node-core/server/proposals/raft-log.js';
@@ -7,7 +6,8 @@ import { RunningMember } from '../../../node-core/server/running-member.js';
 import { type StartedMember, startMember } from '../../../node-core/server/start-member.js';
 import type { AutoCompactionRule } from '../../../node-core/server/upkeep/auto-compaction.js';
 import type { ComparisonSchedule } from '../../../node-core/server/upkeep/data-comparison.js';
-import { hasWal } from '../../../node-core/wal/read.js';
+import { smallestBcryptCost } from '../../../node-core/storage/auth/password-hash.js';
+import type { TokenScheme } from '../../../node-core/storage/auth/token-scheme.js';
 import { SimulatedDatabases } from '../../support/ports/simulated-engine.js';
 import type { Agenda } from '../host/agenda.js';
 import type { Target } from '../host/chaos.js';

@@ -1,4 +1,4 @@
-import type { WatchBatch, WatchStream } from '../../../node-core/watch/types.js';
+import type { WatchBatch, WatchStream } from '../../../node-core/storage/watch/types.js';
 import { Event, Event_EventType } from '../../../proto/generated/mvccpb.js';
 import { type Keys, type Revisions, textOf } from '../history/revisions.js';
 import type { Agenda } from '../host/agenda.js';

@@ -1,15 +1,20 @@
 import { join } from 'node:path';
-import type { Engine, EngineEntry, EngineOptions, EngineView } from '../../../node-core/backend/engine.js';
+import type { BucketName } from '../../../node-core/formats/schema/buckets.js';
+import { type ByteString, fromBytes, toBytes } from '../../../node-core/formats/schema/byte-string.js';
+import type { Disk, DiskFile } from '../../../node-core/ports/disk.js';
+import type {
+  Engine,
+  EngineEntry,
+  EngineOptions,
+  EngineView,
+} from '../../../node-core/storage/backend/engine.js';
 import {
   type BackendFile,
   lendAll,
   type TakeLent,
   type VisitEntry,
-} from '../../../node-core/backend/types.js';
-import { type BufferedBucket, WriteBuffer } from '../../../node-core/backend/write-buffer.js';
-import type { Disk, DiskFile } from '../../../node-core/ports/disk.js';
-import type { BucketName } from '../../../node-core/schema/buckets.js';
-import { type ByteString, fromBytes, toBytes } from '../../../node-core/schema/byte-string.js';
+} from '../../../node-core/storage/backend/types.js';
+import { type BufferedBucket, WriteBuffer } from '../../../node-core/storage/backend/write-buffer.js';
 
 interface StoredEntry extends EngineEntry {
   readonly name: ByteString;

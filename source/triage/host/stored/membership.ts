@@ -1,11 +1,11 @@
 /** Reads the members in the two files of `member/snap` that list them: the database and the Raft snapshot. */
 
 import { join } from 'node:path';
-import { openDatabase } from '../../../../node-core/bbolt/reader.js';
-import { crc32c } from '../../../../node-core/checksum/crc32c.js';
-import { decodeMemberJson } from '../../../../node-core/membership/member-json.js';
-import { decodeCounter, metaKeys } from '../../../../node-core/schema/meta.js';
-import { decodeRevisionKey } from '../../../../node-core/schema/revision-key.js';
+import { openDatabase } from '../../../../node-core/formats/bbolt/reader.js';
+import { crc32c } from '../../../../node-core/formats/checksum/crc32c.js';
+import { decodeCounter, metaKeys } from '../../../../node-core/formats/schema/meta.js';
+import { decodeRevisionKey } from '../../../../node-core/formats/schema/revision-key.js';
+import { decodeMemberJson } from '../../../../node-core/storage/membership/member-json.js';
 import { Snapshot } from '../../../../proto/generated/raftpb.js';
 import * as snappb from '../../../../proto/generated/snappb.js';
 import type { StoredMember } from '../../../etcd/distributions/known-members.js';

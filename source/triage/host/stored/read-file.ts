@@ -1,6 +1,6 @@
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
-import type { ReadAt } from '../../../../node-core/bbolt/read-at.js';
+import type { ReadAt } from '../../../../node-core/formats/bbolt/read-at.js';
 
 /** A damaged length must not make the reader allocate gigabytes. */
 const readBytesMax = 64 * 1024 * 1024;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { checkOverlap } from '../../../../node-core/rpc/services/overlap.js';
+import { checkOverlap } from '../../../../node-core/api/rpc/services/overlap.js';
 import {
   DeleteRangeRequest,
   PutRequest,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { encodeRangeAnswer } from '../../../../node-core/rpc/services/encode-answer.js';
-import { checkRangeStream, streamRange } from '../../../../node-core/rpc/services/range-stream.js';
-import { headerEncoder } from '../../../../node-core/rpc/services/response-header.js';
-import { joinMessage } from '../../../../node-core/rpc/transport/message.js';
-import { RpcError, StatusCode } from '../../../../node-core/rpc/transport/status.js';
+import { encodeRangeAnswer } from '../../../../node-core/api/rpc/services/encode-answer.js';
+import { checkRangeStream, streamRange } from '../../../../node-core/api/rpc/services/range-stream.js';
+import { headerEncoder } from '../../../../node-core/api/rpc/services/response-header.js';
+import { joinMessage } from '../../../../node-core/api/rpc/transport/message.js';
+import { RpcError, StatusCode } from '../../../../node-core/api/rpc/transport/status.js';
 import type { Member } from '../../../../node-core/server/member.js';
 import {
   PutRequest,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { sendSnapshot } from '../../../../node-core/rpc/services/snapshot-stream.js';
+import { sendSnapshot } from '../../../../node-core/api/rpc/services/snapshot-stream.js';
 import type { Member } from '../../../../node-core/server/member.js';
 import { SnapshotResponse } from '../../../../proto/generated/etcdserverpb.js';
 import { WindowedClient } from '../windowed-client.js';

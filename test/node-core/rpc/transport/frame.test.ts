@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { FrameReader, frameMessage } from '../../../../node-core/rpc/transport/frame.js';
-import { RpcError, StatusCode } from '../../../../node-core/rpc/transport/status.js';
+import { FrameReader, frameMessage } from '../../../../node-core/api/rpc/transport/frame.js';
+import { RpcError, StatusCode } from '../../../../node-core/api/rpc/transport/status.js';
 
 const limitBytes = 100;
 

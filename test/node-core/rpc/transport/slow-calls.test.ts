@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { CallContext, MethodHandler } from '../../../../node-core/api/rpc/transport/call.js';
+import { countCalls } from '../../../../node-core/api/rpc/transport/call-statistics.js';
+import { logSlowCalls } from '../../../../node-core/api/rpc/transport/slow-calls.js';
 import { realClock } from '../../../../node-core/ports/real-clock.js';
-import type { CallContext, MethodHandler } from '../../../../node-core/rpc/transport/call.js';
-import { countCalls } from '../../../../node-core/rpc/transport/call-statistics.js';
-import { logSlowCalls } from '../../../../node-core/rpc/transport/slow-calls.js';
 
 const context: CallContext = {
   metadata: () => undefined,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeStatusMessage, parseTimeoutMs } from '../../../../node-core/rpc/transport/status.js';
+import { encodeStatusMessage, parseTimeoutMs } from '../../../../node-core/api/rpc/transport/status.js';
 
 test('a status message is percent-encoded as gRPC asks for', () => {
   assert.equal(encodeStatusMessage('etcdserver: key not found'), 'etcdserver: key not found');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeKeyValue } from '../../../../node-core/mvcc/key-value-decoding.js';
 import { runToEnd } from '../../../../node-core/ports/turns.js';
 import { sortKeyValues } from '../../../../node-core/server/apply/sort-key-values.js';
+import { decodeKeyValue } from '../../../../node-core/storage/mvcc/key-value-decoding.js';
 import {
   RangeRequest,
   RangeRequest_SortOrder as SortOrder,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { Cluster } from '../../../../node-core/membership/cluster.js';
 import { realClock } from '../../../../node-core/ports/real-clock.js';
 import { MemberChanges } from '../../../../node-core/server/cluster/member-changes.js';
+import { Cluster } from '../../../../node-core/storage/membership/cluster.js';
 import { temporaryBackend } from '../../backend/temporary-backend.js';
 
 /** Creates the changes of a member of a cluster in which `down` other voters are not connected. */

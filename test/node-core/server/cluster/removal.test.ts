@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { bootstrapMemberId } from '../../../../node-core/membership/member-id.js';
 import type { PeerTransport, PeerTransportOptions } from '../../../../node-core/peers/types.js';
+import { bootstrapMemberId } from '../../../../node-core/storage/membership/member-id.js';
 import { EntryType, type Message, MessageType } from '../../../../proto/generated/raftpb.js';
 import { eventually } from '../../../support/eventually.js';
 import { startTestMember, type TestMember } from '../test-member.js';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { anonymous } from '../../../../node-core/auth/types.js';
 import { proposalKinds } from '../../../../node-core/server/apply/answers.js';
 import { decodeProposal, encodeProposal } from '../../../../node-core/server/proposals/proposal-codec.js';
+import { anonymous } from '../../../../node-core/storage/auth/types.js';
 import {
   CompactionRequest,
   InternalRaftRequest,

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Wal } from '../../../../node-core/formats/wal/types.js';
 import { bootstrapLog } from '../../../../node-core/raft/bootstrap.js';
 import { MemoryStorage } from '../../../../node-core/raft/memory-storage.js';
 import { createRaftNode } from '../../../../node-core/raft/node.js';
 import type { RaftNode } from '../../../../node-core/raft/types.js';
 import { RaftDriver, type RaftDriverOptions } from '../../../../node-core/server/proposals/raft-driver.js';
 import { RequestIds } from '../../../../node-core/server/proposals/request-ids.js';
-import type { Wal } from '../../../../node-core/wal/types.js';
 import {
   ConfChange,
   type Entry,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createWal, openWal } from '../../../../node-core/formats/wal/open.js';
 import { createLog, recoverLog } from '../../../../node-core/server/proposals/raft-log.js';
-import { createWal, openWal } from '../../../../node-core/wal/open.js';
 import { ConfState, Entry, EntryType, HardState } from '../../../../proto/generated/raftpb.js';
 import { SimulatedDisk } from '../../../support/ports/simulated-disk.js';
 import { SimulatedEntropy } from '../../../support/ports/simulated-entropy.js';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { CompactedError } from '../../../../node-core/mvcc/errors.js';
 import {
   AutoCompaction,
   type AutoCompactionRule,
 } from '../../../../node-core/server/upkeep/auto-compaction.js';
+import { CompactedError } from '../../../../node-core/storage/mvcc/errors.js';
 import { SimulatedClock } from '../../../support/ports/simulated-clock.js';
 
 const minuteMs = 60_000;

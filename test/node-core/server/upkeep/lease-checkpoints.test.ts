@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createLessor } from '../../../../node-core/lease/lessor.js';
 import { realClock } from '../../../../node-core/ports/real-clock.js';
 import {
   LeaseCheckpoints,
   leaseCheckpointEveryMs,
 } from '../../../../node-core/server/upkeep/lease-checkpoints.js';
+import { createLessor } from '../../../../node-core/storage/lease/lessor.js';
 import { LeaseGrantRequest } from '../../../../proto/generated/etcdserverpb.js';
 import { eventually } from '../../../support/eventually.js';
 import { SimulatedClock } from '../../../support/ports/simulated-clock.js';

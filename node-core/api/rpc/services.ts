@@ -1,0 +1,75 @@
+/** Joins the gRPC services into one table. */
+
+import type { Member } from '../../server/member.js';
+import { rpcError } from './errors.js';
+import { authService } from './services/auth-service.js';
+import { clusterService } from './services/cluster-service.js';
+import { electionService } from './services/concurrency/election-service.js';
+import { lockService } from './services/concurrency/lock-service.js';
+import { healthService } from './services/health-service.js';
+import { type KvOptions, kvService } from './services/kv-service.js';
+import { refuseAsLearner } from './services/learner.js';
+import { leaseService } from './services/lease-service.js';
+import { maintenanceService } from './services/maintenance-service.js';
+import { ownCalls } from './services/own-calls.js';
+import { watchService } from './services/watch-service.js';
+import type { CallContext, MethodHandler, ServiceTable } from './transport/call.js';
+
+/** Every method of etcd's client API. Some of them answer Unimplemented. */
+export function clientServices(member: Member, options: KvOptions): ServiceTable {
+  const keysAndLeases = [...kvService(member, options), ...leaseService(member)];
+  const calls = ownCalls(keysAndLeases);
+  const entries = [
+    ...keysAndLeases,
+    ...watchService(member),
+    ...clusterService(member),
+    ...maintenanceService(member),
+    ...authService(member),
+    ...lockService(member, calls),
+    ...electionService(member, calls),
+    ...healthService(),
+  ];
+  return new Map(entries.map(([path, handler]) => [path, refuseWhileBehind(member, path, handler)]));
+}
+
+/**
+ * Refuses calls instead of answering them with old data: those with the metadata `hasleader` while this member
+ * has no leader, and most calls to a learner.
+ */
+function refuseWhileBehind(member: Member, path: string, handler: MethodHandler): MethodHandler {
+  const isAlone = member.changes === undefined;
+  const check = (context: CallContext, request?: Uint8Array) => {
+    if (context.metadata('hasleader') === 'true' && !member.hasLeader()) {
+      throw rpcError('no-leader');
+    }
+    if (!isAlone) {
+      refuseAsLearner(member, path, request);
+    }
+  };
+  switch (handler.kind) {
+    case 'unary':
+      return {
+        kind: 'unary',
+        handle: (request, context) => {
+          check(context, request);
+          return handler.handle(request, context);
+        },
+      };
+    case 'server-stream':
+      return {
+        kind: 'server-stream',
+        handle: (request, context) => {
+          check(context, request);
+          handler.handle(request, context);
+        },
+      };
+    case 'bidirectional':
+      return {
+        kind: 'bidirectional',
+        handle: (context) => {
+          check(context);
+          return handler.handle(context);
+        },
+      };
+  }
+}

@@ -1,0 +1,74 @@
+/** Serves the method `Downgrade` of the maintenance service. */
+
+import {
+  DowngradeRequest_DowngradeAction as DowngradeAction,
+  type DowngradeRequest,
+} from '../../../../proto/generated/etcdserverpb.js';
+import type { Member } from '../../../server/member.js';
+import { rpcError, unimplemented } from '../errors.js';
+
+interface MinorVersion {
+  readonly major: number;
+  readonly minor: number;
+}
+
+type DowngradedMember = Pick<
+  Member,
+  'clusterVersion' | 'linearizableRead' | 'downgradeTarget' | 'setDowngrade' | 'changes'
+>;
+
+/**
+ * Checks, begins or ends the downgrade of a cluster. As in etcd, it goes to the minor version before the cluster's
+ * own, and the leader carries it out: members of that version can join then.
+ * @returns the cluster's version, such as `3.6`
+ * @throws RpcError for any other version, and in a member that runs alone for a request to begin
+ */
+export async function downgrade(
+  member: DowngradedMember,
+  { action, version }: DowngradeRequest,
+): Promise<string> {
+  if (action === DowngradeAction.CANCEL) {
+    await member.linearizableRead();
+    if (member.downgradeTarget() !== undefined) {
+      await member.setDowngrade(undefined);
+    }
+    return describe(currentVersion(member));
+  }
+  const target = parseVersion(version);
+  await member.linearizableRead();
+  const current = currentVersion(member);
+  if (target.major !== current.major || target.minor !== current.minor - 1) {
+    throw rpcError('downgrade-version-invalid');
+  }
+  if (member.downgradeTarget() !== undefined) {
+    throw rpcError('downgrade-in-process');
+  }
+  if (action === DowngradeAction.ENABLE) {
+    if (member.changes === undefined) {
+      throw unimplemented('downgrading a member that runs alone');
+    }
+    await member.setDowngrade(`${describe(target)}.0`);
+  }
+  return describe(current);
+}
+
+function currentVersion(member: DowngradedMember): MinorVersion {
+  const version = member.clusterVersion();
+  if (version === undefined) {
+    throw rpcError('cluster-version-unavailable');
+  }
+  return parseVersion(version);
+}
+
+function describe({ major, minor }: MinorVersion): string {
+  return `${major}.${minor}`;
+}
+
+/** Reads `3.5` or `3.5.0`, and ignores everything after the minor version. */
+function parseVersion(text: string): MinorVersion {
+  const [, major, minor] = /^(\d+)\.(\d+)(?:\.\d+)?(?:[-+].*)?$/.exec(text) ?? [];
+  if (major === undefined || minor === undefined) {
+    throw rpcError('downgrade-version-format');
+  }
+  return { major: Number(major), minor: Number(minor) };
+}

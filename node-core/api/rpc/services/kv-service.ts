@@ -1,0 +1,113 @@
+/** Serves ranges, puts, deletions, transactions and compactions. */
+
+import {
+  CompactionRequest,
+  CompactionResponse,
+  DeleteRangeRequest,
+  KVService,
+  PutRequest,
+  RangeRequest,
+  TxnRequest,
+} from '../../../../proto/generated/etcdserverpb.js';
+import { putCostBytes, txnCostBytes } from '../../../server/apply/quota.js';
+import type { Member } from '../../../server/member.js';
+import type { ServiceEntry } from '../transport/service-entry.js';
+import {
+  encodeDeleteRangeAnswer,
+  encodePutAnswer,
+  encodeRangeAnswer,
+  encodeTxnAnswer,
+} from './encode-answer.js';
+import { checkOverlap } from './overlap.js';
+import { checkRangeStream, streamRange } from './range-stream.js';
+import { headerEncoder, responseHeader } from './response-header.js';
+import { checkDeleteRange, checkPut, checkRange, checkTxn } from './validate.js';
+
+export interface KvOptions {
+  readonly maxTxnOperations: number;
+  /** Size to aim for in each chunk of a streamed range. */
+  readonly maxRequestBytes: number;
+}
+
+/** etcd's KV service. It checks each request, passes it to the member, and encodes the answer. */
+export function kvService(member: Member, options: KvOptions): ServiceEntry[] {
+  const header = headerEncoder(member);
+  return [
+    [
+      KVService.range.path,
+      {
+        kind: 'unary',
+        handle: (bytes, context) => {
+          const request = RangeRequest.decode(bytes);
+          checkRange(request);
+          const answer = member.range(request, context);
+          return answer instanceof Promise
+            ? answer.then((ready) => encodeRangeAnswer(ready, header))
+            : encodeRangeAnswer(answer, header);
+        },
+      },
+    ],
+    [
+      KVService.rangeStream.path,
+      {
+        kind: 'server-stream',
+        handle: (bytes, context) => {
+          const request = RangeRequest.decode(bytes);
+          checkRangeStream(request);
+          streamRange(member, request, context, header, options.maxRequestBytes).then(
+            () => context.finish(),
+            (error: unknown) => context.finish(error),
+          );
+        },
+      },
+    ],
+    [
+      KVService.put.path,
+      {
+        kind: 'unary',
+        handle: async (bytes, context) => {
+          const request = PutRequest.decode(bytes);
+          await member.requireSpace(putCostBytes(request));
+          checkPut(request);
+          return encodePutAnswer(await member.put(bytes, context), header);
+        },
+      },
+    ],
+    [
+      KVService.deleteRange.path,
+      {
+        kind: 'unary',
+        handle: async (bytes, context) => {
+          checkDeleteRange(DeleteRangeRequest.decode(bytes));
+          const answer = await member.deleteRange(bytes, context);
+          return member.runInTurns(encodeDeleteRangeAnswer(answer, header));
+        },
+      },
+    ],
+    [
+      KVService.txn.path,
+      {
+        kind: 'unary',
+        handle: async (bytes, context) => {
+          const request = TxnRequest.decode(bytes);
+          await member.requireSpace(txnCostBytes(request));
+          checkTxn(request, options.maxTxnOperations);
+          checkOverlap(request);
+          const answer = await member.txn(request, bytes, context);
+          return member.runInTurns(encodeTxnAnswer(answer, header));
+        },
+      },
+    ],
+    [
+      KVService.compact.path,
+      {
+        kind: 'unary',
+        handle: async (bytes, context) => {
+          member.auth.requireRoot(context);
+          const revision = await member.compact(CompactionRequest.decode(bytes));
+          return CompactionResponse.encode({ header: responseHeader(member, revision) });
+        },
+      },
+    ],
+  ];
+}

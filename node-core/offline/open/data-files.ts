@@ -1,0 +1,105 @@
+import { statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { hasWal } from '../../formats/wal/read.js';
+import { errorCode } from '../../ports/disk-error.js';
+import { findLockHolder } from '../../ports/file-lock.js';
+import { realDisk } from '../../ports/real-disk.js';
+import { shellWord } from '../../ports/shell-word.js';
+import { OfflineError } from './errors.js';
+
+/** The files that hold the data of a stopped member, or a snapshot alone. */
+export type DataFiles = EtcdFiles | OwnFiles;
+
+/** The files of a member that was this server. */
+export interface OwnFiles {
+  readonly format: 'lmdb';
+  readonly database: string;
+  readonly log: string;
+}
+
+export interface EtcdFiles {
+  readonly format: 'bbolt';
+  readonly database: string;
+  /** A database that the member received from its leader and perhaps did not start to use. */
+  readonly received: { readonly path: string; readonly index: number } | undefined;
+  /** Directory of the write-ahead log. Undefined for a single file. */
+  readonly log: string | undefined;
+}
+
+/**
+ * Finds the data in a snapshot, a copied database, or a data directory: that of `--data-dir`, or `member` in it.
+ * @param walDirectory etcd's `--wal-dir`
+ * @throws OfflineError if there is none, or if an etcd runs on it
+ */
+export async function findDataFiles(path: string, walDirectory?: string): Promise<DataFiles> {
+  try {
+    return await findFiles(path, walDirectory);
+  } catch (error) {
+    if (errorCode(error) === 'EACCES') {
+      throw new OfflineError(
+        `${path} cannot be read by this user: run etcdscope as root, or as the user of etcd`,
+      );
+    }
+    throw error;
+  }
+}
+
+async function findFiles(path: string, walDirectory: string | undefined): Promise<DataFiles> {
+  if (!statSync(path).isDirectory()) {
+    requireNoEtcd(path);
+    return { format: 'bbolt', database: path, received: undefined, log: undefined };
+  }
+  const member = basename(path) === 'member' ? path : join(path, 'member');
+  const log = walDirectory ?? join(member, 'wal');
+  if ((await realDisk.list(member)).some((name) => name.startsWith('backend'))) {
+    // This loads LMDB, which etcd's files do not need.
+    const { findOwnDatabase } = await import('./own-database.js');
+    const own = await findOwnDatabase({ disk: realDisk, member, wal: log });
+    if (own !== undefined) {
+      return { format: 'lmdb', database: own, log };
+    }
+  }
+  const names = await realDisk.list(join(member, 'snap'));
+  if (!names.includes('db')) {
+    throw new OfflineError(
+      `${path} has no data of etcd: member/snap/db is missing; name the directory of etcd's --data-dir`,
+    );
+  }
+  const database = join(member, 'snap', 'db');
+  requireNoEtcd(database);
+  if (!(await hasWal(realDisk, log))) {
+    throw new OfflineError(
+      `${path} has no write-ahead log, which may have newer data: copy the directory of etcd's --wal-dir to member/wal, or look into the database alone with etcdscope open ${shellWord(database)}`,
+    );
+  }
+  return { format: 'bbolt', database, received: findReceived(join(member, 'snap'), names), log };
+}
+
+/** Returns when the member last wrote, as wall time in milliseconds. A copy may have the time of the copying. */
+export async function findLastWrite({ database, log }: Pick<DataFiles, 'database' | 'log'>): Promise<number> {
+  const segments = log === undefined ? [] : (await realDisk.list(log)).map((name) => join(log, name));
+  return Math.max(...[database, ...segments].map((path) => statSync(path).mtimeMs));
+}
+
+/** The newest `.snap` file names the state from which the member continues. */
+export function findReceived(directory: string, names: readonly string[]): EtcdFiles['received'] {
+  const indexes = names.flatMap((name) => /^[0-9a-f]{16}-([0-9a-f]{16})\.snap$/u.exec(name)?.[1] ?? []);
+  const newest = indexes.sort().at(-1);
+  const name = `${newest}.snap.db`;
+  return newest !== undefined && names.includes(name)
+    ? { path: join(directory, name), index: Number.parseInt(newest, 16) }
+    : undefined;
+}
+
+/**
+ * Refuses a database that an etcd has open, because its pages change. etcd holds a lock on the file. One in another
+ * container may not be listed; the change of the file shows that.
+ */
+function requireNoEtcd(path: string): void {
+  const holder = findLockHolder(path);
+  if (holder !== undefined) {
+    throw new OfflineError(
+      `process ${holder} has ${path} open, so an etcd is running on it: take a snapshot of that etcd with etcdscope snapshot save, and open that`,
+    );
+  }
+}

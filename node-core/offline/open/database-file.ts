@@ -1,0 +1,75 @@
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { SyncDatabase } from '../../formats/bbolt/sync-reader.js';
+import { OfflineError } from './errors.js';
+
+/** An open database file. */
+export interface DatabaseFile {
+  readonly path: string;
+  readonly descriptor: number;
+  readonly database: SyncDatabase;
+  /** @throws OfflineError if the file has changed since it was opened */
+  requireUnchanged(): void;
+  close(): void;
+}
+
+/** The start of a file of any size, for one that is cut off. Its missing pages are damage where they are needed. */
+const anySize = Number.POSITIVE_INFINITY;
+
+/**
+ * Opens a snapshot or a copied database for reading only. The file is not locked, so that an etcd can still start
+ * on it.
+ * @param mayBeCut accepts a file that ends too early
+ * @throws CorruptDatabaseError, ErrnoException
+ */
+export function openDatabaseFile(path: string, mayBeCut = false): DatabaseFile {
+  const file = openSync(path, 'r');
+  try {
+    const opened = fstatSync(file, { bigint: true });
+    return {
+      path,
+      descriptor: file,
+      database: openDatabase(file, mayBeCut ? anySize : Number(opened.size)),
+      requireUnchanged: () => {
+        const now = fstatSync(file, { bigint: true });
+        if (now.mtimeNs !== opened.mtimeNs || now.size !== opened.size) {
+          throw changedError(path);
+        }
+      },
+      close: () => closeSync(file),
+    };
+  } catch (error) {
+    closeSync(file);
+    throw error;
+  }
+}
+
+/**
+ * Reads the database in an open file. Threads can do this with the same file at the same time.
+ * @param sizeBytes of the file. A database that should be longer is damaged.
+ * @throws CorruptDatabaseError
+ */
+export const openDatabase = (descriptor: number, sizeBytes = anySize): SyncDatabase =>
+  new SyncDatabase((offset, length, into) => readBytes(descriptor, offset, length, into), sizeBytes);
+
+const changedError = (path: string): OfflineError =>
+  new OfflineError(
+    `${path} changes while it is read, so an etcd is running on it: take a snapshot of that etcd with etcdscope snapshot save`,
+  );
+
+function readBytes(
+  file: number,
+  offset: number,
+  length: number,
+  into: Uint8Array = Buffer.allocUnsafeSlow(length),
+): Uint8Array {
+  const bytes = into.subarray(0, length);
+  let filled = 0;
+  while (filled < length) {
+    const read = readSync(file, bytes, filled, length - filled, offset + filled);
+    if (read === 0) {
+      return bytes.subarray(0, filled);
+    }
+    filled += read;
+  }
+  return bytes;
+}

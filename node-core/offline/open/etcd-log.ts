@@ -1,0 +1,76 @@
+/** Reads the write-ahead log in a data directory of etcd, without changing it. */
+
+import { join } from 'node:path';
+import { Metadata } from '../../../proto/generated/etcdserverpb.js';
+import { type ConfState, type HardState, Snapshot } from '../../../proto/generated/raftpb.js';
+import * as snappb from '../../../proto/generated/snappb.js';
+import type * as walpb from '../../../proto/generated/walpb.js';
+import { crc32c } from '../../formats/checksum/crc32c.js';
+import { readWal } from '../../formats/wal/read.js';
+import type { Disk } from '../../ports/disk.js';
+import { errorCode } from '../../ports/disk-error.js';
+import type { MemberIdentity } from '../../server/member.js';
+import { type AcceptedLog, findAcceptedLog } from '../../server/proposals/forced-cluster.js';
+import { raftSnapshotName } from '../restore/raft-snapshot.js';
+import { OfflineError } from './errors.js';
+
+/** The log of a stopped etcd, from its last snapshot on. */
+export interface EtcdLog extends AcceptedLog {
+  readonly identity: MemberIdentity;
+  readonly hardState: HardState;
+}
+
+/**
+ * Reads the log of a stopped etcd, and who the members of its cluster are. etcd's database does not say that for
+ * certain: after a restore it may still have the members of the old cluster.
+ * @param stored index of the last entry that etcd's database has
+ * @param includesUncertain true to take all entries for accepted
+ * @throws OfflineError, and the errors of `readWal`
+ */
+export async function readEtcdLog(
+  disk: Disk,
+  { member, wal }: { readonly member: string; readonly wal: string },
+  stored: number,
+  includesUncertain = false,
+): Promise<EtcdLog> {
+  const contents = await readWal(disk, wal, { index: stored, term: 0, confState: undefined });
+  const { start, hardState } = contents;
+  const { nodeID, clusterID } = Metadata.decode(contents.metadata);
+  const confState = start.confState ?? (await readConfState(disk, join(member, 'snap'), start));
+  const log = findAcceptedLog(
+    contents,
+    confState,
+    nodeID,
+    includesUncertain ? Number.POSITIVE_INFINITY : stored,
+  );
+  if (log.last.index < stored) {
+    throw new OfflineError(
+      `the write-ahead log in ${wal} ends at entry ${log.last.index}, but the database in ${member} has entry ${stored}: they come from different data directories`,
+    );
+  }
+  return { ...log, identity: { memberId: nodeID, clusterId: clusterID }, hardState };
+}
+
+/** Reads the members from the file of a snapshot, because etcd 3.4 does not write them to its log. */
+async function readConfState(
+  disk: Disk,
+  directory: string,
+  { index, term }: walpb.Snapshot,
+): Promise<ConfState | undefined> {
+  if (index === 0) {
+    return undefined;
+  }
+  const path = join(directory, raftSnapshotName({ index, term }));
+  try {
+    const { crc, data } = snappb.Snapshot.decode(await disk.readAll(path));
+    if (crc !== crc32c(data)) {
+      throw new OfflineError(`${path} is damaged: it does not match its checksum`);
+    }
+    return Snapshot.decode(data).metadata?.confState;
+  } catch (error) {
+    if (errorCode(error) === 'ENOENT') {
+      throw new OfflineError(`${path} is missing, which says who the members of the cluster are`);
+    }
+    throw error;
+  }
+}

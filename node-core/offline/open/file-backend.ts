@@ -1,0 +1,210 @@
+/** Lets the stores run on a bbolt file. */
+
+import type { TakeStripe } from '../../formats/bbolt/file-order.js';
+import type { SyncBucket, SyncDatabase } from '../../formats/bbolt/sync-reader.js';
+import type { BucketName } from '../../formats/schema/buckets.js';
+import { fromBytes } from '../../formats/schema/byte-string.js';
+import { decodeCounter, metaKeys } from '../../formats/schema/meta.js';
+import { decodeRevisionKey } from '../../formats/schema/revision-key.js';
+import { findNewestWrite, overlayRange } from '../../storage/backend/overlay.js';
+import {
+  type Backend,
+  type BackendEntry,
+  type BackendSnapshot,
+  type BucketRange,
+  type ConsistentPoint,
+  lendAll,
+  type TakeLent,
+  type VisitEntry,
+} from '../../storage/backend/types.js';
+import { type BufferedBucket, type BufferedValue, WriteBuffer } from '../../storage/backend/write-buffer.js';
+import { OfflineError } from './errors.js';
+
+export interface FileBackendOptions {
+  /** Undefined for a backend that is empty. */
+  readonly database: SyncDatabase | undefined;
+  /** Gets the share of the bucket `key` that a scan has read, from 0 to 1. */
+  readonly onProgress?: (share: number) => void;
+  /** Divides a scan between threads. */
+  readonly takeStripe?: TakeStripe;
+  /** Scans in the order of revisions. That takes longer, and shows where the first damage is. */
+  readonly inOrder?: boolean;
+  /** Leaves out all changes from this revision on, because the file is damaged there. Needs `inOrder`. */
+  readonly damagedRevision?: number;
+}
+
+/** Limit for the changes in memory. A member writes its database far more often. */
+const changedBytesMax = 512 << 20;
+
+/**
+ * The buckets of etcd's database file, which is only read. Changes stay in memory: they come from a log that was
+ * not written to the file. Once the log is replayed, nothing changes any more.
+ */
+export class FileBackend implements Backend {
+  readonly #options: FileBackendOptions;
+  readonly #buckets = new Map<BucketName, SyncBucket | undefined>();
+  readonly #changes = new WriteBuffer();
+  #consistent: ConsistentPoint;
+  #scannedRevision = 0;
+
+  constructor(options: FileBackendOptions) {
+    this.#options = options;
+    this.#consistent = {
+      index: decodeCounter(this.get('meta', metaKeys.consistentIndex)),
+      term: decodeCounter(this.get('meta', metaKeys.term)),
+    };
+  }
+
+  get consistent(): ConsistentPoint {
+    return this.#consistent;
+  }
+
+  get durable(): ConsistentPoint {
+    return this.#consistent;
+  }
+
+  /** The revision at which the last scan in order ended. Its changes may not all have been read. */
+  get scannedRevision(): number {
+    return this.#scannedRevision;
+  }
+
+  get sizeBytes(): number {
+    return this.#options.database?.sizeBytes ?? 0;
+  }
+
+  get sizeInUseBytes(): number {
+    return this.#options.database?.sizeInUseBytes ?? 0;
+  }
+
+  get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined {
+    const changes = this.#changes.bucket(bucket);
+    const write = changes.size === 0 ? undefined : findNewestWrite([changes], fromBytes(key));
+    return write?.known === true ? write.value : this.#bucket(bucket)?.get(key);
+  }
+
+  lend(bucket: BucketName, key: Uint8Array, take: TakeLent): number {
+    const value = this.get(bucket, key);
+    if (value === undefined) {
+      return -1;
+    }
+    take(value, value.length);
+    return value.length;
+  }
+
+  range(bucket: BucketName, { start = noBytes, end }: BucketRange): Iterable<BackendEntry> {
+    const changes = this.#changes.bucket(bucket);
+    const layers: readonly BufferedBucket[] = changes.size === 0 ? [] : [changes];
+    return overlayRange(this.#storedRange(bucket, start, end), layers, start, end);
+  }
+
+  scan(bucket: BucketName, visit: VisitEntry): void {
+    if (this.#changes.bucket(bucket).size > 0) {
+      throw new Error(`the bucket ${bucket} must be scanned before it changes`);
+    }
+    const {
+      onProgress = () => undefined,
+      inOrder,
+      damagedRevision = Number.POSITIVE_INFINITY,
+    } = this.#options;
+    if (inOrder !== true) {
+      this.#scanInFileOrder(bucket, visit, onProgress);
+      return;
+    }
+    for (const { key, value } of this.#bucket(bucket)?.entries(undefined, onProgress) ?? []) {
+      if (bucket === 'key') {
+        this.#scannedRevision = decodeRevisionKey(key).main;
+        if (this.#scannedRevision >= damagedRevision) {
+          return;
+        }
+      }
+      visit(lendAll(key), lendAll(value));
+    }
+  }
+
+  put(bucket: BucketName, key: Uint8Array, value: Uint8Array): void {
+    this.#change(bucket, key, value);
+  }
+
+  delete(bucket: BucketName, key: Uint8Array): void {
+    this.#change(bucket, key, undefined);
+  }
+
+  setConsistent(point: ConsistentPoint): void {
+    this.#consistent = point;
+  }
+
+  hold(): (point: ConsistentPoint) => void {
+    return (point) => this.setConsistent(point);
+  }
+
+  commit(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  defragment(): Promise<void> {
+    return Promise.reject(new OfflineError('a file that is only read cannot be defragmented'));
+  }
+
+  snapshot(): Promise<BackendSnapshot> {
+    return Promise.resolve({
+      consistent: this.#consistent,
+      sizeBytes: this.sizeBytes,
+      get: (bucket, key) => this.get(bucket, key),
+      range: (bucket, range) => this.range(bucket, range),
+      close: () => undefined,
+    });
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  #bucket(name: BucketName): SyncBucket | undefined {
+    if (!this.#buckets.has(name)) {
+      this.#buckets.set(name, this.#options.database?.findBucket(name));
+    }
+    return this.#buckets.get(name);
+  }
+
+  #scanInFileOrder(bucket: BucketName, visit: VisitEntry, onProgress: (share: number) => void): void {
+    const key = { bytes: noBytes, start: 0, end: 0 };
+    const value = { bytes: noBytes, start: 0, end: 0 };
+    this.#bucket(bucket)?.scan(
+      (bytes, start, valueStart, end) => {
+        key.bytes = bytes;
+        key.start = start;
+        key.end = valueStart;
+        value.bytes = bytes;
+        value.start = valueStart;
+        value.end = end;
+        visit(key, value);
+      },
+      onProgress,
+      this.#options.takeStripe,
+    );
+  }
+
+  *#storedRange(
+    name: BucketName,
+    start: Uint8Array,
+    end: Uint8Array | undefined,
+  ): Generator<BackendEntry, void> {
+    for (const entry of this.#bucket(name)?.entries(start) ?? []) {
+      if (end !== undefined && Buffer.compare(entry.key, end) >= 0) {
+        return;
+      }
+      yield entry;
+    }
+  }
+
+  #change(bucket: BucketName, key: Uint8Array, value: BufferedValue): void {
+    this.#changes.set(bucket, fromBytes(key), value);
+    if (this.#changes.bytes > changedBytesMax) {
+      throw new OfflineError(
+        `the log has more than ${changedBytesMax >> 20} MiB of changes that the database lacks: start etcd on a copy of the directory`,
+      );
+    }
+  }
+}
+
+const noBytes: Uint8Array = new Uint8Array(0);

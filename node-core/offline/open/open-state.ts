@@ -1,0 +1,228 @@
+/** Opens the stores on a snapshot, or on the directory of a stopped member. */
+
+import { dirname } from 'node:path';
+import { CorruptDatabaseError } from '../../formats/bbolt/errors.js';
+import { decodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
+import { WalCorruptError, WalSnapshotMissingError } from '../../formats/wal/errors.js';
+import { realClock } from '../../ports/real-clock.js';
+import { shellWord } from '../../ports/shell-word.js';
+import type { Turns } from '../../ports/turns.js';
+import type { MemberIdentity } from '../../server/member.js';
+import { openState } from '../../server/open-state.js';
+import type { MemberState } from '../../server/state.js';
+import { noTokens } from '../../storage/auth/no-tokens.js';
+import type { Backend } from '../../storage/backend/types.js';
+import type { PackedIndex } from '../../storage/mvcc/change-table.js';
+import { type EtcdFiles, findDataFiles, findLastWrite, type OwnFiles } from './data-files.js';
+import { type DatabaseFile, openDatabaseFile } from './database-file.js';
+import { OfflineError } from './errors.js';
+import { FileBackend } from './file-backend.js';
+import type { LogOptions } from './file-contents.js';
+import { readIndex } from './read-index.js';
+import { type ReplayedLog, replayLog } from './replay.js';
+
+export interface OfflineStateOptions {
+  /** A snapshot, a copied database, or the data directory of a stopped member. */
+  readonly path: string;
+  /** Only this user may enter it. The caller removes it. */
+  readonly temporaryDirectory: string;
+  readonly turns: Turns;
+  readonly maxFragmentBytes: number;
+  /** Gets the share of the database that was read, from 0 to 1. */
+  readonly onProgress: (share: number) => void;
+  /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
+  readonly acceptsDamage: boolean;
+  readonly log?: LogOptions | undefined;
+}
+
+export interface OfflineState {
+  readonly state: MemberState;
+  readonly identity: MemberIdentity;
+  /** Undefined for a single file. */
+  readonly log: ReplayedLog | undefined;
+  /** The damage in the file, if any was found. */
+  readonly damage: CorruptDatabaseError | undefined;
+  /** Wall time in milliseconds. */
+  readonly writtenMs: number;
+  close(): Promise<void>;
+}
+
+/** A snapshot does not say which cluster and member it is from. */
+const unknownIdentity: MemberIdentity = { clusterId: 0n, memberId: 1n };
+
+/**
+ * Opens the data of a file or a directory without changing anything there.
+ * @throws OfflineError, CorruptDatabaseError, WalCorruptError and others for data that cannot be read
+ */
+export async function openOfflineState(options: OfflineStateOptions): Promise<OfflineState> {
+  const files = await findDataFiles(options.path, options.log?.directory);
+  return files.format === 'lmdb'
+    ? openOwnFiles(files, options).catch(explainLmdbError)
+    : openEtcdFiles(files, options);
+}
+
+async function openOwnFiles(files: OwnFiles, options: OfflineStateOptions): Promise<OfflineState> {
+  const { openCopiedBackend } = await import('./copied-backend.js');
+  const backend = await openCopiedBackend(files.database, options);
+  try {
+    const state = openStores(backend, options);
+    const log = await replayLog(
+      { member: dirname(files.log), wal: files.log },
+      state,
+      options.log?.includesUncertain,
+    );
+    const close = async () => {
+      await closeStores(state);
+      await backend.close();
+    };
+    return {
+      state,
+      identity: log.identity,
+      log,
+      damage: undefined,
+      writtenMs: await findLastWrite(files),
+      close,
+    };
+  } catch (error) {
+    await backend.close();
+    throw error;
+  }
+}
+
+/** Only LMDB's errors have a number as their code. */
+function explainLmdbError(error: unknown): never {
+  if (error instanceof Error && 'code' in error && typeof error.code === 'number') {
+    throw new OfflineError(
+      `the database in member/backend is probably damaged (${error.message}): use another member's data, or a backup`,
+    );
+  }
+  throw error;
+}
+
+async function openEtcdFiles(files: EtcdFiles, options: OfflineStateOptions): Promise<OfflineState> {
+  // Without the whole database, the log cannot be replayed.
+  const acceptsDamage = options.acceptsDamage && files.log === undefined;
+  const file = acceptsDamage ? openDatabaseFile(files.database, true) : openNewest(files);
+  try {
+    const { state, damage } = await openReadable(file, options, acceptsDamage);
+    const log =
+      files.log === undefined ? undefined : await replayOrExplain(files.log, files.database, state, options);
+    file.requireUnchanged();
+    const close = async () => {
+      await closeStores(state);
+      file.close();
+    };
+    const writtenMs = await findLastWrite(files);
+    return { state, identity: log?.identity ?? unknownIdentity, log, damage, writtenMs, close };
+  } catch (error) {
+    file.close();
+    throw error;
+  }
+}
+
+async function replayOrExplain(
+  wal: string,
+  database: string,
+  state: MemberState,
+  { log }: OfflineStateOptions,
+): Promise<ReplayedLog> {
+  try {
+    return await replayLog({ member: dirname(dirname(database)), wal }, state, log?.includesUncertain);
+  } catch (error) {
+    const isOfLog = [WalCorruptError, WalSnapshotMissingError, OfflineError].some(
+      (kind) => error instanceof kind,
+    );
+    if (error instanceof Error && isOfLog) {
+      throw new OfflineError(
+        `${error.message}; what the database has without the log is shown by etcdscope open ${shellWord(database)}`,
+      );
+    }
+    throw error;
+  }
+}
+
+/** Opens the stores, if need be only with the changes before the first damage. */
+async function openReadable(
+  { path, descriptor, database }: DatabaseFile,
+  options: OfflineStateOptions,
+  acceptsDamage: boolean,
+): Promise<Pick<OfflineState, 'state' | 'damage'>> {
+  const { onProgress } = options;
+  if (database.findBucket('key') === undefined) {
+    throw new OfflineError(`${path} is a database, but not one of etcd: it has no keys`);
+  }
+  try {
+    const index = await readIndex(descriptor, database, onProgress);
+    return { state: openStores(new FileBackend({ database }), options, index), damage: undefined };
+  } catch (error) {
+    if (!(error instanceof CorruptDatabaseError)) {
+      throw error;
+    }
+  }
+  const backend = new FileBackend({ database, onProgress, inOrder: true });
+  try {
+    return { state: openStores(backend, options), damage: undefined };
+  } catch (error) {
+    if (!(error instanceof CorruptDatabaseError)) {
+      throw error;
+    }
+    const damagedRevision = backend.scannedRevision;
+    if (!isWholeBefore(damagedRevision, backend)) {
+      throw error;
+    }
+    if (!acceptsDamage) {
+      const before = `what it had at revision ${damagedRevision - 1}`;
+      throw new OfflineError(`${error.message}, or see ${before} with etcdscope open ${shellWord(path)}`);
+    }
+    return {
+      state: openStores(new FileBackend({ database, inOrder: true, damagedRevision }), options),
+      damage: error,
+    };
+  }
+}
+
+/** Before its compaction, a file does not have the state of any revision. */
+function isWholeBefore(revision: number, backend: FileBackend): boolean {
+  const compactions = [metaKeys.finishedCompaction, metaKeys.scheduledCompaction].map(
+    (key) => decodeCompactRevision(backend.get('meta', key)) ?? 1,
+  );
+  return revision > Math.max(...compactions);
+}
+
+/**
+ * Opens the stores of a member that does not run: nothing expires, and nobody logs in.
+ * @param index of the backend, if it was made before
+ */
+export function openStores(
+  backend: Backend,
+  { turns, maxFragmentBytes }: Pick<OfflineStateOptions, 'turns' | 'maxFragmentBytes'>,
+  index?: PackedIndex,
+): MemberState {
+  return openState(backend, {
+    tokens: noTokens,
+    leases: {},
+    mvcc: { ...(index && { index }) },
+    watching: {
+      clock: realClock,
+      maxFragmentBytes,
+      soon: queueMicrotask,
+      inTurns: (work) => turns.run(work),
+      onFailure: () => undefined,
+    },
+  });
+}
+
+async function closeStores({ watches, store }: MemberState): Promise<void> {
+  watches.close();
+  await store.close();
+}
+
+/** Opens the database, or the one that the member has received if that is newer. etcd does the same at its start. */
+function openNewest({ database, received }: EtcdFiles): DatabaseFile {
+  const file = openDatabaseFile(database);
+  if (received === undefined || new FileBackend(file).consistent.index >= received.index) {
+    return file;
+  }
+  file.close();
+  return openDatabaseFile(received.path);
+}

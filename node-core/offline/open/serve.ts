@@ -1,0 +1,97 @@
+/** Runs the server behind `open` and `--file`. */
+
+import { dirname } from 'node:path';
+import { replyNotFound } from '../../api/http/routes.js';
+import { rpcError, toStatus } from '../../api/rpc/errors.js';
+import { openListener } from '../../api/rpc/transport/listener.js';
+import { realClock } from '../../ports/real-clock.js';
+import { Turns } from '../../ports/turns.js';
+import type { FileContents, LogOptions } from './file-contents.js';
+import { createOfflineMember } from './member.js';
+import { openOfflineState } from './open-state.js';
+import { offlineServices } from './services.js';
+
+export interface ServeOptions {
+  /** A snapshot, a copied database, or the data directory of a stopped member. */
+  readonly path: string;
+  /** The path as messages name it: that of the file itself, if `path` is an unpacked copy. */
+  readonly name: string;
+  /** Unix socket to create, in a directory that only this user can enter. */
+  readonly socket: string;
+  /** Gets the share of the database that was read, from 0 to 1. */
+  readonly onProgress: (share: number) => void;
+  /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
+  readonly acceptsDamage: boolean;
+  readonly log?: LogOptions | undefined;
+  /** Stops the server when it is aborted. */
+  readonly signal: AbortSignal;
+}
+
+const maxRequestBytes = 1.5 * 1024 * 1024;
+const messageOverheadBytes = 512 * 1024;
+const maxTxnOperations = 10_000;
+const drainMs = 1_000;
+
+/**
+ * Serves data to etcd's clients, read-only. Resolves when the server has stopped.
+ * @param onReady called when clients can connect
+ * @throws OfflineError, CorruptDatabaseError and others for data that cannot be read
+ */
+export async function serveOffline(
+  { path, name, socket, onProgress, acceptsDamage, log: logOptions, signal }: ServeOptions,
+  onReady: (contents: FileContents) => void,
+): Promise<void> {
+  const turns = new Turns(realClock, setImmediate);
+  const maxFragmentBytes = maxRequestBytes + messageOverheadBytes;
+  const temporaryDirectory = dirname(socket);
+  const { state, identity, log, damage, writtenMs, close } = await openOfflineState({
+    path,
+    temporaryDirectory,
+    turns,
+    maxFragmentBytes,
+    onProgress,
+    acceptsDamage,
+    log: logOptions,
+  });
+  try {
+    const member = createOfflineMember({ identity, state, turns, temporaryDirectory });
+    const listener = await openListener({
+      host: '',
+      port: 0,
+      path: socket,
+      tls: undefined,
+      clock: realClock,
+      grpc: {
+        services: offlineServices(member, { name, maxTxnOperations, maxRequestBytes }),
+        clock: realClock,
+        maxReceiveBytes: maxRequestBytes + messageOverheadBytes,
+        toStatus,
+      },
+      http: replyNotFound,
+    });
+    onReady({
+      revision: state.store.revision,
+      firstRevision: Math.max(0, state.store.compactRevision) + 1,
+      writtenMs,
+      members: state.cluster.members().map(({ name, peerUrls }) => ({ name, peerUrls })),
+      replayed: log?.replayed ?? 0,
+      uncertain: log?.uncertain ?? 0,
+      damage: damage?.message,
+    });
+    await untilAborted(signal);
+    await listener.drain(rpcError('stopped'), drainMs);
+    await listener.close();
+  } finally {
+    await close();
+  }
+}
+
+function untilAborted(signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    if (signal.aborted) {
+      resolve();
+    } else {
+      signal.addEventListener('abort', () => resolve(), { once: true });
+    }
+  });
+}
