@@ -6,7 +6,7 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { openTerminal, type Terminal } from '../test/e2e/terminal.js';
+import { openTerminal, type Terminal } from '../test/support/program/terminal.js';
 import { screenToSvg } from './media/svg.js';
 
 const root = path.join(import.meta.dirname, '..');

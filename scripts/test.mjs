@@ -1,6 +1,6 @@
 /**
  * `npm test` checks types, lint, import rules and dead code, and then runs the tests. It leaves out those
- * that take long or need other programs (`test/conformance/`, `test/differential/`, `test/endurance/`): they run with
+ * that take long or need other programs (`test/conformance/`, `test/conformance/differential/`, `test/stress/endurance/`): they run with
  * `npm run conformance` (`--conformance` here), and in CI.
  *
  * `npm test -- FILE...` runs only those test files. ETCDSCOPE_FORBID_SKIP=1 makes skipped tests fail, as in
@@ -10,7 +10,7 @@ import { spawn } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { sourceFlags } from '../test/support/source-flags.ts';
+import { sourceFlags } from '../test/support/program/source-flags.ts';
 import { TestSummary } from './test-summary.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -92,7 +92,7 @@ const inSharedProcesses = (processes, files, options) =>
 
 const words = process.argv.slice(2);
 const all = globSync('test/**/*.test.{ts,tsx}', { cwd: root }).sort();
-const isConformance = (file) => /^test\/(conformance|differential|endurance)\//u.test(file);
+const isConformance = (file) => /^test\/(integration|conformance|stress)\//u.test(file);
 const usual = all.filter((file) => !isConformance(file));
 const has = (file, pattern) => pattern.test(readFileSync(path.join(root, file), 'utf8'));
 if (words[0] === '--conformance') {
@@ -119,7 +119,7 @@ function classify(file) {
   if (file.startsWith('test/e2e/') || has(file, /start-etcd|subjects\.js|openTerminal|runProgram/u)) {
     return 'waiting';
   }
-  return file.startsWith('test/inspector/') || has(file, /harness\.js/u) ? 'drawing' : 'others';
+  return file.startsWith('test/unit/inspector/') || has(file, /harness\.js/u) ? 'drawing' : 'others';
 }
 const { waiting, drawing, others } = Object.groupBy(usual, classify);
 // Tests that start servers or terminals spend most of their time waiting, and the others keep a core busy. Those that

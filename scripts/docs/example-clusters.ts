@@ -20,7 +20,7 @@ import {
   unstartedMember,
   withMetrics,
   withStatus,
-} from '../../test/triage/cluster-evidence.js';
+} from '../../test/support/triage/cluster-evidence.js';
 
 const fiveMinutesMs = 300_000;
 

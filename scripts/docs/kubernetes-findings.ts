@@ -1,7 +1,7 @@
 import type { KubernetesFinding, KubernetesRule } from '../../source/triage/kubernetes/finding.js';
-import { exampleFaults } from '../../test/control-plane/example-faults.js';
-import { type FakeKubernetes, judgeFake } from '../../test/control-plane/fake-kubernetes.js';
-import { nowMs } from '../../test/control-plane/objects.js';
+import { exampleFaults } from '../../test/support/kubernetes/example-faults.js';
+import { type FakeKubernetes, judgeFake } from '../../test/support/kubernetes/fake-kubernetes.js';
+import { nowMs } from '../../test/support/kubernetes/objects.js';
 import { describeFinding, type Topic } from './findings.js';
 
 const topics: Readonly<Record<Exclude<KubernetesRule, 'reading'>, Topic>> = {

@@ -1,6 +1,6 @@
 import { ClusterService, KVService } from '../../proto/generated/etcdserverpb.js';
-import { WireClient } from '../conformance/wire-client.js';
 import { eventually } from '../support/eventually.js';
+import { WireClient } from '../support/wire/wire-client.js';
 import type { Bench } from './bench.js';
 import { type ClusterTarget, countKeysAt, startClusters, stopClusters } from './support/clusters.js';
 import { alternate } from './support/compare.js';

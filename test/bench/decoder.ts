@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { describeValue } from '../../source/kubernetes/codec/describe.js';
 import { parseJson } from '../../source/kubernetes/codec/json.js';
 import { yamlText } from '../../source/kubernetes/codec/print-yaml.js';
-import { differences } from '../kube/same.js';
+import { differences } from '../support/kubernetes/same.js';
 import { sharedFixtures } from '../support/shared-fixtures.js';
 import type { Bench, BenchRow } from './bench.js';
 import { median } from './support/statistics.js';

@@ -8,7 +8,7 @@ import { sumOfRows } from '../../source/keyspace/search/describe-usage.js';
 import { sampleUsage, surveyUsage, type UsagePorts } from '../../source/keyspace/search/usage.js';
 import { Budget, cautiousRates } from '../../source/keyspace/tree/budget.js';
 import { RangeBatch } from '../../source/keyspace/tree/range-batch.js';
-import { type EtcdVersion, findEtcd } from '../support/etcd-binaries.js';
+import { type EtcdVersion, findEtcd } from '../support/etcd/etcd-binaries.js';
 import type { Bench, BenchRow } from './bench.js';
 import { cpuSeconds } from './support/process-usage.js';
 import { startRealEtcd } from './support/real-etcd.js';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
 import { AuthService, KVService } from '../../proto/generated/etcdserverpb.js';
-import { WireClient } from '../conformance/wire-client.js';
+import { WireClient } from '../support/wire/wire-client.js';
 import type { Bench } from './bench.js';
 import { percentile } from './support/statistics.js';
 import { startPair, stopPair, type Target } from './support/target.js';

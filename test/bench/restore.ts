@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bundle } from '../support/bundle.js';
-import { findEtcd } from '../support/etcd-binaries.js';
+import { findEtcd } from '../support/etcd/etcd-binaries.js';
+import { bundle } from '../support/program/bundle.js';
 import type { Bench } from './bench.js';
 import { snapshotKeys, snapshotValueBytes, writeLargeSnapshot } from './support/large-snapshot.js';
 import { measureRun, type Usage } from './support/measure-run.js';

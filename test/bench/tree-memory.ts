@@ -3,7 +3,7 @@ import type { EtcdClient } from '../../source/etcd/client/api.js';
 import { createEtcdClient } from '../../source/etcd/client/client.js';
 import { systemEnvironment } from '../../source/etcd/client/environment.js';
 import { localConnection } from '../../source/etcd/connect/options.js';
-import { bundle } from '../support/bundle.js';
+import { bundle } from '../support/program/bundle.js';
 import type { Bench } from './bench.js';
 import { memoryUse } from './support/process-usage.js';
 import { startRealEtcd } from './support/real-etcd.js';

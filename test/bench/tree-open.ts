@@ -1,7 +1,7 @@
 import { createEtcdClient } from '../../source/etcd/client/client.js';
 import { systemEnvironment } from '../../source/etcd/client/environment.js';
 import { localConnection } from '../../source/etcd/connect/options.js';
-import { type EtcdVersion, etcdVersions, findEtcd } from '../support/etcd-binaries.js';
+import { type EtcdVersion, etcdVersions, findEtcd } from '../support/etcd/etcd-binaries.js';
 import type { Bench, BenchRow, Goal } from './bench.js';
 import { startNodeCore } from './support/node-core-process.js';
 import { bytesWritten, cpuSeconds } from './support/process-usage.js';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
-import { type EtcdVersion, etcdVersions, findEtcd, haveEtcd } from '../support/etcd-binaries.js';
-import { type SubjectName, startSubject } from './subjects.js';
+import { type EtcdVersion, etcdVersions, findEtcd, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { type SubjectName, startSubject } from '../support/wire/subjects.js';
 
 /** The arguments of etcdctl, one command after the other. */
 const commands: readonly string[] = [

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Permission, Permission_Type as PermissionType } from '../../proto/generated/authpb.js';
 import { AuthService, KVService } from '../../proto/generated/etcdserverpb.js';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { bytes } from './requests.js';
-import { type SubjectName, startSubject } from './subjects.js';
-import { Script, type Transcript } from './transcript.js';
-import { type Metadata, WireClient } from './wire-client.js';
+import { haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { bytes } from '../support/wire/requests.js';
+import { type SubjectName, startSubject } from '../support/wire/subjects.js';
+import { Script, type Transcript } from '../support/wire/transcript.js';
+import { type Metadata, WireClient } from '../support/wire/wire-client.js';
 
 const secret = 'a secret that the test knows too';
 const header = { alg: 'HS256', typ: 'JWT' };

@@ -6,10 +6,10 @@ import {
   WatchCreateRequest,
   WatchService,
 } from '../../proto/generated/etcdserverpb.js';
+import { bytes, compareOf, deleteOp, putOp, rangeOp, toTheEnd, txnOp } from '../support/wire/requests.js';
+import type { Scenario, Script } from '../support/wire/transcript.js';
+import type { Metadata } from '../support/wire/wire-client.js';
 import { boundTo, cheap, enableAuth, logIn, permission } from './auth-setup.js';
-import { bytes, compareOf, deleteOp, putOp, rangeOp, toTheEnd, txnOp } from './requests.js';
-import type { Scenario, Script } from './transcript.js';
-import type { Metadata } from './wire-client.js';
 
 const { READ, WRITE, READWRITE } = PermissionType;
 

@@ -11,13 +11,13 @@ import {
   UserAddOptions,
 } from '../../proto/generated/authpb.js';
 import { AuthService, KVService } from '../../proto/generated/etcdserverpb.js';
-import { findEtcd, haveEtcd } from '../support/etcd-binaries.js';
-import { spawnEtcd } from '../support/etcd-process.js';
-import { freePorts } from '../support/free-ports.js';
-import { bytes } from './requests.js';
-import { startNodeCore } from './subjects.js';
-import { comparable } from './transcript.js';
-import { type Metadata, WireClient } from './wire-client.js';
+import { findEtcd, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { spawnEtcd } from '../support/etcd/etcd-process.js';
+import { freePorts } from '../support/network/free-ports.js';
+import { bytes } from '../support/wire/requests.js';
+import { startNodeCore } from '../support/wire/subjects.js';
+import { comparable } from '../support/wire/transcript.js';
+import { type Metadata, WireClient } from '../support/wire/wire-client.js';
 
 const run = promisify(execFile);
 

@@ -11,10 +11,10 @@ import {
   KVService,
   MaintenanceService,
 } from '../../proto/generated/etcdserverpb.js';
+import { bytes } from '../support/wire/requests.js';
+import type { Scenario, Script } from '../support/wire/transcript.js';
+import type { Metadata } from '../support/wire/wire-client.js';
 import { boundTo, cheap, enableAuth, logIn, permission } from './auth-setup.js';
-import { bytes } from './requests.js';
-import type { Scenario, Script } from './transcript.js';
-import type { Metadata } from './wire-client.js';
 
 const { READ, WRITE, READWRITE } = PermissionType;
 

@@ -1,8 +1,8 @@
 import type { Permission, Permission_Type as PermissionType } from '../../proto/generated/authpb.js';
 import { AuthService } from '../../proto/generated/etcdserverpb.js';
-import { bytes } from './requests.js';
-import type { Script } from './transcript.js';
-import type { Metadata } from './wire-client.js';
+import { bytes } from '../support/wire/requests.js';
+import type { Script } from '../support/wire/transcript.js';
+import type { Metadata } from '../support/wire/wire-client.js';
 
 /** The lowest cost of bcrypt, to save time. */
 export const cheap = ['--bcrypt-cost=4'];

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { type EtcdVersion, haveEtcd } from '../support/etcd-binaries.js';
-import { makeDirectory, start, typeAdvice } from '../triage/advice.js';
-import { adviseOnHosts } from '../triage/advice-on-hosts.js';
-import { replaceCorruptMember } from '../triage/corrupt-member.js';
-import { findCutOffMember } from '../triage/cut-off-member.js';
-import { lookThroughProxy, lookThroughTunnel } from '../triage/detours.js';
-import { joinMember } from '../triage/join-member.js';
-import { disarmRemovedMember, loseThreeOfFive, removeReplacedMember } from '../triage/repairs.js';
-import { waitBeforeDefragmenting } from '../triage/slow-member.js';
-import { downgradeOneByOne, upgradeOneByOne } from '../triage/version-changes.js';
+import { type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { makeDirectory, start, typeAdvice } from '../support/triage/advice.js';
+import { adviseOnHosts } from '../support/triage/advice-on-hosts.js';
+import { replaceCorruptMember } from '../support/triage/corrupt-member.js';
+import { findCutOffMember } from '../support/triage/cut-off-member.js';
+import { lookThroughProxy, lookThroughTunnel } from '../support/triage/detours.js';
+import { joinMember } from '../support/triage/join-member.js';
+import { disarmRemovedMember, loseThreeOfFive, removeReplacedMember } from '../support/triage/repairs.js';
+import { waitBeforeDefragmenting } from '../support/triage/slow-member.js';
+import { downgradeOneByOne, upgradeOneByOne } from '../support/triage/version-changes.js';
 
 /** States of real clusters in which wrong advice costs data or the quorum. */
 

@@ -4,7 +4,7 @@ import {
   MaintenanceService,
 } from '../../proto/generated/etcdserverpb.js';
 import { HealthService } from '../../proto/generated/grpc.health.v1.js';
-import type { Scenario } from './transcript.js';
+import type { Scenario } from '../support/wire/transcript.js';
 
 export const clusterScenario: Scenario = {
   name: 'members, downgrades and the health service',

@@ -3,9 +3,9 @@ import { KVService, LeaseService } from '../../proto/generated/etcdserverpb.js';
 import { ElectionService, LeaderKey } from '../../proto/generated/v3electionpb.js';
 import { LockService } from '../../proto/generated/v3lockpb.js';
 import { eventually } from '../support/eventually.js';
+import { bytes } from '../support/wire/requests.js';
+import type { Scenario, Script } from '../support/wire/transcript.js';
 import { cheap, enableAuth, logIn, permission } from './auth-setup.js';
-import { bytes } from './requests.js';
-import type { Scenario, Script } from './transcript.js';
 
 const { READ, WRITE, READWRITE } = PermissionType;
 const name = bytes('q');

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findEtcd, haveEtcd } from '../support/etcd-binaries.js';
+import { findEtcd, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { type SubjectName, startSubject } from '../support/wire/subjects.js';
+import { type Scenario, Script, type Transcript } from '../support/wire/transcript.js';
+import { WireClient } from '../support/wire/wire-client.js';
 import {
   authKeysScenario,
   authLeasesScenario,
@@ -33,8 +36,6 @@ import {
   quotaScenario,
   statusScenario,
 } from './maintenance-scenarios.js';
-import { type SubjectName, startSubject } from './subjects.js';
-import { type Scenario, Script, type Transcript } from './transcript.js';
 import { compareScenario, txnLimitScenario, txnScenario } from './txn-scenarios.js';
 import {
   watchCompactedScenario,
@@ -43,7 +44,6 @@ import {
   watchHistoryScenario,
   watchScenario,
 } from './watch-scenarios.js';
-import { WireClient } from './wire-client.js';
 
 const scenarios: readonly Scenario[] = [
   rangeScenario,

@@ -10,13 +10,13 @@ import {
   KVService,
   MaintenanceService,
 } from '../../proto/generated/etcdserverpb.js';
-import { haveEtcd } from '../support/etcd-binaries.js';
+import { haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { joinEtcd } from '../support/etcd/join-etcd.js';
+import { type NodeClusterMember, startNodeCluster } from '../support/etcd/node-cluster.js';
+import { startEtcd } from '../support/etcd/start-etcd.js';
 import { eventually } from '../support/eventually.js';
-import { joinEtcd } from '../support/join-etcd.js';
-import { type NodeClusterMember, startNodeCluster } from '../support/node-cluster.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { bytes } from './requests.js';
-import { WireClient } from './wire-client.js';
+import { bytes } from '../support/wire/requests.js';
+import { WireClient } from '../support/wire/wire-client.js';
 
 function connect(t: TestContext, { address }: Pick<NodeClusterMember, 'address'>) {
   const client = new WireClient(address);

@@ -11,10 +11,10 @@ import {
   Range,
   type Watcher,
 } from 'etcd3';
-import { haveEtcd } from '../support/etcd-binaries.js';
+import { haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';
-import { startProxy } from '../support/tcp-proxy.js';
-import { type Subject, startSubject } from './subjects.js';
+import { startProxy } from '../support/network/tcp-proxy.js';
+import { type Subject, startSubject } from '../support/wire/subjects.js';
 
 type Scenario = (client: Etcd3, server: Subject, t: TestContext) => Promise<void>;
 

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ClusterService, MaintenanceService } from '../../proto/generated/etcdserverpb.js';
-import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
-import { type EtcdVersion, haveEtcd } from '../support/etcd-binaries.js';
+import { type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { startNodeCluster } from '../support/etcd/node-cluster.js';
+import { startEtcd } from '../support/etcd/start-etcd.js';
 import { eventually } from '../support/eventually.js';
-import { startNodeCluster } from '../support/node-cluster.js';
-import { startEtcd } from '../support/start-etcd.js';
+import { temporaryDirectory } from '../support/node-core/temporary-backend.js';
+import { WireClient } from '../support/wire/wire-client.js';
 import { runEtcdctl } from './run-etcdctl.js';
-import { WireClient } from './wire-client.js';
 
 /**
  * Commands about several members. Names in capitals stand for ids: of the LEADER, a FOLLOWER, and the member that

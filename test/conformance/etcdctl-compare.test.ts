@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { LeaseService } from '../../proto/generated/etcdserverpb.js';
-import { type EtcdVersion, etcdVersions, haveEtcd } from '../support/etcd-binaries.js';
+import { type EtcdVersion, etcdVersions, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { startSubject } from '../support/wire/subjects.js';
+import { WireClient } from '../support/wire/wire-client.js';
 import {
   type Command,
   clusterCommands,
@@ -15,8 +17,6 @@ import {
   watchCommands,
 } from './etcdctl-commands.js';
 import { runEtcdctl } from './run-etcdctl.js';
-import { startSubject } from './subjects.js';
-import { WireClient } from './wire-client.js';
 
 const scripts = {
   keys: keyCommands,

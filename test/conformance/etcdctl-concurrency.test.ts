@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
-import { etcdVersions, findEtcd, haveEtcd } from '../support/etcd-binaries.js';
+import { etcdVersions, findEtcd, haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';
-import { type NodeCoreProcess, startNodeCore } from './subjects.js';
+import { type NodeCoreProcess, startNodeCore } from '../support/wire/subjects.js';
 
 /** A running etcdctl, and its output so far. */
 class Etcdctl {

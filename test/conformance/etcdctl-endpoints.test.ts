@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { createAuthority, loopbackHosts } from '../support/certificates.js';
-import { etcdVersions, findEtcd, haveEtcd } from '../support/etcd-binaries.js';
-import { freePorts } from '../support/free-ports.js';
-import { startNodeCore } from './subjects.js';
+import { createAuthority, loopbackHosts } from '../support/etcd/certificates.js';
+import { etcdVersions, findEtcd, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { freePorts } from '../support/network/free-ports.js';
+import { startNodeCore } from '../support/wire/subjects.js';
 
 const run = promisify(execFile);
 

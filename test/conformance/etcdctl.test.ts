@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
-import { findEtcd, haveEtcd } from '../support/etcd-binaries.js';
+import { findEtcd, haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';
-import { type NodeCoreProcess, startNodeCore } from './subjects.js';
+import { type NodeCoreProcess, startNodeCore } from '../support/wire/subjects.js';
 
 const run = promisify(execFile);
 const version = '3.4';

@@ -6,13 +6,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { bytes, clientOf } from '../client/connect.js';
-import { plainEnvironment } from '../e2e/terminal.js';
-import { field, stored } from '../kube/wire-writer.js';
-import { bundle } from '../support/bundle.js';
-import { haveEtcd } from '../support/etcd-binaries.js';
+import { bytes, clientOf } from '../support/etcd/connect.js';
+import { haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
 import { eventually } from '../support/eventually.js';
-import { type RunningEtcd, startEtcd } from '../support/start-etcd.js';
+import { field, stored } from '../support/kubernetes/wire-writer.js';
+import { bundle } from '../support/program/bundle.js';
+import { plainEnvironment } from '../support/program/terminal.js';
 
 interface Ended {
   readonly code: number | null;

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { KVService } from '../../proto/generated/etcdserverpb.js';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { frameMessage, type RawAnswer, type RawCall, rawCall } from './raw-call.js';
-import { startSubject } from './subjects.js';
+import { haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { frameMessage, type RawAnswer, type RawCall, rawCall } from '../support/wire/raw-call.js';
+import { startSubject } from '../support/wire/subjects.js';
 
 const range = Buffer.from(KVService.range.request.encode({ key: Buffer.from('k') }));
 const body = frameMessage(range);

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { type SubjectName, startSubject } from './subjects.js';
+import { haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { type SubjectName, startSubject } from '../support/wire/subjects.js';
 
 interface Asked {
   readonly host?: string;

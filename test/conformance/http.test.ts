@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { haveEtcd } from '../support/etcd-binaries.js';
+import { haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';
+import { type SubjectName, startSubject } from '../support/wire/subjects.js';
 import { alarmCases, gatewayCases, type HttpCase, pageCases, wrongBodyCases } from './http-requests.js';
-import { type SubjectName, startSubject } from './subjects.js';
 
 /**
  * Headers that must be equal. Others depend on the server: `date`, lengths, and those about the connection.

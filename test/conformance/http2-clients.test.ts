@@ -8,10 +8,10 @@ import { Flag, FrameType } from '../../node-core/api/http2/protocol.js';
 import { toStatus } from '../../node-core/api/rpc/errors.js';
 import type { MethodHandler } from '../../node-core/api/rpc/transport/call.js';
 import { realClock } from '../../node-core/ports/real-clock.js';
-import { fields, frame, hello, request } from '../node-core/http2/raw-frames.js';
-import { startEchoServer } from '../node-core/rpc/echo-server.js';
-import { GrpcClient } from '../node-core/rpc/grpc-client.js';
 import { eventually } from '../support/eventually.js';
+import { startEchoServer } from '../support/node-core/echo-server.js';
+import { GrpcClient } from '../support/node-core/grpc-client.js';
+import { fields, frame, hello, request } from '../support/node-core/raw-frames.js';
 
 const run = promisify(execFile);
 const identity = (bytes: Buffer): Buffer => bytes;

@@ -6,8 +6,8 @@ import {
   WatchCreateRequest,
   WatchService,
 } from '../../proto/generated/etcdserverpb.js';
-import { bytes, compareOf, deleteOp, putOp, rangeOp } from './requests.js';
-import type { Scenario, Script } from './transcript.js';
+import { bytes, compareOf, deleteOp, putOp, rangeOp } from '../support/wire/requests.js';
+import type { Scenario, Script } from '../support/wire/transcript.js';
 
 const prefix = '/registry/pods/';
 const prefixEnd = '/registry/pods0';

@@ -5,8 +5,8 @@ import {
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
 } from '../../proto/generated/etcdserverpb.js';
-import { bytes, rangeOp, toTheEnd } from './requests.js';
-import type { Scenario, Script } from './transcript.js';
+import { bytes, rangeOp, toTheEnd } from '../support/wire/requests.js';
+import type { Scenario, Script } from '../support/wire/transcript.js';
 
 async function fill(script: Script): Promise<void> {
   const puts: [string, string][] = [

@@ -21,7 +21,7 @@ import {
 } from '../../proto/generated/etcdserverpb.js';
 import { Event_EventType } from '../../proto/generated/mvccpb.js';
 import type { MethodDefinition } from '../../proto/wire.js';
-import { type NodeCoreProcess, startNodeCore } from './subjects.js';
+import { type NodeCoreProcess, startNodeCore } from '../support/wire/subjects.js';
 
 const keyCount = 100_000;
 const operationsMax = 10_000;

@@ -5,8 +5,8 @@ import {
   WatchCreateRequest,
   WatchService,
 } from '../../proto/generated/etcdserverpb.js';
-import { bytes, toTheEnd } from './requests.js';
-import type { Scenario } from './transcript.js';
+import { bytes, toTheEnd } from '../support/wire/requests.js';
+import type { Scenario } from '../support/wire/transcript.js';
 
 export const leaseScenario: Scenario = {
   name: 'leases',

@@ -9,8 +9,8 @@ import {
   PutResponse,
 } from '../../proto/generated/etcdserverpb.js';
 import { HealthService } from '../../proto/generated/grpc.health.v1.js';
-import { bytes, deleteOp, putOp, rangeOp, toTheEnd, txnOp } from './requests.js';
-import type { Scenario, Script } from './transcript.js';
+import { bytes, deleteOp, putOp, rangeOp, toTheEnd, txnOp } from '../support/wire/requests.js';
+import type { Scenario, Script } from '../support/wire/transcript.js';
 
 /** Makes puts, deletes, a lease and two compactions, to get every kind of record in the `key` bucket. */
 async function history(script: Script): Promise<void> {

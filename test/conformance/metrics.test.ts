@@ -7,10 +7,10 @@ import {
   MaintenanceService,
   WatchService,
 } from '../../proto/generated/etcdserverpb.js';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { bytes, deleteOp, putOp, rangeOp, toTheEnd } from './requests.js';
-import { type SubjectName, startSubject } from './subjects.js';
-import { WireClient } from './wire-client.js';
+import { haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { bytes, deleteOp, putOp, rangeOp, toTheEnd } from '../support/wire/requests.js';
+import { type SubjectName, startSubject } from '../support/wire/subjects.js';
+import { WireClient } from '../support/wire/wire-client.js';
 
 /** Metrics of etcd 3.6 that node-core does not have, by prefix, with the reason. */
 const absent: readonly (readonly [prefix: string, reason: string])[] = [

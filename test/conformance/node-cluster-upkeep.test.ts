@@ -8,14 +8,14 @@ import {
   KVService,
   MaintenanceService,
 } from '../../proto/generated/etcdserverpb.js';
-import { haveEtcd } from '../support/etcd-binaries.js';
+import { haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { joinEtcd } from '../support/etcd/join-etcd.js';
+import { type NodeCluster, startNodeCluster } from '../support/etcd/node-cluster.js';
+import { startEtcd } from '../support/etcd/start-etcd.js';
 import { eventually, eventuallySucceeds } from '../support/eventually.js';
-import { joinEtcd } from '../support/join-etcd.js';
-import { type NodeCluster, startNodeCluster } from '../support/node-cluster.js';
-import { type PeerProxy, startPeerProxy } from '../support/peer-network.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { bytes } from './requests.js';
-import { WireClient } from './wire-client.js';
+import { type PeerProxy, startPeerProxy } from '../support/network/peer-network.js';
+import { bytes } from '../support/wire/requests.js';
+import { WireClient } from '../support/wire/wire-client.js';
 
 function connectAll(t: TestContext, { members }: NodeCluster): WireClient[] {
   return members.map(({ address }) => {

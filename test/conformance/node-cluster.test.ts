@@ -5,23 +5,23 @@ import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { ClusterService, KVService } from '../../proto/generated/etcdserverpb.js';
-import { findLeader, readStatus, waitForSameData } from '../support/ask-members.js';
-import { createAuthority, loopbackHosts } from '../support/certificates.js';
-import { findEtcd } from '../support/etcd-binaries.js';
-import { eventually } from '../support/eventually.js';
-import { joinEtcd } from '../support/join-etcd.js';
+import { findLeader, readStatus, waitForSameData } from '../support/etcd/ask-members.js';
+import { createAuthority, loopbackHosts } from '../support/etcd/certificates.js';
+import { findEtcd } from '../support/etcd/etcd-binaries.js';
+import { joinEtcd } from '../support/etcd/join-etcd.js';
 import {
   type NodeCluster,
   type NodeClusterMember,
   type NodeClusterOptions,
   startNodeCluster,
-} from '../support/node-cluster.js';
+} from '../support/etcd/node-cluster.js';
+import { startEtcd } from '../support/etcd/start-etcd.js';
+import { eventually } from '../support/eventually.js';
+import { type PeerProxy, startPeerProxy } from '../support/network/peer-network.js';
+import { type SlowRoad, startSlowRoad } from '../support/network/slow-road.js';
 import { patientVariables } from '../support/patience.js';
-import { type PeerProxy, startPeerProxy } from '../support/peer-network.js';
-import { type SlowRoad, startSlowRoad } from '../support/slow-road.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { bytes } from './requests.js';
-import { WireClient } from './wire-client.js';
+import { bytes } from '../support/wire/requests.js';
+import { WireClient } from '../support/wire/wire-client.js';
 
 const run = promisify(execFile);
 

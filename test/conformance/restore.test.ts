@@ -3,11 +3,18 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { runProgram } from '../e2e/run-program.js';
-import { type EtcdVersion, haveEtcd } from '../support/etcd-binaries.js';
-import { fill, read, restoreWithEtcd, rootPassword, saveWithEtcdctl, statusOf } from './snapshot-contents.js';
-import { type SubjectName, startSubject } from './subjects.js';
-import { WireClient } from './wire-client.js';
+import { type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { runProgram } from '../support/program/run-program.js';
+import {
+  fill,
+  read,
+  restoreWithEtcd,
+  rootPassword,
+  saveWithEtcdctl,
+  statusOf,
+} from '../support/wire/snapshot-contents.js';
+import { type SubjectName, startSubject } from '../support/wire/subjects.js';
+import { WireClient } from '../support/wire/wire-client.js';
 
 async function temporary(t: TestContext): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdscope-restore-'));

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { type EtcdVersion, findEtcd } from '../support/etcd-binaries.js';
+import { type EtcdVersion, findEtcd } from '../support/etcd/etcd-binaries.js';
 import { afterPatience } from '../support/patience.js';
 import type { Command } from './etcdctl-commands.js';
 

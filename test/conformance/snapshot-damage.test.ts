@@ -8,9 +8,9 @@ import type { Invocation } from '../../source/commands/shared/command.js';
 import { verifySnapshot } from '../../source/commands/snapshot/verify.js';
 import { openSnapshotFile } from '../../source/etcd/snapshots/snapshot-file.js';
 import { type SnapshotSurvey, surveySnapshot } from '../../source/etcd/snapshots/survey-snapshot.js';
-import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
-import { type EtcdVersion, haveEtcd } from '../support/etcd-binaries.js';
-import { startEtcd } from '../support/start-etcd.js';
+import { type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { startEtcd } from '../support/etcd/start-etcd.js';
+import { temporaryDirectory } from '../support/node-core/temporary-backend.js';
 
 const { signal } = new AbortController();
 

@@ -6,8 +6,8 @@ import {
   RequestOp,
   type TxnRequest,
 } from '../../proto/generated/etcdserverpb.js';
-import { bytes, compareOf, deleteOp, putOp, rangeOp, toTheEnd, txnOp } from './requests.js';
-import type { Scenario } from './transcript.js';
+import { bytes, compareOf, deleteOp, putOp, rangeOp, toTheEnd, txnOp } from '../support/wire/requests.js';
+import type { Scenario } from '../support/wire/transcript.js';
 
 const { EQUAL, GREATER, LESS, NOT_EQUAL } = CompareResult;
 const { VERSION, CREATE, MOD, VALUE, LEASE } = CompareTarget;

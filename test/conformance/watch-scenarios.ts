@@ -7,9 +7,9 @@ import {
   type WatchResponse,
   WatchService,
 } from '../../proto/generated/etcdserverpb.js';
-import { bytes, deleteOp, putOp, toTheEnd } from './requests.js';
-import type { Scenario, Script } from './transcript.js';
-import type { WireStream } from './wire-client.js';
+import { bytes, deleteOp, putOp, toTheEnd } from '../support/wire/requests.js';
+import type { Scenario, Script } from '../support/wire/transcript.js';
+import type { WireStream } from '../support/wire/wire-client.js';
 
 type WatchCall = WireStream<WatchRequest, WatchResponse>;
 

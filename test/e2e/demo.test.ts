@@ -2,10 +2,17 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { fileOf, sampleDatabase, withHash } from '../archive/snapshots.js';
-import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
-import { runProgram } from './run-program.js';
-import { childrenOf, gone, openShell, type Shell, temporaryData, temporaryDataGone } from './shell.js';
+import { fileOf, sampleDatabase, withHash } from '../support/etcd/snapshots.js';
+import { temporaryDirectory } from '../support/node-core/temporary-backend.js';
+import { runProgram } from '../support/program/run-program.js';
+import {
+  childrenOf,
+  gone,
+  openShell,
+  type Shell,
+  temporaryData,
+  temporaryDataGone,
+} from '../support/program/shell.js';
 
 /** Opens the demo and waits until its tree is loaded. */
 async function openDemo(t: TestContext): Promise<Shell> {

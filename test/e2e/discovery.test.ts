@@ -4,21 +4,21 @@ import { chmod, cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
-import { createHostTree, type HostTree, kubeadmManifest } from '../connect/discovery/host-tree.js';
-import { bundle } from '../support/bundle.js';
 import {
   type CertificateAuthority,
   type CertificateFiles,
   createAuthority,
   loopbackHosts,
-} from '../support/certificates.js';
-import { findEtcd, haveEtcd, skip } from '../support/etcd-binaries.js';
-import { spawnEtcd } from '../support/etcd-process.js';
+} from '../support/etcd/certificates.js';
+import { findEtcd, haveEtcd, skip } from '../support/etcd/etcd-binaries.js';
+import { spawnEtcd } from '../support/etcd/etcd-process.js';
+import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
 import { eventuallySucceeds } from '../support/eventually.js';
-import { freePorts } from '../support/free-ports.js';
-import { type RunningEtcd, startEtcd } from '../support/start-etcd.js';
-import { type Finished, runProgram } from './run-program.js';
-import { openTerminal } from './terminal.js';
+import { createHostTree, type HostTree, kubeadmManifest } from '../support/hosts/host-tree.js';
+import { freePorts } from '../support/network/free-ports.js';
+import { bundle } from '../support/program/bundle.js';
+import { type Finished, runProgram } from '../support/program/run-program.js';
+import { openTerminal } from '../support/program/terminal.js';
 
 const pki = '/etc/kubernetes/pki/etcd';
 const manifestPath = '/etc/kubernetes/manifests/etcd.yaml';

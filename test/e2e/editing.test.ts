@@ -3,10 +3,10 @@ import { chmod, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { haveEtcd, oldestAndNewest } from '../support/etcd-binaries.js';
-import { type RunningEtcd, startEtcd } from '../support/start-etcd.js';
-import { openShell, type Shell } from './shell.js';
-import { openTerminal, type Terminal, type TerminalOptions } from './terminal.js';
+import { haveEtcd, oldestAndNewest } from '../support/etcd/etcd-binaries.js';
+import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
+import { openShell, type Shell } from '../support/program/shell.js';
+import { openTerminal, type Terminal, type TerminalOptions } from '../support/program/terminal.js';
 
 const key = '/config/limits';
 

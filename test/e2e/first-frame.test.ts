@@ -4,9 +4,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
-import { bundle } from '../support/bundle.js';
-import { freePorts } from '../support/free-ports.js';
-import { openCommand } from './terminal.js';
+import { freePorts } from '../support/network/free-ports.js';
+import { bundle } from '../support/program/bundle.js';
+import { openCommand } from '../support/program/terminal.js';
 
 /** The parts of the program that a start reads before the first frame (see `scripts/build/parts.mjs`). */
 const firstParts = ['cli', 'inspector', 'shared'];

@@ -3,9 +3,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { haveEtcd, oldestAndNewest } from '../support/etcd-binaries.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { runProgram } from './run-program.js';
+import { haveEtcd, oldestAndNewest } from '../support/etcd/etcd-binaries.js';
+import { startEtcd } from '../support/etcd/start-etcd.js';
+import { runProgram } from '../support/program/run-program.js';
 
 async function stateHome(t: TestContext): Promise<string> {
   const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-state-'));

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { bytes, connect } from '../client/connect.js';
-import { haveEtcd, oldestAndNewest } from '../support/etcd-binaries.js';
+import { bytes, connect } from '../support/etcd/connect.js';
+import { haveEtcd, oldestAndNewest } from '../support/etcd/etcd-binaries.js';
+import { startEtcd } from '../support/etcd/start-etcd.js';
 import { eventually } from '../support/eventually.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { runProgram, startProgram } from './run-program.js';
+import { runProgram, startProgram } from '../support/program/run-program.js';
 
 interface Table {
   readonly by: string;

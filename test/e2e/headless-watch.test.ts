@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../support/etcd-binaries.js';
-import { freePorts } from '../support/free-ports.js';
-import { type RunningEtcd, startEtcd } from '../support/start-etcd.js';
-import { runProgram, startProgram } from './run-program.js';
+import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../support/etcd/etcd-binaries.js';
+import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
+import { freePorts } from '../support/network/free-ports.js';
+import { runProgram, startProgram } from '../support/program/run-program.js';
 
 const lines = (stdout: string): Record<string, unknown>[] =>
   stdout

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
-import { connect } from '../client/connect.js';
-import { bundle } from '../support/bundle.js';
-import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../support/etcd-binaries.js';
+import { connect } from '../support/etcd/connect.js';
+import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../support/etcd/etcd-binaries.js';
+import { parseEtcdctl } from '../support/etcd/etcdctl-json.js';
+import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
 import { eventually } from '../support/eventually.js';
-import { type RunningEtcd, startEtcd } from '../support/start-etcd.js';
-import { parseEtcdctl } from './etcdctl-json.js';
-import { runProgram } from './run-program.js';
-import { openTerminal } from './terminal.js';
+import { bundle } from '../support/program/bundle.js';
+import { runProgram } from '../support/program/run-program.js';
+import { openTerminal } from '../support/program/terminal.js';
 
 /** Runs a command, which must succeed, and returns its JSON output. */
 async function json(etcd: RunningEtcd, ...args: string[]): Promise<unknown> {

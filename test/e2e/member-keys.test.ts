@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { test } from 'node:test';
-import { haveEtcd } from '../support/etcd-binaries.js';
-import { freePorts } from '../support/free-ports.js';
-import { startEtcd } from '../support/start-etcd.js';
-import { openShell, type Shell } from './shell.js';
+import { haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { startEtcd } from '../support/etcd/start-etcd.js';
+import { freePorts } from '../support/network/free-ports.js';
+import { openShell, type Shell } from '../support/program/shell.js';
 
 async function confirm(shell: Shell, title: RegExp): Promise<void> {
   const plan = await shell.see(/Type \S+ to go on:/u);

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../node-core/backend/temporary-backend.js';
-import { bundle } from '../support/bundle.js';
-import { openCommand, openTerminal } from './terminal.js';
+import { temporaryDirectory } from '../support/node-core/temporary-backend.js';
+import { bundle } from '../support/program/bundle.js';
+import { openCommand, openTerminal } from '../support/program/terminal.js';
 
 const anyPort = [
   '--listen-client-urls=http://127.0.0.1:0',

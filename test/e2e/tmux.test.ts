@@ -3,10 +3,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
-import { bundle } from '../support/bundle.js';
-import { skip } from '../support/etcd-binaries.js';
+import { skip } from '../support/etcd/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';
-import { openCommand, plainEnvironment } from './terminal.js';
+import { bundle } from '../support/program/bundle.js';
+import { openCommand, plainEnvironment } from '../support/program/terminal.js';
 
 test('in tmux with its default settings, copying reaches the clipboard, and escape is not lost', async (t) => {
   if (spawnSync('tmux', ['-V']).error !== undefined) {

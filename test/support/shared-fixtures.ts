@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { skip } from './etcd-binaries.js';
+import { skip } from './etcd/etcd-binaries.js';
 
 export const sharedFixtures =
   process.env['ETCDSCOPE_FIXTURES'] ?? join(import.meta.dirname, '../../../shared/fixtures');

@@ -1,14 +1,14 @@
 import { KVService } from '../../../proto/generated/etcdserverpb.js';
-import { WireClient } from '../../conformance/wire-client.js';
-import { readStatus } from '../../support/ask-members.js';
-import { type EtcdVersion, etcdVersions, findEtcd } from '../../support/etcd-binaries.js';
-import { eventually } from '../../support/eventually.js';
+import { readStatus } from '../../support/etcd/ask-members.js';
+import { type EtcdVersion, etcdVersions, findEtcd } from '../../support/etcd/etcd-binaries.js';
 import {
   type NodeCluster,
   type NodeClusterMember,
   nodeCoreCommand,
   startNodeCluster,
-} from '../../support/node-cluster.js';
+} from '../../support/etcd/node-cluster.js';
+import { eventually } from '../../support/eventually.js';
+import { WireClient } from '../../support/wire/wire-client.js';
 import type { LoadTarget } from './load-rows.js';
 import { cpuSeconds } from './process-usage.js';
 import type { Pair } from './target.js';

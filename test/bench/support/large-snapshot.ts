@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { appendFile } from 'node:fs/promises';
-import { writeFileAt } from '../../node-core/bbolt/databases.js';
-import { etcdBuckets, type Put } from '../../node-core/bbolt/etcd-buckets.js';
+import { writeFileAt } from '../../support/node-core/databases.js';
+import { etcdBuckets, type Put } from '../../support/node-core/etcd-buckets.js';
 
 export const snapshotKeys = Number(process.env['ETCDSCOPE_BENCH_KEYS'] ?? 1_000_000);
 export const snapshotValueBytes = 1_900;

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { sourceFlags } from '../../support/source-flags.js';
+import { sourceFlags } from '../../support/program/source-flags.js';
 import type { Job, JobNotice, LoadJob, LoadResult, WatchJob, WatchResult } from './load-job.js';
 
 /** A load generator in a separate process. It is warm after its first job. */

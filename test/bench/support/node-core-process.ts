@@ -4,8 +4,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
-import { bundle } from '../../support/bundle.js';
-import { freePorts } from '../../support/free-ports.js';
+import { freePorts } from '../../support/network/free-ports.js';
+import { bundle } from '../../support/program/bundle.js';
 import { cpuSeconds } from './process-usage.js';
 import type { Target } from './target.js';
 

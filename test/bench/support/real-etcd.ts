@@ -1,5 +1,5 @@
-import { type EtcdVersion, etcdVersions, findEtcd } from '../../support/etcd-binaries.js';
-import { type RunningEtcd, startEtcd } from '../../support/start-etcd.js';
+import { type EtcdVersion, etcdVersions, findEtcd } from '../../support/etcd/etcd-binaries.js';
+import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 
 /**
  * Starts one member of a real etcd: the preferred version if it is installed, or else another one. It syncs its

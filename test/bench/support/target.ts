@@ -1,4 +1,4 @@
-import { type EtcdVersion, etcdVersions } from '../../support/etcd-binaries.js';
+import { type EtcdVersion, etcdVersions } from '../../support/etcd/etcd-binaries.js';
 import { startNodeCore } from './node-core-process.js';
 import { cpuSeconds } from './process-usage.js';
 import { startRealEtcd } from './real-etcd.js';

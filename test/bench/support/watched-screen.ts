@@ -1,6 +1,6 @@
 import { type IPty, spawn } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
-import { plainEnvironment } from '../../e2e/terminal.js';
+import { plainEnvironment } from '../../support/program/terminal.js';
 
 const columns = 120;
 const rows = 40;

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Engine, EngineOptions } from '../../../node-core/storage/backend/engine.js';
 import { openLmdbEngine } from '../../../node-core/storage/backend/lmdb-engine.js';
 import { WriteBuffer } from '../../../node-core/storage/backend/write-buffer.js';
-import { temporaryDirectory } from '../../node-core/backend/temporary-backend.js';
+import { temporaryDirectory } from '../node-core/temporary-backend.js';
 import { SimulatedDisk } from './simulated-disk.js';
 import { SimulatedDatabases } from './simulated-engine.js';
 import { SimulatedEntropy } from './simulated-entropy.js';

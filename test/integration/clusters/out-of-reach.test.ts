@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { collectEvidence } from '../../../source/triage/collect/evidence.js';
+import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
+import { judgeCluster } from '../../../source/triage/etcd/judge.js';
+import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
+import { connect } from '../../support/etcd/connect.js';
+import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { eventually } from '../../support/eventually.js';
+
+const dayMs = 86_400_000;
+
+const problems = (evidence: ClusterEvidence) =>
+  judgeCluster(evidence).filter(({ severity }) => severity === 'critical' || severity === 'warning');
+
+for (const version of etcdVersions) {
+  test(`etcd ${version}: members that run and cannot be asked are not blamed for being down`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    const authority = await createAuthority();
+    t.after(authority.remove);
+    const issue = (days: number) =>
+      authority.issue({
+        commonName: 'srv',
+        hosts: loopbackHosts,
+        validFrom: new Date(Date.now() - 400 * dayMs),
+        validTo: new Date(Date.now() + days * dayMs),
+      });
+    const [server, expired] = [await issue(300), await issue(-3)];
+    const etcd = await startEtcd({
+      version,
+      members: 3,
+      tls: { server, authorityFile: authority.certificateFile },
+    });
+    t.after(etcd.stop);
+    const [m1 = ''] = etcd.endpoints;
+    const ca = Buffer.from(authority.certificate);
+    const tls = { ca, certificate: undefined, key: undefined, serverName: undefined, skipVerify: false };
+    const look = (endpoints: readonly string[]) =>
+      collectEvidence(connect(t, { endpoints, tls }), undefined, Date.now);
+
+    await etcd.terminate(2);
+    await etcd.restart([`--cert-file=${expired.certificateFile}`, `--key-file=${expired.keyFile}`]);
+    const withExpired = await eventually('m3 is back', async () => {
+      const evidence = await look(etcd.endpoints);
+      return evidence.quorumRead.known && problems(evidence).length === 1 && evidence;
+    });
+    const [certificate] = problems(withExpired);
+    assert.equal(certificate?.title, 'certificate of m3 expired 3 d ago');
+    assert.match(certificate?.next ?? '', /renew/u);
+
+    await etcd.terminate();
+    await etcd.restart([`--advertise-client-urls=${m1}`]);
+    const misled = await eventually('all have told their URL', async () => {
+      const evidence = await look([m1]);
+      const isTold = evidence.members.every(({ clientUrls }) => clientUrls[0] === m1);
+      return evidence.quorumRead.known && isTold && evidence;
+    });
+    assert.deepEqual(
+      problems(misled).map(({ title }) => title),
+      [`m1, m2 and m3 advertise ${m1}, which leads each client to its own host`],
+    );
+    assert.match(problems(misled)[0]?.next ?? '', /--advertise-client-urls/u);
+  });
+}

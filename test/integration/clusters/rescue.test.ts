@@ -1,0 +1,291 @@
+import assert from 'node:assert/strict';
+import { copyFile, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { type EtcdVersion, findEtcd, haveEtcd, skip } from '../../support/etcd/etcd-binaries.js';
+import { spawnEtcd } from '../../support/etcd/etcd-process.js';
+import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { eventually } from '../../support/eventually.js';
+import { createHostTree } from '../../support/hosts/host-tree.js';
+import { runProgram, startProgram } from '../../support/program/run-program.js';
+import { connect, writeLate } from './stopped-member.js';
+
+const everyKey = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+
+/** A cluster whose first member is this host's, as its `/etc/default/etcd` says. */
+async function startHost(
+  t: TestContext,
+  version: EtcdVersion,
+  members: number,
+  flags: readonly string[] = [],
+) {
+  const etcd = await startEtcd({ version, members, flags });
+  t.after(etcd.stop);
+  const host = await createHostTree();
+  t.after(host.remove);
+  const [endpoint = ''] = etcd.endpoints;
+  const client = connect(t, endpoint);
+  const [peerUrl = ''] =
+    (await client.cluster.memberList()).members.find(({ name }) => name === 'm1')?.peerURLs ?? [];
+  const data = join(host.root, 'var/lib/etcd');
+  const settings = {
+    name: 'm1',
+    'listen-client-urls': endpoint,
+    'advertise-client-urls': endpoint,
+    'listen-peer-urls': peerUrl,
+    'initial-advertise-peer-urls': peerUrl,
+  };
+  const env = { ETCDSCOPE_ROOT: host.root, XDG_STATE_HOME: host.root, XDG_CONFIG_HOME: host.root };
+  const configure = (unit: string, ...more: readonly string[]) => {
+    const words = [...Object.entries(settings).map(([name, value]) => `--${name}=${value}`), ...more];
+    return host.write({
+      '/etc/systemd/system/etcd.service': `[Service]\n${unit}\nExecStart=/usr/bin/etcd --data-dir=/var/lib/etcd ${words.join(' ')}\n`,
+    });
+  };
+  await configure('');
+  return {
+    etcd,
+    host,
+    client,
+    data,
+    peerUrl,
+    env,
+    configure,
+    run: (...words: readonly string[]) => runProgram(words, { env }),
+    /** Kills the first member, and moves its data to where the host's files name it. */
+    powerOff: async () => {
+      await etcd.kill(0);
+      await mkdir(join(host.root, 'var/lib'), { recursive: true });
+      await rename(join(etcd.directory, 'm1'), data);
+    },
+    start: async (...more: readonly string[]) => {
+      const words = Object.entries(settings).map(([name, value]) => `--${name}=${value}`);
+      const running = await spawnEtcd(findEtcd(version)?.etcd ?? '', [
+        ...words,
+        `--data-dir=${data}`,
+        ...more,
+      ]);
+      t.after(() => running.end('SIGKILL'));
+      return running;
+    },
+  };
+}
+
+const listKept = async (directory: string) =>
+  (await readdir(directory)).filter((name) => name.startsWith('before-'));
+
+for (const version of ['3.4', '3.5', '3.6', '3.7'] as const) {
+  test(`etcd ${version}: a killed follower with --wal-dir keeps every acknowledged write, and the others join it`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    // Two voters: each write is in the log of both. The database gets nothing of it in time.
+    const { etcd, host, client, data, run, configure, powerOff, start } = await startHost(t, version, 2, [
+      '--backend-batch-interval=1h',
+    ]);
+    const other = connect(t, etcd.endpoints[1]);
+    const [own, status] = [await client.maintenance.status(), await other.maintenance.status()];
+    if (own.leader === own.header?.memberId) {
+      await client.maintenance.moveLeader(status.header?.memberId ?? 0n);
+    }
+    await writeLate(other);
+    await other.kv.compact({ revision: 6 });
+    await other.kv.put({ key: Buffer.from('last'), value: Buffer.from('acknowledged') });
+    const before = await other.kv.range(everyKey);
+    await Promise.all([powerOff(), etcd.kill(1)]);
+    const wal = join(host.root, 'var/lib/wal');
+    await rename(join(data, 'member/wal'), wal);
+    await configure('', '--wal-dir=/var/lib/wal');
+
+    const rescued = await run('rescue', '--yes', '-w', 'json');
+    assert.equal(rescued.code, 0, rescued.stderr);
+    assert.match(JSON.parse(rescued.stdout).next, /^systemctl start --no-block etcd$/mu);
+    assert.doesNotMatch(rescued.stderr, /may be missing|Raises the revision/u);
+    assert.deepEqual([(await listKept(data)).length, (await listKept(wal)).length], [1, 1]);
+    await start(`--wal-dir=${wal}`);
+    const fresh = connect(t, etcd.endpoints[0]);
+    const after = await fresh.kv.range(everyKey);
+    assert.deepEqual(after.kvs, before.kvs);
+    assert.notEqual(after.header?.clusterId, before.header?.clusterId);
+
+    assert.match((await run('recover')).stdout, /On the host of m2, .*\netcdscope rejoin http:/u);
+    const second = [
+      '--data-dir',
+      join(etcd.directory, 'm2'),
+      '--endpoints',
+      etcd.endpoints[0] ?? '',
+      '--yes',
+    ];
+    const twice = await run('rescue', ...second);
+    assert.match(twice.stderr, /m1 runs in another cluster/u);
+    const joined = await run('rejoin', ...second);
+    assert.equal(joined.code, 0, joined.stderr);
+    const promotion = /^etcdscope (member promote .*)$/mu.exec(joined.stdout)?.[1] ?? '';
+    await etcd.restartMember(1);
+    const promoted = await run(...promotion.split(' '), '--yes');
+    assert.equal(promoted.code, 0, promoted.stderr);
+    const copy = connect(t, etcd.endpoints[1]);
+    assert.deepEqual(
+      (await eventually('m2 votes', () => copy.kv.range(everyKey).catch(() => undefined)))?.kvs,
+      before.kvs,
+    );
+  });
+}
+
+test('nothing makes a new cluster while the others work, whatever this host has left', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { etcd, host, data, run, powerOff } = await startHost(t, '3.6', 3);
+  const backup = join(host.root, 'backup.db');
+  assert.equal((await run('snapshot', 'save', backup)).code, 0);
+  await powerOff();
+  await eventually('the others have a leader', () =>
+    connect(t, etcd.endpoints[1])
+      .kv.range(everyKey)
+      .catch(() => false),
+  );
+  const assertRefused = async (reason: RegExp, ...words: readonly string[]) => {
+    const { code, stderr } = await run(...words);
+    assert.equal(code, 1, stderr);
+    assert.match(stderr, reason);
+  };
+  await assertRefused(/the cluster works: m2 and m3 have a leader/u, 'rescue', '--yes');
+  await assertRefused(/the cluster works/u, 'rescue', '--dry-run');
+  await assertRefused(/needs no rejoin/u, 'rejoin', '--dry-run');
+  const frozen = etcd.pids()[1] ?? assert.fail();
+  process.kill(frozen, 'SIGSTOP');
+  await assertRefused(/the cluster works|m2 and m3 run/u, 'rescue', '--yes', '--command-timeout=5s');
+  process.kill(frozen, 'SIGCONT');
+  assert.deepEqual(await readdir(data), ['member']);
+  await rm(join(data, 'member'), { recursive: true });
+  await assertRefused(/the cluster works|m2 still runs/u, 'rescue', backup, '--yes');
+  await assertRefused(/would begin a second cluster/u, 'snapshot', 'restore', backup, '--data-dir', data);
+  assert.deepEqual(await readdir(data), []);
+});
+
+test('a snapshot of Kubernetes gets a higher revision than any before, and the owner that the unit names', async (t) => {
+  if (!haveEtcd(t, '3.6') || (process.getuid?.() !== 0 && !skip(t, 'only root can give files away'))) {
+    return;
+  }
+  const { etcd, host, client, data, peerUrl, run, configure, powerOff, start } = await startHost(t, '3.6', 1);
+  const backup = join(host.root, 'backup.db');
+  await etcd.etcdctl('put', '/registry/namespaces/default', 'x');
+  await etcd.etcdctl('put', '/registry/ranges/serviceips', 'x');
+  await run('snapshot', 'save', backup);
+  const { header } = await client.kv.put({ key: Buffer.from('later') });
+  await powerOff();
+  await host.write({ '/etc/passwd': 'root:x:0:0::/root:/bin/sh\netcd:x:990:991::/:/bin/false\n' });
+  await configure('User=etcd');
+  const assertOwned = async () => {
+    for (const name of ['', 'member', 'member/snap/db', 'member/wal']) {
+      const { uid, gid, mode } = await stat(join(data, name));
+      assert.deepEqual([uid, gid, mode & 0o077], [990, 991, 0], name);
+    }
+  };
+
+  const { code, stdout, stderr } = await run('rescue', backup, '--yes');
+  assert.equal(code, 0, stderr);
+  assert.match(stdout, /▲ this host has newer data than the snapshot, up to revision 4/u);
+  assert.match(stdout, /Writes after revision 3 may be missing/u);
+  await assertOwned();
+  const running = await start();
+  const after = await connect(t, etcd.endpoints[0]).kv.range(everyKey);
+  assert.equal(after.count, 2);
+  assert.equal(after.header?.revision, (header?.revision ?? 0) + 1_000_000_000);
+  await running.end('SIGKILL');
+
+  await rm(data, { recursive: true });
+  assert.equal((await run('snapshot', 'restore', backup, '--data-dir', data)).code, 0);
+  await assertOwned();
+  await start();
+  const { members } = await connect(t, etcd.endpoints[0]).cluster.memberList();
+  assert.deepEqual(
+    members.map(({ name, peerURLs }) => [name, ...peerURLs]),
+    [['m1', peerUrl]],
+  );
+});
+
+test('a rescue that is killed, interrupted or given bad data leaves the old data, and the next one succeeds', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { etcd, host, client, data, env, run, powerOff, start } = await startHost(t, '3.6', 1);
+  await writeLate(client);
+  const before = await client.kv.range(everyKey);
+  const damaged = join(host.root, 'damaged.db');
+  await run('snapshot', 'save', damaged);
+  await writeFile(damaged, (await readFile(damaged)).fill(7, 9_000, 9_001));
+  assert.match((await run('rescue', damaged, '--yes')).stderr, /does not match the SHA-256/u);
+  await powerOff();
+  const database = join(data, 'member/snap/db');
+  await copyFile(database, join(host.root, 'db'));
+  // This etcd never gets ready, so the rescue is still proving its data when the signal comes.
+  await writeFile(join(host.root, 'etcd'), '#!/bin/sh\nexec sleep 600\n', { mode: 0o755 });
+  const PATH = `${host.root}:${process.env['PATH']}`;
+  for (const signal of ['SIGINT', 'SIGKILL'] as const) {
+    const rescue = startProgram(['rescue', '--yes', '--etcd'], { env: { ...env, PATH } });
+    await eventually('the new data is being built', async () =>
+      (await readdir(data)).includes('etcdscope.tmp'),
+    );
+    rescue.signal(signal);
+    await rescue.finished;
+    assert.deepEqual(await readFile(database), await readFile(join(host.root, 'db')), signal);
+    assert.equal((await readdir(data)).includes('etcdscope.tmp'), signal === 'SIGKILL');
+  }
+  const { code, stderr } = await run('rescue', '--yes');
+  assert.equal(code, 0, stderr);
+  assert.deepEqual(
+    (await readdir(data)).filter((name) => !name.startsWith('before-')),
+    ['member'],
+  );
+  await start();
+  assert.deepEqual((await connect(t, etcd.endpoints[0]).kv.range(everyKey)).kvs, before.kvs);
+});
+
+test('a member with the only real data does not join a cluster that was begun by accident', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { etcd, client, data, run, powerOff } = await startHost(t, '3.6', 2);
+  await writeLate(client);
+  await powerOff();
+  await etcd.secede(1);
+  await eventually('the accident has a leader', () =>
+    connect(t, etcd.endpoints[1])
+      .kv.range(everyKey)
+      .catch(() => false),
+  );
+  const refused = await run('rejoin', '--yes');
+  assert.equal(refused.code, 1);
+  assert.match(refused.stderr, /more than the cluster, so that cluster may have been begun by accident/u);
+  assert.deepEqual(await readdir(data), ['member']);
+  assert.equal((await run('rejoin', '--yes', '--accept-loss')).code, 0);
+  assert.equal((await listKept(data)).length, 1);
+});
+
+test('a raised revision hides no later writes from a rejoin, and triage names a second cluster', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { etcd, host, client, peerUrl, run, configure, powerOff, start } = await startHost(t, '3.6', 2);
+  const { members } = await client.cluster.memberList();
+  const backup = join(host.root, 'backup.db');
+  await run('snapshot', 'save', backup);
+  await writeLate(client);
+  await Promise.all([powerOff(), etcd.kill(1)]);
+  assert.equal((await run('rescue', backup, '--bump-revision=1000', '--yes')).code, 0);
+  await start();
+  const { stderr } = await run('rejoin', '--data-dir', join(etcd.directory, 'm2'), '--yes');
+  assert.match(stderr, /rescued from data up to revision 1, and this member has later writes/u);
+
+  await configure(
+    '',
+    `--initial-cluster=m1=${peerUrl},m2=${members.find(({ name }) => name === 'm2')?.peerURLs}`,
+  );
+  assert.equal((await run('triage')).code, 0, 'a host that is gone is no finding');
+  await etcd.secede(1);
+  const triage = await run('triage');
+  assert.equal(triage.code, 2);
+  assert.match(triage.stdout, /split brain: m2 runs as a second cluster/u);
+});

@@ -1,0 +1,47 @@
+/** The tests of stopped members' directories share these helpers. */
+
+import { createHash } from 'node:crypto';
+import { readdir, readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { createEtcdClient } from '../../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../../source/etcd/client/environment.js';
+import { localConnection } from '../../../source/etcd/connect/options.js';
+import { putOperation } from '../../support/node-core/offline-history.js';
+
+export function connect(t: TestContext, endpoint = ''): EtcdClient {
+  const client = createEtcdClient(localConnection(endpoint), systemEnvironment);
+  t.after(() => client.close());
+  return client;
+}
+
+/** Makes each kind of change that a log can hold, a few times. */
+export async function writeLate(client: EtcdClient): Promise<void> {
+  const { id: revoked } = await client.lease.grant({ ttl: 600 });
+  await client.kv.put({ key: Buffer.from('late/revoked'), value: Buffer.from('x'), lease: revoked });
+  // etcd 3.6 writes its database when a lease ends, so the rest comes after that.
+  await client.lease.revoke(revoked);
+  const { id: lease } = await client.lease.grant({ ttl: 600 });
+  for (let round = 0; round < 5; round += 1) {
+    await client.kv.put({ key: Buffer.from('late/often'), value: Buffer.from(`${round}`), lease });
+    await client.kv.txn({
+      success: [putOperation('late/both', `${round}`), putOperation(`late/${round}`, 'x')],
+    });
+    await client.kv.deleteRange({ key: Buffer.from(`late/${round - 2}`) });
+  }
+}
+
+/** Every file below a directory with its hash and times. */
+export async function fingerprint(directory: string): Promise<readonly unknown[]> {
+  const names = (await readdir(directory, { recursive: true })).sort();
+  return Promise.all(
+    names.map(async (name) => {
+      const path = join(directory, name);
+      const stats = await stat(path);
+      const content = stats.isFile() ? await readFile(path) : '';
+      const hash = createHash('sha256').update(content).digest('hex');
+      return { name, mtimeMs: stats.mtimeMs, ctimeMs: stats.ctimeMs, hash };
+    }),
+  );
+}

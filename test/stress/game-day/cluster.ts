@@ -1,0 +1,116 @@
+/** Builds the hosts of a scenario, and starts a healthy cluster on them. */
+
+import { basename, dirname } from 'node:path';
+import { findEtcd } from '../../support/etcd/etcd-binaries.js';
+import { encode, Gateway } from './checks/gateway.js';
+import { Host } from './hosts/host.js';
+import { createBridge, plugIn } from './hosts/network.js';
+import type { Supervisor } from './hosts/supervisor.js';
+import { etcdPki } from './layouts/kubeadm.js';
+import { waitUntil } from './limits.js';
+import type { Scenario } from './scenario.js';
+
+const setupLimitMs = 60_000;
+
+/** A host with its etcd. */
+export interface Machine {
+  readonly host: Host;
+  readonly supervisor: Supervisor;
+  readonly gateway: Gateway;
+  /** True if the member was a learner when the faults began. */
+  readonly isLearner: boolean;
+}
+
+async function createHost(number: number, mounts: Record<string, string>, program: string): Promise<Host> {
+  const host = await Host.create(number, {
+    ...mounts,
+    '/usr/local/bin/node': process.execPath,
+    '/opt/etcdscope': dirname(program),
+  });
+  await plugIn(host);
+  await host.run(`ln -s '/opt/etcdscope/${basename(program)}' /usr/local/bin/etcdscope`);
+  return host;
+}
+
+/** Creates the machines and adds them to `machines` one by one, so that a failure can show their logs. */
+export async function startCluster(scenario: Scenario, program: string, machines: Machine[]): Promise<void> {
+  const { layout, version, voters, hasLearner, isDataMounted } = scenario;
+  const etcd = findEtcd(version);
+  if (etcd === undefined) {
+    throw new Error(`etcd ${version} is not installed; scripts/build-etcd.sh builds it`);
+  }
+  await createBridge();
+  const mounts = { ...layout.listMounts(etcd), '/usr/local/bin/etcdctl': etcd.etcdctl };
+  const hosts = await Promise.all(
+    Array.from({ length: voters + Number(hasLearner) }, (_, index) => createHost(index + 1, mounts, program)),
+  );
+  const founders = layout.growsFromOne ? 1 : voters;
+  for (const [index, host] of hosts.entries()) {
+    if (isDataMounted) {
+      const path = layout.dataDirectory;
+      await host.run(
+        `mkdir -p ${path}; mount -t tmpfs -o mode=700 data ${path}; mkdir -m 700 ${path}/lost+found`,
+      );
+    }
+    const cluster = hosts.slice(0, Math.max(founders, index + 1));
+    const setup = { etcd, cluster, isJoining: index >= founders, first: hosts[0] ?? host };
+    const supervisor = await layout.install(host, setup);
+    const read = (name: string): string => host.read(`${etcdPki}/${name}`);
+    const certificate =
+      layout.scheme === 'https'
+        ? { ca: read('ca.crt'), cert: read('healthcheck-client.crt'), key: read('healthcheck-client.key') }
+        : undefined;
+    machines.push({
+      host,
+      supervisor,
+      gateway: new Gateway(host.address, certificate),
+      isLearner: index >= voters,
+    });
+  }
+  for (const { supervisor } of machines.slice(0, founders)) {
+    supervisor.boot();
+  }
+  for (const [index, machine] of machines.entries()) {
+    await (index < founders ? awaitStart(machine) : join(machine, machines[0] ?? machine, layout.scheme));
+  }
+}
+
+async function insist<T>(what: string, attempt: () => Promise<T | undefined>): Promise<T> {
+  let result: T | undefined;
+  await waitUntil(setupLimitMs, async () => {
+    result = await attempt();
+    return result !== undefined;
+  });
+  if (result === undefined) {
+    throw new Error(`the cluster could not be set up: ${what} failed`);
+  }
+  return result;
+}
+
+const awaitStart = ({ host, gateway, isLearner }: Machine): Promise<unknown> =>
+  insist(`the start of ${host.name}`, () =>
+    gateway.call('kv/range', { key: encode('/'), serializable: isLearner }),
+  );
+
+/** etcd refuses a new member until the others have been connected for 5 s. */
+async function join(machine: Machine, { gateway }: Machine, scheme: string): Promise<void> {
+  const { name, address } = machine.host;
+  const request = { peerURLs: [`${scheme}://${address}:2380`], isLearner: true };
+  const findLearner = async () =>
+    (await gateway.call('cluster/member/list', {}))?.members.find((each) => each.isLearner);
+  // The member list tells the result, because a request that timed out may have been applied.
+  const { ID } = await insist(`adding ${name}`, () =>
+    gateway.call('cluster/member/add', request).then(findLearner),
+  );
+  await insist(`the start of ${name}`, async () => {
+    // The start fails while another member does not know of the new one yet.
+    machine.supervisor.boot();
+    return machine.gateway.call('kv/range', { key: encode('/'), serializable: true });
+  });
+  if (!machine.isLearner) {
+    await insist(`promoting ${name}`, async () => {
+      await gateway.call('cluster/member/promote', { ID });
+      return machine.gateway.call('kv/range', { key: encode('/') });
+    });
+  }
+}

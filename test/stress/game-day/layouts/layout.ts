@@ -1,0 +1,37 @@
+import type { EtcdBinaries } from '../../../support/etcd/etcd-binaries.js';
+import type { Host } from '../hosts/host.js';
+import type { Supervisor } from '../hosts/supervisor.js';
+
+export interface Setup {
+  readonly etcd: EtcdBinaries;
+  /** The members that its `--initial-cluster` names. */
+  readonly cluster: readonly Host[];
+  /** True if the member is added to a cluster that runs. */
+  readonly isJoining: boolean;
+  /** The host that was installed first, and has the certificate authority. */
+  readonly first: Host;
+}
+
+/** One way to install etcd on a host. */
+export interface Layout {
+  readonly name: string;
+  readonly scheme: 'http' | 'https';
+  /** True if the cluster starts with one member and the others join it, as with `kubeadm join`. */
+  readonly growsFromOne: boolean;
+  readonly keyPrefix: string;
+  readonly dataDirectory: string;
+  readonly walDirectory?: string;
+  /** The programs of this machine that the host needs, by their path there. */
+  listMounts(etcd: EtcdBinaries): Readonly<Record<string, string>>;
+  /** Writes the host's files. etcd does not run yet. */
+  install(host: Host, setup: Setup): Promise<Supervisor>;
+}
+
+/** The flags that all layouts set. Elections take half of the usual time. */
+export function listClusterFlags(scheme: string, { cluster, isJoining }: Setup): Record<string, string> {
+  return {
+    'initial-cluster': cluster.map(({ name, address }) => `${name}=${scheme}://${address}:2380`).join(),
+    ...(isJoining ? { 'initial-cluster-state': 'existing' } : {}),
+    'election-timeout': '500',
+  };
+}

@@ -1,0 +1,112 @@
+/** Plays seeds in parallel, each in a process with its own network, mounts and pids. */
+
+import { spawn, spawnSync } from 'node:child_process';
+import { existsSync, readlinkSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import { findEtcd } from '../../support/etcd/etcd-binaries.js';
+import { kubernetesBinary } from '../../support/kubernetes/api-server.js';
+import { sourceFlags } from '../../support/program/source-flags.js';
+import { unitPath } from './hosts/unit-file.js';
+import { chooseScenario, describeScenario, versions } from './scenario.js';
+import type { Violation } from './transcript.js';
+
+export interface SeedResult {
+  readonly violations: readonly Violation[];
+  /** A failure of the game itself. */
+  readonly error?: string;
+  /** The hosts that exist, but for whose member the program offered nothing. */
+  readonly leftDown: readonly string[];
+  readonly transcript: readonly string[];
+}
+
+/** A seed waits most of its time. */
+export const defaultJobs = Math.min(12, 3 * availableParallelism());
+
+const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
+
+/** Returns the reason why the game cannot be played on this machine, if there is one. */
+export function findObstacle(): string | undefined {
+  const missing = versions.find((version) => findEtcd(version) === undefined);
+  const needs: readonly (readonly [isMet: boolean, reason: string])[] = [
+    [process.getuid?.() === 0, 'root'],
+    [
+      spawnSync('unshare', [...namespaces, 'ip', 'link', 'add', 'type', 'veth']).status === 0,
+      'namespaces and the program ip',
+    ],
+    [existsSync(unitPath), "Debian's package etcd-server"],
+    [missing === undefined, `etcd ${missing}; scripts/build-etcd.sh builds it`],
+    [existsSync(kubernetesBinary('kubeadm')), 'kubeadm; scripts/install-kubernetes.sh installs it'],
+  ];
+  const unmet = needs.find(([isMet]) => !isMet);
+  return unmet && `the game day needs ${unmet[1]}`;
+}
+
+/** All processes of the seed end with this one, however it ends. */
+async function playSeed(seed: number, program: string): Promise<SeedResult> {
+  const entry = fileURLToPath(new URL('play.ts', import.meta.url));
+  const node = [
+    process.execPath,
+    ...sourceFlags,
+    entry,
+    String(seed),
+    program,
+    readlinkSync('/proc/self/ns/net'),
+  ];
+  // The shell is pid 1, and reaps orphans.
+  const args = [
+    '--pdeathsig=KILL',
+    'unshare',
+    ...namespaces,
+    'bash',
+    '-c',
+    '"$@"; exit',
+    'game-day',
+    ...node,
+  ];
+  const child = spawn('setpriv', args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr)]);
+  try {
+    const result = JSON.parse(stdout) as SeedResult;
+    return result.error === undefined ? result : { ...result, error: `${stderr}${result.error}` };
+  } catch {
+    return {
+      violations: [],
+      leftDown: [],
+      transcript: [],
+      error: `the game ended without a result: ${stderr}`,
+    };
+  }
+}
+
+export async function runSeeds(
+  seeds: readonly number[],
+  { program, jobs }: { readonly program: string; readonly jobs: number },
+  onResult: (seed: number, result: SeedResult) => void,
+): Promise<void> {
+  const queue = seeds.values();
+  const work = async (): Promise<void> => {
+    for (const seed of queue) {
+      onResult(seed, await playSeed(seed, program));
+    }
+  };
+  await Promise.all(Array.from({ length: Math.max(1, jobs) }, work));
+}
+
+export const hasFailed = ({ violations, error }: SeedResult): boolean =>
+  violations.length > 0 || error !== undefined;
+
+/** One line for a clean seed. A failure also has its reasons, the transcript and the command that repeats it. */
+export function formatResult(seed: number, result: SeedResult, isVerbose: boolean): string {
+  const { violations, error, leftDown, transcript } = result;
+  const isFailure = hasFailed(result);
+  const remark = leftDown.length > 0 && !isFailure ? `; nothing was offered for ${leftDown.join(', ')}` : '';
+  return [
+    `${isFailure ? '✖' : '✔'} seed ${seed}: ${describeScenario(chooseScenario(seed))}${remark}`,
+    ...violations.map(({ invariant, text }) => `  ✖ ${invariant}: ${text}`),
+    ...(error === undefined ? [] : [`  ✖ the game itself failed: ${error}`]),
+    ...(isFailure || isVerbose ? transcript : []),
+    ...(isFailure ? [`  Repeat it with: npm run game-day -- --seeds 1 --seed ${seed}`] : []),
+  ].join('\n');
+}

@@ -1,0 +1,75 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { afterPatience } from '../patience.js';
+
+/** A running etcd. */
+export interface EtcdProcess {
+  readonly pid: number;
+  /** Returns the end of its output, for the message of a failed test. */
+  log(): string;
+  /** Sends a signal, and waits until the process has ended. */
+  end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void>;
+}
+
+const readyText = 'ready to serve client requests';
+const logCharactersMax = 16_384;
+const logCharactersShown = 2_000;
+
+/** These processes are killed when the test process exits. */
+const running = new Set<ChildProcess>();
+process.on('exit', () => {
+  for (const child of running) {
+    child.kill('SIGKILL');
+  }
+});
+
+/** Starts etcd, and waits until it reports that it is ready. */
+export async function spawnEtcd(
+  binary: string,
+  args: readonly string[],
+  env: Readonly<Record<string, string | undefined>> = { PATH: process.env['PATH'] },
+): Promise<EtcdProcess> {
+  const child = spawn(binary, args, { stdio: ['ignore', 'ignore', 'pipe'], env });
+  running.add(child);
+  const ended = new Promise<void>((resolve) => {
+    const forget = () => {
+      running.delete(child);
+      resolve();
+    };
+    child.once('exit', forget);
+    child.once('error', forget);
+  });
+  let log = '';
+  child.stderr.setEncoding('utf8');
+  child.stderr.on('data', (text: string) => {
+    log = (log + text).slice(-logCharactersMax);
+  });
+  const end = async (signal: 'SIGTERM' | 'SIGKILL') => {
+    child.kill(signal);
+    await ended;
+  };
+  try {
+    await waitUntilReady(child, () => log);
+  } catch (error) {
+    await end('SIGKILL');
+    throw error;
+  }
+  return { pid: child.pid ?? 0, log: () => log, end };
+}
+
+function waitUntilReady(child: ChildProcess, log: () => string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const fail = (why: string) => {
+      done();
+      reject(new Error(`etcd ${why}:\n${log().slice(-logCharactersShown)}`));
+    };
+    const done = afterPatience((waited) => fail(`was not ready after ${waited}`));
+    child.once('error', (error) => fail(`cannot be run: ${error.message}`));
+    child.once('exit', (code, signal) => fail(`ended with ${signal ?? code} before it was ready`));
+    child.stderr?.on('data', () => {
+      if (log().includes(readyText)) {
+        done();
+        resolve();
+      }
+    });
+  });
+}

@@ -1,0 +1,23 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { machineActor, machineFiles, openAuditLog } from '../../../source/actions/plans/audit-file.js';
+import type { MaintenancePorts } from '../../../source/actions/plans/run.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { collectEvidence } from '../../../source/triage/collect/evidence.js';
+
+/** The I/O of a run: a real cluster, and an audit log that is removed after the test. */
+export async function portsFor(t: TestContext, client: EtcdClient): Promise<MaintenancePorts> {
+  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-audit-'));
+  t.after(() => rm(directory, { recursive: true, force: true }));
+  return {
+    client,
+    collect: () => collectEvidence(client, undefined, Date.now),
+    audit: openAuditLog(join(directory, 'audit.log'), machineFiles),
+    actor: machineActor({}),
+    nowMs: Date.now,
+    pause: (ms) => pause(ms),
+  };
+}

@@ -1,0 +1,245 @@
+import type { KubernetesRule } from '../../../source/triage/kubernetes/finding.js';
+import type { FakeKubernetes } from './fake-kubernetes.js';
+import {
+  apiServerLease,
+  apiService,
+  certificateRequest,
+  crashing,
+  deletedNamespace,
+  endpoints,
+  healthyObjects,
+  kubernetesWith,
+  lease,
+  minuteMs,
+  namespace,
+  neverStarted,
+  node,
+  nowMs,
+  pod,
+  service,
+  webhook,
+} from './objects.js';
+
+const manifest = (program: string, flag = ''): string => `
+spec:
+  containers:
+  - command: [${program}${flag === '' ? '' : `, ${flag}`}]
+    volumeMounts: [{mountPath: /etc/kubernetes/pki, name: k8s-certs}]
+  volumes: [{hostPath: {path: /etc/kubernetes/pki}, name: k8s-certs}]
+`;
+
+const manifests = '/etc/kubernetes/manifests';
+
+/** The files of a master that kubeadm set up, as far as the rules read them. */
+export const masterFiles = {
+  '/var/lib/kubelet/kubeadm-flags.env': '',
+  '/etc/kubernetes/controller-manager.conf': '',
+  '/etc/kubernetes/scheduler.conf': 'clusters: [{cluster: {server: "https://10.0.0.1:6443"}}]',
+  '/etc/kubernetes/pki/apiserver.crt': '',
+  '/etc/kubernetes/pki/ca.crt': '',
+  [`${manifests}/kube-apiserver.yaml`]: manifest(
+    'kube-apiserver',
+    '--client-ca-file=/etc/kubernetes/pki/ca.crt',
+  ),
+  [`${manifests}/kube-controller-manager.yaml`]: manifest('kube-controller-manager'),
+  [`${manifests}/kube-scheduler.yaml`]: manifest('kube-scheduler'),
+};
+
+/** The files of a master, but for some that are changed or missing. */
+const masterWith = (
+  changes: Readonly<Record<string, string | undefined>>,
+): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Object.entries({ ...masterFiles, ...changes }).flatMap(([path, text]) =>
+      text === undefined ? [] : [[path, text]],
+    ),
+  );
+
+/** All leases grew old at the same time, because no API server takes them. */
+export const stoppedKubernetes: FakeKubernetes = {
+  objects: healthyObjects.map((object) =>
+    object.kind === 'Lease'
+      ? {
+          ...lease(object.metadata.namespace ?? '', object.metadata.name, 60 * minuteMs),
+          metadata: object.metadata,
+        }
+      : object,
+  ),
+};
+
+/** The API server renews its own lease, and no other lease is renewed. */
+const cutOffKubernetes: FakeKubernetes = {
+  objects: [
+    ...stoppedKubernetes.objects.filter(({ metadata }) => !metadata.name.startsWith('apiserver-')),
+    apiServerLease('master-1'),
+  ],
+  apiServers: ['10.0.0.1'],
+};
+
+const hourAgo = { lastTransitionTime: '2026-11-21T08:00:00Z' };
+
+/** A master whose certificates end after so many days. */
+function withCertificates(days: number): FakeKubernetes {
+  const dayMs = 1_440 * minuteMs;
+  const users = { apiserver: 'the API server', 'apiserver-kubelet-client': 'kubectl logs and exec' };
+  const certificates = Object.entries(users).map(([name, user]) => ({
+    path: `/etc/kubernetes/pki/${name}.crt`,
+    user,
+    isAuthority: false,
+    validFromMs: nowMs + (days - 365) * dayMs,
+    validToMs: nowMs + days * dayMs,
+  }));
+  const host = {
+    kind: 'kubeadm',
+    isMaster: true,
+    staticPods: [],
+    forbidden: [],
+    encryption: undefined,
+  } as const;
+  return kubernetesWith([], { host: { ...host, certificates } });
+}
+
+/** Clusters with faults, by the rule that finds them: one for each finding that docs/kubernetes-triage.md explains. */
+export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKubernetes[]>> = {
+  'api-server': [
+    stoppedKubernetes,
+    cutOffKubernetes,
+    kubernetesWith([apiServerLease('master-2', 20 * minuteMs)]),
+  ],
+  'static-pods': [
+    {
+      ...stoppedKubernetes,
+      files: masterWith({
+        [`${manifests}/kube-apiserver.yaml`]: undefined,
+        '/etc/kubernetes/manifests-off/kube-apiserver.yaml': masterFiles[`${manifests}/kube-apiserver.yaml`],
+      }),
+    },
+    { ...stoppedKubernetes, files: masterWith({ [`${manifests}/kube-apiserver.yaml`]: undefined }) },
+    {
+      ...stoppedKubernetes,
+      files: masterWith({ [`${manifests}/kube-apiserver.yaml`]: 'spec: {containers: [' }),
+    },
+    { ...stoppedKubernetes, files: masterWith({ '/etc/kubernetes/pki/ca.crt': undefined }) },
+  ],
+  'host-certificates': [withCertificates(-3), withCertificates(20)],
+  encryption: [
+    kubernetesWith([], {
+      files: masterFiles,
+      keys: { '/registry/secrets/kube-system/token': 'k8s:enc:aescbc:v1:key-of-may:…' },
+    }),
+  ],
+  values: [kubernetesWith([], { keys: { '/registry/pods/kube-system/broken': 'k8s' } })],
+  controllers: ['kube-controller-manager', 'kube-scheduler', 'cloud-controller-manager'].map((name) =>
+    kubernetesWith([lease('kube-system', name, 12 * minuteMs, 'master-1_295772f9')]),
+  ),
+  webhooks: [
+    kubernetesWith([
+      namespace('guard', { 'kubernetes.io/metadata.name': 'guard' }),
+      webhook('guard', 'guard'),
+      service('guard', 'guard'),
+      endpoints('guard', 'guard', [false, false]),
+    ]),
+    kubernetesWith([webhook('acme', 'widgets', { apiGroups: ['acme.io'], resources: ['widgets'] })]),
+    kubernetesWith([
+      {
+        apiVersion: 'apiextensions.k8s.io/v1',
+        kind: 'CustomResourceDefinition',
+        metadata: { name: 'widgets.acme.io' },
+        spec: {
+          conversion: {
+            strategy: 'Webhook',
+            webhookClientConfig: { service: { namespace: 'acme', name: 'conversion' } },
+          },
+        },
+      },
+    ]),
+  ],
+  nodes: [
+    kubernetesWith([
+      lease('kube-node-lease', 'worker-1', 12 * minuteMs),
+      node('worker-2'),
+      lease('kube-node-lease', 'worker-2', 0),
+    ]),
+    kubernetesWith(['master-1', 'worker-1'].map((name) => lease('kube-node-lease', name, 12 * minuteMs))),
+    kubernetesWith([
+      node('worker-1', {
+        status: 'False',
+        reason: 'KubeletNotReady',
+        message:
+          'container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized',
+      }),
+    ]),
+  ],
+  'system-pods': [
+    kubernetesWith([pod('coredns-7d4b9c8f5b-x2x7k', crashing('coredns'))]),
+    kubernetesWith([
+      pod(
+        'kube-proxy-9k2lm',
+        neverStarted('ImagePullBackOff', 'Back-off pulling image "registry.acme.io/kube-proxy:v1.34.3"'),
+      ),
+    ]),
+    kubernetesWith([
+      pod('kube-proxy-9k2lm', neverStarted('CreateContainerConfigError', 'configmap "kube-proxy" not found')),
+    ]),
+    kubernetesWith([
+      pod(
+        'metrics-server-6d94bc8694-t5x2n',
+        {
+          phase: 'Pending',
+          containerStatuses: [],
+          conditions: [
+            {
+              type: 'PodScheduled',
+              status: 'False',
+              reason: 'Unschedulable',
+              message: '0/2 nodes are available: 2 Insufficient memory.',
+            },
+          ],
+        },
+        '',
+      ),
+    ]),
+  ],
+  'api-services': [
+    kubernetesWith([
+      apiService('v1beta1.metrics.k8s.io', {
+        status: 'False',
+        reason: 'MissingEndpoints',
+        message: 'endpoints for service/metrics-server in "kube-system" have no addresses',
+      }),
+      service('kube-system', 'metrics-server'),
+    ]),
+  ],
+  namespaces: [
+    kubernetesWith([
+      deletedNamespace('old-shop', {
+        NamespaceContentRemaining: 'Some resources are remaining: widgets.acme.io has 2 resource instances',
+        NamespaceFinalizersRemaining:
+          'Some content in the namespace has finalizers remaining: acme.io/archive in 2 resource instances',
+      }),
+    ]),
+    kubernetesWith([
+      deletedNamespace('old-shop', {
+        NamespaceContentRemaining:
+          'Some resources are remaining: persistentvolumeclaims. has 2 resource instances',
+        NamespaceFinalizersRemaining:
+          'Some content in the namespace has finalizers remaining: kubernetes.io/pvc-protection in 2 resource instances',
+      }),
+    ]),
+    kubernetesWith([
+      deletedNamespace('old-shop', {
+        NamespaceDeletionDiscoveryFailure:
+          'Discovery failed for some groups, 1 failing: unable to retrieve the complete list of server APIs: metrics.k8s.io/v1beta1: stale GroupVersion discovery: metrics.k8s.io/v1beta1',
+      }),
+    ]),
+  ],
+  'certificate-requests': [
+    kubernetesWith([certificateRequest('csr-7xk2p', 'kubernetes.io/kubelet-serving')]),
+    kubernetesWith([
+      certificateRequest('csr-7xk2p', 'kubernetes.io/kube-apiserver-client-kubelet', {
+        conditions: [{ type: 'Approved', status: 'True', ...hourAgo }],
+      }),
+    ]),
+  ],
+  reading: [],
+};

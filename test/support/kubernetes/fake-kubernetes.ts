@@ -1,0 +1,128 @@
+import type { RangeRequest } from '../../../proto/generated/etcdserverpb.js';
+import { EtcdError } from '../../../source/etcd/client/errors.js';
+import type { HostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
+import { KindCatalog } from '../../../source/kubernetes/objects/catalog.js';
+import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
+import { collectKubernetesEvidence } from '../../../source/triage/kubernetes/collect.js';
+import type { HostEvidence, KubernetesEvidence } from '../../../source/triage/kubernetes/evidence.js';
+import type { KubernetesFinding } from '../../../source/triage/kubernetes/finding.js';
+import { judgeKubernetes } from '../../../source/triage/kubernetes/judge.js';
+import { demoCluster } from '../inspector/demo-cluster.js';
+import { FakeClient } from '../inspector/fake-client.js';
+import type { FakeCluster } from '../inspector/fake-cluster.js';
+
+/** An object as `kubectl get -o json` prints it. */
+export interface FakeObject {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace?: string;
+    readonly [field: string]: unknown;
+  };
+  readonly [field: string]: unknown;
+}
+
+export interface FakeKubernetes {
+  /** In the order in which they were written. */
+  readonly objects: readonly FakeObject[];
+  /** Addresses of the API servers that are alive. */
+  readonly apiServers?: readonly string[];
+  /** Texts of this host's files, by path. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** The evidence from files, in place of `files`. */
+  readonly host?: HostEvidence;
+  /** Other keys of etcd. */
+  readonly keys?: Readonly<Record<string, string>>;
+}
+
+const catalog = new KindCatalog();
+
+function keyOf({ apiVersion, kind, metadata }: FakeObject): string {
+  const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
+  const found = catalog.kinds.find((each) => each.kind === kind && each.group === group);
+  if (found === undefined) {
+    throw new Error(`no kind ${apiVersion} ${kind}`);
+  }
+  const namespace = metadata.namespace === undefined ? '' : `${metadata.namespace}/`;
+  return `/registry/${found.directory}${namespace}${metadata.name}`;
+}
+
+/** An etcd with the objects of a Kubernetes. */
+export function clusterWith({ objects, apiServers = [], keys = {} }: FakeKubernetes): FakeCluster {
+  const signs = apiServers.map((address) => [
+    `/registry/masterleases/${address}`,
+    JSON.stringify({ apiVersion: 'v1', kind: 'Endpoints', metadata: {} }),
+  ]);
+  const values = objects.map((object) => [keyOf(object), JSON.stringify(object)]);
+  return { ...demoCluster, keys: { ...keys, ...Object.fromEntries([...values, ...signs]) } };
+}
+
+function fileError(code: string): Error {
+  return Object.assign(new Error(code), { code });
+}
+
+/** A host that has only these files. */
+export function hostWith(files: Readonly<Record<string, string>>): HostFiles {
+  const names = (directory: string) => [
+    ...new Set(
+      Object.keys(files)
+        .filter((path) => path.startsWith(`${directory}/`))
+        .map((path) => path.slice(directory.length + 1).split('/')[0] ?? ''),
+    ),
+  ];
+  const read = async (path: string): Promise<Buffer> => {
+    const text = files[path];
+    if (text === undefined) {
+      throw fileError('ENOENT');
+    }
+    return Buffer.from(text);
+  };
+  return {
+    read,
+    readEnd: read,
+    list: async (directory) => {
+      const found = names(directory);
+      if (found.length === 0) {
+        throw fileError('ENOENT');
+      }
+      return found.toSorted();
+    },
+    exists: async (path) => files[path] !== undefined || names(path).length > 0,
+    actualPath: async (path) => path,
+  };
+}
+
+/**
+ * Looks at a Kubernetes through the same code as the program, at `nowMs`. Reads of keys that `isRefused` fail.
+ */
+export async function lookAtFake(
+  kubernetes: FakeKubernetes,
+  nowMs: number,
+  isRefused: (key: string) => boolean = () => false,
+): Promise<KubernetesEvidence> {
+  const client = new FakeClient(clusterWith(kubernetes)).up();
+  const kv = new Proxy(client.kv, {
+    get: (api, name) =>
+      name === 'range'
+        ? (request: Partial<RangeRequest>) =>
+            isRefused(String(request.key)) ? Promise.reject(refusal) : api.range(request)
+        : Reflect.get(api, name),
+  });
+  const evidence = await collectKubernetesEvidence({
+    source: new EtcdObjects({ kv, watch: client.watch }, '/registry/'),
+    host: hostWith(kubernetes.files ?? {}),
+    podsMax: 1_000,
+    isHostOfCluster: true,
+    nowMs: () => nowMs,
+    signal: new AbortController().signal,
+  });
+  return { ...evidence, host: kubernetes.host ?? evidence.host };
+}
+
+export const refusal = new EtcdError('permission-denied', 'User ann may not read this.', 'permission denied');
+
+export const judgeFake = async (
+  kubernetes: FakeKubernetes,
+  nowMs: number,
+): Promise<readonly KubernetesFinding[]> => judgeKubernetes(await lookAtFake(kubernetes, nowMs));

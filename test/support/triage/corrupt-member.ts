@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { readFile, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import type { TestContext } from 'node:test';
+import type { EtcdVersion } from '../etcd/etcd-binaries.js';
+import type { RunningEtcd } from '../etcd/start-etcd.js';
+import { eventually } from '../eventually.js';
+import { makeDirectory, start, typeAdvice } from './advice.js';
+import { fill, quotaFlag, replaceMember } from './repairs.js';
+import { problemsIn, type TriageFinding, type TriageResult, triage } from './run-triage.js';
+
+/** etcd compares the members by itself with this flag, and raises the alarm. */
+const comparisonFlag = (version: EtcdVersion): string =>
+  version === '3.4' ? '--experimental-corrupt-check-time=1s' : '--corrupt-check-time=1s';
+
+/** Changes a value in the file of one member, as a faulty disk does. etcd starts on it without a word. */
+async function alterValue(etcd: RunningEtcd, index: number, from: string, to: string): Promise<void> {
+  await etcd.terminate(index);
+  const file = path.join(etcd.directory, `m${index + 1}`, 'member', 'snap', 'db');
+  const database = await readFile(file, 'latin1');
+  assert.ok(database.includes(from) && from.length === to.length);
+  await writeFile(file, database.replaceAll(from, to), 'latin1');
+  await etcd.restart();
+}
+
+const find = ({ findings }: TriageResult, title: RegExp): TriageFinding => {
+  const found = findings.find((finding) => title.test(finding.title));
+  return found ?? assert.fail(`${title} is not among ${findings.map((each) => each.title).join('; ')}`);
+};
+
+/**
+ * One member holds another value, and etcd stops all writes. Only commands that triage recommends are typed,
+ * until the cluster is well.
+ * @param isFull the cluster is out of space, too: that has to wait
+ */
+export async function replaceCorruptMember(
+  t: TestContext,
+  version: EtcdVersion,
+  isFull: boolean,
+): Promise<void> {
+  const etcd = await start(t, version, 3, comparisonFlag(version));
+  const { endpoints } = etcd;
+  const directory = await makeDirectory(t);
+  const type = (line: string | undefined, more?: string) =>
+    typeAdvice(line ?? assert.fail('a command is missing'), version, directory, more);
+  await etcd.etcdctl('put', 'account', 'balance 100');
+  if (isFull) {
+    // The alarm names the member that reaches its quota first, and the files of members differ in size. Only m1
+    // gets the small quota, so the full member is not the one that is replaced.
+    await etcd.terminate(0);
+    await etcd.restart([comparisonFlag(version), quotaFlag]);
+    await fill(etcd);
+  }
+  await alterValue(etcd, 2, 'balance 100', 'balance 900');
+  const different = /holds? different data: writes are refused/u;
+  const stopped = await eventually('etcd has found the difference', async () => {
+    const result = await triage(endpoints);
+    return result.findings.some(({ title }) => different.test(title)) && result;
+  });
+  assert.equal(stopped.code, 2);
+  const [save, compare, disarm, ...others] = find(stopped, different).commands;
+  assert.deepEqual(others, []);
+  if (isFull) {
+    // Disarming NOSPACE first would let writes in while members differ.
+    assert.deepEqual(find(stopped, /out of space/u).commands, []);
+  }
+  await type(save);
+  await assert.rejects(type(disarm), /different/u, 'the alarm stays while members differ');
+
+  // Exit code 2 says that the data differ.
+  const compared = JSON.parse(await type(compare, '-w json || test $? = 2')) as TriageResult;
+  const { why, commands } = find(compared, /^members hold different data$/u);
+  assert.match(why, /different/u);
+  const [saveMember, replace, ...more] = commands;
+  assert.deepEqual(more, []);
+  assert.match(replace ?? '', new RegExp(` ${await idOf(etcd, 'm3')} `, 'u'));
+  await type(saveMember);
+  await etcd.kill(2);
+  await etcd.removeData(2);
+  await replaceMember(etcd, () => type(replace), comparisonFlag(version));
+  await type(disarm);
+  if (isFull) {
+    for (const line of find(await triage(endpoints), /out of space/u).commands) {
+      await type(line);
+    }
+  }
+  await etcd.etcdctl('put', 'account', 'balance 200');
+  const healed = await triage(endpoints, ['--data', '--yes']);
+  assert.deepEqual([problemsIn(healed), healed.code], [[], 0]);
+  find(healed, /^the same data on 3 members/u);
+}
+
+async function idOf(etcd: RunningEtcd, name: string): Promise<string> {
+  const list = await etcd.etcdctl('member', 'list');
+  return new RegExp(`^(\\w+), started, ${name},`, 'mu').exec(list)?.[1] ?? assert.fail(list);
+}

@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { failedChecks } from '../../../source/actions/plans/plan.js';
+import { prepareDefragment } from '../../../source/actions/prepare/prepare-plan.js';
+import { connect } from '../etcd/connect.js';
+import type { EtcdVersion } from '../etcd/etcd-binaries.js';
+import { eventually } from '../eventually.js';
+import { start } from './advice.js';
+import { readEndpointStatus } from './endpoint-status.js';
+import { problemsIn, triage } from './run-triage.js';
+
+/** Stops a process for most of the time, while `use` runs. etcd's election timeout is a second. */
+async function whileSlow(pid: number | undefined, use: () => Promise<void>): Promise<void> {
+  assert.ok(pid !== undefined);
+  const ended = new AbortController();
+  const slowing = (async () => {
+    while (!ended.signal.aborted) {
+      process.kill(pid, 'SIGSTOP');
+      await pause(700);
+      process.kill(pid, 'SIGCONT');
+      await pause(200);
+    }
+  })();
+  try {
+    await use();
+  } finally {
+    ended.abort();
+    await slowing;
+  }
+}
+
+/** A slow member still votes, and a slow leader still leads. Triage finds them by their response times. */
+export async function findSlowMember(
+  t: TestContext,
+  version: EtcdVersion,
+  who: 'leader' | 'follower',
+): Promise<void> {
+  const etcd = await start(t, version, 3);
+  const { leaderIndex } = await readEndpointStatus(etcd);
+  const index = who === 'leader' ? leaderIndex : (leaderIndex + 1) % 3;
+  const expected = `m${index + 1} answers much more slowly than the others`;
+  // A triage that asks only while the member runs gets quick answers, and has no reason to look again.
+  await whileSlow(etcd.pids()[index], async () => {
+    const titles: string[] = [];
+    for (let left = 3; left > 0 && !titles.includes(expected); left -= 1) {
+      titles.push(...problemsIn(await triage(etcd.endpoints)));
+    }
+    assert.ok(titles.includes(expected), titles.join('; '));
+  });
+}
+
+/**
+ * Before 3.4.38, a member that receives data while it is defragmented can be corrupted. So defragmentation
+ * does not begin while one is behind.
+ */
+export async function waitBeforeDefragmenting(t: TestContext): Promise<void> {
+  const etcd = await start(t, '3.4', 3);
+  const { findings, code } = await triage(etcd.endpoints);
+  const remark = findings.find(({ title }) => title.includes('defragmenting can corrupt a member'));
+  assert.deepEqual([remark?.severity, code], ['ok', 0], 'nothing is wrong with the cluster');
+  const client = connect(t, { endpoints: etcd.endpoints });
+  const { leaderIndex } = await readEndpointStatus(etcd);
+  const index = (leaderIndex + 1) % 3;
+  const pid = etcd.pids()[index] ?? 0;
+  const endpoint = etcd.endpoints[leaderIndex] ?? '';
+  const write = () => client.kv.put({ key: Buffer.from('k') }, { endpoint });
+  await eventually('defragmentation waits for the member that is behind', async () => {
+    process.kill(pid, 'SIGSTOP');
+    await Promise.all(Array.from({ length: 2_000 }, write));
+    const planning = prepareDefragment({ client, nowMs: Date.now }, 'test');
+    // The member answers at once, and receives the entries a little later.
+    await pause(200);
+    process.kill(pid, 'SIGCONT');
+    const planned = await planning;
+    const reasons = planned.kind === 'plan' ? failedChecks(planned.plan.checks) : [];
+    return reasons.some(({ text }) => new RegExp(`^m${index + 1} .* behind the leader`, 'u').test(text));
+  });
+}

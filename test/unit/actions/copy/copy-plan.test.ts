@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type CopyFacts, planCopy } from '../../../../source/actions/copy/copy-plan.js';
+import { failedChecks } from '../../../../source/actions/plans/plan.js';
+import { clusterOf, memberId, membersOf, withStatus } from '../../../support/triage/cluster-evidence.js';
+
+const empty = { equal: 0, otherValue: 0, onlyOnTarget: 0, lost: 0, example: undefined, earlier: undefined };
+const earlier = { isOfSource: true, revision: 9, wasComplete: true, foreign: undefined };
+
+const facts: CopyFacts = {
+  evidence: clusterOf(membersOf(3)),
+  targetName: 'new',
+  sourceName: 'old',
+  sourceClusterId: 1n,
+  sourcePrefix: '/a/',
+  targetPrefix: '/a/',
+  keys: 1_000,
+  bytes: 1_000_000,
+  revision: 5_000,
+  isKubernetes: false,
+  target: empty,
+  writeLimit: undefined,
+  isOnce: false,
+  replaces: false,
+  operationsMax: 128,
+};
+
+function plan(change: Partial<CopyFacts>) {
+  const planned = planCopy({ ...facts, ...change }, async () => ({ outcome: 'done', message: '' }));
+  assert.ok(planned.kind === 'plan', planned.kind);
+  return planned.plan;
+}
+
+const refusalsOf = (change: Partial<CopyFacts>): string =>
+  failedChecks(plan(change).checks)
+    .map(({ text }) => text)
+    .join('; ');
+
+test('the operator confirms with the name of the target', () => {
+  assert.equal(plan({}).confirmation, 'new');
+  assert.equal(refusalsOf({}), '');
+});
+
+test('a copy is refused where it would harm the target', () => {
+  const alarms = [{ memberId: memberId(2), alarm: 'NOSPACE' }];
+  const filled = { ...empty, equal: 5, otherValue: 2, onlyOnTarget: 1, lost: 3, example: '/a/x\x1b[2J' };
+  const begun = { ...empty, equal: 8, earlier: { ...earlier, foreign: '/a/y' } };
+  const cases: readonly (readonly [RegExp, Partial<CopyFacts>])[] = [
+    [/NOSPACE/u, { evidence: clusterOf([1, 2, 3].map((each) => withStatus(each, { alarms }))) }],
+    [/m1 will use about .* of its quota: raise/u, { bytes: 3e9 }],
+    [/3 keys of the target would be lost/u, { target: filled }],
+    [/somebody else has written \/a\/y on the target/u, { target: begun }],
+    [/another copy into this prefix/u, { target: { ...empty, earlier: { ...earlier, isOfSource: false } } }],
+    [/may not/u, { writeLimit: 'may not' }],
+  ];
+  for (const [expected, change] of cases) {
+    assert.match(refusalsOf(change), expected);
+    assert.doesNotMatch(refusalsOf(change), /\x1b/u);
+  }
+  assert.equal(refusalsOf({ target: filled, replaces: true }), '');
+  assert.match(plan({ target: filled, replaces: true }).happens.join(' '), /REPLACES 2 keys.*DELETES 1 key/u);
+});
+
+test('--replace does not let a source that lost its data empty the target', () => {
+  const most = { ...empty, equal: 3, onlyOnTarget: 57, lost: 57, example: '/a/x' };
+  const cases: readonly (readonly [RegExp, Partial<CopyFacts>])[] = [
+    [/went back from revision 9 to 4/u, { revision: 4, target: { ...empty, equal: 3, earlier } }],
+    [/would only delete 57 keys/u, { keys: 0, target: { ...most, equal: 0 } }],
+    [/lacks 57 of the 60/u, { target: { ...most, earlier } }],
+    [/lacks 57 of the 60/u, { target: { ...most, earlier: { ...earlier, isOfSource: false } } }],
+  ];
+  for (const [expected, change] of cases) {
+    assert.match(refusalsOf({ ...change, replaces: true }), expected);
+  }
+  assert.equal(refusalsOf({ target: most, replaces: true }), '');
+  const interrupted = { ...most, earlier: { ...earlier, wasComplete: false } };
+  assert.equal(refusalsOf({ target: interrupted, replaces: true }), '');
+});
+
+test('deletions that the source made since an earlier copy are counted, and need no flag', () => {
+  const target = { ...empty, onlyOnTarget: 57, earlier };
+  assert.equal(refusalsOf({ target, keys: 0 }), '');
+  assert.match(plan({ target }).happens.join(' '), /DELETES 57 keys/u);
+  assert.doesNotMatch(plan({ target }).undo, /^Delete/u);
+});
+
+test('room is needed only for keys that are missing', () => {
+  const target = { ...empty, equal: 990, earlier };
+  assert.equal(refusalsOf({ bytes: 3e9, target }), '');
+});
+
+test('Kubernetes objects bring their cautions', () => {
+  const cautions = plan({ isKubernetes: true }).checks.filter(({ result }) => result === 'caution');
+  assert.match(cautions.map(({ text }) => text).join(' '), /no API server may run on the target.*restarted/u);
+});

@@ -1,0 +1,147 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { describeRecovery, recoveryLines } from '../../../../source/actions/plans/recovery-guide.js';
+import type { HostEtcd, Installation } from '../../../../source/etcd/distributions/installation.js';
+import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
+import { noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
+import { seededRandom, testSeed } from '../../../support/seeded-random.js';
+import {
+  clusterId,
+  clusterOf,
+  memberId,
+  membersOf,
+  silentMember,
+  withStatus,
+} from '../../../support/triage/cluster-evidence.js';
+
+const quorumRead = { known: false, why: { reason: 'timeout', message: 'no answer in 1,500 ms' } } as const;
+const leaderless = { leader: undefined };
+const guideFor = (evidence: ClusterEvidence) => describeRecovery(evidence, noCommandFlags);
+const commandsOf = (evidence: ClusterEvidence) =>
+  recoveryLines(guideFor(evidence)).filter((line) => line !== '' && !line.startsWith('#'));
+
+const service: Installation = { kind: 'service', unit: 'etcd' };
+const kubeadm: Installation = { kind: 'kubeadm', manifest: '/etc/kubernetes/manifests/etcd.yaml' };
+const ownData = { clusterId, memberId: memberId(1), members: [] };
+
+function hostOf(
+  installation: Installation,
+  stored: HostEvidence['stored'] = { known: true, value: ownData },
+): HostEvidence {
+  const etcd: HostEtcd = {
+    installation,
+    name: 'm1',
+    peerUrls: ['https://10.0.0.241:2380'],
+    clientUrls: ['https://127.0.0.1:2379'],
+    metricsUrls: [],
+    quotaBytes: undefined,
+  };
+  return { etcd, isSource: true, readAtMs: 0, stored };
+}
+
+test('two of five are left: the newer one is rescued, and all others join it', () => {
+  const older = withStatus(1, { ...leaderless, revision: 29_253_460, raftIndex: 31_204_111, term: 99 });
+  const lost = [3, 4, 5].map((each) => silentMember(each));
+  const guide = guideFor(
+    clusterOf([older, withStatus(2, leaderless), ...lost], { quorumRead, host: hostOf(service) }),
+  );
+  assert.equal(guide.quorum, 'lost');
+  assert.equal(guide.title, 'the quorum is lost: 2 of 5 voting members answer, 3 are needed');
+  assert.equal(guide.best, 'm2', 'a higher term is no newer data');
+  assert.deepEqual(
+    guide.ways[0]?.steps.map(({ text, lines }) => `${/m\d/u.exec(text)}: ${lines[0]}`),
+    [
+      ...['m3', 'm4', 'm5'].map((name) => `${name}: etcdscope triage`),
+      'm2: etcdscope rescue',
+      ...['m1', 'm3', 'm4', 'm5'].map((name) => `${name}: etcdscope rejoin https://10.0.0.242:2380`),
+    ],
+  );
+  assert.match(guide.first[0] ?? '', /Perhaps it is this host that is cut off/u);
+});
+
+test('a member is stopped only after a dry run, and started only after the rescue', () => {
+  const members = [withStatus(1, leaderless), silentMember(2), silentMember(3)];
+  assert.deepEqual(commandsOf(clusterOf(members, { quorumRead, host: hostOf(service) })).slice(2, 6), [
+    'etcdscope rescue --dry-run && \\',
+    'systemctl stop etcd && \\',
+    'etcdscope rescue && \\',
+    'systemctl start --no-block etcd',
+  ]);
+});
+
+test('nothing is recovered while a quorum works, or while enough members answer', () => {
+  const works = guideFor(clusterOf(membersOf(3)));
+  assert.deepEqual([works.quorum, works.ways], ['held', []]);
+  const disagree = guideFor(
+    clusterOf(
+      [1, 2, 3].map((each) => withStatus(each, leaderless)),
+      { quorumRead },
+    ),
+  );
+  assert.deepEqual([disagree.quorum, disagree.ways], ['unknown', []]);
+  assert.match(disagree.first.join(' '), /Do not recover anything yet/u);
+});
+
+test('members that this host cannot know are the finding', () => {
+  const host = hostOf(kubeadm, { known: true, value: undefined });
+  const guide = guideFor(
+    clusterOf([silentMember(1)], { quorumRead, host, knownFrom: ['configuration'], membership: quorumRead }),
+  );
+  assert.match(guide.title, /no data that names the members/u);
+  assert.deepEqual(guide.ways, []);
+});
+
+test('a host with data of another cluster than the one that works is led to rejoin', () => {
+  const host = hostOf(service, { known: true, value: { ...ownData, clusterId: 7n } });
+  assert.deepEqual(commandsOf(clusterOf([silentMember(1), withStatus(2, {}), withStatus(3, {})], { host })), [
+    'etcdscope rejoin',
+  ]);
+});
+
+test('in any state, only etcdscope and the service are run, and no rescue while a quorum may exist', () => {
+  const seed = testSeed();
+  const random = seededRandom(seed);
+  for (let round = 0; round < 1_000; round += 1) {
+    const states = Array.from({ length: random.pick([1, 2, 3, 5]) }, () =>
+      random.pick([
+        'led',
+        'leaderless',
+        'unreachable',
+        'unreachable',
+        'timeout',
+        'tls',
+        'not-permitted',
+      ] as const),
+    );
+    const members = states.map((state, index) =>
+      state === 'led' || state === 'leaderless'
+        ? withStatus(index + 1, state === 'led' ? {} : leaderless)
+        : silentMember(index + 1, state),
+    );
+    const works = random.chance(20);
+    const host = hostOf(random.pick([service, kubeadm]), {
+      known: true,
+      value: random.chance(50) ? ownData : undefined,
+    });
+    const commands = commandsOf(clusterOf(members, { host, ...(works ? {} : { quorumRead }) }));
+    const what = `TEST_SEED=${seed}, ${states}:\n${commands.join('\n')}`;
+    for (const command of commands) {
+      assert.match(
+        command,
+        /^(?:etcdscope (?:triage|rescue|rejoin)|systemctl (?:start|stop) |mv -n \S+etcd\.yaml)/u,
+        what,
+      );
+    }
+    const running = states.filter((state) => state !== 'unreachable' && state !== 'timeout');
+    if (works || states.includes('led') || 2 * running.length > states.length) {
+      assert.doesNotMatch(commands.join('\n'), /rescue|stop /u, what);
+    }
+  }
+});
+
+test('on k3s, the guide has its reset, and no command of etcdscope', () => {
+  const members = [withStatus(1, leaderless), silentMember(2), silentMember(3)];
+  const text = commandsOf(clusterOf(members, { quorumRead, host: hostOf({ kind: 'k3s' }) })).join('\n');
+  assert.match(text, /k3s server[^&]*--cluster-reset/u);
+  assert.doesNotMatch(text, /force-new-cluster|etcdscope (?:rescue|rejoin|member)/u);
+});

@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { areAllKnown, findCommandName, parseArguments } from '../../../source/commands/parse.js';
+import { commandEntries } from '../../../source/commands/registry.js';
+import { type FlagSpec, UsageError } from '../../../source/commands/shared/command.js';
+
+const specs: readonly FlagSpec[] = [
+  { name: 'endpoints', type: 'string', placeholder: 'URL', description: '' },
+  { name: 'keys-only', type: 'boolean', description: '' },
+  { name: 'write-out', short: 'w', type: 'string', choices: ['table', 'json'], description: '' },
+];
+
+const refused = (argv: readonly string[], text: RegExp): void =>
+  assert.throws(
+    () => parseArguments(argv, specs),
+    (error) => error instanceof UsageError && text.test(error.message) && !error.message.includes('\n'),
+  );
+
+test('flags have one or two dashes, and = or a blank before the value; all other words are operands', () => {
+  const { operands, flags } = parseArguments(
+    ['/registry/', '--endpoints=a:1,b:2', '--keys-only', '-w', 'json', 'more'],
+    specs,
+  );
+  assert.deepEqual(operands, ['/registry/', 'more']);
+  assert.deepEqual(Object.fromEntries(flags), {
+    endpoints: 'a:1,b:2',
+    'keys-only': true,
+    'write-out': 'json',
+  });
+});
+
+test('a flag may begin with no-', () => {
+  const withNo: readonly FlagSpec[] = [...specs, { name: 'no-headers', type: 'boolean', description: '' }];
+  assert.deepEqual([...parseArguments(['--no-headers', 'pods'], withNo).flags], [['no-headers', true]]);
+  assert.deepEqual([...parseArguments(['pods'], withNo).flags], []);
+});
+
+test('every word after -- is an operand', () => {
+  assert.deepEqual(parseArguments(['--', '--endpoints'], specs).operands, ['--endpoints']);
+});
+
+test('numbers stay text, so that a key 007 is not 7', () => {
+  assert.deepEqual(parseArguments(['007', '1e3'], specs).operands, ['007', '1e3']);
+});
+
+test('bad flags get one sentence that says what to write', () => {
+  refused(['--endpoint', 'x'], /unknown flag --endpoint; did you mean --endpoints\?/);
+  refused(['--output', 'json'], /unknown flag --output; see --help/);
+  refused(['--nonsense-flag'], /unknown flag --nonsense-flag; see --help/);
+  refused(['-z'], /unknown flag -z/);
+  refused(['--endpoints'], /--endpoints needs a value: --endpoints URL/);
+  refused(['-w', 'yaml'], /--write-out cannot be yaml; use one of table, json/);
+  refused(['-w', 'json', '-w', 'table'], /once/);
+});
+
+test('the command is the first operand, also after flags', () => {
+  assert.equal(findCommandName(['get', 'x'], specs), 'get');
+  assert.equal(findCommandName(['-w', 'json', 'status'], specs), 'status');
+  assert.equal(findCommandName([], specs), undefined);
+});
+
+test('a flag of another command before the name is noticed', () => {
+  assert.equal(areAllKnown(['-w', 'json', '--endpoints=a:1', 'status'], specs), true);
+  assert.equal(areAllKnown(['--rev', '7', 'get'], specs), false);
+});
+
+test('the registry has the same names as the commands', async () => {
+  for (const { name, aliases, load } of commandEntries) {
+    const command = await load();
+    assert.equal(command.name, name);
+    assert.deepEqual(command.aliases ?? [], aliases);
+  }
+});

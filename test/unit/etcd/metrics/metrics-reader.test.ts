@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EtcdError } from '../../../../source/etcd/client/errors.js';
+import { collectEvidence } from '../../../../source/triage/collect/evidence.js';
+import { MetricsReader } from '../../../../source/triage/collect/metrics-reader.js';
+import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import { demoCluster } from '../../../support/inspector/demo-cluster.js';
+import { FakeClient } from '../../../support/inspector/fake-client.js';
+
+/** A scripted cluster whose metrics can fail or hang, and a clock that the test moves. */
+class MeteredCluster extends FakeClient {
+  asked: string[] = [];
+  answer: 'page' | 'failure' | 'silence' = 'page';
+  nowMs = 1_793_800_000_000;
+
+  override metricsPage(endpoint: string): Promise<string> {
+    this.asked.push(endpoint);
+    switch (this.answer) {
+      case 'page':
+        return super.metricsPage(endpoint);
+      case 'failure':
+        return Promise.reject(new EtcdError('unreachable', `${endpoint}/metrics refuses connections`, ''));
+      case 'silence':
+        return new Promise(() => {});
+    }
+  }
+
+  async look(reader: MetricsReader, options: Parameters<MetricsReader['addMetrics']>[1] = {}) {
+    const evidence = await collectEvidence(this, undefined, () => this.nowMs);
+    this.asked = [];
+    return reader.addMetrics(evidence, options);
+  }
+}
+
+const start = () => {
+  const cluster = new MeteredCluster(demoCluster).up();
+  return { cluster, reader: new MetricsReader({ client: cluster, nowMs: () => cluster.nowMs }) };
+};
+
+const knownIn = ({ members }: ClusterEvidence): readonly boolean[] =>
+  members.map(({ metrics }) => metrics.known);
+
+test('each member is asked once in ten seconds, or when the operator asks', async () => {
+  const { cluster, reader } = start();
+  assert.deepEqual(knownIn(await cluster.look(reader)), [true, true, true]);
+  assert.equal(cluster.asked.length, 3);
+  cluster.nowMs += 2_000;
+  assert.deepEqual(knownIn(await cluster.look(reader)), [true, true, true]);
+  assert.deepEqual(cluster.asked, []);
+  await cluster.look(reader, { isNow: true });
+  assert.equal(cluster.asked.length, 3);
+  cluster.nowMs += 10_000;
+  const evidence = await cluster.look(reader);
+  assert.equal(cluster.asked.length, 3);
+  const [first] = evidence.members;
+  assert.equal(first?.metrics.known === true && first.metrics.value.recentMs, 12_000);
+});
+
+test('a failure is one sentence, is not repeated at each look, and does not end the history', async () => {
+  const { cluster, reader } = start();
+  await cluster.look(reader);
+  cluster.answer = 'failure';
+  cluster.nowMs += 10_000;
+  const failed = await cluster.look(reader);
+  const [first] = failed.members;
+  assert.ok(first?.status.known === true && !first.metrics.known);
+  assert.equal(first.metrics.why.message, 'https://10.0.0.241:2379/metrics refuses connections');
+  cluster.nowMs += 10_000;
+  await cluster.look(reader, { isNow: true });
+  assert.deepEqual(cluster.asked, []);
+  cluster.answer = 'page';
+  cluster.nowMs += 50_000;
+  const [again] = (await cluster.look(reader)).members;
+  assert.equal(again?.metrics.known === true && again.metrics.value.recentMs, 70_000);
+});
+
+test('a page that does not come delays nothing once patience has ended', async () => {
+  const { cluster, reader } = start();
+  cluster.answer = 'silence';
+  const evidence = await cluster.look(reader, { patience: Promise.resolve() });
+  assert.deepEqual(knownIn(evidence), [false, false, false]);
+  assert.deepEqual(
+    evidence.members.map(({ status }) => status.known),
+    [true, true, true],
+  );
+  await cluster.look(reader, { patience: Promise.resolve() });
+  assert.deepEqual(cluster.asked, [], 'one question at a time');
+});

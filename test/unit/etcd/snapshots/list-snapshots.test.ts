@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import { mkdir, utimes, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import { formatBackupName } from '../../../../source/etcd/snapshots/backup-name.js';
+import { listSnapshots } from '../../../../source/etcd/snapshots/list-snapshots.js';
+import { sampleDatabase, withHash } from '../../../support/etcd/snapshots.js';
+import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
+
+const dayMs = 86_400_000;
+const nowMs = Date.UTC(2026, 11, 23);
+/** The sample has 700 puts, and etcd's first revision is 1. */
+const revision = 701;
+
+test('each file in a directory is named for what it is, the newest first', async (t) => {
+  const directory = temporaryDirectory(t);
+  const database = await sampleDatabase('3.6.0');
+  const snapshot = withHash(database);
+  const pages = database.length / 4096;
+  const own = formatBackupName({ clusterId: 0xabcn, savedAtMs: nowMs - 2 * dayMs, revision });
+  const renamed = formatBackupName({ clusterId: 0xabcn, savedAtMs: nowMs - 9 * dayMs, revision: 5 });
+  const files: Readonly<Record<string, readonly [daysAgo: number, bytes: Uint8Array]>> = {
+    [own]: [0, snapshot],
+    [renamed]: [0, snapshot],
+    'theirs.db': [1, snapshot],
+    'copied-db': [3, database],
+    'cut.db': [4, snapshot.subarray(0, snapshot.length / 2)],
+    'empty.db': [5, Buffer.alloc(0)],
+    'packed.db.gz': [6, gzipSync(snapshot)],
+    'notes.txt': [0, Buffer.from('call me\n')],
+  };
+  const write = async (path: string, daysAgo: number, bytes: Uint8Array): Promise<void> => {
+    await writeFile(path, bytes);
+    const time = (nowMs - daysAgo * dayMs) / 1000;
+    await utimes(path, time, time);
+  };
+  for (const [name, [daysAgo, bytes]] of Object.entries(files)) {
+    await write(join(directory, name), daysAgo, bytes);
+  }
+  await mkdir(join(directory, 'empty'));
+  await mkdir(join(directory, '2026-12-16T00:00:00Z-000001'));
+  await write(join(directory, '2026-12-16T00:00:00Z-000001', 'etcd.backup.gz'), 7, gzipSync(snapshot));
+
+  const listed = await listSnapshots(directory, new AbortController().signal);
+  const facts = listed.map((file) => {
+    const name = file.path.slice(directory.length + 1);
+    const state =
+      file.kind === 'snapshot'
+        ? `${file.revision} ${file.clusterId?.toString(16)} ${file.isChecked} ${file.hasHash}`
+        : file.kind === 'compressed'
+          ? file.packer
+          : file.kind === 'broken'
+            ? `broken, ${file.reason}`
+            : file.kind;
+    return `${(nowMs - file.savedAtMs) / dayMs} ${name}: ${state}`;
+  });
+  assert.deepEqual(facts, [
+    `1 theirs.db: ${revision} undefined false true`,
+    `2 ${own}: ${revision} abc true true`,
+    `3 copied-db: ${revision} undefined false false`,
+    `4 cut.db: broken, the file is incomplete: it has ${snapshot.length / 2} bytes and should have ${pages} pages of 4096 bytes`,
+    '5 empty.db: broken, neither of the first two pages is a valid meta page: this is not an etcd database',
+    '6 packed.db.gz: gzip',
+    '7 2026-12-16T00:00:00Z-000001/etcd.backup.gz: gzip',
+    `9 ${renamed}: ${revision} abc false true`,
+    '0 notes.txt: foreign',
+  ]);
+  await assert.rejects(
+    listSnapshots(join(directory, 'missing'), new AbortController().signal),
+    /missing cannot be read: there is no such file or directory/u,
+  );
+});

@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import {
+  copySelection,
+  explainNothingToCopy,
+} from '../../../../source/inspector/app/input/copy-selection.js';
+import type { AppState } from '../../../../source/inspector/state/app.js';
+import { eventually } from '../../../support/eventually.js';
+import { demoCluster } from '../../../support/inspector/demo-cluster.js';
+import { FakeClient } from '../../../support/inspector/fake-client.js';
+import { type Screen, withScreen } from '../../../support/inspector/harness.js';
+
+const open = (columns = 80, rows = 24) => ({ client: new FakeClient(demoCluster).up(), columns, rows });
+
+async function showValue(screen: Screen, key: string): Promise<void> {
+  await screen.type(`:key ${key}`);
+  await screen.press('return', '2');
+  await eventually(`the value of ${key} is read`, async () => {
+    await screen.settle();
+    return screen.inspector.runtime.getState().value.live.content.kind === 'present';
+  });
+}
+
+/** Returns the state with another value shown. */
+function withValue({ ui, value, ...others }: AppState, bytes: Uint8Array): AppState {
+  const { live } = value;
+  assert.equal(live.content.kind, 'present');
+  if (live.content.kind !== 'present') {
+    throw new Error('no value');
+  }
+  const content = { ...live.content, stored: { ...live.content.stored, value: bytes } };
+  return { ...others, ui, value: { ...value, live: { ...live, content } } };
+}
+
+describe('the clipboard', () => {
+  test('gets the selected key, and what is shown of one that is no text', async () => {
+    await withScreen(open(), async (screen) => {
+      await screen.press('c', 'down', 'down', 'c');
+      assert.deepEqual(screen.terminal.clipboard, ['/config/', 'weird\\x1b[31m\\xff']);
+      assert.match(screen.frame, /✔ Copied the key as shown/);
+    });
+  });
+
+  test('gets the value, as it is stored', async () => {
+    await withScreen(open(), async (screen) => {
+      await showValue(screen, '/config/limits');
+      await screen.press('c');
+      assert.deepEqual(screen.terminal.clipboard, ['{"rate":200,"burst":50}']);
+      assert.match(screen.frame, /✔ Copied the value/);
+    });
+  });
+
+  test('never gets half a value, nor control characters', async () => {
+    await withScreen(open(), async (screen) => {
+      await showValue(screen, '/config/limits');
+      const state = screen.inspector.runtime.getState();
+      const large = withValue(state, new Uint8Array(80_000).fill(0x61));
+      assert.match(explainNothingToCopy(large) ?? '', /terminals accept at most/);
+      assert.deepEqual(copySelection(large), []);
+      const binary = withValue(state, new Uint8Array(60_000).fill(0x1b));
+      assert.match(explainNothingToCopy(binary) ?? '', /terminals accept at most/, 'base64 is longer');
+      const [copied] = copySelection(withValue(state, Uint8Array.of(0x1b, 0x5d)));
+      assert.deepEqual(copied, { to: 'ui', event: { type: 'copy', text: 'G10=' } });
+    });
+  });
+
+  test('gets nothing where there is nothing to copy, and that is said', async () => {
+    await withScreen(open(), async (screen) => {
+      await screen.press('4', 'c');
+      assert.match(screen.frame, /▲ Nothing to copy here: c works in Keys, Value and Triage/);
+      await screen.press('2', 'c');
+      assert.match(screen.frame, /▲ There is no value to copy/);
+      assert.deepEqual(screen.terminal.clipboard, []);
+    });
+  });
+});
+
+describe('the clipboard beyond tmux', () => {
+  test('gets it by the terminal, and the setting that this needs is named', async () => {
+    // TERM as it is after an SSH login from within tmux.
+    const environment = { TERM: 'tmux-256color' };
+    await withScreen({ ...open(), environment }, async (screen) => {
+      await screen.press('c');
+      assert.deepEqual(screen.terminal.clipboard, ['/config/']);
+      assert.match(screen.frame, /Copied, if tmux allows it. To allow it, run: tmux set -s set-clipboard on/);
+    });
+  });
+});
+
+describe('the title of the window', () => {
+  test('says which cluster and whether it is well, and is given back', async () => {
+    const stop = () => {};
+    const client = new FakeClient(demoCluster).up();
+    let terminal: Screen['terminal'] | undefined;
+    await withScreen({ client, stop, contextName: 'prod\x1b]0;x\x07' }, async (screen) => {
+      terminal = screen.terminal;
+      assert.equal(terminal.title, '● prod\\x1b]0;x\\x07 – etcdscope');
+      await screen.press('ctrl+z');
+      assert.equal(terminal.title, '● prod\\x1b]0;x\\x07 – etcdscope');
+      client.down(screen.clock.nowMs());
+      await screen.settle();
+      assert.match(terminal.title, /^✖ /);
+    });
+    assert.equal(terminal?.title, 'bash');
+  });
+});

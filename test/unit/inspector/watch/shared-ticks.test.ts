@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Services } from '../../../../source/inspector/effects/services.js';
+import { sharedTicks } from '../../../../source/inspector/effects/shared-ticks.js';
+import { demoCluster } from '../../../support/inspector/demo-cluster.js';
+import { FakeClient } from '../../../support/inspector/fake-client.js';
+import { FakeClock } from '../../../support/inspector/fake-clock.js';
+
+test('all who have something to tell tell it at the same moment', async () => {
+  const clock = new FakeClock(1_000);
+  const services: Services = {
+    client: new FakeClient(demoCluster),
+    signal: new AbortController().signal,
+    environment: {},
+    nowMs: () => clock.nowMs(),
+    after: (delayMs, callback) => clock.after(delayMs, callback),
+  };
+  const ticks = sharedTicks(services);
+  const told: string[] = [];
+  const tree = () => told.push(`tree ${clock.nowMs()}`);
+  const log = () => told.push(`log ${clock.nowMs()}`);
+  ticks.schedule(tree);
+  ticks.schedule(log);
+  await Promise.resolve();
+  assert.deepEqual(told, ['tree 1000', 'log 1000']);
+  ticks.schedule(log);
+  await Promise.resolve();
+  while (clock.runNext(1_040)) {}
+  ticks.schedule(tree);
+  ticks.schedule(tree);
+  ticks.cancel(log);
+  await Promise.resolve();
+  while (clock.runNext(2_000)) {}
+  assert.deepEqual(told.slice(2), ['tree 1100']);
+});

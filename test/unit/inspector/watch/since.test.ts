@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { rowText } from '../../../../source/base/text/rows.js';
+import { initialTime, reduceTime } from '../../../../source/inspector/time/reduce.js';
+import { reduceWatch } from '../../../../source/inspector/watch/reduce.js';
+import { initialWatch } from '../../../../source/inspector/watch/state.js';
+import { entryRows } from '../../../../source/inspector/watch/view/entry-rows.js';
+import type { LogEntry } from '../../../../source/keyspace/watch/log-entry.js';
+import { logLimits } from '../../../../source/keyspace/watch/watch-log.js';
+import { change } from '../../../support/inspector/changes.js';
+
+const newest = 50_000;
+
+/** Returns the intents after the typed moment is found at a revision. */
+function found(text: string, revision: number) {
+  const wanted = reduceTime(initialTime, { type: 'moment-wanted', text, use: 'log' });
+  const [effect] = wanted.effects;
+  if (effect?.type !== 'find-moment') {
+    return wanted.intents;
+  }
+  const moment = { revision, time: undefined };
+  return reduceTime(wanted.state, { type: 'moment-found', moment, newest }).intents;
+}
+
+describe('the log from a moment on', () => {
+  test('begins at the revision that is found, and leaves the keys at now', () => {
+    assert.deepEqual(found('-100', 49_900), [{ type: 'watch-since', revision: 49_900, newest }]);
+    const { effects } = reduceWatch(initialWatch, { type: 'watch-since', revision: 49_900, newest });
+    assert.deepEqual(effects, [{ type: 'open-watch', prefix: '', since: { revision: 49_900, newest } }]);
+  });
+
+  test('begins no earlier than the log keeps changes, and says so', () => {
+    const [since, told] = found('1', 1);
+    assert.deepEqual(since, { type: 'watch-since', revision: newest - logLimits.entries, newest });
+    assert.match(
+      told?.type === 'notify' ? told.text : '',
+      /begins at rev 40,000\. Run etcdscope watch --rev 1 to see all of them\./,
+    );
+  });
+
+  test('is what it is already when now is asked for', () => {
+    assert.deepEqual(
+      found('now', 0).map(({ type }) => type),
+      ['notify'],
+    );
+  });
+
+  test('gives no time to what happened before', () => {
+    const line = (entry: LogEntry): string =>
+      entryRows(entry, 80, () => undefined)
+        .map(rowText)
+        .join('\n');
+    assert.match(line({ ...change('/k', 7), isReplayed: true }), /^earlier {7}~ \/k/);
+    const mark = { kind: 'started', atMs: 0, revision: 1_500, endpoint: 'e', since: 1_000 } as const;
+    assert.match(line(mark), /^┄┄ watching from rev 1,000 on, up to rev 1,500 read again ┄┄/);
+  });
+});

@@ -1,0 +1,281 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { describeValue, type KubeObject } from '../../../../source/kubernetes/codec/describe.js';
+import { jsonText } from '../../../../source/kubernetes/codec/print-json.js';
+import {
+  creationRank,
+  type PresentObjects,
+  toApplyForm,
+} from '../../../../source/kubernetes/objects/apply-form.js';
+import { KindCatalog } from '../../../../source/kubernetes/objects/catalog.js';
+import type { ObjectKind } from '../../../../source/kubernetes/objects/kind.js';
+import { findNeedlessReason } from '../../../../source/kubernetes/objects/made-again.js';
+
+const catalog = new KindCatalog();
+
+function kindOf(name: string): ObjectKind {
+  const kind = catalog.find(name);
+  assert.ok(kind, name);
+  return kind;
+}
+
+function objectOf(json: Readonly<Record<string, unknown>>): KubeObject {
+  const described = describeValue(Buffer.from(JSON.stringify(json)));
+  assert.ok(described.kind === 'object');
+  return described;
+}
+
+const nothing: PresentObjects = {
+  owners: new Map(),
+  volumes: new Map(),
+  returningVolumes: new Set(),
+  addresses: new Set(),
+  nodePorts: new Set(),
+};
+
+/** Returns the form for `kubectl apply` as plain JSON. */
+function apply(json: Readonly<Record<string, unknown>>, present: Partial<PresentObjects> = {}) {
+  const object = objectOf(json);
+  const { tree, remarks } = toApplyForm(kindOf(object.objectKind), object, { ...nothing, ...present });
+  return { tree: JSON.parse(jsonText(tree)), remarks: remarks.join('; ') };
+}
+
+const identity = {
+  uid: '7f8a',
+  resourceVersion: '12',
+  generation: 3,
+  creationTimestamp: '2026-12-01T10:00:00Z',
+  deletionTimestamp: '2026-12-01T11:00:00Z',
+  deletionGracePeriodSeconds: 0,
+  generateName: 'web-',
+  selfLink: '/api',
+  managedFields: [{ manager: 'kubectl' }],
+};
+
+describe('a deleted object for kubectl apply', () => {
+  test('has no identity and no status, and keeps what people wrote', () => {
+    const { tree, remarks } = apply({
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata: {
+        name: 'web',
+        namespace: 'shop',
+        ...identity,
+        labels: { app: 'web' },
+        annotations: {
+          'kubectl.kubernetes.io/last-applied-configuration': '{}',
+          'deployment.kubernetes.io/revision': '3',
+          owner: 'ann',
+        },
+        finalizers: ['foregroundDeletion', 'kubernetes.io/pvc-protection', 'acme.io/cleanup'],
+      },
+      spec: { replicas: 2 },
+      status: { replicas: 2 },
+    });
+    assert.deepEqual(tree, {
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata: {
+        name: 'web',
+        namespace: 'shop',
+        labels: { app: 'web' },
+        annotations: { owner: 'ann' },
+        finalizers: ['acme.io/cleanup'],
+      },
+      spec: { replicas: 2 },
+    });
+    assert.equal(remarks, '');
+  });
+
+  test('belongs only to owners that exist, by their present uid, or the garbage collector deletes it', () => {
+    const owner = (name: string) => ({ apiVersion: 'acme.io/v1', kind: 'Shop', name, uid: `uid-${name}` });
+    const { tree, remarks } = apply(
+      {
+        apiVersion: 'v1',
+        kind: 'Secret',
+        metadata: { name: 'password', ownerReferences: [owner('old'), owner('new')] },
+      },
+      { owners: new Map([['uid-new', 'uid-newer']]) },
+    );
+    assert.deepEqual(tree.metadata.ownerReferences, [{ ...owner('new'), uid: 'uid-newer' }]);
+    assert.match(remarks, /Shop old/u);
+  });
+
+  test('keeps the address of a Service unless another one has it', () => {
+    const service = {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { name: 'web' },
+      spec: {
+        clusterIP: '10.96.0.10',
+        clusterIPs: ['10.96.0.10'],
+        ports: [
+          { port: 80, nodePort: 30080 },
+          { port: 443, nodePort: 30443 },
+        ],
+      },
+    };
+    assert.deepEqual(apply(service).tree.spec, service.spec);
+    const { tree, remarks } = apply(service, {
+      addresses: new Set(['10.96.0.10']),
+      nodePorts: new Set([30443]),
+    });
+    assert.deepEqual(tree.spec, { ports: [{ port: 80, nodePort: 30080 }, { port: 443 }] });
+    assert.match(remarks, /10\.96\.0\.10.*30443/u);
+    const headless = { ...service, spec: { clusterIP: 'None', clusterIPs: ['None'] } };
+    assert.deepEqual(apply(headless).tree.spec, headless.spec);
+  });
+
+  test('names the volume of a claim only if that is left', () => {
+    const claim = {
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name: 'data', annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } },
+      spec: { volumeName: 'disk', storageClassName: 'slow' },
+    };
+    const lost = apply(claim);
+    assert.deepEqual(lost.tree.spec, { storageClassName: 'slow' });
+    assert.equal(lost.tree.metadata.annotations, undefined);
+    assert.match(lost.remarks, /empty volume/u);
+    const kept = apply(claim, { volumes: new Map([['disk', 'Retain']]) });
+    assert.equal(kept.tree.spec.volumeName, 'disk');
+    assert.match(kept.remarks, /kubectl patch pv disk/u);
+    const hostile = apply(
+      { ...claim, spec: { volumeName: 'a;b' } },
+      { volumes: new Map([['a;b', 'Delete']]) },
+    );
+    assert.match(hostile.remarks, /patch pv 'a;b' -p .*patch pv 'a;b' --type/su);
+    const returning = apply(claim, { returningVolumes: new Set(['disk']) });
+    assert.deepEqual([returning.tree.spec.volumeName, returning.remarks], ['disk', '']);
+  });
+
+  test('leaves the node and the token of a pod to the cluster', () => {
+    const mounts = [
+      { name: 'kube-api-access-x7k2p', mountPath: '/var/run/secrets/kubernetes.io/serviceaccount' },
+      { name: 'data', mountPath: '/data' },
+    ];
+    const { tree } = apply({
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'one' },
+      spec: {
+        nodeName: 'node-a',
+        priority: 0,
+        serviceAccountName: 'default',
+        volumes: [{ name: 'kube-api-access-x7k2p' }, { name: 'default-token-abcde' }, { name: 'data' }],
+        containers: [{ name: 'one', volumeMounts: mounts }],
+      },
+    });
+    assert.deepEqual(tree.spec, {
+      serviceAccountName: 'default',
+      volumes: [{ name: 'data' }],
+      containers: [{ name: 'one', volumeMounts: [mounts[1]] }],
+    });
+  });
+
+  test('lets a Job choose its pods anew', () => {
+    const labels = { app: 'report', 'controller-uid': '7f8a', 'batch.kubernetes.io/job-name': 'report' };
+    const job = {
+      apiVersion: 'batch/v1',
+      kind: 'Job',
+      metadata: { name: 'report', labels },
+      spec: {
+        selector: { matchLabels: { 'controller-uid': '7f8a' } },
+        template: { metadata: { labels } },
+      },
+    };
+    const { tree } = apply(job);
+    assert.deepEqual(tree.metadata.labels, { app: 'report' });
+    assert.deepEqual(tree.spec, { template: { metadata: { labels: { app: 'report' } } } });
+    const manual = { ...job, spec: { ...job.spec, manualSelector: true } };
+    assert.deepEqual(apply(manual).tree.spec, manual.spec);
+  });
+
+  test('has the stored version, but never one that is no longer served', () => {
+    const versions = [
+      { name: 'v1alpha1', served: false, storage: true },
+      { name: 'v1beta1', served: true },
+      { name: 'v1', served: true },
+    ];
+    const definition = objectOf({
+      apiVersion: 'apiextensions.k8s.io/v1beta1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'shops.acme.io' },
+      spec: { group: 'acme.io', names: { kind: 'Shop', plural: 'shops' }, versions },
+    });
+    const kind = new KindCatalog([definition.tree]).find('shops');
+    assert.ok(kind);
+    const versionOf = (apiVersion: string) =>
+      toApplyForm(kind, objectOf({ apiVersion, kind: 'Shop', metadata: { name: 'a' } }), nothing).tree.get(
+        'apiVersion',
+      );
+    assert.equal(versionOf('acme.io/v1beta1'), 'acme.io/v1beta1');
+    assert.equal(versionOf('acme.io/v1alpha1'), 'acme.io/v1');
+    const crd = toApplyForm(kindOf('crd'), definition, nothing).tree;
+    assert.equal(crd.get('apiVersion'), 'apiextensions.k8s.io/v1');
+    assert.equal(
+      toApplyForm(
+        kindOf('pdb'),
+        objectOf({ apiVersion: 'policy/v1beta1', kind: 'PodDisruptionBudget' }),
+        nothing,
+      ).tree.get('apiVersion'),
+      'policy/v1beta1',
+    );
+  });
+});
+
+test('objects are created after what they need', () => {
+  const words =
+    'ns crd sc sa roles rolebindings cm secrets pv pvc svc deploy hpa validatingwebhookconfigurations';
+  const ranks = words.split(' ').map((word) => creationRank(kindOf(word)));
+  assert.deepEqual(
+    ranks,
+    ranks.toSorted((one, other) => one - other),
+  );
+});
+
+describe('an object that nobody misses', () => {
+  const controlledBy = (uid: string) => ({
+    ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid, controller: true }],
+  });
+  const judge = (json: Readonly<Record<string, unknown>>, owners: readonly string[] = []) => {
+    const object = objectOf(json);
+    return findNeedlessReason(kindOf(object.objectKind), object.tree, (uid) => owners.includes(uid));
+  };
+  const pod = (metadata: object, phase = 'Running') => ({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'web-1', ...metadata },
+    status: { phase },
+  });
+
+  test('is one that its controller makes again, if that exists', () => {
+    assert.equal(judge(pod(controlledBy('a')), ['a']), 'made-again');
+    assert.equal(judge(pod(controlledBy('a')), ['b']), undefined);
+    assert.equal(judge(pod({})), undefined);
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's', ...controlledBy('a') } };
+    assert.equal(judge(secret, ['a']), undefined, 'a new password would not be the old one');
+  });
+
+  test('has finished, or lost its storage', () => {
+    assert.equal(judge(pod({}, 'Succeeded')), 'finished');
+    const job = { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'migrate' } };
+    assert.equal(judge(job), undefined);
+    assert.equal(judge({ ...job, status: { completionTime: '2026-12-01T10:00:00Z' } }), 'finished');
+    const volume = (persistentVolumeReclaimPolicy: string) => ({
+      apiVersion: 'v1',
+      kind: 'PersistentVolume',
+      metadata: { name: 'disk' },
+      spec: { persistentVolumeReclaimPolicy },
+    });
+    assert.equal(judge(volume('Delete')), 'storage-gone');
+    assert.equal(judge(volume('Retain')), undefined);
+  });
+
+  test('is a default of each namespace, unless somebody added something', () => {
+    const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default' } };
+    assert.equal(judge(account), 'made-again');
+    assert.equal(judge({ ...account, imagePullSecrets: [{ name: 'registry' }] }), undefined);
+    assert.equal(judge({ ...account, metadata: { name: 'robot' } }), undefined);
+  });
+});

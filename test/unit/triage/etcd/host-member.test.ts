@@ -1,0 +1,132 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { HostEtcd } from '../../../../source/etcd/distributions/installation.js';
+import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
+import { judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
+import { findReplacement } from '../../../../source/triage/etcd/rules/same-cluster.js';
+import { commandText, noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
+import {
+  clusterId,
+  clusterOf,
+  hostOf,
+  lookedAtMs,
+  memberId,
+  memberOf,
+  silentMember,
+  withStatus,
+} from '../../../support/triage/cluster-evidence.js';
+
+const failed = { known: false, why: { reason: 'unreachable', message: 'refused' } } as const;
+const own = { clusterId, memberId: memberId(1), members: [] };
+
+const directories: Readonly<Record<string, HostEvidence['stored']>> = {
+  intact: { known: true, value: own },
+  empty: { known: true, value: undefined },
+  unreadable: { known: false, why: { reason: 'failed', message: 'it cannot be read' } },
+  foreign: { known: true, value: { ...own, clusterId: clusterId + 1n } },
+  removed: { known: true, value: { ...own, memberId: memberId(9) } },
+};
+
+const leaderless = withStatus(2, { leader: undefined });
+const clusters: Readonly<Record<string, ClusterEvidence>> = {
+  quorum: clusterOf([
+    silentMember(1),
+    withStatus(2, { leader: memberId(2) }),
+    withStatus(3, { leader: memberId(2) }),
+  ]),
+  minority: clusterOf([silentMember(1), leaderless, silentMember(3)], { quorumRead: failed }),
+  silent: clusterOf(
+    [1, 2, 3].map((n) => silentMember(n)),
+    { quorumRead: failed, membership: failed, knownFrom: ['data'] },
+  ),
+  split: clusterOf([silentMember(1), leaderless, silentMember(3, 'other-cluster')], {
+    quorumRead: failed,
+    otherClusters: [
+      {
+        clusterId: 5n,
+        memberNames: ['m3'],
+        answers: [{ endpoint: 'https://m3:2379', revision: 9, insteadOf: memberId(3) }],
+      },
+    ],
+  }),
+};
+
+const pod = { kind: 'kubeadm', manifest: '/etc/kubernetes/manifests/etcd.yaml' } as const;
+const hosts: Readonly<Record<string, Partial<HostEtcd>>> = {
+  service: {},
+  pod: { installation: pod },
+  parked: { installation: pod, parkedManifest: '/root/etcd.yaml' },
+  forced: { forceNewClusterIn: ['/etc/default/etcd'] },
+};
+
+const listCommands = (evidence: ClusterEvidence): readonly string[] =>
+  judgeCluster(evidence).flatMap(({ commands = [] }) =>
+    commands.map((each) => commandText(each, noCommandFlags)),
+  );
+
+const isStart = (line: string): boolean => /^systemctl start |^mv .* \S+\/manifests\/etcd\.yaml$/u.test(line);
+
+const states = Object.keys(clusters).flatMap((cluster) =>
+  Object.keys(directories).flatMap((data) =>
+    Object.keys(hosts).flatMap((host) =>
+      [false, true].map((isListening) => ({ cluster, data, host, isListening })),
+    ),
+  ),
+);
+
+test('in no state of this host’s member does triage print a command that can lose the cluster', () => {
+  for (const state of states) {
+    const { cluster, data, host, isListening } = state;
+    const evidence = {
+      ...(clusters[cluster] ?? assert.fail()),
+      host: { ...hostOf(hosts[host]), stored: directories[data], isListening },
+    };
+    const lines = listCommands(evidence);
+    const about = `${JSON.stringify(state)}: ${lines.join('; ')}`;
+    const isRefused = data === 'foreign' || data === 'removed';
+    // While no member answers, nothing shows that the data is refused, and the member that runs waits for a quorum.
+    const canStart =
+      cluster === 'silent' ? (data === 'intact' || isRefused) && !isListening : data === 'intact';
+    assert.equal(lines.some(isStart), canStart && host !== 'forced' && cluster !== 'split', about);
+    assert.equal(lines.at(-1) === 'etcdscope recover', cluster !== 'quorum', about);
+    assert.equal(lines.includes('etcdscope recover'), cluster !== 'quorum', about);
+    assert.equal(
+      lines.includes('etcdscope rejoin'),
+      cluster === 'quorum' && (isRefused || data === 'empty'),
+      about,
+    );
+    assert.doesNotMatch(lines.join('\n'), /member (replace|remove)/u, about);
+    assert.notEqual(triageExitCode(evidence, judgeCluster(evidence)), 0, about);
+  }
+});
+
+test('members that only the configuration names are reported as not known', () => {
+  const host = { ...hostOf(), stored: directories['empty'] };
+  const evidence = clusterOf([silentMember(1)], {
+    quorumRead: failed,
+    membership: failed,
+    knownFrom: ['configuration'],
+    host,
+  });
+  const findings = judgeCluster(evidence);
+  assert.equal(findings[0]?.title, 'the members of the cluster are not known');
+  assert.equal(triageExitCode(evidence, findings), 3);
+});
+
+test('a peer URL on localhost is reported only where this host’s files have another', () => {
+  const peerUrls = ['http://localhost:2380'];
+  const suggest = (host: HostEvidence) => listCommands(clusterOf([memberOf(1, { peerUrls })], { host }));
+  assert.deepEqual(suggest(hostOf()), [
+    `etcdctl member update ${memberId(1).toString(16).padStart(16, '0')} --peer-urls=${memberOf(1).peerUrls}`,
+  ]);
+  assert.deepEqual(suggest(hostOf({ peerUrls })), []);
+});
+
+test('a linearizable read shows the loss of one revision, unless that was seen after the read began', () => {
+  const evidence = clusterOf([withStatus(1, { revision: 60 })], {
+    quorumRead: { known: true, value: { latencyMs: 1, revision: 61 } },
+  });
+  assert.equal(findReplacement(evidence, { clusterId, revision: 62, seenAtMs: lookedAtMs - 1 }), 'older');
+  assert.equal(findReplacement(evidence, { clusterId, revision: 61, seenAtMs: lookedAtMs - 1 }), undefined);
+  assert.equal(findReplacement(evidence, { clusterId, revision: 62, seenAtMs: lookedAtMs + 1 }), undefined);
+});

@@ -1,0 +1,285 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { nextText } from '../../../../source/triage/etcd/finding.js';
+import { commandText, noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
+import type { KubernetesFinding } from '../../../../source/triage/kubernetes/finding.js';
+import { judgeKubernetes, kubernetesExitCode } from '../../../../source/triage/kubernetes/judge.js';
+import { exampleFaults, masterFiles, stoppedKubernetes } from '../../../support/kubernetes/example-faults.js';
+import {
+  type FakeKubernetes,
+  judgeFake,
+  lookAtFake,
+  refusal,
+} from '../../../support/kubernetes/fake-kubernetes.js';
+import {
+  apiServerLease,
+  apiService,
+  crashing,
+  endpoints,
+  healthyObjects,
+  kubernetesWith,
+  lease,
+  minuteMs,
+  namespace,
+  neverStarted,
+  node,
+  nowMs,
+  pod,
+  service,
+  timeBefore,
+  webhook,
+} from '../../../support/kubernetes/objects.js';
+
+const problemsOf = async (kubernetes: FakeKubernetes, atMs = nowMs): Promise<readonly KubernetesFinding[]> =>
+  (await judgeFake(kubernetes, atMs)).filter(({ severity }) => severity !== 'ok');
+
+const titlesOf = async (kubernetes: FakeKubernetes, atMs?: number): Promise<readonly string[]> =>
+  (await problemsOf(kubernetes, atMs)).map(({ title }) => title);
+
+test('a healthy cluster has no finding', async () => {
+  assert.deepEqual(await titlesOf(kubernetesWith([], { files: masterFiles })), []);
+  // A worker has the directory of static pods, and nothing in it.
+  const worker = { '/var/lib/kubelet/kubeadm-flags.env': '', '/etc/kubernetes/manifests/.keep': '' };
+  assert.deepEqual(await titlesOf(kubernetesWith([], { files: worker })), []);
+  // An API server can run without keeping a sign of life, as with --endpoint-reconciler-type=none.
+  assert.deepEqual(await titlesOf(kubernetesWith([], { apiServers: [] })), []);
+  // Without leader election the controllers have no lease.
+  const alone = healthyObjects.filter(({ metadata }) => !metadata.name.startsWith('kube-'));
+  assert.deepEqual(await titlesOf({ objects: alone, apiServers: ['10.0.0.1'] }), []);
+});
+
+test('each fault is found by its rule, and nothing else is said', async () => {
+  for (const [rule, clusters] of Object.entries(exampleFaults)) {
+    for (const cluster of clusters) {
+      const found = (await problemsOf(cluster)).map((finding) => finding.rule);
+      const expected = rule === 'static-pods' ? ['api-server', rule] : [rule];
+      assert.deepEqual(found, expected, rule);
+    }
+  }
+});
+
+test('an aggregated API that was just created is not said to answer', async () => {
+  const condition = { status: 'False', reason: 'MissingEndpoints', lastTransitionTime: timeBefore(minuteMs) };
+  const objects = [apiService('v1beta1.metrics.k8s.io', condition), service('kube-system', 'metrics-server')];
+  const findings = await judgeFake(kubernetesWith(objects), nowMs);
+  assert.deepEqual(
+    findings.filter(({ rule }) => rule === 'api-services').map(({ severity, title }) => [severity, title]),
+    [['ok', '1 new aggregated API does not answer yet']],
+  );
+});
+
+test('a stopped API server is one cause, however many leases grew old', async () => {
+  const nodes = Array.from({ length: 50 }, (_, index) => `worker-${index}`);
+  const objects = [
+    ...stoppedKubernetes.objects,
+    ...nodes.flatMap((name) => [node(name), lease('kube-node-lease', name, 60 * minuteMs)]),
+  ];
+  assert.deepEqual(await titlesOf({ objects }), ['no API server has run for 1 h']);
+});
+
+test('what had failed before the API server stopped is still said', async () => {
+  const objects = [
+    node('worker-9'),
+    lease('kube-node-lease', 'worker-9', 80 * minuteMs),
+    lease('kube-system', 'kube-scheduler', 70 * minuteMs),
+    ...stoppedKubernetes.objects.filter(({ metadata }) => metadata.name !== 'kube-scheduler'),
+  ];
+  assert.deepEqual(await titlesOf({ objects }), [
+    'no API server has run for 1 h',
+    'the scheduler had stopped 10 m before the API server did',
+    'node worker-9 had not reported for 20 m when the API server stopped',
+  ]);
+});
+
+/** Other writes, as many as the renewals of one lease in ten minutes. */
+const writesOfTenMinutes = Array.from({ length: 60 }, (_, index) => service('shop', `write-${index}`));
+
+test('the only node that renews its lease shows that the API server is reached', async () => {
+  const objects = [
+    node('master-1'),
+    lease('kube-system', 'kube-scheduler', 10 * minuteMs),
+    lease('kube-system', 'kube-controller-manager', 10 * minuteMs),
+    ...writesOfTenMinutes,
+    lease('kube-node-lease', 'master-1', 4_000),
+    apiServerLease('master-1', 2_000),
+  ];
+  assert.deepEqual((await titlesOf({ objects, apiServers: ['10.0.0.1'] })).toSorted(), [
+    'no controller manager has worked for 10 m',
+    'no scheduler has worked for 10 m',
+  ]);
+});
+
+test('an API server that ran on alone stopped with its own lease', async () => {
+  const objects = [
+    node('master-1'),
+    lease('kube-node-lease', 'master-1', 30 * minuteMs),
+    ...writesOfTenMinutes,
+    apiServerLease('master-1', 20 * minuteMs),
+  ];
+  const [first] = await titlesOf({ objects });
+  assert.equal(first, 'no API server has run for 20 m');
+});
+
+test('wrong clocks do not make a node silent', async () => {
+  const worker = 'worker-1';
+  const written = healthyObjects.filter(
+    ({ metadata }) => metadata.name !== worker || metadata.namespace === undefined,
+  );
+  const cluster = (ageMs: number): FakeKubernetes => ({
+    apiServers: ['10.0.0.1'],
+    objects: [...written, lease('kube-node-lease', worker, ageMs)],
+  });
+  assert.deepEqual(await titlesOf(cluster(30 * minuteMs)), [], 'the clock of the node is slow');
+  assert.deepEqual(await titlesOf(cluster(-30 * minuteMs)), [], 'it is fast');
+  assert.deepEqual(
+    await titlesOf(kubernetesWith([]), nowMs + 30 * minuteMs),
+    [],
+    'that of this machine is fast',
+  );
+  assert.deepEqual(await titlesOf(kubernetesWith([]), nowMs - 30 * minuteMs), [], 'it is slow');
+});
+
+test('silent nodes of a large cluster are counted, however many they are', async () => {
+  const cluster = (silent: number) => {
+    const names = Array.from({ length: 500 }, (_, index) => `n${index}`);
+    const leases = names.map((name, index) =>
+      lease('kube-node-lease', name, index < silent ? 12 * minuteMs : 4_000),
+    );
+    return titlesOf(kubernetesWith([...names.map((name) => node(name)), ...leases]));
+  };
+  assert.deepEqual(await cluster(3), ['3 of 502 nodes have not reported for 12 m']);
+  assert.deepEqual(await cluster(300), ['300 of 502 nodes have not reported for 12 m']);
+});
+
+test('leases of nodes that were removed are not missed', async () => {
+  assert.deepEqual(await titlesOf(kubernetesWith([lease('kube-node-lease', 'gone', 20 * minuteMs)])), []);
+});
+
+test('controllers of OpenShift renew their leases rarely', async () => {
+  const rare = lease('kube-system', 'kube-scheduler', 2 * minuteMs);
+  const spec = { ...(rare['spec'] as object), leaseDurationSeconds: 270 };
+  assert.deepEqual(await titlesOf(kubernetesWith([{ ...rare, spec }])), []);
+});
+
+test('the command that renews certificates can be copied, and the step says that it restarts', async () => {
+  const [expired] = exampleFaults['host-certificates'];
+  assert.ok(expired !== undefined);
+  const [finding] = await problemsOf(expired);
+  assert.match(finding?.next ?? '', /^one master at a time: renew them and restart/u);
+  const lines = finding?.commands?.map((command) => commandText(command, noCommandFlags));
+  assert.match(String(lines), /^kubeadm certs renew all && crictl stop/u);
+});
+
+test('a certificate of Kubernetes does not lead to etcd where the two are renewed apart', async () => {
+  const [expired] = exampleFaults['host-certificates'];
+  assert.ok(expired?.host !== undefined);
+  for (const kind of ['static-pods', 'openshift'] as const) {
+    const [finding] = await problemsOf({ ...expired, host: { ...expired.host, kind } });
+    assert.equal(finding?.rule, 'host-certificates');
+    assert.doesNotMatch(nextText(finding, noCommandFlags), /etcd/u, kind);
+  }
+});
+
+const guarded = (more: Parameters<typeof webhook>[2], ready: readonly boolean[] = []) =>
+  problemsOf(
+    kubernetesWith([
+      namespace('guard', { 'kubernetes.io/metadata.name': 'guard', team: 'security' }),
+      service('guard', 'guard'),
+      endpoints('guard', 'guard', ready),
+      webhook('guard', 'guard', more),
+    ]),
+  );
+
+test('a webhook without an endpoint is worst where its own pods need it', async () => {
+  const [deadlock] = await guarded({});
+  assert.equal(deadlock?.severity, 'critical');
+  assert.match(deadlock.why, /its own pods cannot be created/u);
+  assert.match(deadlock.why, /no pod of kube-system/u);
+
+  const elsewhere = { matchExpressions: [{ key: 'team', operator: 'NotIn', values: ['security'] }] };
+  const [spared] = await guarded({ namespaceSelector: elsewhere });
+  assert.doesNotMatch(spared?.why ?? '', /its own pods/u);
+
+  const [own] = await guarded({ namespaceSelector: { matchLabels: { team: 'security' } } });
+  assert.match(own?.why ?? '', /its own pods/u);
+  assert.doesNotMatch(own?.why ?? '', /kube-system/u);
+
+  const [labelled] = await guarded({ objectSelector: { matchLabels: { guard: 'yes' } } });
+  assert.equal(labelled?.severity, 'warning', 'its pods may lack the label');
+
+  const [leases] = await guarded({ apiGroups: ['*'], resources: ['*'] });
+  assert.match(leases?.why ?? '', /no node can renew its lease/u);
+});
+
+test('a webhook that answers, or whose failure is ignored, is no finding', async () => {
+  assert.deepEqual(await guarded({}, [false, true]), []);
+  assert.deepEqual(await guarded({ failurePolicy: 'Ignore' }), []);
+  const external = kubernetesWith([service('guard', 'guard', 'ExternalName'), webhook('guard', 'guard')]);
+  assert.deepEqual(await problemsOf(external), []);
+});
+
+test('pods of one workload are one finding, and those on a silent node none', async () => {
+  const waiting = { phase: 'Pending', containerStatuses: [] };
+  const dns = ['x2x7k', 'm4c9d', 'q8r5t'].map((end) => pod(`coredns-7d4b9c8f5b-${end}`, waiting));
+  assert.deepEqual(await titlesOf(kubernetesWith(dns)), ['3 pods of kube-system/coredns wait: Pending']);
+  const silent = [
+    pod('kube-proxy-9k2lm', waiting, 'worker-1'),
+    lease('kube-node-lease', 'worker-1', 9 * minuteMs),
+  ];
+  assert.deepEqual(await titlesOf(kubernetesWith(silent)), ['node worker-1 has not reported for 9 m']);
+});
+
+test('a pod that ran leads to its log, and one that never started to its events', async () => {
+  const stepsOf = async (status: object): Promise<readonly string[]> => {
+    const [finding] = await problemsOf(kubernetesWith([pod('kube-proxy-9k2lm', status)]));
+    return (finding?.commands ?? []).map((command) => commandText(command, noCommandFlags));
+  };
+  const showObject = 'etcdscope kube get pod kube-proxy-9k2lm -n kube-system -o yaml';
+  const showEvents =
+    'etcdscope kube get events -n kube-system --field-selector=involvedObject.name=kube-proxy-9k2lm';
+  assert.deepEqual(await stepsOf(crashing('kube-proxy')), [
+    "find /var/log/pods -path '*_kube-proxy-9k2lm_*/kube-proxy/*.log' -exec tail -n 50 '{}' +",
+    showObject,
+  ]);
+  for (const reason of ['ErrImagePull', 'CreateContainerConfigError']) {
+    assert.deepEqual(await stepsOf(neverStarted(reason, 'not found')), [showEvents, showObject]);
+  }
+});
+
+test('an API server that stopped is found while another runs', async () => {
+  const [finding] = await problemsOf(kubernetesWith([apiServerLease('master-2', 20 * minuteMs)]));
+  assert.match(finding?.title ?? '', /^the API server on master-2 does not run$/u);
+});
+
+test('what may not be read is unknown, with the reason', async () => {
+  const evidence = await lookAtFake(kubernetesWith([]), nowMs, (key) => key.includes('/pods/'));
+  const findings = judgeKubernetes(evidence);
+  assert.deepEqual(
+    findings.flatMap((finding) => (finding.severity === 'ok' ? [] : [[finding.severity, finding.evidence]])),
+    [['unknown', refusal.message]],
+  );
+  assert.equal(kubernetesExitCode(evidence, findings), 0);
+  const blind = await lookAtFake(kubernetesWith([]), nowMs, () => true);
+  assert.equal(kubernetesExitCode(blind, judgeKubernetes(blind)), 3);
+});
+
+test('no text of the cluster controls the terminal', async () => {
+  const nasty = 'x\u001b]0;pwned\u0007\u202e';
+  const findings = await problemsOf({
+    objects: JSON.parse(
+      JSON.stringify(
+        Object.values(exampleFaults).flatMap((clusters) => clusters.flatMap(({ objects }) => objects)),
+      )
+        .replaceAll('worker-1', `worker-1${JSON.stringify(nasty).slice(1, -1)}`)
+        .replaceAll('metrics', `metrics${JSON.stringify(nasty).slice(1, -1)}`)
+        .replaceAll('archive', `archive${JSON.stringify(nasty).slice(1, -1)}`),
+    ),
+  });
+  assert.ok(findings.length > 5);
+  for (const { title, why, evidence, next, subject, commands = [] } of findings) {
+    const lines = commands.map((command) => commandText(command, noCommandFlags));
+    for (const text of [title, why, evidence, next, subject, ...lines]) {
+      assert.doesNotMatch(text, /[\u0000-\u001f\u007f-\u009f\u202e]/u);
+    }
+  }
+});

@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { eventually } from '../../../support/eventually.js';
+import { FakeClient } from '../../../support/inspector/fake-client.js';
+import {
+  assertGolden,
+  type Screen,
+  type ScreenOptions,
+  withScreen,
+} from '../../../support/inspector/harness.js';
+import { showPane } from '../../../support/inspector/show-pane.js';
+import { exampleFaults } from '../../../support/kubernetes/example-faults.js';
+import { clusterWith, type FakeKubernetes } from '../../../support/kubernetes/fake-kubernetes.js';
+import {
+  crashing,
+  deletedNamespace,
+  kubernetesWith,
+  lease,
+  minuteMs,
+  pod,
+} from '../../../support/kubernetes/objects.js';
+
+/** This host has no files of Kubernetes, wherever the tests run. */
+const environment = { ETCDSCOPE_ROOT: '/nonexistent' };
+
+const troubled = kubernetesWith([
+  ...(exampleFaults.webhooks[0]?.objects.slice(0, 4) ?? []),
+  lease('kube-system', 'kube-scheduler', 12 * minuteMs, 'master-1_029e584c'),
+  pod('coredns-7d4b9c8f5b-x2x7k', crashing('coredns')),
+  deletedNamespace('old-shop', {
+    NamespaceFinalizersRemaining:
+      'Some content in the namespace has finalizers remaining: acme.io/archive in 2 resource instances',
+  }),
+]);
+
+async function withTriage(
+  kubernetes: FakeKubernetes,
+  size: Pick<ScreenOptions, 'columns' | 'rows'>,
+  use: (screen: Screen) => Promise<void>,
+): Promise<void> {
+  const client = new FakeClient(clusterWith(kubernetes)).up();
+  await withScreen({ client, environment, ...size }, async (screen) => {
+    await showPane(screen, '5');
+    await eventually('Kubernetes was judged', async () => {
+      await screen.settle();
+      return screen.inspector.runtime.getState().triage.kubernetes?.kind === 'judged';
+    });
+    await screen.advance(3_000);
+    await use(screen);
+  });
+}
+
+for (const size of [
+  { columns: 80, rows: 24 },
+  { columns: 120, rows: 40 },
+]) {
+  const name = `${size.columns}x${size.rows}`;
+
+  test(`Kubernetes in the Triage pane at ${name}`, async () => {
+    await withTriage(kubernetesWith([]), size, async (screen) => {
+      assertGolden(screen, `triage-kubernetes-well-${name}`);
+    });
+    await withTriage(troubled, size, async (screen) => {
+      assertGolden(screen, `triage-kubernetes-${name}`);
+      await screen.press('end', 'up', 'return');
+      assertGolden(screen, `triage-kubernetes-end-${name}`);
+    });
+  });
+}
+
+test('a finding that fits into the pane is shown to the end of its last command', async () => {
+  await withTriage(troubled, { columns: 80, rows: 24 }, async (screen) => {
+    await screen.press('end', 'up', 'up', 'up', 'return');
+    assert.match(screen.frame, /❯✖ webhook .*kubectl patch .*Ignore/su);
+  });
+});
+
+test('faults of Kubernetes do not change the health of etcd at the top', async () => {
+  await withTriage(troubled, { columns: 120, rows: 40 }, async (screen) => {
+    assert.match(screen.lines[0] ?? '', /healthy/u);
+  });
+});
+
+test('Kubernetes is read when the pane is opened, and again only on r', async () => {
+  const client = new FakeClient(clusterWith(troubled)).up();
+  await withScreen({ client, environment, columns: 80, rows: 24 }, async (screen) => {
+    const lookOf = () => screen.inspector.runtime.getState().triage.kubernetes;
+    const judged = (atMs: number) =>
+      eventually('it was judged', async () => {
+        await screen.settle();
+        const look = lookOf();
+        return look?.kind === 'judged' && !look.isReading && look.lookedAtMs >= atMs && look;
+      });
+    await screen.advance(60_000);
+    assert.equal(lookOf(), undefined);
+    await screen.press('5');
+    const first = await judged(0);
+    await screen.advance(600_000);
+    assert.equal(lookOf(), first);
+    await screen.press('r');
+    await judged(first.lookedAtMs + 600_000);
+  });
+});
