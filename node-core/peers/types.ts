@@ -21,13 +21,13 @@ export interface AskOptions {
   readonly idleMs?: number;
 }
 
-export interface PeerQuestion {
+export interface PeerRequest {
   readonly method: string;
   readonly path: string;
   readonly body: Uint8Array;
 }
 
-export interface PeerAnswer {
+export interface PeerResponse {
   readonly status: number;
   readonly type?: 'application/json' | 'application/protobuf' | 'text/plain';
   readonly body?: string | Uint8Array;
@@ -47,7 +47,7 @@ export interface PeerService {
   ): Promise<void>;
   receive(message: Message): void;
   /** Answers a question that is not Raft's. */
-  answer(question: PeerQuestion): Promise<PeerAnswer>;
+  answer(question: PeerRequest): Promise<PeerResponse>;
 }
 
 /** The parts that a member gives to its transport. */

@@ -12,10 +12,10 @@ import {
   clusterOf,
   dayMs,
   hostOf,
-  lookedAtMs,
   memberId,
   memberOf,
   membersOf,
+  probedAtMs,
   silentMember,
   unstartedMember,
   withMetrics,
@@ -34,7 +34,7 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
           {
             path: '/mnt/master-vol-0a1b/data-trashcan/kx3Tz',
             revision: 29_253_467,
-            writtenAtMs: lookedAtMs - 2 * 3_600_000,
+            writtenAtMs: probedAtMs - 2 * 3_600_000,
           },
         ]),
       },
@@ -157,7 +157,7 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
 };
 
 function seenBefore(id: bigint, olderData: SeenCluster['olderData']): SeenCluster {
-  return { clusterId: id, revision: 29_253_467, seenAtMs: lookedAtMs - dayMs, olderData };
+  return { clusterId: id, revision: 29_253_467, seenAtMs: probedAtMs - dayMs, olderData };
 }
 
 function withBackup(daysAgo: number | undefined, usualGapMs: number | undefined): ClusterEvidence {
@@ -166,7 +166,7 @@ function withBackup(daysAgo: number | undefined, usualGapMs: number | undefined)
   const newest =
     daysAgo === undefined
       ? undefined
-      : { path: file, savedAtMs: lookedAtMs - daysAgo * dayMs, state: 'checked' };
+      : { path: file, savedAtMs: probedAtMs - daysAgo * dayMs, state: 'checked' };
   return clusterOf(membersOf(3), { backups: [{ path, newest, usualGapMs, problem: undefined }] });
 }
 
@@ -216,7 +216,7 @@ function withFreeDisk(diskFreeBytes: number): ClusterEvidence {
 function withGrowth(): ClusterEvidence {
   const members = membersOf(3);
   const sizes = [30, 20, 10].map((minutes) => ({
-    atMs: lookedAtMs - minutes * 60_000,
+    atMs: probedAtMs - minutes * 60_000,
     members: members.map(({ id = 0n }) => ({ id, dbSize: 412e6 - minutes * 10e6 })),
   }));
   return clusterOf(members, { history: { ...calmHistory(members), sizes } });
@@ -237,7 +237,7 @@ function withHashes(hashes: readonly number[]): ClusterEvidence {
     version: '3.6.16',
     hash: { known: true, value: { hash, compactRevision: 7 } } as const,
   }));
-  return clusterOf(membersOf(3), { dataCheck: { comparedAtMs: lookedAtMs, revision: 9, members } });
+  return clusterOf(membersOf(3), { dataCheck: { comparedAtMs: probedAtMs, revision: 9, members } });
 }
 
 function withOtherCluster(insteadOf: bigint | undefined, name: string): ClusterEvidence {
@@ -256,11 +256,11 @@ function withLog(change: Partial<MemberStatus>): ClusterEvidence {
 function withSlowMember(): ClusterEvidence {
   const members = membersOf(3);
   const samples = Array.from({ length: 4 }, (_, look) => ({
-    atMs: lookedAtMs + look * 2_000,
+    atMs: probedAtMs + look * 2_000,
     revision: 1,
     members: [4, 5, 622].map((latencyMs, index) => ({
       id: memberId(index + 1),
-      atMs: lookedAtMs,
+      atMs: probedAtMs,
       latencyMs,
       raftIndex: 1,
       dbSize: 1,
@@ -270,7 +270,7 @@ function withSlowMember(): ClusterEvidence {
 }
 
 function withCertificate(daysLeft: number): ClusterEvidence {
-  const dates = { validFromMs: lookedAtMs - 300 * dayMs, validToMs: lookedAtMs + daysLeft * dayMs };
+  const dates = { validFromMs: probedAtMs - 300 * dayMs, validToMs: probedAtMs + daysLeft * dayMs };
   const certificate = { known: true, value: { subject: 'CN=m3', ...dates } } as const;
   return clusterOf([memberOf(1), memberOf(2), memberOf(3, { certificate })]);
 }
@@ -279,23 +279,23 @@ function withCertificateFile(): ClusterEvidence {
   const certificate = {
     path: '/etc/kubernetes/pki/etcd/server.crt',
     subject: 'CN=m1',
-    validFromMs: lookedAtMs - 360 * dayMs,
-    validToMs: lookedAtMs + 5 * dayMs,
+    validFromMs: probedAtMs - 360 * dayMs,
+    validToMs: probedAtMs + 5 * dayMs,
     renewal: 'kubeadm certs renew etcd-server',
   };
-  const certificateFiles = { certificates: [certificate], problems: [], readAtMs: lookedAtMs };
+  const certificateFiles = { certificates: [certificate], problems: [], readAtMs: probedAtMs };
   return clusterOf(membersOf(3), { certificateFiles });
 }
 
 function withProblem(sentence: string): ClusterEvidence {
   const problems = [{ path: '/etc/kubernetes/pki/etcd/server.crt', sentence, isForbidden: false }];
-  return clusterOf(membersOf(3), { certificateFiles: { certificates: [], problems, readAtMs: lookedAtMs } });
+  return clusterOf(membersOf(3), { certificateFiles: { certificates: [], problems, readAtMs: probedAtMs } });
 }
 
 function withElections(count: number): ClusterEvidence {
   const members = membersOf(3);
   const leaderChanges = Array.from({ length: count }, (_, index) => ({
-    atMs: lookedAtMs - (count - index) * 60_000,
+    atMs: probedAtMs - (count - index) * 60_000,
     from: memberId((index % 3) + 1),
     to: memberId(((index + 1) % 3) + 1),
     terms: 1,
@@ -309,7 +309,7 @@ function withLearner(raftIndex: number): ClusterEvidence {
   const calm = calmHistory(members);
   const samples = calm.samples.map((sample) => ({
     ...sample,
-    members: sample.members.map((member) => ({ ...member, atMs: lookedAtMs - 120_000 })),
+    members: sample.members.map((member) => ({ ...member, atMs: probedAtMs - 120_000 })),
   }));
   return clusterOf(members, { history: { ...calm, samples } });
 }

@@ -19,7 +19,7 @@ import { startEtcd } from '../support/etcd/start-etcd.js';
 import { eventually } from '../support/eventually.js';
 import { type PeerProxy, startPeerProxy } from '../support/network/peer-network.js';
 import { type SlowRoad, startSlowRoad } from '../support/network/slow-road.js';
-import { patientVariables } from '../support/patience.js';
+import { longTimeoutVariables } from '../support/patience.js';
 import { bytes } from '../support/wire/requests.js';
 import { WireClient } from '../support/wire/wire-client.js';
 
@@ -171,7 +171,7 @@ for (const version of ['3.4', '3.6', '3.7'] as const) {
     const endpoints = cluster.members.map(({ address }) => address).join();
     const etcdctl = async (...args: string[]) => {
       const { stdout } = await run(binaries?.etcdctl ?? '', [`--endpoints=${endpoints}`, ...args], {
-        env: { ...process.env, ...patientVariables, ETCDCTL_API: '3' },
+        env: { ...process.env, ...longTimeoutVariables, ETCDCTL_API: '3' },
       });
       return stdout;
     };

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type EtcdVersion, findEtcd } from '../support/etcd/etcd-binaries.js';
-import { afterPatience } from '../support/patience.js';
+import { afterTimeout } from '../support/patience.js';
 import type { Command } from './etcdctl-commands.js';
 
 /**
@@ -42,7 +42,7 @@ export async function runEtcdctl(
     child.stdin.write(input);
   }
   let waited: string | undefined;
-  const stopWaiting = afterPatience((time) => {
+  const stopWaiting = afterTimeout((time) => {
     waited = time;
     child.kill('SIGKILL');
   });

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterPatience } from './patience.js';
+import { afterTimeout } from './patience.js';
 
 const pollMs = 10;
 
@@ -9,7 +9,7 @@ export async function eventually<T>(
   condition: () => T | undefined | false | Promise<T | undefined | false>,
 ): Promise<T> {
   let waited: string | undefined;
-  const done = afterPatience((seconds) => {
+  const done = afterTimeout((seconds) => {
     waited = seconds;
   });
   try {

@@ -1,7 +1,7 @@
 import { availableParallelism, loadavg } from 'node:os';
 
 /** Time limits that are long enough for a busy machine, for both etcdscope and etcdctl. */
-export const patientVariables: Readonly<Record<string, string>> = {
+export const longTimeoutVariables: Readonly<Record<string, string>> = {
   ETCDCTL_DIAL_TIMEOUT: '60s',
   ETCDCTL_COMMAND_TIMEOUT: '60s',
 };
@@ -10,8 +10,8 @@ export const patientVariables: Readonly<Record<string, string>> = {
  * The same variables for one command of etcdscope. `context` does not get them, because `context save` would
  * store them.
  */
-export const patientVariablesFor = (command: string | undefined): Readonly<Record<string, string>> =>
-  command === 'context' ? {} : patientVariables;
+export const longTimeoutVariablesFor = (command: string | undefined): Readonly<Record<string, string>> =>
+  command === 'context' ? {} : longTimeoutVariables;
 
 /** Time after which a test on a quiet machine stops waiting. */
 const quietMs = 60_000;
@@ -31,7 +31,7 @@ function patienceMs(): number {
  * Calls `giveUp` with the seconds waited, when it is certain that the expected event will not come.
  * @returns a function that ends the wait
  */
-export function afterPatience(giveUp: (waited: string) => void): () => void {
+export function afterTimeout(giveUp: (waited: string) => void): () => void {
   const start = performance.now();
   let timer = setTimeout(look, patienceMs());
   function look(): void {

@@ -23,7 +23,7 @@ import type { OwnProposals } from '../upkeep/own-proposals.js';
 import { fetchPeerHashes } from '../upkeep/peer-hashes.js';
 import { AtLeader } from './at-leader.js';
 import { MemberChanges } from './member-changes.js';
-import { type AnsweringMember, answerPeer } from './peer-answers.js';
+import { answerPeer, type RespondingMember } from './peer-answers.js';
 import { PeerNetwork, type PeerSettings } from './peer-network.js';
 import { SnapshotExchange } from './snapshot-exchange.js';
 import { WaitingProposals } from './waiting-proposals.js';
@@ -50,7 +50,7 @@ export interface CooperationParts {
   readonly appliedIndex: () => number;
   readonly own: OwnProposals;
   /** Answers the questions of other members. */
-  readonly member: Omit<AnsweringMember, 'cluster' | 'store' | 'promoteMember' | 'findDatabaseFormat'>;
+  readonly member: Omit<RespondingMember, 'cluster' | 'store' | 'promoteMember' | 'findDatabaseFormat'>;
   /** Called when this member was removed from the cluster, and must stop for good. */
   readonly onRemoved: (error: MemberRemovedError) => void;
   /** Called when this member cannot take part in its cluster, because the others have other data. */

@@ -8,7 +8,7 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 import { LeaseInternalRequest, LeaseInternalResponse } from '../../../proto/generated/leasepb.js';
 import { unstatedStorageVersion } from '../../formats/schema/storage-version.js';
-import type { PeerAnswer, PeerQuestion } from '../../peers/types.js';
+import type { PeerRequest, PeerResponse } from '../../peers/types.js';
 import { errorMessage } from '../../ports/error-message.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
 import { encodeMemberJson } from '../../storage/membership/member-json.js';
@@ -18,7 +18,7 @@ import { RequestError } from '../errors.js';
 import type { LeaseDetails } from '../member.js';
 
 /** The questions that other members may ask. They have checked the permissions of their clients. */
-export interface AnsweringMember {
+export interface RespondingMember {
   readonly version: string;
   readonly cluster: Cluster;
   readonly store: Pick<MvccStore, 'revision'>;
@@ -34,14 +34,14 @@ export interface AnsweringMember {
 /** The leader asks here for the format of a member's database, to send its own as it is. etcd has no such path. */
 export const databaseFormatPath = '/etcdscope/database-format';
 
-const notFound: PeerAnswer = { status: 404, body: '404 page not found\n' };
+const notFound: PeerResponse = { status: 404, body: '404 page not found\n' };
 const notPrimary = 'not a primary lessor\n';
 
 /** Answers the questions of other members that are not Raft's. */
 export async function answerPeer(
-  member: AnsweringMember,
-  { method, path, body }: PeerQuestion,
-): Promise<PeerAnswer> {
+  member: RespondingMember,
+  { method, path, body }: PeerRequest,
+): Promise<PeerResponse> {
   const [, promoted] = /^\/members\/promote\/(\d+)$/.exec(path) ?? [];
   if (promoted !== undefined && method === 'POST') {
     return promote(member, BigInt(promoted));
@@ -66,7 +66,7 @@ export async function answerPeer(
   }
 }
 
-function json(text: string): PeerAnswer {
+function json(text: string): PeerResponse {
   return { status: 200, type: 'application/json', body: `${text}\n` };
 }
 
@@ -74,7 +74,7 @@ function listMembers(cluster: Cluster): string {
   return `[${cluster.members().map(encodeMemberJson).join(',')}]`;
 }
 
-function describeVersion({ version, cluster }: AnsweringMember): string {
+function describeVersion({ version, cluster }: RespondingMember): string {
   return JSON.stringify({
     etcdserver: version,
     etcdcluster: cluster.version ?? 'not_decided',
@@ -82,7 +82,7 @@ function describeVersion({ version, cluster }: AnsweringMember): string {
   });
 }
 
-async function renewLease(member: AnsweringMember, id: bigint): Promise<PeerAnswer> {
+async function renewLease(member: RespondingMember, id: bigint): Promise<PeerResponse> {
   if (!member.isLeading()) {
     return { status: 400, body: notPrimary };
   }
@@ -97,9 +97,9 @@ async function renewLease(member: AnsweringMember, id: bigint): Promise<PeerAnsw
 }
 
 async function findLease(
-  member: AnsweringMember,
+  member: RespondingMember,
   { leaseTimeToLiveRequest }: LeaseInternalRequest,
-): Promise<PeerAnswer> {
+): Promise<PeerResponse> {
   if (!member.isLeading()) {
     return { status: 500, body: notPrimary };
   }
@@ -123,7 +123,7 @@ async function findLease(
   };
 }
 
-async function promote(member: AnsweringMember, id: bigint): Promise<PeerAnswer> {
+async function promote(member: RespondingMember, id: bigint): Promise<PeerResponse> {
   try {
     await member.promoteMember(id);
     return json(listMembers(member.cluster));
@@ -145,7 +145,7 @@ async function promote(member: AnsweringMember, id: bigint): Promise<PeerAnswer>
   }
 }
 
-async function hashKv(member: AnsweringMember, body: Uint8Array): Promise<PeerAnswer> {
+async function hashKv(member: RespondingMember, body: Uint8Array): Promise<PeerResponse> {
   const [, digits] = /"revision":\s*(-?\d+)/.exec(Buffer.from(body).toString('latin1')) ?? [];
   const currentRevision = member.store.revision;
   try {

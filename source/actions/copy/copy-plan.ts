@@ -3,7 +3,7 @@
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
-import { describeMissingMembers, findAnsweringMembers } from '../../triage/etcd/answering-members.js';
+import { describeMissingMembers, findRespondingMembers } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { type CopyStep, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
@@ -58,7 +58,7 @@ export function planCopy(facts: CopyFacts, copy: CopyStep['copy']): PlanResult {
         passCheck('source and target are two clusters'),
         ...(facts.writeLimit === undefined ? [] : [failCheck(facts.writeLimit)]),
         ...checkTarget(facts),
-        ...findAnsweringMembers(evidence).map((answer) =>
+        ...findRespondingMembers(evidence).map((answer) =>
           checkQuotaRoom(answer, estimateGrowth(facts), roomLimits),
         ),
         ...(facts.isKubernetes ? kubernetesCautions : []),

@@ -9,11 +9,11 @@ import { hasSameValue, type KeyChange, KeysDiff, type KeyVersion } from '../../k
 import { type CopyMark, markName, parseMark } from './copy-mark.js';
 import { type CopySide, NamesAt, rangeOf, readRevision } from './copy-side.js';
 import { FollowedChanges } from './followed-changes.js';
-import { Patience } from './patience.js';
+import { Retrier } from './patience.js';
 import { canFollow, readPosition, type SourcePosition } from './source-position.js';
 import { CopyFailure, type KeyWrite, TargetWriter } from './target-writer.js';
 
-export interface CopyWish {
+export interface KeyCopyOptions {
   readonly source: CopySide;
   readonly target: CopySide;
   readonly sourceClusterId: bigint;
@@ -70,10 +70,10 @@ const positionReadsMax = 4;
 
 /** Copies the keys of a prefix to another cluster, follows the changes, and compares both sides at the end. */
 export class KeyCopy {
-  readonly #wish: CopyWish;
+  readonly #options: KeyCopyOptions;
   readonly #ports: CopyPorts;
   readonly #stop: AbortSignal;
-  readonly #patience: Patience;
+  readonly #retrier: Retrier;
   #writer: TargetWriter;
   #position: SourcePosition;
   /** The source's revision that the target has. */
@@ -85,22 +85,22 @@ export class KeyCopy {
   #puts = 0;
   #deletions = 0;
 
-  constructor(wish: CopyWish, ports: CopyPorts, stop: AbortSignal) {
-    this.#wish = wish;
+  constructor(options: KeyCopyOptions, ports: CopyPorts, stop: AbortSignal) {
+    this.#options = options;
     this.#ports = ports;
     this.#stop = stop;
-    this.#position = wish.position;
+    this.#position = options.position;
     const onWait = (reason: string): Promise<void> => ports.onPhase(`waiting for an answer: ${reason}`);
-    this.#patience = new Patience({ ...ports, onWait, stop });
+    this.#retrier = new Retrier({ ...ports, onWait, stop });
     this.#writer = this.#createWriter(0);
   }
 
   /** Copies until `stop` is aborted. @throws CopyFailure, EtcdError */
   async run(): Promise<CopyResult> {
-    const { source, target, isOnce, replaceUpTo } = this.#wish;
+    const { source, target, isOnce, replaceUpTo } = this.#options;
     await this.#requireSameHistory();
     const mark = await this.#readMark();
-    this.#begun = mark?.begun ?? (await this.#patience.call(() => readRevision(target)));
+    this.#begun = mark?.begun ?? (await this.#retrier.call(() => readRevision(target)));
     if (mark === undefined || replaceUpTo > 0) {
       await this.#copyAll();
     } else if (mark.next !== undefined) {
@@ -130,7 +130,7 @@ export class KeyCopy {
   /** @param seen a revision that the source had @throws CopyFailure if the source has lost data or was restored */
   async #requireSameHistory(seen = this.#revision): Promise<void> {
     for (let read = 0; read < positionReadsMax; read += 1) {
-      const position = await this.#patience.call(() => readPosition(this.#wish.source));
+      const position = await this.#retrier.call(() => readPosition(this.#options.source));
       if (position.revision >= seen && canFollow(this.#position, position)) {
         this.#position = position;
         return;
@@ -144,10 +144,10 @@ export class KeyCopy {
 
   /** True when it is no longer known which keys the source has deleted since the revision. */
   async #isCompacted(revision: number): Promise<boolean> {
-    const { source } = this.#wish;
+    const { source } = this.#options;
     const request = { key: rangeOf(source).key, revision, keysOnly: true };
     try {
-      await this.#patience.call(() => source.client.kv.range(request));
+      await this.#retrier.call(() => source.client.kv.range(request));
       return false;
     } catch (error) {
       if (isRevisionGone(error)) {
@@ -158,14 +158,14 @@ export class KeyCopy {
   }
 
   #createWriter(markRevision: number): TargetWriter {
-    const { target } = this.#wish;
-    return new TargetWriter(target.client.kv, target.prefix + markName, markRevision, this.#patience);
+    const { target } = this.#options;
+    return new TargetWriter(target.client.kv, target.prefix + markName, markRevision, this.#retrier);
   }
 
   async #readMark(): Promise<CopyMark | undefined> {
-    const { source, target, sourceClusterId } = this.#wish;
+    const { source, target, sourceClusterId } = this.#options;
     const key = toBytes(target.prefix + markName);
-    const { kvs } = await this.#patience.call(() => target.client.kv.range({ key }));
+    const { kvs } = await this.#retrier.call(() => target.client.kv.range({ key }));
     const [kv] = kvs;
     this.#writer = this.#createWriter(kv?.modRevision ?? 0);
     const mark = kv && parseMark(kv.value);
@@ -173,7 +173,7 @@ export class KeyCopy {
   }
 
   async #write(writes: readonly KeyWrite[], revision: number, next?: ByteString): Promise<void> {
-    const { source, sourceClusterId: clusterId } = this.#wish;
+    const { source, sourceClusterId: clusterId } = this.#options;
     await this.#writer.write(writes, {
       clusterId,
       prefix: source.prefix,
@@ -196,7 +196,7 @@ export class KeyCopy {
     // Keys before `from` may be of an earlier revision. Then all are compared again.
     let isMixed = false;
     for (let round = 0; round < roundsMax; round += 1) {
-      const at = revision ?? (await this.#patience.call(() => readRevision(this.#wish.source)));
+      const at = revision ?? (await this.#retrier.call(() => readRevision(this.#options.source)));
       const position = { next: from };
       await this.#requireSameHistory(Math.max(at, this.#revision));
       const canDelete = (isPlanned && round === 0) || this.#position.index !== undefined;
@@ -227,7 +227,7 @@ export class KeyCopy {
 
   /** @param position is moved behind each key that the target has */
   async #copyFrom(revision: number, position: { next: ByteString }, canDelete: boolean): Promise<void> {
-    const { target, operationsMax, replaceUpTo } = this.#wish;
+    const { target, operationsMax, replaceUpTo } = this.#options;
     const startMs = this.#ports.nowMs();
     const { markRevision } = this.#writer;
     const isOwn = ({ modRevision }: KeyVersion): boolean =>
@@ -296,8 +296,8 @@ export class KeyCopy {
   }
 
   async #openDiff(revision: number, from: ByteString): Promise<KeysDiff & { targetRevision: number }> {
-    const { source, target } = this.#wish;
-    const targetRevision = await this.#patience.call(() => readRevision(target));
+    const { source, target } = this.#options;
+    const targetRevision = await this.#retrier.call(() => readRevision(target));
     const diff = new KeysDiff(
       new NamesAt(source, revision, from),
       new NamesAt(target, targetRevision, from),
@@ -315,7 +315,7 @@ export class KeyCopy {
     while (!diff.isDone) {
       const keysMax = diff.changed + diff.unchanged + keysAtOnce;
       for (;;) {
-        const change = await this.#patience.call(() => diff.next(keysMax));
+        const change = await this.#retrier.call(() => diff.next(keysMax));
         if (change === undefined) {
           break;
         }
@@ -333,7 +333,7 @@ export class KeyCopy {
 
   /** Writes changes as they come, until the copy is stopped or changes were lost and all keys are compared again. */
   async #follow(): Promise<void> {
-    const { source, target, operationsMax } = this.#wish;
+    const { source, target, operationsMax } = this.#options;
     const followed = new FollowedChanges(source, this.#revision);
     let markedMs = this.#ports.nowMs();
     let checkedConnections = 0;
@@ -383,7 +383,7 @@ export class KeyCopy {
    * else: the target may be in use by now.
    */
   async #finish(): Promise<CopyResult> {
-    const { source } = this.#wish;
+    const { source } = this.#options;
     this.#isEnding = this.#stop.aborted;
     for (let round = 0; round < roundsMax; round += 1) {
       await this.#requireSameHistory();
@@ -397,7 +397,7 @@ export class KeyCopy {
         if (compared.different === 0) {
           await this.#writer.removeMark();
         }
-        const newestRevision = await this.#patience.call(() => readRevision(source));
+        const newestRevision = await this.#retrier.call(() => readRevision(source));
         const { late: _, ...result } = compared;
         return { ...result, newestRevision, puts: this.#puts, deletions: this.#deletions };
       } catch (error) {
@@ -411,7 +411,7 @@ export class KeyCopy {
   }
 
   async #compare(revision: number) {
-    const { source, target, operationsMax } = this.#wish;
+    const { source, target, operationsMax } = this.#options;
     const diff = await this.#openDiff(revision, '');
     const examples: CopyDifference[] = [];
     let [late, different] = [0, 0];
@@ -465,10 +465,10 @@ export class KeyCopy {
     if (before !== undefined) {
       return before.modRevision > this.#revision;
     }
-    const { source } = this.#wish;
+    const { source } = this.#options;
     const request = { key: toBytes(source.prefix + key), revision: this.#revision, keysOnly: true };
     try {
-      return (await this.#patience.call(() => source.client.kv.range(request))).kvs.length > 0;
+      return (await this.#retrier.call(() => source.client.kv.range(request))).kvs.length > 0;
     } catch (error) {
       if (error instanceof EtcdError && isCompacted(error)) {
         return false;

@@ -3,7 +3,7 @@
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
 
-export interface PatiencePorts {
+export interface RetrierPorts {
   nowMs(): number;
   pause(ms: number): Promise<void>;
   /** Called with the reason before a call is repeated for the first time. Safe text. */
@@ -20,10 +20,10 @@ const giveUpMs = 10 * 60_000;
 const giveUpStoppedMs = 10_000;
 
 /** Repeats calls while a cluster does not answer. A copy runs for hours, and both clusters have elections. */
-export class Patience {
-  readonly #ports: PatiencePorts;
+export class Retrier {
+  readonly #ports: RetrierPorts;
 
-  constructor(ports: PatiencePorts) {
+  constructor(ports: RetrierPorts) {
     this.#ports = ports;
   }
 

@@ -79,10 +79,10 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     replaces,
     operationsMax,
   };
-  const wish = { source, target, sourceClusterId, position, operationsMax, isOnce, replaceUpTo };
+  const copyOptions = { source, target, sourceClusterId, position, operationsMax, isOnce, replaceUpTo };
   return planCopy(facts, async (stop, onProgress) => {
     try {
-      const result = await new KeyCopy(wish, { ...ports, onProgress }, stop).run();
+      const result = await new KeyCopy(copyOptions, { ...ports, onProgress }, stop).run();
       ports.onResult(result);
       return { outcome: 'done', message: describeCopyResult(result) };
     } catch (error) {

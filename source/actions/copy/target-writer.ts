@@ -15,7 +15,7 @@ import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { type CopyMark, formatMark } from './copy-mark.js';
-import type { Patience } from './patience.js';
+import type { Retrier } from './patience.js';
 
 /** One key to write or delete on the target. */
 export interface KeyWrite {
@@ -38,17 +38,17 @@ export class CopyFailure extends Error {
 export class TargetWriter {
   readonly #kv: EtcdClient['kv'];
   readonly #markKey: Uint8Array;
-  readonly #patience: Patience;
+  readonly #retrier: Retrier;
   readonly #run = randomUUID();
   #transactions = 0;
   #markRevision: number;
 
   /** @param markRevision the revision of the mark on the target, 0 if there is none */
-  constructor(kv: EtcdClient['kv'], markKey: ByteString, markRevision: number, patience: Patience) {
+  constructor(kv: EtcdClient['kv'], markKey: ByteString, markRevision: number, retrier: Retrier) {
     this.#kv = kv;
     this.#markKey = toBytes(markKey);
     this.#markRevision = markRevision;
-    this.#patience = patience;
+    this.#retrier = retrier;
   }
 
   /** The target's revision of the last transaction. */
@@ -76,14 +76,14 @@ export class TargetWriter {
 
   /** Removes the mark. */
   async removeMark(): Promise<void> {
-    await this.#patience.call(() => this.#kv.deleteRange({ key: this.#markKey }));
+    await this.#retrier.call(() => this.#kv.deleteRange({ key: this.#markKey }));
     this.#markRevision = 0;
   }
 
   async #writeLarge(write: KeyWrite, value: Uint8Array): Promise<void> {
     const key = toBytes(write.key);
     const request = { compare: [this.#guard(write)], success: [putOf(key, value)], failure: [rangeOf(key)] };
-    const { succeeded, responses } = await this.#patience.call(() => this.#kv.txn(request));
+    const { succeeded, responses } = await this.#retrier.call(() => this.#kv.txn(request));
     const found = responses[0]?.responseRange?.kvs[0];
     if (!succeeded && (found === undefined || Buffer.compare(found.value, value) !== 0)) {
       throw new CopyFailure(this.#describeConflict(this.#markRevision, [write]));
@@ -111,7 +111,7 @@ export class TargetWriter {
       ],
       failure: [rangeOf(this.#markKey)],
     };
-    const { succeeded, header, responses } = await this.#patience.call(() => this.#kv.txn(request));
+    const { succeeded, header, responses } = await this.#retrier.call(() => this.#kv.txn(request));
     const found = responses[0]?.responseRange?.kvs[0];
     if (succeeded) {
       this.#markRevision = header?.revision ?? 0;

@@ -2,25 +2,25 @@ import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan.js';
 import { findWriteLimit } from './write-limit.js';
-import { planWrite, refuseWrite, type Wish, type WritePlanResult } from './write-plan.js';
+import { planWrite, refuseWrite, type WritePlanResult, type WriteRequest } from './write-plan.js';
 
 /** Looks at the cluster, reads the key with a quorum, and plans the write. */
 export async function prepareWrite(
   ports: PlanningPorts,
-  wish: Wish,
+  request: WriteRequest,
   contextName: string,
 ): Promise<WritePlanResult> {
   const { client, signal } = ports;
   try {
     const [limit, evidence, { kvs }] = await Promise.all([
-      findWriteLimit(client, wish.key),
+      findWriteLimit(client, request.key),
       collectPlanEvidence(ports),
-      client.kv.range({ key: wish.key }, signal === undefined ? {} : { signal }),
+      client.kv.range({ key: request.key }, signal === undefined ? {} : { signal }),
     ]);
     if (limit !== undefined) {
       return refuseWrite(limit);
     }
-    return planWrite(wish, { evidence, current: kvs[0], contextName });
+    return planWrite(request, { evidence, current: kvs[0], contextName });
   } catch (error) {
     if (!(error instanceof EtcdError)) {
       throw error;

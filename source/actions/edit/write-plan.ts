@@ -5,8 +5,8 @@ import { byteSize, formatNumber, hexLease } from '../../base/text/quantities.js'
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import {
   describeMissingMembers,
-  findAnsweringLeader,
-  findAnsweringMembers,
+  findRespondingLeader,
+  findRespondingMembers,
 } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
@@ -18,7 +18,7 @@ import { previewLines } from './preview.js';
 import { type Change, findRefusal, isKubernetes, isSecretSubject } from './refusal.js';
 
 /** A wanted change of one key. */
-export interface Wish {
+export interface WriteRequest {
   readonly change: Change;
   readonly key: Uint8Array;
   /** The new value. Undefined to delete the key. */
@@ -58,10 +58,10 @@ export function refuseWrite(reason: string): WritePlanResult {
   return { kind: 'refused', reason, mayBypass: false };
 }
 
-export function planWrite(wish: Wish, facts: WriteFacts): WritePlanResult {
+export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanResult {
   const { evidence, current, contextName } = facts;
-  const { key, value, expected } = wish;
-  const refusal = findRefusal(wish.change, { key, value: current?.value }, wish.bypasses);
+  const { key, value, expected } = request;
+  const refusal = findRefusal(request.change, { key, value: current?.value }, request.bypasses);
   if (refusal !== undefined) {
     return { ...refusal, kind: 'refused', reason: safeText(refusal.reason) };
   }
@@ -74,18 +74,18 @@ export function planWrite(wish: Wish, facts: WriteFacts): WritePlanResult {
   if (value === undefined && current === undefined) {
     return refuseWrite('the key does not exist');
   }
-  if (isSame(wish, current)) {
+  if (isSame(request, current)) {
     return refuseWrite('the value is the same; there is nothing to write');
   }
-  const step = buildWriteStep(wish, current);
+  const step = buildWriteStep(request, current);
   return {
     kind: 'plan',
     plan: {
       action: value === undefined ? 'delete' : 'put',
-      title: `${titleWord(wish, current)} ${keyText(key)}`,
-      happens: describeEffects(wish, current),
-      sameAs: equivalentCommands(step, findAnsweringLeader(evidence) ?? findAnsweringMembers(evidence)[0]),
-      checks: [...checkWrite(evidence, value === undefined), ...checkKey(wish, current)],
+      title: `${titleWord(request, current)} ${keyText(key)}`,
+      happens: describeEffects(request, current),
+      sameAs: equivalentCommands(step, findRespondingLeader(evidence) ?? findRespondingMembers(evidence)[0]),
+      checks: [...checkWrite(evidence, value === undefined), ...checkKey(request, current)],
       undo: undoText(current, hasAlarm(evidence, 'NOSPACE')),
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
@@ -95,14 +95,14 @@ export function planWrite(wish: Wish, facts: WriteFacts): WritePlanResult {
   };
 }
 
-function isSame({ value, lease }: Wish, current: KeyValue | undefined): boolean {
+function isSame({ value, lease }: WriteRequest, current: KeyValue | undefined): boolean {
   if (value === undefined || current === undefined) {
     return false;
   }
   return (lease === 'keep' || lease === current.lease) && Buffer.compare(value, current.value) === 0;
 }
 
-function buildWriteStep({ key, value, lease }: Wish, current: KeyValue | undefined): WriteStep {
+function buildWriteStep({ key, value, lease }: WriteRequest, current: KeyValue | undefined): WriteStep {
   const before: StoredBefore | undefined =
     current === undefined ? undefined : { modRevision: current.modRevision, value: current.value };
   const isSecret = [current?.value, value].some((each) => isSecretSubject({ key, value: each }));
@@ -111,7 +111,7 @@ function buildWriteStep({ key, value, lease }: Wish, current: KeyValue | undefin
   return { kind: 'write', key, value, before, lease: kept, isSecret };
 }
 
-function titleWord({ change, value }: Wish, current: KeyValue | undefined): string {
+function titleWord({ change, value }: WriteRequest, current: KeyValue | undefined): string {
   if (change === 'restore') {
     return value === undefined ? 'Undo by deleting' : 'Restore';
   }
@@ -122,7 +122,7 @@ function titleWord({ change, value }: Wish, current: KeyValue | undefined): stri
 }
 
 function describeEffects(
-  { value, lease, remarks = [] }: Wish,
+  { value, lease, remarks = [] }: WriteRequest,
   current: KeyValue | undefined,
 ): readonly string[] {
   return [
@@ -139,7 +139,7 @@ function describeEffects(
   ];
 }
 
-function leaseText(lease: Wish['lease'], current: KeyValue | undefined): readonly string[] {
+function leaseText(lease: WriteRequest['lease'], current: KeyValue | undefined): readonly string[] {
   const had = current?.lease ?? 0n;
   if (lease === 'keep') {
     return had === 0n ? [] : [`It keeps lease ${hexLease(had)}.`];
@@ -150,7 +150,7 @@ function leaseText(lease: Wish['lease'], current: KeyValue | undefined): readonl
   return had === 0n ? [] : [`It loses lease ${hexLease(had)} and stays until it is deleted.`];
 }
 
-function checkKey({ key, value }: Wish, current: KeyValue | undefined): readonly PlanCheck[] {
+function checkKey({ key, value }: WriteRequest, current: KeyValue | undefined): readonly PlanCheck[] {
   const isKube = [current?.value, value].some((each) => isKubernetes({ key, value: each }));
   return isKube
     ? [

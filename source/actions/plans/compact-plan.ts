@@ -4,11 +4,11 @@ import { duration, formatCount, formatNumber } from '../../base/text/quantities.
 import { safeText } from '../../base/text/safe-text.js';
 import {
   describeMissingMembers,
-  findAnsweringLeader,
-  findAnsweringMembers,
+  findRespondingLeader,
+  findRespondingMembers,
   memberLabel,
 } from '../../triage/etcd/answering-members.js';
-import type { Answer, ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
 import { findNewestBackup, saveCommand } from '../../triage/etcd/rules/backups.js';
 import { type DatedTarget, resolveTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';
@@ -19,7 +19,7 @@ import { checkCompact } from './plan-checks.js';
 export interface CompactFacts {
   readonly evidence: ClusterEvidence;
   /** The oldest revision that can still be read. */
-  readonly oldestRevision: Answer<number>;
+  readonly oldestRevision: ProbeResult<number>;
   /** The operator's name for the cluster. */
   readonly contextName: string;
 }
@@ -27,14 +27,14 @@ export interface CompactFacts {
 export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResult {
   const { evidence, oldestRevision, contextName } = facts;
   const members = listPlanMembers(evidence);
-  const first = findAnsweringLeader(evidence)?.member.endpoint ?? members[0]?.endpoint;
+  const first = findRespondingLeader(evidence)?.member.endpoint ?? members[0]?.endpoint;
   if (evidence.clusterId === undefined || first === undefined) {
     return refusePlan(describeMissingMembers(evidence));
   }
   if (!oldestRevision.known) {
     return refusePlan(`the oldest readable revision is not known: ${safeText(oldestRevision.why.message)}`);
   }
-  const newest = Math.max(...findAnsweringMembers(evidence).map(({ status }) => status.revision));
+  const newest = Math.max(...findRespondingMembers(evidence).map(({ status }) => status.revision));
   const oldest = oldestRevision.value;
   const resolved = resolveTarget(target, { oldest, newest });
   if (resolved.kind !== 'revision') {
@@ -74,7 +74,7 @@ export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResul
   };
 }
 
-function offerBackup({ backups = [], lookedAtMs }: ClusterEvidence): MaintenancePlan['backup'] {
+function offerBackup({ backups = [], probedAtMs }: ClusterEvidence): MaintenancePlan['backup'] {
   const directory = findNewestBackup(backups) ?? backups[0];
   if (directory === undefined) {
     return undefined;
@@ -83,13 +83,13 @@ function offerBackup({ backups = [], lookedAtMs }: ClusterEvidence): Maintenance
   const last =
     newest === undefined
       ? 'No good one was found'
-      : `The last good one is ${duration(Math.max(0, lookedAtMs - newest.savedAtMs))} old`;
+      : `The last good one is ${duration(Math.max(0, probedAtMs - newest.savedAtMs))} old`;
   return { text: `${last}. To save one first:`, command: saveCommand(directory) };
 }
 
 /** The members that answer, in the form that a plan needs. */
 export function listPlanMembers(evidence: ClusterEvidence): readonly PlanMember[] {
-  return findAnsweringMembers(evidence).flatMap(({ member, status }) =>
+  return findRespondingMembers(evidence).flatMap(({ member, status }) =>
     member.endpoint === undefined
       ? []
       : [{ id: status.memberId, name: memberLabel(member), endpoint: member.endpoint }],

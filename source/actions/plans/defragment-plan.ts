@@ -3,13 +3,13 @@
 import { byteSize, duration, formatCount, hexId } from '../../base/text/quantities.js';
 import type { Limits } from '../../etcd/client/errors.js';
 import {
-  type AnsweringMember,
   describeMissingMembers,
-  findAnsweringLeader,
-  findAnsweringMembers,
+  findRespondingLeader,
+  findRespondingMembers,
   findVoters,
   formatList,
   memberLabel,
+  type RespondingMember,
 } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
 import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
@@ -90,7 +90,7 @@ export function planDefragment(facts: DefragmentFacts, members: 'all' | Readonly
   };
 }
 
-function titleOf(chosen: readonly AnsweringMember[]): string {
+function titleOf(chosen: readonly RespondingMember[]): string {
   const [only] = chosen;
   return chosen.length === 1 && only !== undefined
     ? `Defragment ${memberLabel(only.member)}`
@@ -100,15 +100,18 @@ function titleOf(chosen: readonly AnsweringMember[]): string {
 function orderMembers(
   evidence: ClusterEvidence,
   members: 'all' | ReadonlySet<bigint>,
-): readonly AnsweringMember[] {
-  const leader = findAnsweringLeader(evidence);
-  return findAnsweringMembers(evidence)
+): readonly RespondingMember[] {
+  const leader = findRespondingLeader(evidence);
+  return findRespondingMembers(evidence)
     .filter(({ member, status }) => !member.isLearner && (members === 'all' || members.has(status.memberId)))
     .toSorted((a, b) => Number(a.status === leader?.status) - Number(b.status === leader?.status));
 }
 
-function planSteps(evidence: ClusterEvidence, chosen: readonly AnsweringMember[]): readonly DefragmentStep[] {
-  const leader = findAnsweringLeader(evidence);
+function planSteps(
+  evidence: ClusterEvidence,
+  chosen: readonly RespondingMember[],
+): readonly DefragmentStep[] {
+  const leader = findRespondingLeader(evidence);
   return chosen.flatMap((answer): readonly DefragmentStep[] => {
     const member = toPlanMember(answer);
     const defragment: DefragmentStep = {
@@ -124,9 +127,9 @@ function planSteps(evidence: ClusterEvidence, chosen: readonly AnsweringMember[]
 }
 
 /** The follower with the most complete log, else one that is connected and cannot be asked from this host. */
-export function findSuccessor(evidence: ClusterEvidence, leader: AnsweringMember): PlanMember | undefined {
+export function findSuccessor(evidence: ClusterEvidence, leader: RespondingMember): PlanMember | undefined {
   const voterIds = new Set(findVoters(evidence).map(({ id }) => id));
-  const [best] = findAnsweringMembers(evidence)
+  const [best] = findRespondingMembers(evidence)
     .filter(({ member, status }) => status !== leader.status && voterIds.has(member.id))
     .toSorted((a, b) => b.status.raftIndex - a.status.raftIndex);
   if (best !== undefined) {
@@ -136,12 +139,12 @@ export function findSuccessor(evidence: ClusterEvidence, leader: AnsweringMember
   return connected && { id: connected.id ?? 0n, name: memberLabel(connected), endpoint: '' };
 }
 
-function toPlanMember({ member, status }: AnsweringMember): PlanMember {
+function toPlanMember({ member, status }: RespondingMember): PlanMember {
   return { id: status.memberId, name: memberLabel(member), endpoint: member.endpoint ?? '' };
 }
 
 function describeEffects(
-  chosen: readonly AnsweringMember[],
+  chosen: readonly RespondingMember[],
   steps: readonly DefragmentStep[],
 ): readonly string[] {
   const longestMs = Math.max(...chosen.map(({ status }) => defragmentPauseMs(status)));

@@ -3,7 +3,7 @@
 import { duration, formatCount, percent } from '../../base/text/quantities.js';
 import {
   describeMissingMembers,
-  findAnsweringMembers,
+  findRespondingMembers,
   findVoters,
   formatList,
   labelOf,
@@ -37,7 +37,7 @@ export interface DisarmFacts {
 
 /** Disarms every alarm of one kind, each by a request of its own. Alarms of the other kind stay. */
 export function planDisarm({ evidence, contextName }: DisarmFacts, kind: AlarmKind): PlanResult {
-  if (evidence.clusterId === undefined || findAnsweringMembers(evidence).length === 0) {
+  if (evidence.clusterId === undefined || findRespondingMembers(evidence).length === 0) {
     return refusePlan(describeMissingMembers(evidence));
   }
   const raised = alarmsOf(evidence).filter(({ alarm }) => alarm === kind);
@@ -79,7 +79,7 @@ function noSpaceSentences(names: string): readonly string[] {
 
 function corruptSentences(evidence: ClusterEvidence): readonly string[] {
   const longestMs = Math.max(
-    ...findAnsweringMembers(evidence).map(({ status }) => defragmentPauseMs(status)),
+    ...findRespondingMembers(evidence).map(({ status }) => defragmentPauseMs(status)),
   );
   return [
     `First every voting member computes a hash over all its data, which takes about ${duration(longestMs)} and reads its whole database.`,
@@ -90,7 +90,7 @@ function corruptSentences(evidence: ClusterEvidence): readonly string[] {
 /** The cluster accepts no writes while the alarm is active, so all members have the same newest revision. */
 function compareStep(evidence: ClusterEvidence): PlanStep {
   const voting = { ...evidence, members: findVoters(evidence) };
-  const revision = Math.min(...findAnsweringMembers(voting).map(({ status }) => status.revision));
+  const revision = Math.min(...findRespondingMembers(voting).map(({ status }) => status.revision));
   return { kind: 'compare-data', revision, members: listPlanMembers(voting) };
 }
 

@@ -2,14 +2,14 @@
 
 import { formatNumber } from '../../base/text/quantities.js';
 import {
-  describeMissingAnswer,
-  findAnsweringLeader,
+  describeMissingResponse,
   findCutOffVoters,
+  findRespondingLeader,
   findVoters,
   formatList,
   isRunning,
   isUnstarted,
-  mayBeWell,
+  mayBeHealthy,
   memberLabel,
   quorumSize,
 } from '../../triage/etcd/answering-members.js';
@@ -106,8 +106,8 @@ function checkIsLost(evidence: ClusterEvidence, member: MemberEvidence): readonl
   if (contact !== undefined) {
     return [cautionCheck(contact)];
   }
-  return mayBeWell(status.why)
-    ? [cautionCheck(`${name} may be well, it could not be asked: ${describeMissingAnswer(status)}`)]
+  return mayBeHealthy(status.why)
+    ? [cautionCheck(`${name} may be well, it could not be asked: ${describeMissingResponse(status)}`)]
     : [];
 }
 
@@ -180,7 +180,7 @@ function checkSilentVoters(evidence: ClusterEvidence): readonly PlanCheck[] {
 
 /** Returns the first voting member that does not answer for a reason that may be its own. */
 export function findSilentVoter(evidence: ClusterEvidence): MemberEvidence | undefined {
-  return findVoters(evidence).find(({ status }) => !status.known && !mayBeWell(status.why));
+  return findVoters(evidence).find(({ status }) => !status.known && !mayBeHealthy(status.why));
 }
 
 /**
@@ -229,6 +229,6 @@ export function checkLeaderMove(evidence: ClusterEvidence, to: PlanMember): read
 
 /** Says who leads instead, when the leader is no longer the one of the plan. */
 export function findOtherLeader(evidence: ClusterEvidence, from: PlanMember): string | undefined {
-  const leader = findAnsweringLeader(evidence)?.member;
+  const leader = findRespondingLeader(evidence)?.member;
   return leader === undefined || leader.id === from.id ? undefined : memberLabel(leader);
 }

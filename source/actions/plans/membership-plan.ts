@@ -5,7 +5,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { addsMembersItself } from '../../etcd/distributions/new-member.js';
 import {
   describeMissingMembers,
-  findAnsweringLeader,
+  findRespondingLeader,
   findVoters,
   memberLabel,
   quorumSize,
@@ -62,7 +62,7 @@ export function planRemoval(facts: MembershipFacts, member: MemberEvidence): Pla
 }
 
 function findOtherLeader(evidence: ClusterEvidence, member: MemberEvidence): PlanMember | undefined {
-  const leader = findAnsweringLeader(evidence)?.member;
+  const leader = findRespondingLeader(evidence)?.member;
   return leader === undefined || leader === member ? undefined : toPlanMember(leader);
 }
 
@@ -70,7 +70,7 @@ type LeaderMove = Extract<PlanStep, { readonly kind: 'move-leader' }>;
 
 /** Without a hand-over, nothing could be written until the others have elected a new leader. */
 function planHandOver(evidence: ClusterEvidence, member: MemberEvidence): LeaderMove | undefined {
-  const leader = findAnsweringLeader(evidence);
+  const leader = findRespondingLeader(evidence);
   const successor =
     leader?.member === member && leader !== undefined ? findSuccessor(evidence, leader) : undefined;
   return successor === undefined
@@ -220,7 +220,7 @@ export function planUpdate(facts: MembershipFacts, member: MemberEvidence, peerU
 
 export function planLeaderMove(facts: MembershipFacts, member: MemberEvidence): PlanResult {
   const { evidence } = facts;
-  const leader = findAnsweringLeader(evidence);
+  const leader = findRespondingLeader(evidence);
   if (leader === undefined) {
     return refusePlan('no leader answers, so there is no leadership to move: see triage');
   }

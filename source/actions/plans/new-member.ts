@@ -5,8 +5,8 @@ import { safeText } from '../../base/text/safe-text.js';
 import { defaultQuotaBytes } from '../../etcd/distributions/installation.js';
 import { addsMembersItself, describeNewHost } from '../../etcd/distributions/new-member.js';
 import {
-  describeMissingAnswer,
-  findAnsweringMembers,
+  describeMissingResponse,
+  findRespondingMembers,
   findVoters,
   isRunning,
   isUnstarted,
@@ -90,7 +90,7 @@ export function describeStart(
   const others = evidence.members.filter(
     ({ id, peerUrls }) => id !== without && !peerUrls.includes(member.peerUrl),
   );
-  const [running] = findAnsweringMembers({ ...evidence, members: others });
+  const [running] = findRespondingMembers({ ...evidence, members: others });
   return describeNewHost(findHostEtcd(evidence), {
     member: {
       name: member.name,
@@ -119,7 +119,7 @@ function hasDataOnHost(evidence: ClusterEvidence, member: MemberEvidence): boole
  * default. A member whose quota is smaller than the database raises NOSPACE, which stops the writes of all.
  */
 export function findQuotaFlag(evidence: ClusterEvidence): number | undefined {
-  const quotas = findAnsweringMembers(evidence).map(({ status }) => status.quota);
+  const quotas = findRespondingMembers(evidence).map(({ status }) => status.quota);
   if (quotas.some(({ kind }) => kind === 'none')) {
     return -1;
   }
@@ -155,7 +155,7 @@ export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdd
   const name = safeText(member.name);
   const wait = (text: string, ratio?: number): JoiningState => ({ kind: 'waiting', text, ratio });
   if (!evidence.membership.known) {
-    return wait(`the member list cannot be read: ${describeMissingAnswer(evidence.membership)}`);
+    return wait(`the member list cannot be read: ${describeMissingResponse(evidence.membership)}`);
   }
   if (found === undefined) {
     return isAdded
@@ -175,7 +175,7 @@ export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdd
   }
   if (!found.status.known) {
     return wait(
-      `${memberLabel(found)} has started, but does not answer: ${describeMissingAnswer(found.status)}`,
+      `${memberLabel(found)} has started, but does not answer: ${describeMissingResponse(found.status)}`,
     );
   }
   if (!found.isLearner) {

@@ -3,10 +3,10 @@
 import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import {
-  describeMissingAnswer,
-  findAnsweringMembers,
+  describeMissingResponse,
   findCutOffVoters,
   findLeader,
+  findRespondingMembers,
   findVoters,
   formatList,
   memberLabel,
@@ -100,14 +100,14 @@ function checkCluster({ isUndecided }: ClusterEvidence): readonly PlanCheck[] {
 }
 
 function checkLeader(evidence: ClusterEvidence): PlanCheck {
-  const leader = findLeader(findAnsweringMembers(evidence).map(({ status }) => status));
+  const leader = findLeader(findRespondingMembers(evidence).map(({ status }) => status));
   return leader === undefined ? failCheck('no leader') : passCheck('a leader');
 }
 
 function checkQuorumRead({ quorumRead }: ClusterEvidence): PlanCheck {
   return quorumRead.known
     ? passCheck('linearizable reads work')
-    : failCheck(`no linearizable read: ${describeMissingAnswer(quorumRead)}`);
+    : failCheck(`no linearizable read: ${describeMissingResponse(quorumRead)}`);
 }
 
 export function checkCorruptAlarm(evidence: ClusterEvidence): PlanCheck {
@@ -127,7 +127,7 @@ function checkSpace(evidence: ClusterEvidence): PlanCheck {
 
 export function checkAnswers(evidence: ClusterEvidence): PlanCheck {
   if (!evidence.membership.known) {
-    return failCheck(`the members are not known: ${describeMissingAnswer(evidence.membership)}`);
+    return failCheck(`the members are not known: ${describeMissingResponse(evidence.membership)}`);
   }
   const stray = evidence.members.find(({ status }) => !status.known && status.why.reason === 'other-cluster');
   if (stray !== undefined) {
@@ -166,7 +166,7 @@ function checkQuorumMargin(evidence: ClusterEvidence): PlanCheck {
 
 function checkLag(evidence: ClusterEvidence): PlanCheck {
   const voting = { ...evidence, members: findVoters(evidence) };
-  const leader = findLeader(findAnsweringMembers(voting).map(({ status }) => status));
+  const leader = findLeader(findRespondingMembers(voting).map(({ status }) => status));
   // `checkRunning` has a caution for a leader that cannot be asked from this host.
   const isLeaderUnasked = voting.members.some(({ id, contact }) => id === leader?.id && contact?.isConnected);
   const verdicts = [...(isLeaderUnasked ? [] : judgeRaftLag(voting)), ...judgeApplyLag(voting)];
@@ -179,7 +179,7 @@ function checkLag(evidence: ClusterEvidence): PlanCheck {
  * none receives a database while it is defragmented.
  */
 function checkDefects(evidence: ClusterEvidence): readonly PlanCheck[] {
-  const all = findAnsweringMembers(evidence);
+  const all = findRespondingMembers(evidence);
   const versions = new Set(all.map(({ status }) => status.version));
   return [...versions].flatMap((version) => {
     const known = findDefects(version, evidence.members).filter((each) => each.isOfDefragmentation);
@@ -199,7 +199,7 @@ export function checkReclaimableSpace(
   evidence: ClusterEvidence,
   ids: ReadonlySet<bigint>,
 ): readonly PlanCheck[] {
-  const chosen = findAnsweringMembers(evidence).filter(({ status }) => ids.has(status.memberId));
+  const chosen = findRespondingMembers(evidence).filter(({ status }) => ids.has(status.memberId));
   const bytes = chosen.map(reclaimableBytes);
   if (bytes.some((each) => each === undefined)) {
     return [];

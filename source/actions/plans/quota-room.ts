@@ -1,7 +1,7 @@
 /** The check of plans that write much data. */
 
 import { percent } from '../../base/text/quantities.js';
-import { type AnsweringMember, memberLabel } from '../../triage/etcd/answering-members.js';
+import { memberLabel, type RespondingMember } from '../../triage/etcd/answering-members.js';
 import { measureQuotaUse } from '../../triage/etcd/rules/storage.js';
 import type { PlanCheck } from './plan.js';
 import { cautionCheck, failCheck, passCheck } from './plan-checks.js';
@@ -19,7 +19,7 @@ interface RoomLimits {
 }
 
 /** Checks that a member has room for data, because etcd refuses all writes once its database is full. */
-export function checkQuotaRoom(answer: AnsweringMember, growth: number, limits: RoomLimits): PlanCheck {
+export function checkQuotaRoom(answer: RespondingMember, growth: number, limits: RoomLimits): PlanCheck {
   const name = memberLabel(answer.member);
   const use = measureQuotaUse(answer);
   const { dbSize, dbSizeInUse = dbSize, quota } = answer.status;

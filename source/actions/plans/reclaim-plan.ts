@@ -7,14 +7,14 @@
 import { byteSize, duration, formatCount, formatNumber, percent } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import {
-  type AnsweringMember,
   describeMissingMembers,
-  findAnsweringLeader,
-  findAnsweringMembers,
+  findRespondingLeader,
+  findRespondingMembers,
   formatList,
   memberLabel,
+  type RespondingMember,
 } from '../../triage/etcd/answering-members.js';
-import type { Answer, ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { measureQuotaUse, reclaimableBytes } from '../../triage/etcd/rules/storage.js';
 import { listPlanMembers } from './compact-plan.js';
@@ -53,7 +53,7 @@ export type SnapshotChoice =
 
 export interface ReclaimFacts extends DefragmentFacts {
   /** The oldest revision that can still be read. */
-  readonly oldestRevision: Answer<number>;
+  readonly oldestRevision: ProbeResult<number>;
   /** The keys that take most of the space, one sentence each. Safe text. Empty when not known. */
   readonly usage: readonly string[];
   readonly snapshot: SnapshotChoice;
@@ -64,7 +64,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResul
   if (limits !== undefined) {
     return refusePlan(`only root may free space: ${limits.inWords}`);
   }
-  if (evidence.clusterId === undefined || findAnsweringMembers(evidence).length === 0) {
+  if (evidence.clusterId === undefined || findRespondingMembers(evidence).length === 0) {
     return refusePlan(describeMissingMembers(evidence));
   }
   if (!oldestRevision.known) {
@@ -169,13 +169,13 @@ function planCompaction(
 }
 
 const findNewestRevision = (evidence: ClusterEvidence): number =>
-  Math.max(...findAnsweringMembers(evidence).map(({ status }) => status.revision));
+  Math.max(...findRespondingMembers(evidence).map(({ status }) => status.revision));
 
 type DefragmentSteps = { readonly kind: 'steps'; readonly steps: readonly PlanStep[] } | RefusedPlan;
 
 /** A compaction leaves free pages in all files. Without one, only some files may have them. */
 function planDefragmentation(facts: ReclaimFacts, isCompacted: boolean): DefragmentSteps {
-  const voting = findAnsweringMembers(facts.evidence).filter(({ member }) => !member.isLearner);
+  const voting = findRespondingMembers(facts.evidence).filter(({ member }) => !member.isLearner);
   const largestBytes = Math.max(...voting.map(({ status }) => status.dbSize));
   const chosen = voting.filter((answer) => isCompacted || isFragmented(answer, largestBytes));
   if (chosen.length === 0) {
@@ -195,7 +195,7 @@ const sameSizePart = 0.9;
  * do not say so, because a member counts the pages that a compaction freed only at its next write. There a
  * large file is one that was not defragmented yet. `largestBytes` is the largest file of all members.
  */
-function isFragmented(answer: AnsweringMember, largestBytes: number): boolean {
+function isFragmented(answer: RespondingMember, largestBytes: number): boolean {
   const { status } = answer;
   if (status.alarms.some(({ alarm }) => alarm === 'NOSPACE')) {
     const use = measureQuotaUse(answer);
@@ -212,7 +212,7 @@ function planSnapshot(evidence: ClusterEvidence, snapshot: SnapshotChoice): read
   if (snapshot.kind !== 'save') {
     return [];
   }
-  const leader = findAnsweringLeader(evidence);
+  const leader = findRespondingLeader(evidence);
   const voting = { ...evidence, members: evidence.members.filter(({ isLearner }) => !isLearner) };
   const members = listPlanMembers(voting);
   const member = members.find(({ id }) => id !== leader?.status.memberId) ?? members[0];
@@ -229,7 +229,7 @@ function checkSnapshot(
   }
   switch (snapshot.kind) {
     case 'save': {
-      const needed = Math.max(...findAnsweringMembers(evidence).map(({ status }) => status.dbSize));
+      const needed = Math.max(...findRespondingMembers(evidence).map(({ status }) => status.dbSize));
       const text = `${byteSize(snapshot.freeBytes)} free for a snapshot of ${byteSize(needed)}`;
       return [snapshot.freeBytes > needed ? passCheck(text) : failCheck(`only ${text}: name another disk`)];
     }
@@ -254,7 +254,7 @@ function describeDefragment(evidence: ClusterEvidence, steps: readonly PlanStep[
     return [];
   }
   const largest = Math.max(
-    ...findAnsweringMembers(evidence).map(({ status }) => status.dbSizeInUse ?? status.dbSize),
+    ...findRespondingMembers(evidence).map(({ status }) => status.dbSizeInUse ?? status.dbSize),
   );
   return [
     `Defragments ${describeOrder(steps)}.`,
@@ -264,7 +264,7 @@ function describeDefragment(evidence: ClusterEvidence, steps: readonly PlanStep[
 
 /** Returns a text a member, such as `m1: 2.1 GB, 99 % of its quota, 400 MB free inside`. */
 function describeFiles(evidence: ClusterEvidence): readonly string[] {
-  return findAnsweringMembers(evidence).map((answer) => {
+  return findRespondingMembers(evidence).map((answer) => {
     const use = measureQuotaUse(answer);
     const free = reclaimableBytes(answer);
     const parts = [
@@ -288,7 +288,7 @@ function describeProgress(
   isFull: boolean,
 ): readonly string[] {
   const left = new Set(defragment.flatMap((step) => (step.kind === 'defragment' ? [step.member.id] : [])));
-  const defragmented = findAnsweringMembers(evidence)
+  const defragmented = findRespondingMembers(evidence)
     .filter(({ member, status }) => !member.isLearner && !left.has(status.memberId))
     .map(({ member }) => memberLabel(member));
   const done = [

@@ -6,14 +6,14 @@ import {
   type ProcedureStep,
 } from '../../etcd/distributions/procedures/procedure.js';
 import {
-  type AnsweringMember,
-  describeMissingAnswer,
-  findAnsweringMembers,
+  describeMissingResponse,
+  findRespondingMembers,
   findVoters,
   formatList,
   isUnstarted,
-  mayBeWell,
+  mayBeHealthy,
   memberLabel,
+  type RespondingMember,
 } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { commandsOf, findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
@@ -87,7 +87,7 @@ function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | 
   const isListed = stored?.clusterId === clusterId && members.some(({ id }) => id === stored?.memberId);
   const isKnown = stored === undefined || stored.clusterId !== undefined;
   if (membership.known && !isListed && isKnown && (evidence.quorumRead.known || evidence.isUndecided)) {
-    return findAnsweringMembers(evidence).map(({ member }) => member.name);
+    return findRespondingMembers(evidence).map(({ member }) => member.name);
   }
   return evidence.quorumRead.known
     ? undefined
@@ -97,7 +97,7 @@ function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | 
 /** Returns the reason why a quorum may exist although no read has shown one. No new cluster is offered then. */
 function findDoubt(
   evidence: ClusterEvidence,
-  best: AnsweringMember | undefined,
+  best: RespondingMember | undefined,
   answers: string,
 ): Pick<RecoveryGuide, 'title' | 'first'> | undefined {
   const wait = 'Do not recover anything yet.';
@@ -110,7 +110,7 @@ function findDoubt(
     };
   }
   // A learner begins no election, so it names its last leader for ever.
-  const led = findAnsweringMembers(evidence).find(
+  const led = findRespondingMembers(evidence).find(
     ({ member, status }) => status.leader !== undefined && !member.isLearner,
   );
   if (led !== undefined) {
@@ -121,7 +121,7 @@ function findDoubt(
       ],
     };
   }
-  const unasked = findVoters(evidence).filter(({ status }) => !status.known && mayBeWell(status.why));
+  const unasked = findVoters(evidence).filter(({ status }) => !status.known && mayBeHealthy(status.why));
   const { spare } = measureMargin(evidence);
   if (unasked.length > 0 && spare + unasked.length >= 0) {
     return {
@@ -147,7 +147,7 @@ const areMembersKnown = ({ knownFrom, members }: ClusterEvidence): boolean =>
 
 function describeUnknownMembers(evidence: ClusterEvidence): Pick<RecoveryGuide, 'title' | 'first'> {
   const installation = findHostEtcd(evidence)?.installation;
-  const unreadable = evidence.host?.stored && describeMissingAnswer(evidence.host.stored);
+  const unreadable = evidence.host?.stored && describeMissingResponse(evidence.host.stored);
   const backup =
     installation !== undefined && isManagedByDistribution(installation)
       ? `restore a backup as the manual of ${installation.kind} says`
@@ -166,8 +166,8 @@ function describeUnknownMembers(evidence: ClusterEvidence): Pick<RecoveryGuide, 
  * Finds the member with the newest data. The revision counts first, because it is what a snapshot of the
  * member has. The term does not count: a member that was cut off raises it without any new data.
  */
-function findNewestMember(evidence: ClusterEvidence): AnsweringMember | undefined {
-  return findAnsweringMembers(evidence).toSorted(
+function findNewestMember(evidence: ClusterEvidence): RespondingMember | undefined {
+  return findRespondingMembers(evidence).toSorted(
     (a, b) =>
       // A learner may be far behind, and cannot go on alone.
       Number(a.member.isLearner) - Number(b.member.isLearner) ||
@@ -176,7 +176,7 @@ function findNewestMember(evidence: ClusterEvidence): AnsweringMember | undefine
   )[0];
 }
 
-function describeMembers(evidence: ClusterEvidence, best: AnsweringMember | undefined): readonly string[] {
+function describeMembers(evidence: ClusterEvidence, best: RespondingMember | undefined): readonly string[] {
   const stored = evidence.host?.stored?.known === true ? evidence.host.stored.value?.revision : undefined;
   return evidence.members.map((member) => {
     const { status } = member;
@@ -185,7 +185,7 @@ function describeMembers(evidence: ClusterEvidence, best: AnsweringMember | unde
       const isOwn = stored !== undefined && member === findMemberOnHost(evidence);
       const reason = isUnstarted(member)
         ? 'it was added, and has never started'
-        : describeMissingAnswer(status);
+        : describeMissingResponse(status);
       return `${name}: ${reason}${isOwn ? ` Its database here has revision ${formatNumber(stored)}.` : ''}`;
     }
     const { revision, raftIndex, term } = status.value;

@@ -7,7 +7,7 @@
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import {
-  describeMissingAnswer,
+  describeMissingResponse,
   isRunning,
   isUnstarted,
   memberLabel,
@@ -125,7 +125,7 @@ function planFromStart(facts: MembershipFacts, lost: MemberEvidence, replacement
   return buildPlan(facts, {
     action: 'replace-member',
     title: titleOf(replacement),
-    found: [`${name} does not answer: ${describeMissingAnswer(lost.status)}`],
+    found: [`${name} does not answer: ${describeMissingResponse(lost.status)}`],
     happens: [
       `Removes ${name} (${hexId(remove.member.id)}) for good. Make sure that it does not run any more.`,
       ...joining.happens,
@@ -153,7 +153,7 @@ function resumeReplacement(facts: MembershipFacts, replacement: Replacement): Pl
     return isRunning(found)
       ? { kind: 'needless', reason: `${memberLabel(found)} answers and votes: the replacement is finished` }
       : refusePlan(
-          `${memberLabel(found)} votes, but does not answer: ${describeMissingAnswer(found.status)}`,
+          `${memberLabel(found)} votes, but does not answer: ${describeMissingResponse(found.status)}`,
         );
   }
   const joining = planJoining(evidence, member, clientUrls);

@@ -10,7 +10,7 @@ import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { ArchiveError } from '../../etcd/snapshots/errors.js';
 import {
   describeMissingMembers,
-  findAnsweringLeader,
+  findRespondingLeader,
   findVoters,
 } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
@@ -322,7 +322,7 @@ function findLeadershipObstacle(
   if (step.kind !== 'defragment' || findVoters(evidence).length === 1) {
     return undefined;
   }
-  return findAnsweringLeader(evidence)?.status.memberId === step.member.id
+  return findRespondingLeader(evidence)?.status.memberId === step.member.id
     ? `${step.member.name} is the leader now: plan again`
     : undefined;
 }

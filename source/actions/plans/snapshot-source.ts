@@ -1,12 +1,12 @@
 /** Decides where a backup comes from. */
 
 import {
-  type AnsweringMember,
   describeMissingMembers,
-  findAnsweringMembers,
   findLeader,
+  findRespondingMembers,
   findVoters,
   quorumSize,
+  type RespondingMember,
 } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
 import { raftLag, raftLagWarning } from '../../triage/etcd/rules/lag.js';
@@ -15,7 +15,7 @@ import { raftLag, raftLagWarning } from '../../triage/etcd/rules/lag.js';
 export type SnapshotSource =
   | {
       readonly kind: 'member';
-      readonly answer: AnsweringMember;
+      readonly answer: RespondingMember;
       readonly endpoint: string;
       /** The reason why the newest changes may be missing, as a clause. Undefined when all is well. */
       readonly doubt: string | undefined;
@@ -35,7 +35,7 @@ export function chooseSnapshotSource(evidence: ClusterEvidence): SnapshotSource 
         'the endpoints belong to several clusters, and none has a majority: name one member in --endpoints',
     };
   }
-  const voters = findAnsweringMembers(evidence).filter(({ member }) => !member.isLearner);
+  const voters = findRespondingMembers(evidence).filter(({ member }) => !member.isLearner);
   const leader = findLeader(voters.map(({ status }) => status));
   const connected = voters.filter(
     ({ status }) => status.leader !== undefined && status.leader === leader?.id && !hasCorruptData(status),
@@ -43,7 +43,7 @@ export function chooseSnapshotSource(evidence: ClusterEvidence): SnapshotSource 
   // The linearizable read may have failed only because an isolated member was asked for it.
   const isMajority = connected.length >= quorumSize(findVoters(evidence).length);
   const isSure = connected.length > 0 && (isMajority || evidence.quorumRead.known);
-  const rank = ({ status }: AnsweringMember): number =>
+  const rank = ({ status }: RespondingMember): number =>
     (raftLag(evidence, status) ?? 0) >= raftLagWarning ? 2 : Number(status.memberId === leader?.id);
   const [chosen] = isSure
     ? connected.toSorted((a, b) => rank(a) - rank(b) || a.status.latencyMs - b.status.latencyMs)

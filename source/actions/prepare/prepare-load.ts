@@ -2,22 +2,22 @@ import { fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byt
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
-import { captureAnswer } from '../../triage/collect/status.js';
+import { captureResult } from '../../triage/collect/status.js';
 import { type ExistingKeys, planLoad } from '../plans/load/load-plan.js';
-import type { LoadWish } from '../plans/load/load-wish.js';
+import type { LoadOptions } from '../plans/load/load-wish.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { collectPlanEvidence, type PlanningPorts } from './prepare-plan.js';
 
 /** Looks at the cluster and below the prefix, and plans a load test. */
 export async function prepareLoad(
   ports: PlanningPorts,
-  wish: LoadWish,
+  options: LoadOptions,
   contextName: string,
 ): Promise<PlanResult> {
   const evidence = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
-  const existing = await captureAnswer(findExistingKeys(ports, wish.prefix));
+  const existing = await captureResult(findExistingKeys(ports, options.prefix));
   return existing.known
-    ? planLoad({ evidence, contextName, existing: existing.value }, wish)
+    ? planLoad({ evidence, contextName, existing: existing.value }, options)
     : refusePlan(dropPeriod(safeText(existing.why.message)));
 }
 

@@ -10,13 +10,13 @@ import { describeLargestKinds } from '../../keyspace/largest-kinds.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport, type ReadHost } from '../../triage/collect/host-report.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
-import { buildNoAnswer, captureAnswer } from '../../triage/collect/status.js';
+import { buildProbeFailure, captureResult } from '../../triage/collect/status.js';
 import {
   describeMissingMembers,
-  findAnsweringMembers,
+  findRespondingMembers,
   findVoters,
 } from '../../triage/etcd/answering-members.js';
-import type { Answer, ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
 import { revisionsToKeep } from '../../triage/etcd/rules/repair-commands.js';
 import { planCompact } from '../plans/compact-plan.js';
 import type { CompactTarget, DatedTarget } from '../plans/compact-target.js';
@@ -68,7 +68,7 @@ async function dateTarget(
   }
   const { ageMs } = target;
   const nowMs = ports.nowMs();
-  const found = await captureAnswer(
+  const found = await captureResult(
     findMoment({ kind: 'time', atMs: nowMs - ageMs }, { clock: [], ...ports, nowMs }),
   );
   if (!found.known) {
@@ -84,7 +84,7 @@ async function dateTarget(
 }
 
 /** The operator’s choices for freeing space. */
-export interface ReclaimWish {
+export interface ReclaimOptions {
   /** Undefined to keep as much history as triage advises. */
   readonly target: CompactTarget | undefined;
   /** The file for the snapshot. Undefined to save none. */
@@ -94,7 +94,7 @@ export interface ReclaimWish {
 /** Looks at the cluster and at the snapshot's file, and plans the steps that are left to free space. */
 export async function prepareReclaim(
   ports: HistoryPorts,
-  { target, snapshotPath }: ReclaimWish,
+  { target, snapshotPath }: ReclaimOptions,
   contextName: string,
 ): Promise<PlanResult> {
   const [limits, collected] = await Promise.all([ports.client.auth.limits(), collectPlanEvidence(ports)]);
@@ -172,7 +172,7 @@ const heartbeatMs = 1_200;
 async function addMetrics(ports: MembershipPorts, evidence: ClusterEvidence): Promise<ClusterEvidence> {
   const metrics = new MetricsReader(ports);
   if (findVoters(evidence).every(({ status }) => status.known)) {
-    const lacksQuota = findAnsweringMembers(evidence).some(
+    const lacksQuota = findRespondingMembers(evidence).some(
       ({ status }) => status.quota.kind === 'not-reported',
     );
     return lacksQuota ? metrics.addMetrics(evidence) : evidence;
@@ -194,10 +194,10 @@ export function collectPlanEvidence(ports: PlanningPorts): Promise<ClusterEviden
 async function findOldestRevision(
   { client, signal }: PlanningPorts,
   evidence: ClusterEvidence,
-): Promise<Answer<number>> {
-  const revisions = findAnsweringMembers(evidence).map(({ status }) => status.revision);
+): Promise<ProbeResult<number>> {
+  const revisions = findRespondingMembers(evidence).map(({ status }) => status.revision);
   if (revisions.length === 0) {
-    return buildNoAnswer('not-asked', describeMissingMembers(evidence));
+    return buildProbeFailure('not-asked', describeMissingMembers(evidence));
   }
-  return captureAnswer(findOldestReadableRevision(client, Math.min(...revisions), signal));
+  return captureResult(findOldestReadableRevision(client, Math.min(...revisions), signal));
 }

@@ -8,7 +8,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { isLoopbackUrl } from '../../etcd/connect/endpoint.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
-import { answerTimeoutMs, askStatus } from '../../triage/collect/status.js';
+import { askStatus, responseTimeoutMs } from '../../triage/collect/status.js';
 import { sharesUrl } from '../../triage/host/merge-members.js';
 import {
   type PeerTls,
@@ -86,7 +86,7 @@ export async function probeMember(
   const canAsk = (url: string): boolean =>
     (isOnThisHost || !isLoopbackUrl(url)) && (!needsTls || url.startsWith('https:'));
   const clientUrls = member.clientUrls.filter(canAsk);
-  const options = { tls: ports.peerTls, timeoutMs: answerTimeoutMs(client), signal };
+  const options = { tls: ports.peerTls, timeoutMs: responseTimeoutMs(client), signal };
   const urls = [...peerUrls, ...clientUrls];
   const states = await Promise.all(urls.map((url) => probePort(url, options.timeoutMs)));
   const isOpen = (url: string): boolean => states[urls.indexOf(url)] === 'open';

@@ -5,7 +5,7 @@ import { KeysAtRevision } from './past-keys.js';
 import type { PresentPorts } from './present-objects.js';
 
 /** The deleted keys that an operator wants back. */
-export type LostWish =
+export type UndeleteTarget =
   | { readonly kind: 'key'; readonly key: ByteString }
   | { readonly kind: 'prefix'; readonly prefix: ByteString }
   /** Everything below the prefix that this revision deleted. */
@@ -17,26 +17,26 @@ export type LostWish =
  * Finds the keys and the revision that a wish means. Rejects with an EtcdError.
  * @param revision the state that the operator chose. Undefined for the last value of each key
  */
-export async function resolveWish(
-  wish: LostWish,
+export async function resolveTarget(
+  target: UndeleteTarget,
   revision: number | undefined,
   ports: PresentPorts,
 ): Promise<Omit<LostRequest, 'isAgreed'>> {
   const openPast = (at: number | undefined) =>
     at === undefined ? undefined : new KeysAtRevision(at, ports.reads);
-  switch (wish.kind) {
+  switch (target.kind) {
     case 'key':
-      return { scope: { kind: 'key', key: wish.key }, past: openPast(revision) };
+      return { scope: { kind: 'key', key: target.key }, past: openPast(revision) };
     case 'prefix':
-      return { scope: { kind: 'ranges', prefixes: [wish.prefix], keys: [] }, past: openPast(revision) };
+      return { scope: { kind: 'ranges', prefixes: [target.prefix], keys: [] }, past: openPast(revision) };
     case 'deletion':
       return {
-        scope: { kind: 'ranges', prefixes: [wish.prefix], keys: [] },
-        past: openPast(wish.revision - 1),
+        scope: { kind: 'ranges', prefixes: [target.prefix], keys: [] },
+        past: openPast(target.revision - 1),
         isNextOnly: true,
       };
     case 'namespace': {
-      const { root, namespace } = wish;
+      const { root, namespace } = target;
       const before = revision ?? (await findRevisionBeforeDeletion(root, namespace, ports));
       return { scope: await findNamespaceScope(root, namespace, before, ports), past: openPast(before) };
     }

@@ -9,7 +9,7 @@ import {
   rangeStart,
   toBytes,
 } from '../../base/bytes/byte-string.js';
-import { AnswerSize } from '../../etcd/client/answer-size.js';
+import { ResponseSize } from '../../etcd/client/answer-size.js';
 import { isTooLarge } from '../../etcd/client/read-failure.js';
 import { KeysAt, type KeyVersion, type SortedKeys } from '../../keyspace/history/keys-diff.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
@@ -191,7 +191,7 @@ export async function* readStoredKeys(
   reads: ListingPorts,
   signal: AbortSignal,
 ): AsyncGenerator<readonly StoredKey[], void> {
-  const size = new AnswerSize(valuesFirst, valuesMost);
+  const size = new ResponseSize(valuesFirst, valuesMost);
   for (let at = 0; at < wanted.length; ) {
     const some = wanted.slice(at, at + size.next);
     const requests = some.map(({ key, revision }) => ({ key: toBytes(key), revision }));

@@ -1,7 +1,7 @@
 /** The steps that `put` and `del` share. */
 
 import { prepareWrite } from '../../actions/edit/prepare-write.js';
-import type { Wish } from '../../actions/edit/write-plan.js';
+import type { WriteRequest } from '../../actions/edit/write-plan.js';
 import { formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -15,7 +15,7 @@ import { confirmAndRunPlan } from './run-maintenance.js';
 export function parseWriteFlags(
   operand: string | undefined,
   flags: FlagValues,
-): Pick<Wish, 'key' | 'expected' | 'bypasses'> {
+): Pick<WriteRequest, 'key' | 'expected' | 'bypasses'> {
   const key = parseKeyOperand(operand ?? '', flags.has('hex'));
   if (key.length === 0) {
     throw new UsageError('KEY is empty, and etcd has no empty key; name the key to change');
@@ -28,18 +28,20 @@ export function parseWriteFlags(
 }
 
 /** The new value, or the revision of the key that has it. */
-type GivenValue = Wish['value'] | { readonly revision: number };
+type GivenValue = WriteRequest['value'] | { readonly revision: number };
 
 /** Plans the change from the current state of the key, shows the plan, asks and writes. */
 export function changeKey(
-  wish: Omit<Wish, 'value'> & { readonly value: GivenValue },
+  request: Omit<WriteRequest, 'value'> & { readonly value: GivenValue },
   invocation: Invocation,
 ): Promise<number> {
-  const { value } = wish;
+  const { value } = request;
   return withClient(invocation, async (client, target) => {
     const isPast = value !== undefined && 'revision' in value;
-    const taken = isPast ? await readValueAt(client, wish.key, value.revision, invocation.io.signal) : value;
-    return planAndRunWrite(client, { ...wish, value: taken }, target, invocation);
+    const taken = isPast
+      ? await readValueAt(client, request.key, value.revision, invocation.io.signal)
+      : value;
+    return planAndRunWrite(client, { ...request, value: taken }, target, invocation);
   });
 }
 
@@ -61,13 +63,13 @@ async function readValueAt(
 
 async function planAndRunWrite(
   client: EtcdClient,
-  wish: Wish,
+  request: WriteRequest,
   target: ConnectionTarget,
   invocation: Invocation,
 ): Promise<number> {
   const { io } = invocation;
   const ports = { client, signal: io.signal, nowMs: io.now };
-  const planned = await prepareWrite(ports, wish, target.contextName);
+  const planned = await prepareWrite(ports, request, target.contextName);
   switch (planned.kind) {
     case 'plan':
       return confirmAndRunPlan(client, planned, target, invocation);
@@ -80,7 +82,7 @@ async function planAndRunWrite(
         planned.found === undefined
           ? 'does not exist'
           : `was last changed at rev ${formatNumber(planned.found.modRevision)}`;
-      throw new Error(`${keyText(wish.key)} ${now}, which does not match --if-revision; nothing was done`);
+      throw new Error(`${keyText(request.key)} ${now}, which does not match --if-revision; nothing was done`);
     }
   }
 }

@@ -2,7 +2,7 @@
 
 import { parseGoDuration } from '../../../node-core/ports/duration.js';
 import { loadNames } from '../../actions/plans/load/load-size.js';
-import { isTestDuration, type LoadWish, usualWish } from '../../actions/plans/load/load-wish.js';
+import { defaultLoadOptions, isTestDuration, type LoadOptions } from '../../actions/plans/load/load-wish.js';
 import { prepareLoad } from '../../actions/prepare/prepare-load.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
@@ -60,12 +60,12 @@ async function runCheck(invocation: Invocation): Promise<number> {
   if (what !== 'perf') {
     throw new UsageError(`check ${JSON.stringify(what)}: there is only etcdscope check perf`);
   }
-  const wish = parseWish(invocation.flags);
+  const options = parseRequest(invocation.flags);
   try {
     return await withClient(invocation, async (client, target) => {
       const { io } = invocation;
       const ports = { client, signal: io.signal, readHost: target.readHost, nowMs: io.now };
-      const planned = await prepareLoad(ports, wish, target.contextName);
+      const planned = await prepareLoad(ports, options, target.contextName);
       return confirmAndRunPlan(
         client,
         planned,
@@ -86,15 +86,15 @@ async function runCheck(invocation: Invocation): Promise<number> {
   }
 }
 
-function parseWish(flags: FlagValues): LoadWish {
-  const load = loadNames.find((name) => name === flags.get('load')) ?? usualWish.load;
+function parseRequest(flags: FlagValues): LoadOptions {
+  const load = loadNames.find((name) => name === flags.get('load')) ?? defaultLoadOptions.load;
   const duration = flags.get('duration');
   const durationMs =
-    typeof duration === 'string' ? (parseGoDuration(duration) ?? Number.NaN) : usualWish.durationMs;
+    typeof duration === 'string' ? (parseGoDuration(duration) ?? Number.NaN) : defaultLoadOptions.durationMs;
   if (!isTestDuration(durationMs)) {
     throw new UsageError(`--duration ${JSON.stringify(duration)}: give a time from 1s to 5m`);
   }
-  const prefix = flags.get('prefix') ?? usualWish.prefix;
+  const prefix = flags.get('prefix') ?? defaultLoadOptions.prefix;
   if (typeof prefix !== 'string' || prefix === '') {
     throw new UsageError('--prefix must not be empty');
   }

@@ -19,7 +19,7 @@ export const delCommand: Command = {
     },
   ],
   run: (invocation) => {
-    const wished = parseWriteFlags(invocation.operands[0], invocation.flags);
-    return changeKey({ ...wished, change: 'delete', value: undefined, lease: 'keep' }, invocation);
+    const requested = parseWriteFlags(invocation.operands[0], invocation.flags);
+    return changeKey({ ...requested, change: 'delete', value: undefined, lease: 'keep' }, invocation);
   },
 };

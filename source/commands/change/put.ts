@@ -45,17 +45,17 @@ export const putCommand: Command = {
   ],
   run: async (invocation) => {
     const { operands, flags } = invocation;
-    const wished = parseWriteFlags(operands[0], flags);
+    const requested = parseWriteFlags(operands[0], flags);
     const lease = parseLeaseFlag(invocation);
     if (flags.has('from-revision')) {
       if (operands.length > 1 || flags.has('file')) {
         throw new UsageError('use only one of VALUE, --file and --from-revision');
       }
       const revision = parseCountFlag(flags, 'from-revision', 0, 1);
-      return changeKey({ ...wished, change: 'restore', value: { revision }, lease }, invocation);
+      return changeKey({ ...requested, change: 'restore', value: { revision }, lease }, invocation);
     }
     const value = await readGivenValue(invocation);
-    return changeKey({ ...wished, change: 'put', value, lease }, withoutFile(invocation));
+    return changeKey({ ...requested, change: 'put', value, lease }, withoutFile(invocation));
   },
 };
 

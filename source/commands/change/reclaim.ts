@@ -1,4 +1,4 @@
-import { prepareReclaim, type ReclaimWish } from '../../actions/prepare/prepare-plan.js';
+import { prepareReclaim, type ReclaimOptions } from '../../actions/prepare/prepare-plan.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { createPlanningPorts, parseKeepFlag } from './planning.js';
@@ -37,16 +37,16 @@ export const reclaimCommand: Command = {
     },
   ],
   run: (invocation) => {
-    const wish = parseWish(invocation);
+    const options = parseRequest(invocation);
     return withClient(invocation, async (client, target) => {
       const ports = createPlanningPorts(client, target, invocation.io);
-      const planned = await prepareReclaim(ports, wish, target.contextName);
+      const planned = await prepareReclaim(ports, options, target.contextName);
       return confirmAndRunPlan(client, planned, target, invocation);
     });
   },
 };
 
-function parseWish({ flags }: Invocation): ReclaimWish {
+function parseRequest({ flags }: Invocation): ReclaimOptions {
   const path = flags.get('snapshot');
   const isChosen = typeof path === 'string' && path !== '';
   if (isChosen === flags.has('no-snapshot') && (isChosen || !flags.has('dry-run'))) {

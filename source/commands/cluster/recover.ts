@@ -5,7 +5,7 @@ import { type Json, jsonText } from '../../base/text/json-output.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
-import { answerTimeoutMs, buildNoAnswer } from '../../triage/collect/status.js';
+import { buildProbeFailure, responseTimeoutMs } from '../../triage/collect/status.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { probePort } from '../../triage/host/peer-port.js';
 import type { Command } from '../shared/command.js';
@@ -34,7 +34,7 @@ export const recoverCommand: Command = {
       const look = await collectEvidence(client, undefined, io.now, io.signal);
       const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
       const evidence = await metrics.addMetrics(await addHostReport(look, undefined, readHost));
-      const guide = describeRecovery(await addPeerPorts(evidence, answerTimeoutMs(client)), commandFlags);
+      const guide = describeRecovery(await addPeerPorts(evidence, responseTimeoutMs(client)), commandFlags);
       const isJson = parseOutputFormat(flags, 'simple') === 'json';
       await write(
         io.stdout,
@@ -64,7 +64,7 @@ async function addPeerPorts(evidence: ClusterEvidence, timeoutMs: number): Promi
       ? member
       : {
           ...member,
-          status: buildNoAnswer('unreachable', `its peer URL ${peerUrls.join()} accepts no connections`),
+          status: buildProbeFailure('unreachable', `its peer URL ${peerUrls.join()} accepts no connections`),
         };
   });
   return { ...evidence, members: await Promise.all(members) };

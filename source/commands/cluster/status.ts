@@ -6,7 +6,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport, type ReadHost } from '../../triage/collect/host-report.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
-import { findAnsweringMembers } from '../../triage/etcd/answering-members.js';
+import { findRespondingMembers } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { judgeEndpoints } from '../../triage/etcd/rules/members.js';
 import { judgeSameCluster } from '../../triage/etcd/rules/same-cluster.js';
@@ -56,7 +56,7 @@ export async function showStatus(
     ({ severity }) => severity !== 'ok' && severity !== 'unknown',
   );
   await write(io.stderr, stray.map(({ title, evidence: seen }) => `${title}: ${seen}\n`).join(''));
-  return findAnsweringMembers(evidence).length === evidence.members.length && stray.length === 0 ? 0 : 1;
+  return findRespondingMembers(evidence).length === evidence.members.length && stray.length === 0 ? 0 : 1;
 }
 
 function statusText(evidence: ClusterEvidence, format: OutputFormat): string {

@@ -9,7 +9,7 @@ import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import { collectEvidenceRepeatedly } from '../../triage/collect/collect-repeatedly.js';
 import { compareData } from '../../triage/collect/compare-data.js';
-import { findAnsweringMembers, memberLabel } from '../../triage/etcd/answering-members.js';
+import { findRespondingMembers, memberLabel } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { judgeCluster, triageExitCode, worstSeverity } from '../../triage/etcd/judge.js';
 import { comparisonCost } from '../../triage/etcd/rules/data.js';
@@ -117,7 +117,7 @@ async function showTriage(
   files: ReportFiles | undefined,
 ): Promise<number> {
   const { readHost, commandFlags, registryRoot } = target;
-  const look = await lookAtCluster(client, readHost, io);
+  const look = await probeCluster(client, readHost, io);
   const dataCheck = flags.has('data') ? await checkData(client, look, flags.has('yes'), io) : undefined;
   const recalled = readHost === undefined ? look : await recallCluster(client, look, { flags, io });
   const evidence = { ...recalled, dataCheck };
@@ -185,7 +185,7 @@ async function writeReport(
   }
 }
 
-async function lookAtCluster(
+async function probeCluster(
   client: EtcdClient,
   readHost: ConnectionTarget['readHost'],
   io: CommandIo,
@@ -243,7 +243,7 @@ async function checkData(
   isAgreed: boolean,
   io: Invocation['io'],
 ): Promise<DataCheck | undefined> {
-  const answering = findAnsweringMembers(look).length;
+  const answering = findRespondingMembers(look).length;
   if (answering < 2) {
     const what = answering === 0 ? 'no member answers' : 'only one member answers';
     await write(io.stderr, `${what}, so there is no data to compare\n`);

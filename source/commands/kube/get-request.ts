@@ -33,7 +33,7 @@ export interface GetRequest {
   readonly fields: string | undefined;
   readonly sortBy: SortKey | undefined;
   /** Only objects that an operator should look at. */
-  readonly isOnlyUnwell: boolean;
+  readonly isOnlyUnhealthy: boolean;
   readonly print: PrintOptions;
 }
 
@@ -53,7 +53,7 @@ export function parseGetRequest({ flags, io }: Invocation, operands: readonly st
     labels: labels === undefined ? undefined : checkSelector(() => parseLabelSelector(labels)),
     fields: parseText(flags, 'field-selector'),
     sortBy: sortBy === undefined ? undefined : parseSortKey(sortBy),
-    isOnlyUnwell: flags.has('not-well'),
+    isOnlyUnhealthy: flags.has('not-well'),
     print: {
       output: parseOutputForm(parseText(flags, 'output')),
       withNamespace: namespace === undefined,
@@ -105,16 +105,16 @@ export interface KindReading {
 
 /** @throws UsageError for a field that objects of the kind are not selected by */
 export function planReading(request: GetRequest, kind: ObjectKind, printer: ObjectPrinter): KindReading {
-  const { labels, fields, sortBy, isOnlyUnwell, print } = request;
+  const { labels, fields, sortBy, isOnlyUnhealthy, print } = request;
   const table = tableOf(kind);
   const selectors: readonly ReadSelector[] = [
     ...(labels === undefined ? [] : [labels]),
     ...(fields === undefined ? [] : [checkSelector(() => parseFieldSelector(fields, kind))]),
-    ...(isOnlyUnwell
+    ...(isOnlyUnhealthy
       ? [
           {
             selection: table.selection,
-            matches: (object) => !table.isWell(object, print.nowMs()),
+            matches: (object) => !table.isHealthy(object, print.nowMs()),
             takesUnreadable: true,
           } satisfies ReadSelector,
         ]

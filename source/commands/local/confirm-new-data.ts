@@ -4,7 +4,7 @@ import type { CommandIo } from '../shared/command.js';
 import { write } from '../shared/output/write.js';
 
 /** A service in a container may have a terminal without an operator. */
-const answerTimeoutMs = 60_000;
+const responseTimeoutMs = 60_000;
 
 /**
  * Returns a function that shows a text on the terminal, and asks whether to go on. Without an answer, it goes on after a
@@ -19,7 +19,7 @@ async function confirm(text: string, io: CommandIo): Promise<void> {
   await write(io.stderr, `${lines.join('\n')}\n`);
   // Loaded only here, because few starts ask.
   const { requireYes } = await import('../shared/ask-line.js');
-  const timeout = AbortSignal.timeout(answerTimeoutMs);
+  const timeout = AbortSignal.timeout(responseTimeoutMs);
   const signal = AbortSignal.any([io.signal, timeout]);
   try {
     await requireYes('not confirmed; nothing was set up', { ...io, signal });

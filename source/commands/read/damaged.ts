@@ -16,8 +16,8 @@ import {
 import {
   type KeyMatch,
   KeySearch,
+  type SearchOptions,
   type SearchReport,
-  type SearchWish,
 } from '../../keyspace/search/key-search.js';
 import { DamageFinder } from '../../kubernetes/codec/damage.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
@@ -83,7 +83,7 @@ async function findDamaged(
   const { operands, flags, io } = invocation;
   const roots = likelyRoots(target.registryRoot);
   const kept = parseCountFlag(flags, 'limit', limitDefault, 1);
-  const wish: SearchWish = {
+  const options: SearchOptions = {
     prefix: fromBytes(parseKeyOperand(operands[0] ?? '', flags.has('hex'))),
     mode: 'exact',
     pattern: '',
@@ -93,7 +93,7 @@ async function findDamaged(
     kept,
   };
   const reads = createPacedReads(client, io);
-  const search = new KeySearch(wish, await confirmExtent(wish, reads, invocation), reads);
+  const search = new KeySearch(options, await confirmExtent(options, reads, invocation), reads);
   boundHeap();
   const line = new ProgressLine(io);
   const finder = new DamageFinder(roots);

@@ -22,7 +22,7 @@ import {
   type UsageRow,
 } from '../../keyspace/search/usage.js';
 import type { UsageSurvey } from '../../keyspace/search/usage-groups.js';
-import type { UsageBy, UsageQuestion } from '../../keyspace/search/usage-survey.js';
+import type { UsageBy, UsageQuery } from '../../keyspace/search/usage-survey.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
@@ -119,7 +119,7 @@ const parseTextFlag = (flags: FlagValues, name: string): string | undefined => {
   return typeof value === 'string' ? value : undefined;
 };
 
-function parseUsageFlags({ operands, flags }: Invocation): UsageQuestion {
+function parseUsageFlags({ operands, flags }: Invocation): UsageQuery {
   const hex = flags.has('hex');
   const kind = parseTextFlag(flags, 'kind');
   const namespace = parseTextFlag(flags, 'namespace');
@@ -155,7 +155,7 @@ function parseUsageBy(flags: FlagValues, kind: string | undefined, namespace: st
 
 async function showUsage(
   client: EtcdClient,
-  question: UsageQuestion,
+  question: UsageQuery,
   registryRoots: readonly ByteString[],
   { flags, io }: Invocation,
 ): Promise<number> {
@@ -184,7 +184,7 @@ async function showUsage(
 
 async function measureUsage(
   survey: UsageSurvey,
-  { isPast = false }: UsageQuestion,
+  { isPast = false }: UsageQuery,
   ports: UsagePorts,
   line: ProgressLine,
   damage: DamageTally | undefined,

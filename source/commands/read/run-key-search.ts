@@ -9,8 +9,8 @@ import {
   measureExtent,
   readsValues,
   type SearchExtent,
+  type SearchOptions,
   type SearchReport,
-  type SearchWish,
 } from '../../keyspace/search/key-search.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import type { Invocation } from '../shared/command.js';
@@ -23,16 +23,16 @@ const freeBytes = 20_000_000;
 
 /** Measures how much a search has to read, and asks for confirmation when that is a lot. */
 export async function confirmExtent(
-  wish: SearchWish,
+  options: SearchOptions,
   reads: ListingPorts,
   { flags, io }: Invocation,
 ): Promise<SearchExtent> {
-  const extent = await measureExtent(wish, reads, io.signal);
+  const extent = await measureExtent(options, reads, io.signal);
   const cost = `Searching ${describeReadingCost(extent.keys, extent.bytes, reads.budget)}.`;
   const isLarge = extent.keys > freeKeys || extent.bytes > freeBytes;
   if (isLarge) {
     await confirmCost(cost, flags.has('yes'), io);
-  } else if (readsValues(wish)) {
+  } else if (readsValues(options)) {
     await write(io.stderr, `${cost}\n`);
   }
   return extent;

@@ -14,7 +14,7 @@ import {
   describeRevision,
   describeSearched,
 } from '../../keyspace/search/describe-search.js';
-import { KeySearch, type SearchReport, type SearchWish } from '../../keyspace/search/key-search.js';
+import { KeySearch, type SearchOptions, type SearchReport } from '../../keyspace/search/key-search.js';
 import { keyMatcher, type MatchMode } from '../../keyspace/search/matcher.js';
 import {
   type Command,
@@ -90,11 +90,11 @@ export const searchCommand: Command = {
     },
   ],
   run: (invocation) => {
-    const wish = parseSearchFlags(invocation);
+    const options = parseSearchFlags(invocation);
     const moment = parseMomentFlags(invocation.flags, invocation.io.now());
     return withClient(invocation, async (client, target) => {
       const revision = await findRevision(moment, client, invocation.io, target);
-      return searchKeys(client, { ...wish, revision: revision === 0 ? undefined : revision }, invocation);
+      return searchKeys(client, { ...options, revision: revision === 0 ? undefined : revision }, invocation);
     }).catch((error: unknown) => reportSearchFailure(error, invocation.io));
   },
 };
@@ -115,7 +115,7 @@ function parseMatchMode(flags: FlagValues): MatchMode {
   return flags.has('exact') ? 'exact' : flags.has('regex') ? 'regex' : 'fuzzy';
 }
 
-function parseSearchFlags({ operands, flags }: Invocation): Omit<SearchWish, 'revision'> {
+function parseSearchFlags({ operands, flags }: Invocation): Omit<SearchOptions, 'revision'> {
   const [pattern = '', prefix = ''] = operands;
   const mode = parseMatchMode(flags);
   const value = flags.get('value');
@@ -138,12 +138,16 @@ function parseSearchFlags({ operands, flags }: Invocation): Omit<SearchWish, 're
   };
 }
 
-async function searchKeys(client: EtcdClient, wish: SearchWish, invocation: Invocation): Promise<number> {
+async function searchKeys(
+  client: EtcdClient,
+  options: SearchOptions,
+  invocation: Invocation,
+): Promise<number> {
   const { flags, io } = invocation;
   const reads = createPacedReads(client, io);
-  const extent = await confirmExtent(wish, reads, invocation);
-  const job = new KeySearch(wish, extent, reads);
-  const output = new SearchOutput(wish, parseOutputFormat(flags, 'simple'), io);
+  const extent = await confirmExtent(options, reads, invocation);
+  const job = new KeySearch(options, extent, reads);
+  const output = new SearchOutput(options, parseOutputFormat(flags, 'simple'), io);
   boundHeap();
   const failure = await searchToEnd(job, (found, report) => output.showMatches(found, report), io.signal);
   await output.finish(job, failure);
@@ -158,21 +162,21 @@ async function searchKeys(client: EtcdClient, wish: SearchWish, invocation: Invo
 
 /** Prints the matches: in key order as they are found, or at the end when they are ranked. */
 class SearchOutput {
-  readonly #wish: SearchWish;
+  readonly #options: SearchOptions;
   readonly #format: OutputFormat;
   readonly #io: CommandIo;
   readonly #line: ProgressLine;
   #printed = 0;
 
-  constructor(wish: SearchWish, format: OutputFormat, io: CommandIo) {
-    this.#wish = wish;
+  constructor(options: SearchOptions, format: OutputFormat, io: CommandIo) {
+    this.#options = options;
     this.#format = format;
     this.#io = io;
     this.#line = new ProgressLine(io);
   }
 
   async showMatches(matches: readonly RankedKey[], report: SearchReport): Promise<void> {
-    if (this.#wish.mode !== 'fuzzy') {
+    if (this.#options.mode !== 'fuzzy') {
       await this.#print(matches);
     }
     this.#line.show(`${describeSearched(report)}, ${formatCount(report.matchCount, 'match', 'matches')}`);
@@ -180,7 +184,7 @@ class SearchOutput {
 
   async finish(job: KeySearch, failure: unknown): Promise<void> {
     this.#line.end();
-    if (this.#wish.mode === 'fuzzy') {
+    if (this.#options.mode === 'fuzzy') {
       await this.#print(job.listRanked());
     }
     const { report } = job;
@@ -191,7 +195,7 @@ class SearchOutput {
   }
 
   async #print(matches: readonly RankedKey[]): Promise<void> {
-    const shown = matches.slice(0, this.#wish.kept - this.#printed);
+    const shown = matches.slice(0, this.#options.kept - this.#printed);
     if (shown.length === 0) {
       return;
     }
@@ -205,7 +209,7 @@ class SearchOutput {
     if (this.#format !== 'json') {
       return `${keyText(key)}\n`;
     }
-    return `${jsonText({ ...bytesField('key', key), ...(this.#wish.mode === 'fuzzy' ? { score } : {}) }, 0)}\n`;
+    return `${jsonText({ ...bytesField('key', key), ...(this.#options.mode === 'fuzzy' ? { score } : {}) }, 0)}\n`;
   }
 
   #summary(report: SearchReport, failure: unknown): string {
@@ -214,7 +218,7 @@ class SearchOutput {
     const lines = [
       `${formatCount(matchCount, 'match', 'matches')}${hidden}: ${describeSearched(report)} ${describeRevision(report)} (${describeCost(report)})`,
     ];
-    if (this.#wish.value !== undefined) {
+    if (this.#options.value !== undefined) {
       lines.push('Values were searched in the form that is stored.');
     }
     if (!isDone && failure !== undefined) {

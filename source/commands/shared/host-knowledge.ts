@@ -6,7 +6,7 @@ import type { Resolved } from '../../etcd/connect/resolve-connection.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
-import type { Answer } from '../../triage/etcd/evidence.js';
+import type { ProbeResult } from '../../triage/etcd/evidence.js';
 import { readDiskFree } from '../../triage/host/data-disk.js';
 import { waitAtMost } from '../../triage/host/wait-at-most.js';
 import type { CommandIo } from './command.js';
@@ -45,7 +45,7 @@ const loadHostKnowledge = () => import('../../triage/host/known-members.js');
 const loadFormerMembers = () => import('../../triage/host/former-members.js');
 
 /** The files are then a mix of the old data and the new, and must not be taken for either. */
-async function findInterruptedSwap(io: HostIo, etcd: HostEtcd): Promise<Answer<never> | undefined> {
+async function findInterruptedSwap(io: HostIo, etcd: HostEtcd): Promise<ProbeResult<never> | undefined> {
   const { isHostSwapInterrupted } = await import('../../actions/rescue/local-member.js');
   const message = `a swap of ${etcd.dataDirectory} was interrupted: finish it with the same command, etcdscope rescue or rejoin`;
   return (await waitAtMost(isHostSwapInterrupted(openHost(io), etcd), false))

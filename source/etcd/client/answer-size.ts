@@ -10,7 +10,7 @@ export const bytesOfVisit = 500;
  * Chooses how many values to request at once. Their size is not known, so it starts low and follows the
  * answers.
  */
-export class AnswerSize {
+export class ResponseSize {
   readonly #most: number;
   readonly #bytes: number;
   readonly #growth: number;

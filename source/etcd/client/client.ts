@@ -19,7 +19,7 @@ import { kvApi } from './kv.js';
 import { leaseApi } from './lease.js';
 import { Link } from './link.js';
 import { maintenanceApi } from './maintenance.js';
-import { MemberQuestions } from './member-questions.js';
+import { MemberProbes } from './member-questions.js';
 import { readMetricsPage } from './metrics-page.js';
 import { Pool } from './pool.js';
 import { type ProbeOptions, probe } from './probe.js';
@@ -62,7 +62,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
   // Every call listens to this signal, and Node prints a warning about more than ten listeners.
   setMaxListeners(0, closed);
   const { endpoints, otherMembers, user, dialTimeoutMs, commandTimeoutMs } = options;
-  const questions = new MemberQuestions({
+  const questions = new MemberProbes({
     tokens: () => (user === undefined ? undefined : caller.tokens),
     environment,
     timeoutMs: dialTimeoutMs,

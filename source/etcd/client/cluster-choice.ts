@@ -3,7 +3,7 @@
 import { formatEndpointUrl, isLoopbackUrl, parseEndpointUrl } from '../connect/endpoint.js';
 import type { ConnectOptions } from '../connect/options.js';
 import type { Endpoint } from './api.js';
-import { type AnsweringCluster, electCluster, type ListedMember, listsEndpoint } from './cluster-vote.js';
+import { electCluster, type ListedMember, listsEndpoint, type RespondingCluster } from './cluster-vote.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
 import type { Identities, Identity } from './identities.js';
@@ -32,7 +32,7 @@ interface Answer {
   readonly identity: Identity;
 }
 
-interface SurveyedCluster extends AnsweringCluster {
+interface SurveyedCluster extends RespondingCluster {
   readonly revision: number;
   readonly hasLeader: boolean;
 }
@@ -370,7 +370,7 @@ export class ClusterChoice {
   }
 
   /** The endpoints that do not answer and that the cluster does not list. */
-  #unknownTo(cluster: AnsweringCluster): readonly Endpoint[] {
+  #unknownTo(cluster: RespondingCluster): readonly Endpoint[] {
     const answering = new Set(this.#answers().map(({ at }) => at.endpoint));
     const urls = new Set([...this.#parts.endpoints, ...(this.#known?.clientUrls ?? [])]);
     return [...urls].filter((url) => !answering.has(url) && !listsEndpoint(cluster, url));
@@ -389,7 +389,7 @@ export class ClusterChoice {
     return isDoubtful && !this.#isWaiting();
   }
 
-  #isHeldUp(cluster: AnsweringCluster): boolean {
+  #isHeldUp(cluster: RespondingCluster): boolean {
     return (
       this.#isWaiting() &&
       this.#unknownTo(cluster).some((url) => this.#known === undefined || !this.#isOwn(url))
@@ -397,7 +397,7 @@ export class ClusterChoice {
   }
 
   /** Endpoints and members of the chosen cluster that do not answer. */
-  #silent(clusters: readonly AnsweringCluster[]): readonly Endpoint[] {
+  #silent(clusters: readonly RespondingCluster[]): readonly Endpoint[] {
     const answering = new Set(clusters.flatMap(({ answers }) => answers.map(({ endpoint }) => endpoint)));
     const members = this.#members.flatMap(({ isLearner, clientURLs: [url] }) =>
       isLearner || url === undefined ? [] : [url],
@@ -410,7 +410,7 @@ export class ClusterChoice {
    * use TLS.
    */
   #urlsToAsk(
-    clusters: readonly Pick<AnsweringCluster, 'members'>[],
+    clusters: readonly Pick<RespondingCluster, 'members'>[],
     others: readonly Endpoint[],
   ): readonly Endpoint[] {
     const isSecure = this.#parts.endpoints.some((url) => url.startsWith('https:'));
@@ -491,7 +491,7 @@ export class ClusterChoice {
 /** The id of a cluster as etcdctl prints it. */
 const idText = (clusterId: bigint): string => clusterId.toString(16);
 
-function undecidedError(clusters: readonly AnsweringCluster[], unknown: readonly Endpoint[]): EtcdError {
+function undecidedError(clusters: readonly RespondingCluster[], unknown: readonly Endpoint[]): EtcdError {
   const [first, second] = clusters.map(({ clusterId, answers }) => ({
     id: idText(clusterId),
     at: answers[0]?.endpoint ?? '',

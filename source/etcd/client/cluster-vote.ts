@@ -1,7 +1,7 @@
 import type { Endpoint } from './api.js';
 
 /** A cluster that answers at one or more of the endpoints in question. */
-export interface AnsweringCluster {
+export interface RespondingCluster {
   readonly clusterId: bigint;
   /** The cluster's own member list; empty when it could not be read. */
   readonly members: readonly ListedMember[];
@@ -26,7 +26,7 @@ export interface ListedMember {
  * other, and only the operator knows which one is meant.
  */
 export function electCluster(
-  clusters: readonly AnsweringCluster[],
+  clusters: readonly RespondingCluster[],
   silentEndpoints: readonly Endpoint[],
 ): bigint | undefined {
   const unlisted = silentEndpoints.filter(
@@ -45,7 +45,7 @@ export function electCluster(
 }
 
 /** Returns true when the cluster's member list has this client URL. */
-export function listsEndpoint({ members }: Pick<AnsweringCluster, 'members'>, endpoint: Endpoint): boolean {
+export function listsEndpoint({ members }: Pick<RespondingCluster, 'members'>, endpoint: Endpoint): boolean {
   return members.some(({ clientURLs }) =>
     clientURLs.some((url) => normalizeUrl(url) === normalizeUrl(endpoint)),
   );
@@ -60,7 +60,7 @@ const isLearner = (members: readonly ListedMember[], memberId: bigint): boolean 
   members.some((member) => member.id === memberId && member.isLearner);
 
 /** Counts the voters in all lists. One that several clusters list, by the same id or URL, counts once. */
-function countSeats(clusters: readonly AnsweringCluster[]): number {
+function countSeats(clusters: readonly RespondingCluster[]): number {
   const seats: (readonly string[])[] = [];
   for (const { members, answers } of clusters) {
     const own = members.filter((member) => !member.isLearner).map(listIdentityMarks);
@@ -80,7 +80,7 @@ function listIdentityMarks({ id, peerURLs, clientURLs }: ListedMember): readonly
 }
 
 /** Returns true when `real` lists all members that answer for the other cluster. */
-function isBreakaway({ answers, members }: AnsweringCluster, real: AnsweringCluster): boolean {
+function isBreakaway({ answers, members }: RespondingCluster, real: RespondingCluster): boolean {
   const listed = new Set(real.members.flatMap(listIdentityMarks));
   return answers.every(({ endpoint, memberId }) => {
     const itself = members.find(({ id }) => id === memberId);

@@ -10,7 +10,7 @@ import type { Identity } from './identities.js';
 import type { ReadyEndpoint } from './link.js';
 import type { TokenSource } from './token-source.js';
 
-export interface MemberQuestionsParts {
+export interface MemberProbesParts {
   /** Returns undefined when no user is configured. */
   tokens(): TokenSource | undefined;
   readonly environment: ClientEnvironment;
@@ -26,10 +26,10 @@ const policy = localReadPolicy('status');
  * Asks a member about itself. This comes before the choice of the cluster, so it does not go through
  * `Caller`.
  */
-export class MemberQuestions {
-  readonly #parts: MemberQuestionsParts;
+export class MemberProbes {
+  readonly #parts: MemberProbesParts;
 
-  constructor(parts: MemberQuestionsParts) {
+  constructor(parts: MemberProbesParts) {
     this.#parts = parts;
   }
 

@@ -2,11 +2,11 @@
 
 import { confirmationFor } from '../../actions/plans/confirmation.js';
 import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
-import { usualWish } from '../../actions/plans/load/load-wish.js';
+import { defaultLoadOptions } from '../../actions/plans/load/load-wish.js';
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import { describeRecovery } from '../../actions/plans/recovery-guide.js';
 import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
-import { mayBeWell, memberLabel } from '../../triage/etcd/answering-members.js';
+import { mayBeHealthy, memberLabel } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { alarmsOf } from '../../triage/etcd/rules/alarms.js';
 import { revisionsToKeep } from '../../triage/etcd/rules/repair-commands.js';
@@ -30,7 +30,7 @@ const suggestTarget = (evidence: ClusterEvidence | undefined): ActionsDialog => 
   problem: undefined,
 });
 
-const usualLoad = `${usualWish.load} ${usualWish.durationMs / 1_000}s`;
+const usualLoad = `${defaultLoadOptions.load} ${defaultLoadOptions.durationMs / 1_000}s`;
 
 /** The answer of an operator who wants no snapshot. */
 export const noSnapshot = 'none';
@@ -38,7 +38,7 @@ export const noSnapshot = 'none';
 /** Returns the name of the cluster and the day, for the name of a file. */
 function nameFile({ contextName }: ActionsState, evidence: ClusterEvidence): string {
   const name = confirmationFor(contextName, evidence).replaceAll(/[^\w.-]+/g, '-');
-  return `${name}-${calendarDay(evidence.lookedAtMs).replaceAll('-', '')}`;
+  return `${name}-${calendarDay(evidence.probedAtMs).replaceAll('-', '')}`;
 }
 
 /**
@@ -50,7 +50,7 @@ function suggestSnapshot(state: ActionsState): ActionsDialog {
   const text =
     evidence === undefined
       ? 'etcd.db'
-      : `${nameFile(state, evidence)}-${clockTime(evidence.lookedAtMs).slice(0, 2)}h.db`;
+      : `${nameFile(state, evidence)}-${clockTime(evidence.probedAtMs).slice(0, 2)}h.db`;
   return { kind: 'snapshot', text };
 }
 
@@ -60,7 +60,7 @@ function suggestReport(state: ActionsState): ActionsStep {
   if (evidence === undefined || state.dialog !== undefined) {
     return step(state);
   }
-  const time = clockTime(evidence.lookedAtMs).replaceAll(':', '');
+  const time = clockTime(evidence.probedAtMs).replaceAll(':', '');
   const text = `report-${nameFile(state, evidence)}-${time}`;
   return step({ ...state, dialog: { kind: 'report-file', text, problem: undefined } });
 }
@@ -101,7 +101,7 @@ export function chooseAction(state: ActionsState): ActionsStep {
 
 /** The member that does not answer is most often the one to change. */
 function selectLostMember({ evidence }: ActionsState): readonly Intent[] {
-  const lost = evidence?.members.find(({ status }) => !status.known && !mayBeWell(status.why));
+  const lost = evidence?.members.find(({ status }) => !status.known && !mayBeHealthy(status.why));
   return lost?.id === undefined ? [] : [{ type: 'select-member', id: lost.id }];
 }
 

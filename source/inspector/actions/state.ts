@@ -2,7 +2,7 @@
 
 import type { CompactTarget } from '../../actions/plans/compact-target.js';
 import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
-import type { LoadWish } from '../../actions/plans/load/load-wish.js';
+import type { LoadOptions } from '../../actions/plans/load/load-wish.js';
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import type { MaintenancePlan, PlanResult } from '../../actions/plans/plan.js';
 import type { RunEvent, RunResult } from '../../actions/plans/run.js';
@@ -83,7 +83,7 @@ export type ActionsEffect =
       readonly change: MemberChange;
       readonly contextName: string;
     }
-  | { readonly type: 'plan-load'; readonly wish: LoadWish; readonly contextName: string }
+  | { readonly type: 'plan-load'; readonly options: LoadOptions; readonly contextName: string }
   /** Writes what others need to help into new files. */
   | {
       readonly type: 'write-report';

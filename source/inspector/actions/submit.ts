@@ -1,7 +1,7 @@
 /** Handles the text fields of dialogs. */
 
 import { parseCompactTarget } from '../../actions/plans/compact-target.js';
-import { parseLoadWish } from '../../actions/plans/load/load-wish.js';
+import { parseLoadOptions } from '../../actions/plans/load/load-wish.js';
 import { parseNewMember } from '../../actions/plans/member-change.js';
 import { parsePeerUrl } from '../../actions/plans/new-member.js';
 import { canRun } from '../../actions/plans/plan.js';
@@ -52,10 +52,10 @@ export function submitText(state: ActionsState): ActionsStep {
     case 'member':
       return submitMember(state, dialog);
     case 'load': {
-      const wish = parseLoadWish(dialog.text);
-      return wish === undefined
+      const options = parseLoadOptions(dialog.text);
+      return options === undefined
         ? step({ ...state, dialog: { ...dialog, problem: loadProblem } })
-        : beginPlanning(state, 'check-perf', { type: 'plan-load', wish, contextName });
+        : beginPlanning(state, 'check-perf', { type: 'plan-load', options, contextName });
     }
     case 'report-file':
       return beginReport(state, dialog.text.trim());

@@ -1,6 +1,6 @@
 // Reducer of the usage table, which shows keys and bytes by prefix, kind or namespace.
 
-import type { UsageQuestion } from '../../keyspace/search/usage-survey.js';
+import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';
 import { step } from '../state/step.js';
 import type { KeysStep } from './cursor.js';
@@ -10,7 +10,7 @@ import {
   type KeysUsage,
   moveUsageSelection,
   newUsage,
-  parseUsageQuestion,
+  parseUsageQuery,
   withRows,
 } from './usage.js';
 
@@ -20,7 +20,7 @@ export function reduceUsage(
   event: Exclude<UsageEvent, { type: 'usage-entered' }>,
 ): KeysStep {
   if (event.type === 'usage-wanted') {
-    return measureUsage(state, parseUsageQuestion(event.argument, state.moment));
+    return measureUsage(state, parseUsageQuery(event.argument, state.moment));
   }
   const { usage } = state;
   if (usage === undefined) {
@@ -52,7 +52,7 @@ export function reduceUsage(
   }
 }
 
-function measureUsage(state: KeysState, question: UsageQuestion, outer?: KeysUsage): KeysStep {
+function measureUsage(state: KeysState, question: UsageQuery, outer?: KeysUsage): KeysStep {
   return step({ ...state, usage: newUsage(question, outer) }, [{ type: 'measure-usage', question }]);
 }
 

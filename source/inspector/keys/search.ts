@@ -1,7 +1,7 @@
 // Search for keys: first through the loaded ones, then, after the user agrees to the cost, on the server.
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import type { SearchExtent, SearchReport, SearchWish } from '../../keyspace/search/key-search.js';
+import type { SearchExtent, SearchOptions, SearchReport } from '../../keyspace/search/key-search.js';
 
 /** A key or a directory that matches the search. */
 export interface SearchMatch {
@@ -49,10 +49,10 @@ export type WidePhase =
     };
 
 /** @param roots prefixes at which Kubernetes API servers keep their objects. */
-export function wishOf(
+export function requestOf(
   { prefix, text, value, findsDamage, revision }: WideSearch,
   roots: readonly string[],
-): SearchWish {
+): SearchOptions {
   return {
     prefix,
     mode: 'fuzzy',

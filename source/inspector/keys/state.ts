@@ -3,7 +3,7 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { SearchExtent, SearchReport } from '../../keyspace/search/key-search.js';
 import type { UsageProgress, UsageRow } from '../../keyspace/search/usage.js';
-import type { UsageQuestion } from '../../keyspace/search/usage-survey.js';
+import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
 import type { Discovery, FoundKey } from '../../keyspace/tree/discovery.js';
 import type { ListingCost } from '../../keyspace/tree/listing.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
@@ -223,7 +223,7 @@ export type KeysEffect =
   /** Ends the search. */
   | { readonly type: 'stop-search' }
   /** Replaces the previous measurement. */
-  | { readonly type: 'measure-usage'; readonly question: UsageQuestion }
+  | { readonly type: 'measure-usage'; readonly question: UsageQuery }
   | { readonly type: 'stop-usage' };
 
 export const initialKeys: KeysState = {

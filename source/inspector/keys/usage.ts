@@ -1,10 +1,10 @@
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import type { UsageProgress, UsageRow } from '../../keyspace/search/usage.js';
-import type { UsageBy, UsageQuestion } from '../../keyspace/search/usage-survey.js';
+import type { UsageBy, UsageQuery } from '../../keyspace/search/usage-survey.js';
 
 /** The table that shows what fills the database: keys and bytes by prefix, kind or namespace. */
 export interface KeysUsage {
-  readonly question: UsageQuestion;
+  readonly question: UsageQuery;
   /** Sorted; undefined until the keys are counted. */
   readonly rows: readonly UsageRow[] | undefined;
   readonly revision: number;
@@ -18,7 +18,7 @@ export interface KeysUsage {
   readonly outer: KeysUsage | undefined;
 }
 
-export function newUsage(question: UsageQuestion, outer?: KeysUsage): KeysUsage {
+export function newUsage(question: UsageQuery, outer?: KeysUsage): KeysUsage {
   return {
     question,
     rows: undefined,
@@ -50,7 +50,7 @@ export function moveUsageSelection(usage: KeysUsage, by: number): KeysUsage {
  * The question for a finer table of the selected row: a kind by namespace, a namespace by kind, or the
  * prefixes below a prefix. Undefined if there is none.
  */
-export function findInnerQuestion({ question, rows, selected }: KeysUsage): UsageQuestion | undefined {
+export function findInnerQuestion({ question, rows, selected }: KeysUsage): UsageQuery | undefined {
   const group = rows?.[selected]?.group;
   if (group === undefined || group.name === '') {
     return undefined;
@@ -68,7 +68,7 @@ export function findInnerQuestion({ question, rows, selected }: KeysUsage): Usag
 }
 
 /** @param argument `kind`, `namespace`, or a prefix. */
-export function parseUsageQuestion(argument: string, moment: number | undefined): UsageQuestion {
+export function parseUsageQuery(argument: string, moment: number | undefined): UsageQuery {
   const by: UsageBy = argument === 'kind' || argument === 'namespace' ? argument : 'prefix';
   const past = moment === undefined ? {} : { revision: moment, isPast: true };
   return {

@@ -2,9 +2,9 @@
 
 import type { OwnMember } from '../../local/cluster/own-members.js';
 import {
-  findAnsweringLeader,
-  findAnsweringMembers,
   findLeader,
+  findRespondingLeader,
+  findRespondingMembers,
   formatList,
   quorumSize,
 } from '../../triage/etcd/answering-members.js';
@@ -38,7 +38,7 @@ export function prepareStep(
 }
 
 function findStatus(evidence: ClusterEvidence, name: string): MemberStatus | undefined {
-  return findAnsweringMembers(evidence).find(({ member }) => member.name === name)?.status;
+  return findRespondingMembers(evidence).find(({ member }) => member.name === name)?.status;
 }
 
 const isSilent = (evidence: ClusterEvidence, name: string): boolean =>
@@ -46,11 +46,11 @@ const isSilent = (evidence: ClusterEvidence, name: string): boolean =>
 
 /** The leader's name, or that of the first member while there is none. */
 function nameLeader(evidence: ClusterEvidence, members: readonly OwnMember[]): string {
-  return findAnsweringLeader(evidence)?.member.name ?? members[0]?.name ?? '';
+  return findRespondingLeader(evidence)?.member.name ?? members[0]?.name ?? '';
 }
 
 const readTerm = (evidence: ClusterEvidence): number =>
-  Math.max(0, ...findAnsweringMembers(evidence).map(({ status }) => status.term));
+  Math.max(0, ...findRespondingMembers(evidence).map(({ status }) => status.term));
 
 const listMissing = (members: readonly OwnMember[]): readonly string[] =>
   members.filter(({ state }) => state !== 'running').map(({ name }) => name);
@@ -59,7 +59,7 @@ function killLeader(evidence: ClusterEvidence, members: readonly OwnMember[]): D
   const leader = nameLeader(evidence, members);
   const term = readTerm(evidence);
   const hasNewLeader = (now: ClusterEvidence): boolean =>
-    isSilent(now, leader) && findAnsweringLeader(now) !== undefined && readTerm(now) > term;
+    isSilent(now, leader) && findRespondingLeader(now) !== undefined && readTerm(now) > term;
   return {
     text: `${leader} is the leader: every write goes through it. It is killed, as by a power cut.`,
     action: `kill ${leader}`,
@@ -94,7 +94,7 @@ function startMissing(_: ClusterEvidence, members: readonly OwnMember[]): DrillS
       {
         text: 'The leader stays the leader: a member that comes back follows it.',
         isSeen: (now) =>
-          isBack(now) && missing.every((name) => findAnsweringLeader(now)?.member.name !== name),
+          isBack(now) && missing.every((name) => findRespondingLeader(now)?.member.name !== name),
       },
       {
         text: 'LAG is 0: the leader has sent what was written meanwhile.',
@@ -120,7 +120,7 @@ function killMost(evidence: ClusterEvidence, members: readonly OwnMember[]): Dri
   const names = formatList(victims);
   const areGone = (now: ClusterEvidence): boolean => victims.every((name) => isSilent(now, name));
   const hasNoLeader = (now: ClusterEvidence): boolean =>
-    areGone(now) && findLeader(findAnsweringMembers(now).map(({ status }) => status)) === undefined;
+    areGone(now) && findLeader(findRespondingMembers(now).map(({ status }) => status)) === undefined;
   return {
     text: `${quorum} of ${members.length} members are a quorum, and every write needs one. ${names} are killed.`,
     action: `kill ${names}`,
@@ -143,7 +143,7 @@ function killMost(evidence: ClusterEvidence, members: readonly OwnMember[]): Dri
 function startOne(_: ClusterEvidence, members: readonly OwnMember[]): DrillStep {
   const [first = ''] = listMissing(members);
   const hasLeader = (now: ClusterEvidence): boolean =>
-    !isSilent(now, first) && findAnsweringLeader(now) !== undefined;
+    !isSilent(now, first) && findRespondingLeader(now) !== undefined;
   return {
     text: 'One more member makes a quorum. In an outage, begin with the easiest one.',
     action: `start ${first}`,
@@ -204,7 +204,7 @@ function joinNetwork(evidence: ClusterEvidence, members: readonly OwnMember[]): 
       {
         text: `${leader} is still the leader: the member did not disturb the others.`,
         isSeen: (now) =>
-          findStatus(now, name)?.leader !== undefined && findAnsweringLeader(now)?.member.name === leader,
+          findStatus(now, name)?.leader !== undefined && findRespondingLeader(now)?.member.name === leader,
       },
     ],
   };
@@ -234,7 +234,7 @@ function freeSpace(): DrillStep {
     signs: [
       {
         text: 'Its plan compacts the history, defragments each member, and clears the alarm.',
-        isSeen: (now) => findAnsweringMembers(now).length > 0 && !hasAlarm(now, 'NOSPACE'),
+        isSeen: (now) => findRespondingMembers(now).length > 0 && !hasAlarm(now, 'NOSPACE'),
       },
       {
         text: 'DB is small again, and writes work.',

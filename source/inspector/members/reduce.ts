@@ -2,8 +2,8 @@
 
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import {
-  findAnsweringMembers,
   findLeader,
+  findRespondingMembers,
   isInconclusive,
   labelOf,
 } from '../../triage/etcd/answering-members.js';
@@ -186,7 +186,7 @@ function lookNow(state: MembersState): MembersStep {
 function markOwnLeaderChange(evidence: ClusterEvidence, { ownLeader, own }: MembersState): ClusterEvidence {
   const { history } = evidence;
   const last = history.leaderChanges.at(-1);
-  if (last === undefined || last.atMs !== evidence.lookedAtMs) {
+  if (last === undefined || last.atMs !== evidence.probedAtMs) {
     return evidence;
   }
   if (last.to !== ownLeader && !isDisturbed(own, last.atMs)) {
@@ -197,7 +197,7 @@ function markOwnLeaderChange(evidence: ClusterEvidence, { ownLeader, own }: Memb
 }
 
 function applyLook(state: MembersState, evidence: ClusterEvidence, nowMs: number): MembersStep {
-  const isSilent = findAnsweringMembers(evidence).length === 0 && !isShutOut(evidence);
+  const isSilent = findRespondingMembers(evidence).length === 0 && !isShutOut(evidence);
   const unansweredLooks = isSilent ? state.unansweredLooks + 1 : 0;
   const asked = state.nextLookMs === 0;
   const lastChangeMs = isUnchanged(evidence, state.evidence) ? state.lastChangeMs : nowMs;
@@ -279,7 +279,7 @@ function noticesOf(
   const leader: readonly Intent[] =
     moved === undefined ? [] : [describeNewLeader(evidence, moved, ownLeader)];
   const members = history.memberChanges
-    .filter(({ atMs }) => atMs === evidence.lookedAtMs && !isDisturbed(own, atMs))
+    .filter(({ atMs }) => atMs === evidence.probedAtMs && !isDisturbed(own, atMs))
     .map(({ name, what }): Intent => {
       const lost = what === 'lost' || what === 'strayed';
       return { type: 'notify', tone: lost ? 'critical' : 'ok', text: `${name} ${changeTexts[what]}` };
@@ -313,14 +313,14 @@ export function summarizeMembers({ evidence, findings }: MembersState): ClusterS
   if (evidence === undefined) {
     return unknownCluster;
   }
-  const statuses = findAnsweringMembers(evidence).map(({ status }) => status);
+  const statuses = findRespondingMembers(evidence).map(({ status }) => status);
   const leader = findLeader(statuses);
   const health = worstSeverity(findings);
   const shutOut = isShutOut(evidence);
   return {
     health,
     ...(shutOut ? { reason: 'no permission to ask, see Triage' } : reasonOf(findings, health)),
-    membersAnswering: shutOut ? undefined : statuses.length,
+    membersResponding: shutOut ? undefined : statuses.length,
     membersAll: evidence.members.length,
     leaderName: leader === undefined ? undefined : labelOf(evidence, leader.id),
     term: leader?.term,

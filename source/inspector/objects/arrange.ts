@@ -15,7 +15,7 @@ export interface Arrangement extends RowFilter {
   readonly sort: { readonly column: number; readonly isReversed: boolean } | undefined;
 }
 
-export const plainArrangement: Arrangement = { filter: '', onlyUnwell: false, sort: undefined };
+export const plainArrangement: Arrangement = { filter: '', onlyUnhealthy: false, sort: undefined };
 
 type SortKey = number | string | undefined;
 

@@ -125,7 +125,7 @@ const totalWidth = (columns: readonly Candidate[], width: 'full' | 'good' | 'lea
 const findNameColumn = ({ columns }: ObjectTable): number =>
   columns.findIndex(({ format, priority }) => format === 'name' && priority === 0);
 
-export interface ColumnWish {
+export interface ColumnSpec {
   readonly table: ObjectTable;
   readonly widths: TableWidths;
   readonly showsNamespace: boolean;
@@ -138,7 +138,7 @@ export interface ColumnWish {
  * Chooses the columns that fit. Those of `kubectl get` come first, then the wide ones, as long as no text is
  * cut for them. Only the node of a pod is worth a cut.
  */
-export function chooseColumns({ table, widths, showsNamespace, skipped, room }: ColumnWish): ColumnChoice {
+export function chooseColumns({ table, widths, showsNamespace, skipped, room }: ColumnSpec): ColumnChoice {
   const nameAt = findNameColumn(table);
   const toCandidate = (at: number): Candidate => {
     const { full, short, isBlank } = widths.columns[at] ?? { full: 0, short: 0, isBlank: true };

@@ -28,7 +28,7 @@ export type BelongingTest =
 export interface RowFilter {
   /** Words that a row must have; with a `-` before them, words that it must not have. */
   readonly filter: string;
-  readonly onlyUnwell: boolean;
+  readonly onlyUnhealthy: boolean;
 }
 
 export interface ObjectsQuery {

@@ -451,8 +451,8 @@ function reduceOpen(state: ObjectsState, open: OpenTable, event: OpenEvent): Obj
     case 'objects-reloaded':
       return open.reading.kind === 'failed' ? reopen(state) : step(state, [{ type: 'read-objects-again' }]);
     case 'rest-wanted': {
-      const { filter, onlyUnwell } = open.arrangement;
-      const query = { ...open.query, search: { filter, onlyUnwell } };
+      const { filter, onlyUnhealthy } = open.arrangement;
+      const query = { ...open.query, search: { filter, onlyUnhealthy } };
       const target: QueryTarget = { by: 'query', query, selected: open.cursor };
       return goOn(state, target, { ...plainVisit, arrangement: open.arrangement });
     }
@@ -478,7 +478,7 @@ type LookEvent = EventOf<
 
 /** Events that change only which rows and columns are shown. */
 function reduceLook(state: ObjectsState, open: OpenTable, event: LookEvent): ObjectsState {
-  const { sort, onlyUnwell } = open.arrangement;
+  const { sort, onlyUnhealthy } = open.arrangement;
   switch (event.type) {
     case 'object-filter-begun':
       return { ...state, open: { ...open, isTyping: true } };
@@ -489,7 +489,7 @@ function reduceLook(state: ObjectsState, open: OpenTable, event: LookEvent): Obj
     case 'object-filter-left':
       return arrange(state, { ...open, isTyping: false }, { filter: '' });
     case 'unwell-toggled':
-      return arrange(state, open, { onlyUnwell: !onlyUnwell });
+      return arrange(state, open, { onlyUnhealthy: !onlyUnhealthy });
     case 'column-sorted':
       return arrange(state, open, { sort: sortByColumn(open, event.by) });
     case 'sort-reversed':

@@ -16,13 +16,13 @@ function textOf(row: ObjectRow): string {
   return text;
 }
 
-export function createFilter({ filter, onlyUnwell }: RowFilter): (row: ObjectRow) => boolean {
+export function createFilter({ filter, onlyUnhealthy }: RowFilter): (row: ObjectRow) => boolean {
   const words = filter
     .toLowerCase()
     .split(/\s+/u)
     .filter((word) => word !== '' && word !== '-');
   return (row) =>
-    (!onlyUnwell || !row.isWell) &&
+    (!onlyUnhealthy || !row.isHealthy) &&
     words.every((word) =>
       word.startsWith('-') ? !textOf(row).includes(word.slice(1)) : textOf(row).includes(word),
     );

@@ -15,7 +15,7 @@ export interface ObjectRow {
   readonly cells: readonly Cell[];
   /** When they were made, in wall milliseconds. */
   readonly readMs: number;
-  readonly isWell: boolean;
+  readonly isHealthy: boolean;
   /** True if waiting alone can make the object unwell, or well again. */
   readonly mayTurn: boolean;
   /** When the object changed while the table was open, in wall milliseconds; 0 if it did not. */

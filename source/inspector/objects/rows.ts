@@ -46,7 +46,7 @@ export function createRowReader({ kind, belonging, search }: ObjectsQuery, table
           ? {
               problem: reading.problem,
               cells: nameAlone(table, name),
-              isWell: !reading.isDamaged,
+              isHealthy: !reading.isDamaged,
               mayTurn: false,
             }
           : {
@@ -68,9 +68,9 @@ export function createRowReader({ kind, belonging, search }: ObjectsQuery, table
 const nameAlone = ({ columns }: ObjectTable, name: string): readonly Cell[] =>
   columns.map(({ format }) => (format === 'name' ? name : null));
 
-function judge(table: ObjectTable, object: KubeMap, nowMs: number): Pick<ObjectRow, 'isWell' | 'mayTurn'> {
-  const isWell = table.isWell(object, nowMs);
-  return { isWell, mayTurn: table.isWell(object, nowMs + muchLaterMs) !== isWell };
+function judge(table: ObjectTable, object: KubeMap, nowMs: number): Pick<ObjectRow, 'isHealthy' | 'mayTurn'> {
+  const isHealthy = table.isHealthy(object, nowMs);
+  return { isHealthy, mayTurn: table.isHealthy(object, nowMs + muchLaterMs) !== isHealthy };
 }
 
 const compareKeys = (one: ObjectRow, other: ObjectRow): number =>
@@ -168,8 +168,8 @@ function replaceRows(
 export function judgeAgain(rows: readonly ObjectRow[], table: ObjectTable, nowMs: number): AppliedChanges {
   const turned = rows.flatMap((row) => {
     const isTurned =
-      row.mayTurn && row.object !== undefined && table.isWell(row.object, nowMs) !== row.isWell;
-    return isTurned ? [{ ...row, isWell: !row.isWell }] : [];
+      row.mayTurn && row.object !== undefined && table.isHealthy(row.object, nowMs) !== row.isHealthy;
+    return isTurned ? [{ ...row, isHealthy: !row.isHealthy }] : [];
   });
   return replaceRows(rows, turned, new Set(turned.map(({ key }) => key)));
 }

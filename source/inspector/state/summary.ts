@@ -7,7 +7,7 @@ export interface ClusterSummary {
   readonly reason?: string | undefined;
   /** Number of other findings that are as severe. */
   readonly otherReasons?: number;
-  readonly membersAnswering: number | undefined;
+  readonly membersResponding: number | undefined;
   readonly membersAll: number | undefined;
   readonly leaderName: string | undefined;
   readonly term: number | undefined;
@@ -19,7 +19,7 @@ export interface ClusterSummary {
 
 export const unknownCluster: ClusterSummary = {
   health: 'unknown',
-  membersAnswering: undefined,
+  membersResponding: undefined,
   membersAll: undefined,
   leaderName: undefined,
   term: undefined,

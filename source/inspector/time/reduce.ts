@@ -5,7 +5,7 @@ import type { Moment } from '../../keyspace/history/moment.js';
 import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
 import { addSample, type RevisionClock } from '../../keyspace/history/revision-clock.js';
 import { logLimits } from '../../keyspace/watch/watch-log.js';
-import { findAnsweringMembers } from '../../triage/etcd/answering-members.js';
+import { findRespondingMembers } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
@@ -77,13 +77,13 @@ function askOldest(state: TimeState): TimeStep {
 }
 
 function sampleRevision(state: TimeState, evidence: ClusterEvidence): TimeState {
-  const statuses = findAnsweringMembers(evidence).map(({ status }) => status);
+  const statuses = findRespondingMembers(evidence).map(({ status }) => status);
   const [first, ...others] = statuses;
   if (first === undefined) {
     return state;
   }
   const newest = others.reduce((best, each) => (each.revision > best.revision ? each : best), first);
-  const sample = { revision: newest.revision, atMs: newest.answeredAtMs };
+  const sample = { revision: newest.revision, atMs: newest.respondedAtMs };
   return { ...state, clock: addSample(state.clock, sample) };
 }
 

@@ -16,7 +16,7 @@ export interface TriageState {
   /** Worst first. */
   readonly findings: readonly Finding[];
   /** Undefined until the pane was opened. */
-  readonly kubernetes: KubernetesLook | undefined;
+  readonly kubernetes: KubernetesCheck | undefined;
   readonly commandFlags: CommandFlags;
   /** True if a file is shown: only what Kubernetes keeps in it is judged. */
   readonly isFile: boolean;
@@ -44,7 +44,7 @@ export type Comparison =
   | { readonly kind: 'running'; readonly at: string };
 
 /** The result of looking at the objects that an API server keeps in this etcd. */
-export type KubernetesLook =
+export type KubernetesCheck =
   /** It is not known yet whether an API server keeps anything here. */
   | { readonly kind: 'searching' }
   | { readonly kind: 'reading' }
@@ -55,7 +55,7 @@ export type KubernetesLook =
       readonly kind: 'judged';
       /** Worst first. */
       readonly findings: readonly KubernetesFinding[];
-      readonly lookedAtMs: number;
+      readonly probedAtMs: number;
       readonly objectsRead: number;
       readonly bytesRead: number;
       /** True while the next look goes on. */
@@ -78,7 +78,7 @@ export type TriageEvent =
   | { readonly type: 'member-asked'; readonly at: string }
   /** `dataCheck` is undefined if the comparison was stopped. */
   | { readonly type: 'comparison-ended'; readonly dataCheck: DataCheck | undefined }
-  | { readonly type: 'kubernetes-judged'; readonly look: KubernetesLook };
+  | { readonly type: 'kubernetes-judged'; readonly look: KubernetesCheck };
 
 export type TriageEffect =
   | { readonly type: 'compare-data'; readonly evidence: ClusterEvidence }
@@ -199,7 +199,7 @@ function lookAgain(state: TriageState): TriageStep {
   if (isJudged ? kubernetes.isReading : kubernetes?.kind === 'searching' || kubernetes?.kind === 'reading') {
     return step(state, [], intents);
   }
-  const next: KubernetesLook = isJudged ? { ...kubernetes, isReading: true } : { kind: 'searching' };
+  const next: KubernetesCheck = isJudged ? { ...kubernetes, isReading: true } : { kind: 'searching' };
   return step({ ...state, kubernetes: next }, [{ type: 'look-at-kubernetes' }], intents);
 }
 
@@ -279,7 +279,7 @@ function updateFindings(
 }
 
 /** Takes the findings of a new look, and shows them as at first. */
-function updateKubernetes(state: TriageState, kubernetes: KubernetesLook): TriageState {
+function updateKubernetes(state: TriageState, kubernetes: KubernetesCheck): TriageState {
   if (kubernetes.kind === 'reading' && state.kubernetes?.kind === 'judged') {
     return state;
   }

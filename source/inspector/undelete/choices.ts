@@ -1,4 +1,4 @@
-import type { LostWish } from '../../actions/undelete/lost-wish.js';
+import type { UndeleteTarget } from '../../actions/undelete/lost-wish.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
@@ -8,7 +8,7 @@ import type { Intent } from '../state/intent.js';
 /** Offers what can be brought back from the place at which somebody asks. */
 
 export interface UndeleteChoice {
-  readonly wish: LostWish;
+  readonly target: UndeleteTarget;
   /** The past revision whose values are wanted. Undefined for the last value of each key. */
   readonly revision: number | undefined;
   /** Safe text. */
@@ -33,7 +33,7 @@ export function listChoices({
     : [
         {
           // The log says when the key was deleted, so no search is needed.
-          wish: { kind: 'key', key },
+          target: { kind: 'key', key },
           revision: deletedAt === undefined ? revision : deletedAt - 1,
           name: keyText(toBytes(key)),
         },
@@ -43,7 +43,7 @@ export function listChoices({
       ? []
       : [
           {
-            wish: { kind: 'namespace', namespace, root: place.root },
+            target: { kind: 'namespace', namespace, root: place.root },
             revision,
             name: `the namespace ${safeText(namespace)}, with all that was deleted in it`,
           },
@@ -52,7 +52,7 @@ export function listChoices({
     // A Namespace alone is empty.
     ...(place?.resource === 'namespaces' ? [...around, ...one] : [...one, ...around]),
     {
-      wish: { kind: 'prefix', prefix: parent },
+      target: { kind: 'prefix', prefix: parent },
       revision,
       name: parent === '' ? 'all deleted keys' : `all that was deleted below ${keyText(toBytes(parent))}`,
     },
@@ -60,7 +60,7 @@ export function listChoices({
       ? []
       : [
           {
-            wish: { kind: 'deletion', revision: deletedAt, prefix: '' } as const,
+            target: { kind: 'deletion', revision: deletedAt, prefix: '' } as const,
             revision: undefined,
             name: `all that rev ${formatNumber(deletedAt)} deleted, anywhere`,
           },

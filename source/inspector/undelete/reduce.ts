@@ -2,7 +2,7 @@
 
 import type { PlanResult } from '../../actions/plans/plan.js';
 import type { FoundKeys } from '../../actions/undelete/find-lost.js';
-import type { LostWish } from '../../actions/undelete/lost-wish.js';
+import type { UndeleteTarget } from '../../actions/undelete/lost-wish.js';
 import type { Restoration } from '../../actions/undelete/restore-objects.js';
 import { byteSize } from '../../base/text/quantities.js';
 import type { Intent } from '../state/intent.js';
@@ -238,7 +238,7 @@ function reduceActions(state: UndeleteState, dialog: ShownDialog, event: ShownEv
     case 'objects-printed':
       return step(state, [], reportCopy(event.text, event.bytes));
     case 'file-wanted':
-      return showDialog(state, { kind: 'naming', shown: dialog, text: suggestFile(choice.wish) });
+      return showDialog(state, { kind: 'naming', shown: dialog, text: suggestFile(choice.target) });
     case 'keys-wanted':
       return showDialog(state, { kind: 'planning', shown: dialog }, [
         { type: 'plan-keys', deletion, contextName: state.contextName },
@@ -281,13 +281,13 @@ function reduceNaming(
 }
 
 /** `shop.yaml` for a namespace, or the last name in the path. */
-function suggestFile(wish: LostWish): string {
+function suggestFile(target: UndeleteTarget): string {
   const path =
-    wish.kind === 'namespace'
-      ? wish.namespace
-      : wish.kind === 'key'
-        ? wish.key
-        : wish.prefix.replace(/\/$/u, '');
+    target.kind === 'namespace'
+      ? target.namespace
+      : target.kind === 'key'
+        ? target.key
+        : target.prefix.replace(/\/$/u, '');
   const name = path.slice(path.lastIndexOf('/') + 1).replaceAll(/[^\w.-]+/gu, '-');
   return `${name === '' ? 'deleted' : name}.yaml`;
 }

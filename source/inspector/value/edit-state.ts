@@ -2,14 +2,14 @@
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { Change, Refusal } from '../../actions/edit/refusal.js';
-import type { Wish, WritePlanResult } from '../../actions/edit/write-plan.js';
+import type { WritePlanResult, WriteRequest } from '../../actions/edit/write-plan.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { StoredValue } from '../../keyspace/values/content.js';
 import type { Intent } from '../state/intent.js';
 
 /** A change, and the value that it started from. */
 export interface Draft {
-  readonly wish: Wish;
+  readonly request: WriteRequest;
   /** The value before the change; undefined if the key did not exist. */
   readonly base: Uint8Array | undefined;
 }
@@ -72,7 +72,11 @@ export type EditEvent =
   /** Restores the key that was last deleted in this session. */
   | { readonly type: 'undelete-wanted' }
   | { readonly type: 'edited'; readonly edited: Edited }
-  | { readonly type: 'write-planned'; readonly wish: Wish | undefined; readonly planned: WritePlanResult }
+  | {
+      readonly type: 'write-planned';
+      readonly request: WriteRequest | undefined;
+      readonly planned: WritePlanResult;
+    }
   | Extract<Intent, { type: 'write-ended' | 'write-left' }>
   | { readonly type: 'conflict-merged' }
   | { readonly type: 'conflict-overwritten' }
@@ -108,7 +112,7 @@ export type UndoTarget =
 
 export type EditEffect =
   | { readonly type: 'open-editor'; readonly key: ByteString; readonly text: Uint8Array }
-  | { readonly type: 'plan-write'; readonly wish: Wish; readonly contextName: string }
+  | { readonly type: 'plan-write'; readonly request: WriteRequest; readonly contextName: string }
   | {
       readonly type: 'plan-undo';
       readonly key: ByteString;

@@ -3,7 +3,7 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { hasMarks, mergeTexts } from '../../actions/edit/merge.js';
 import { type Change, findRefusal, type Refusal } from '../../actions/edit/refusal.js';
-import type { Wish } from '../../actions/edit/write-plan.js';
+import type { WriteRequest } from '../../actions/edit/write-plan.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -136,12 +136,12 @@ function findKeptText({ edit: { stage } }: ValueState, start: EditorStart): Uint
   if (stage?.kind !== 'kept') {
     return undefined;
   }
-  const { wish } = stage.draft;
+  const { request } = stage.draft;
   const isSame =
-    wish.change === 'edit' &&
-    wish.expected === start.revision &&
-    Buffer.compare(wish.key, toBytes(start.key)) === 0;
-  return isSame ? wish.value : undefined;
+    request.change === 'edit' &&
+    request.expected === start.revision &&
+    Buffer.compare(request.key, toBytes(start.key)) === 0;
+  return isSame ? request.value : undefined;
 }
 
 function startEdit(state: ValueState, bypasses: boolean): ValueStep {
@@ -170,7 +170,7 @@ function startEdit(state: ValueState, bypasses: boolean): ValueStep {
 
 function planWrite(state: ValueState, draft: Draft): ValueStep {
   return step(setStage(state, { kind: 'planning', draft }), [
-    { type: 'plan-write', wish: draft.wish, contextName: state.edit.contextName },
+    { type: 'plan-write', request: draft.request, contextName: state.edit.contextName },
   ]);
 }
 
@@ -187,7 +187,7 @@ function startDelete(state: ValueState, bypasses: boolean): ValueStep {
   if (refusal !== undefined) {
     return refuseChange(state, 'delete', refusal);
   }
-  const wish: Wish = {
+  const request: WriteRequest = {
     change: 'delete',
     key: subject.key,
     value: undefined,
@@ -195,7 +195,7 @@ function startDelete(state: ValueState, bypasses: boolean): ValueStep {
     lease: 'keep',
     bypasses,
   };
-  return planWrite(state, { wish, base: stored.value });
+  return planWrite(state, { request, base: stored.value });
 }
 
 function startUndo(state: ValueState, bypasses: boolean): ValueStep {
@@ -257,7 +257,7 @@ function applyEditorResult(state: ValueState, result: Edited): ValueStep {
 }
 
 function planEditedText(state: ValueState, start: EditorStart, text: Uint8Array): ValueStep {
-  const wish: Wish = {
+  const request: WriteRequest = {
     change: 'edit',
     key: toBytes(start.key),
     value: text,
@@ -265,7 +265,7 @@ function planEditedText(state: ValueState, start: EditorStart, text: Uint8Array)
     lease: 'keep',
     bypasses: start.bypasses,
   };
-  const draft: Draft = { wish, base: start.base };
+  const draft: Draft = { request, base: start.base };
   if (start.conflict !== undefined && hasMarks(plainText(text) ?? '')) {
     const problem = 'Your text still has conflict marks. Press e to open it again.';
     const conflict = { ...start.conflict, draft: { ...draft, base: start.conflict.draft.base }, problem };
@@ -276,15 +276,15 @@ function planEditedText(state: ValueState, start: EditorStart, text: Uint8Array)
 
 function showWritePlan(
   state: ValueState,
-  { wish, planned: answer }: Extract<EditEvent, { type: 'write-planned' }>,
+  { request, planned: answer }: Extract<EditEvent, { type: 'write-planned' }>,
 ): ValueStep {
   const { stage } = state.edit;
   if (stage?.kind !== 'planning') {
     return step(state);
   }
-  const draft = stage.draft ?? (wish === undefined ? undefined : { wish, base: undefined });
+  const draft = stage.draft ?? (request === undefined ? undefined : { request, base: undefined });
   if (answer.kind === 'refused') {
-    const change = draft?.wish.change ?? 'restore';
+    const change = draft?.request.change ?? 'restore';
     return step(setStage(state, { kind: 'refused', change, refusal: answer, draft }));
   }
   if (draft === undefined) {
@@ -296,7 +296,7 @@ function showWritePlan(
   const [write] = answer.plan.steps;
   const base = write?.kind === 'write' ? write.before?.value : undefined;
   return step(
-    setStage(state, { kind: 'confirming', draft: { wish: draft.wish, base: draft.base ?? base } }),
+    setStage(state, { kind: 'confirming', draft: { request: draft.request, base: draft.base ?? base } }),
     [],
     [{ type: 'confirm-plan', plan: answer.plan }],
   );
@@ -329,11 +329,11 @@ function finishWrite(state: ValueState, { result }: Extract<EditEvent, { type: '
       );
 }
 
-function deletionOf({ wish }: Draft, revision: number): Deletion | undefined {
-  if (wish.value !== undefined) {
+function deletionOf({ request }: Draft, revision: number): Deletion | undefined {
+  if (request.value !== undefined) {
     return undefined;
   }
-  return { key: fromBytes(wish.key), revision, bypasses: wish.bypasses };
+  return { key: fromBytes(request.key), revision, bypasses: request.bypasses };
 }
 
 /** Largest value that is merged, in bytes. A larger one would delay key presses. */
@@ -341,13 +341,13 @@ const mergedMax = 1_000_000;
 
 /** Merges the user's text with the other writer's. Undefined if a value is not text or is too large. */
 export function mergeConflict({ draft, theirs }: Conflict) {
-  const values = [draft.base, draft.wish.value, theirs?.value];
+  const values = [draft.base, draft.request.value, theirs?.value];
   if (values.some((value) => value !== undefined && value.length > mergedMax)) {
     return undefined;
   }
   const texts = values.map((each) => plainText(each ?? new Uint8Array()));
   const [base, mine, their] = texts;
-  if (draft.wish.change !== 'edit' || base === undefined || mine === undefined || their === undefined) {
+  if (draft.request.change !== 'edit' || base === undefined || mine === undefined || their === undefined) {
     return undefined;
   }
   // A text with conflict marks is not merged again.
@@ -356,7 +356,7 @@ export function mergeConflict({ draft, theirs }: Conflict) {
 
 function editMergedText(state: ValueState, conflict: Conflict): ValueStep {
   const { draft, theirs } = conflict;
-  const { bypasses, key } = draft.wish;
+  const { bypasses, key } = draft.request;
   const result = mergeConflict(conflict);
   if (result === undefined) {
     return step(state);
@@ -375,8 +375,8 @@ function editMergedText(state: ValueState, conflict: Conflict): ValueStep {
  * Plans to overwrite the other writer's value. If it changes again before the write, there is a new conflict.
  */
 function overwriteTheirs(state: ValueState, { draft, theirs }: Conflict): ValueStep {
-  const wish: Wish = { ...draft.wish, expected: theirs?.modRevision ?? 0 };
-  return planWrite(state, { wish, base: theirs?.value });
+  const request: WriteRequest = { ...draft.request, expected: theirs?.modRevision ?? 0 };
+  return planWrite(state, { request, base: theirs?.value });
 }
 
 function reduceConflict(

@@ -5,7 +5,7 @@ import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { chooseFolds, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import { parseTerms } from '../../keyspace/watch/filter-terms.js';
 import { unnamed } from '../../keyspace/watch/rates.js';
-import { findLastShown, findNextShown, WatchSieve } from '../../keyspace/watch/sieve.js';
+import { findLastShown, findNextShown, IncrementalFilter } from '../../keyspace/watch/sieve.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -74,20 +74,20 @@ function applyTick(state: WatchState, log: WatchLogView, stream: WatchStream): W
   if (log !== state.log) {
     return step(state);
   }
-  return sieveLog(keepSelectionInLog({ ...state, stream, version: state.version + 1 }), keepSelectionInLog);
+  return filterLog(keepSelectionInLog({ ...state, stream, version: state.version + 1 }), keepSelectionInLog);
 }
 
 /**
  * Judges the entries that wait for the filter. One look has a limited cost. If entries are left, it requests
  * another look.
  */
-function sieveLog(state: WatchState, then: (state: WatchState) => WatchState): WatchStep {
-  const { sieve } = state;
-  if (sieve === undefined) {
+function filterLog(state: WatchState, then: (state: WatchState) => WatchState): WatchStep {
+  const { incrementalFilter } = state;
+  if (incrementalFilter === undefined) {
     return step(state);
   }
-  sieve.judgeEntries();
-  return step(then(state), sieve.behind > 0 ? [{ type: 'look-again' }] : []);
+  incrementalFilter.judgeEntries();
+  return step(then(state), incrementalFilter.behind > 0 ? [{ type: 'look-again' }] : []);
 }
 
 function attachLog(
@@ -97,8 +97,8 @@ function attachLog(
   if (prefix !== state.prefix) {
     return step(state);
   }
-  const sieve = new WatchSieve(log, state.filter);
-  return sieveLog({ ...state, log, rates, sieve, version: state.version + 1 }, (each) => each);
+  const incrementalFilter = new IncrementalFilter(log, state.filter);
+  return filterLog({ ...state, log, rates, incrementalFilter, version: state.version + 1 }, (each) => each);
 }
 
 /** Applies a new filter to the whole log. */
@@ -107,7 +107,10 @@ function applyFilter(before: WatchState, filter: WatchFilter): WatchStep {
   if (log === undefined) {
     return step({ ...before, filter });
   }
-  return sieveLog({ ...before, filter, sieve: new WatchSieve(log, filter) }, reselectEntry);
+  return filterLog(
+    { ...before, filter, incrementalFilter: new IncrementalFilter(log, filter) },
+    reselectEntry,
+  );
 }
 
 function typeFilter(state: WatchState, typed: string): WatchStep {
@@ -157,13 +160,13 @@ function openDetail(state: WatchState): WatchStep {
 
 /** Goes to the next change that is shown, and skips marks of the watch itself. */
 function moveDetail(state: WatchState, by: 1 | -1): WatchState {
-  const { dialog, sieve, log } = state;
-  if (dialog?.kind !== 'change' || sieve === undefined || log === undefined) {
+  const { dialog, incrementalFilter, log } = state;
+  if (dialog?.kind !== 'change' || incrementalFilter === undefined || log === undefined) {
     return state;
   }
   const end = state.pause?.at ?? log.next;
   for (let number = dialog.number + by; ; number += by) {
-    const next = findNextShown(sieve, Math.max(number, log.first), by);
+    const next = findNextShown(incrementalFilter, Math.max(number, log.first), by);
     if (next === undefined || next >= end) {
       return state;
     }
@@ -215,11 +218,11 @@ function filterByTopRow(state: WatchState): WatchStep {
 }
 
 function exportLog(state: WatchState, file: string): WatchStep {
-  const { log, sieve } = state;
-  if (log === undefined || sieve === undefined) {
+  const { log, incrementalFilter } = state;
+  if (log === undefined || incrementalFilter === undefined) {
     return step(state);
   }
-  const numbers = findLastShown(sieve, log.next - 1, log.capacity);
+  const numbers = findLastShown(incrementalFilter, log.next - 1, log.capacity);
   const hidden = log.next - log.first - numbers.length;
   return step(state, [{ type: 'export-log', file, log, numbers, hidden }]);
 }

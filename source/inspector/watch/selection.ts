@@ -6,41 +6,41 @@ import type { WatchState } from './state.js';
 
 /** Returns the numbers of the visible entries, oldest first. */
 export function shownEntries(state: WatchState): readonly number[] {
-  const { log, sieve, pause, rows } = state;
-  if (log === undefined || sieve === undefined) {
+  const { log, incrementalFilter, pause, rows } = state;
+  if (log === undefined || incrementalFilter === undefined) {
     return [];
   }
-  return findLastShown(sieve, pause?.bottom ?? log.next - 1, rows);
+  return findLastShown(incrementalFilter, pause?.bottom ?? log.next - 1, rows);
 }
 
 /** Returns the number of the entry that keys act on: the selected one, or the newest that is shown. */
 export function currentEntry(state: WatchState): number | undefined {
-  const { log, sieve, pause } = state;
-  if (log === undefined || sieve === undefined) {
+  const { log, incrementalFilter, pause } = state;
+  if (log === undefined || incrementalFilter === undefined) {
     return undefined;
   }
-  return pause?.selected ?? findNextShown(sieve, log.next - 1, -1);
+  return pause?.selected ?? findNextShown(incrementalFilter, log.next - 1, -1);
 }
 
 /** Pauses the log with an entry selected, and moves the window as little as possible. */
 export function selectEntry(state: WatchState, selected: number, wanted = selected): WatchState {
-  const { log, sieve, rows } = state;
-  if (log === undefined || sieve === undefined) {
+  const { log, incrementalFilter, rows } = state;
+  if (log === undefined || incrementalFilter === undefined) {
     return state;
   }
   const at = state.pause?.at ?? log.next;
   const bottom = Math.max(state.pause?.bottom ?? at - 1, selected);
-  const window = findLastShown(sieve, bottom, rows);
+  const window = findLastShown(incrementalFilter, bottom, rows);
   const top = Math.min(selected, window[0] ?? selected);
   const stands = window.length === rows && window[0] === top;
   return { ...state, pause: { at, selected, wanted, bottom: stands ? bottom : findBottom(state, top, at) } };
 }
 
 /** Returns the last entry of the window that begins with `top`. */
-function findBottom({ sieve, rows }: WatchState, top: number, at: number): number {
+function findBottom({ incrementalFilter, rows }: WatchState, top: number, at: number): number {
   let bottom = top;
-  for (let count = 1; count < rows && sieve !== undefined; count += 1) {
-    const next = findNextShown(sieve, bottom + 1, 1);
+  for (let count = 1; count < rows && incrementalFilter !== undefined; count += 1) {
+    const next = findNextShown(incrementalFilter, bottom + 1, 1);
     if (next === undefined || next >= at) {
       break;
     }
@@ -51,23 +51,23 @@ function findBottom({ sieve, rows }: WatchState, top: number, at: number): numbe
 
 /** Pauses the log on its newest entry. Entries since the last tick are judged first. */
 export function pauseLog(state: WatchState): WatchState {
-  state.sieve?.judgeEntries();
+  state.incrementalFilter?.judgeEntries();
   const newest = currentEntry(state);
   return newest === undefined ? state : selectEntry(state, newest);
 }
 
 export function moveSelection(state: WatchState, by: number): WatchState {
-  const { log, sieve } = state;
-  sieve?.judgeEntries();
+  const { log, incrementalFilter } = state;
+  incrementalFilter?.judgeEntries();
   const start = currentEntry(state);
-  if (log === undefined || sieve === undefined || start === undefined) {
+  if (log === undefined || incrementalFilter === undefined || start === undefined) {
     return state;
   }
   const direction = by < 0 ? -1 : 1;
   const end = state.pause?.at ?? log.next;
   let selected = Math.max(start, log.first);
   for (let left = Math.abs(by); left > 0; left -= 1) {
-    const next = findNextShown(sieve, selected + direction, direction);
+    const next = findNextShown(incrementalFilter, selected + direction, direction);
     if (next === undefined || next >= end) {
       break;
     }
@@ -78,14 +78,14 @@ export function moveSelection(state: WatchState, by: number): WatchState {
 
 /** Selects the oldest entry if the selected one was dropped from the log. */
 export function keepSelectionInLog(state: WatchState): WatchState {
-  const { log, pause, sieve } = state;
-  if (log === undefined || sieve === undefined || pause === undefined) {
+  const { log, pause, incrementalFilter } = state;
+  if (log === undefined || incrementalFilter === undefined || pause === undefined) {
     return state;
   }
   if (pause.selected >= log.first) {
     return state;
   }
-  const oldest = findNextShown(sieve, log.first, 1);
+  const oldest = findNextShown(incrementalFilter, log.first, 1);
   if (oldest === undefined || oldest >= pause.at) {
     return { ...state, pause: undefined };
   }
@@ -94,12 +94,14 @@ export function keepSelectionInLog(state: WatchState): WatchState {
 
 /** Selects an entry that a new filter shows, as near as possible to the wanted one. */
 export function reselectEntry(state: WatchState): WatchState {
-  const { log, pause, sieve } = state;
-  if (log === undefined || sieve === undefined || pause === undefined) {
+  const { log, pause, incrementalFilter } = state;
+  if (log === undefined || incrementalFilter === undefined || pause === undefined) {
     return state;
   }
   const { wanted } = pause;
-  const selected = findNextShown(sieve, wanted, -1) ?? findNextShown(sieve, Math.max(wanted, log.first), 1);
+  const selected =
+    findNextShown(incrementalFilter, wanted, -1) ??
+    findNextShown(incrementalFilter, Math.max(wanted, log.first), 1);
   if (selected === undefined || selected >= pause.at) {
     return { ...state, pause: undefined };
   }

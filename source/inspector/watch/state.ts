@@ -3,7 +3,7 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { chooseFolds, isFolding, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import type { ChangeRates } from '../../keyspace/watch/rates.js';
-import type { WatchSieve } from '../../keyspace/watch/sieve.js';
+import type { IncrementalFilter } from '../../keyspace/watch/sieve.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
@@ -41,7 +41,7 @@ export interface WatchState {
   readonly log: WatchLogView | undefined;
   readonly version: number;
   /** Knows which entries the filter shows. It is mutable, like the log. */
-  readonly sieve: WatchSieve | undefined;
+  readonly incrementalFilter: IncrementalFilter | undefined;
   /** Counts what changes most, independent of the log. */
   readonly rates: ChangeRates | undefined;
   readonly stream: WatchStream;
@@ -131,7 +131,7 @@ export const initialWatch: WatchState = {
   prefix: '',
   log: undefined,
   version: 0,
-  sieve: undefined,
+  incrementalFilter: undefined,
   rates: undefined,
   stream: { kind: 'starting' },
   pause: undefined,

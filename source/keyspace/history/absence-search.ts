@@ -1,5 +1,5 @@
 /** The state of a key at a revision. `compacted` means that it can no longer be read. */
-export type Sighting = 'present' | 'absent' | 'compacted';
+export type Presence = 'present' | 'absent' | 'compacted';
 
 /**
  * The result of a search for an earlier life of a key, which is the time from its creation to its deletion.
@@ -23,7 +23,7 @@ const fillsMax = 24;
  * come and go between any two of them, so this checks chosen revisions. It goes further and further back,
  * then searches for the exact end of a life or of the readable history, and then checks the widest gaps.
  *
- * It does no I/O: `next` says which revision to read, and `recordSighting` takes the result.
+ * It does no I/O: `next` says which revision to read, and `recordPresence` takes the result.
  */
 export class AbsenceSearch {
   /**
@@ -59,7 +59,7 @@ export class AbsenceSearch {
     return middle(...gap);
   }
 
-  recordSighting(revision: number, seen: Sighting): void {
+  recordPresence(revision: number, seen: Presence): void {
     switch (seen) {
       case 'absent':
         this.#absent = [...this.#absent, revision].sort((one, other) => one - other);

@@ -3,7 +3,7 @@ import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import type { ListingPorts } from '../tree/listing.js';
-import { AbsenceSearch, middle, type Sighting } from './absence-search.js';
+import { AbsenceSearch, middle, type Presence } from './absence-search.js';
 
 /** One write or deletion of a key. */
 export type HistoryStep =
@@ -136,7 +136,7 @@ export class KeyHistory {
   async #absent(at: number, signal: AbortSignal | undefined): Promise<HistoryStep | undefined> {
     const search = new AbsenceSearch(at);
     for (let look = search.next(); look !== undefined; look = search.next()) {
-      search.recordSighting(look, sightingOf(await this.#read(look, true, signal)));
+      search.recordPresence(look, presenceOf(await this.#read(look, true, signal)));
     }
     const { lifeEnd, oldest, unseen } = search.found;
     if (lifeEnd === undefined) {
@@ -176,7 +176,7 @@ export class KeyHistory {
   }
 }
 
-function sightingOf(answer: RangeResponse | undefined): Sighting {
+function presenceOf(answer: RangeResponse | undefined): Presence {
   if (answer === undefined) {
     return 'compacted';
   }

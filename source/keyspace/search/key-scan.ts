@@ -1,7 +1,7 @@
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, keyAfter, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
-import { AnswerSize, bytesOfVisit } from '../../etcd/client/answer-size.js';
+import { bytesOfVisit, ResponseSize } from '../../etcd/client/answer-size.js';
 import { isRevisionGone, isTooLarge, isUnimplemented } from '../../etcd/client/read-failure.js';
 import { type FoundKey, toFoundKey } from '../tree/discovery.js';
 import { DirectoryListing, type ListingPorts, type RangeStreamFunction } from '../tree/listing.js';
@@ -50,7 +50,7 @@ export class KeyScan {
   readonly #start: ScanStart;
   readonly #ports: ListingPorts;
   readonly #listing: DirectoryListing;
-  readonly #size = new AnswerSize(valuesFirst, valuesMost);
+  readonly #size = new ResponseSize(valuesFirst, valuesMost);
   #waiting: readonly FoundKey[] = [];
   #revision: number | undefined;
   #shifts: readonly ScanShift[] = [];

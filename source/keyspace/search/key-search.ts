@@ -11,7 +11,7 @@ import { type KeyMatcher, keyMatcher, type MatchMode } from './matcher.js';
 import { surveyUsage, type UsagePorts } from './usage.js';
 import { UsageSampler } from './usage-sample.js';
 
-export interface SearchWish {
+export interface SearchOptions {
   readonly prefix: ByteString;
   readonly mode: MatchMode;
   /** The pattern for keys. An empty one matches every key. */
@@ -35,7 +35,7 @@ export interface KeyMatch extends RankedKey {
 }
 
 /** Returns true when the search reads values, not only keys. */
-export const readsValues = ({ value, damage }: SearchWish): boolean =>
+export const readsValues = ({ value, damage }: SearchOptions): boolean =>
   value !== undefined || damage !== undefined;
 
 /** The amount that a search has to read. It is shown before the search begins. */
@@ -70,11 +70,11 @@ const keyBytes = 60;
  * size.
  */
 export async function measureExtent(
-  wish: SearchWish,
+  options: SearchOptions,
   ports: ListingPorts,
   signal?: AbortSignal,
 ): Promise<SearchExtent> {
-  const { prefix, revision } = wish;
+  const { prefix, revision } = options;
   await ports.budget.waitForRequest(signal);
   const { count, header } = await ports.range(
     {
@@ -89,10 +89,10 @@ export async function measureExtent(
   ports.budget.countKeysVisited(count);
   const at = revision ?? header?.revision ?? 0;
   const extent = { keys: count, revision: at, bytes: count * keyBytes };
-  if (!readsValues(wish) || count === 0) {
+  if (!readsValues(options) || count === 0) {
     return extent;
   }
-  const bytes = await estimateValueBytes({ ...wish, revision: at }, revision !== undefined, {
+  const bytes = await estimateValueBytes({ ...options, revision: at }, revision !== undefined, {
     ...ports,
     signal,
   });
@@ -105,7 +105,7 @@ const sampledValues = 16;
 
 /** Estimates the bytes of all values. Samples each directory, because neighbours are alike. */
 async function estimateValueBytes(
-  { prefix, revision }: SearchWish,
+  { prefix, revision }: SearchOptions,
   isPast: boolean,
   ports: UsagePorts,
 ): Promise<number> {
@@ -132,7 +132,7 @@ const sliceMs = 8;
 
 /** Searches every key below a prefix, page by page. Its memory does not grow with the number of keys. */
 export class KeySearch {
-  readonly #wish: SearchWish;
+  readonly #options: SearchOptions;
   readonly #matches: KeyMatcher;
   readonly #scan: KeyScan;
   readonly #best: BestMatches<KeyMatch>;
@@ -141,9 +141,9 @@ export class KeySearch {
   readonly #ports: ListingPorts;
 
   /** @throws PatternError when the regular expression is not valid */
-  constructor(wish: SearchWish, extent: SearchExtent, ports: ListingPorts) {
-    const { prefix, mode, pattern, damage, revision, kept } = wish;
-    this.#wish = wish;
+  constructor(options: SearchOptions, extent: SearchExtent, ports: ListingPorts) {
+    const { prefix, mode, pattern, damage, revision, kept } = options;
+    this.#options = options;
     this.#matches = keyMatcher(mode, pattern);
     this.#best = new BestMatches(kept);
     this.#damage = damage === undefined ? undefined : new DamageFinder(damage.roots);
@@ -151,7 +151,7 @@ export class KeySearch {
     this.#ports = ports;
     const isPast = revision !== undefined;
     const start = { prefix, total: extent.keys, revision: extent.revision, isPast };
-    this.#scan = new KeyScan({ ...start, withValues: readsValues(wish) }, ports);
+    this.#scan = new KeyScan({ ...start, withValues: readsValues(options) }, ports);
   }
 
   get report(): SearchReport {
@@ -214,7 +214,7 @@ export class KeySearch {
   }
 
   #fits({ key, value, modRevision }: ScannedKey): KeyMatch | undefined {
-    const wanted = this.#wish.value;
+    const wanted = this.#options.value;
     if (
       wanted !== undefined &&
       (value === undefined || !Buffer.from(value.buffer, value.byteOffset, value.byteLength).includes(wanted))

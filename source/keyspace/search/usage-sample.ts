@@ -2,7 +2,7 @@
 
 import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, fromBytes, keyAfter, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
-import { AnswerSize, bytesOfVisit } from '../../etcd/client/answer-size.js';
+import { bytesOfVisit, ResponseSize } from '../../etcd/client/answer-size.js';
 import { isRevisionGone, isTooLarge } from '../../etcd/client/read-failure.js';
 import type { ListingPorts } from '../tree/listing.js';
 import { partition, type Span } from '../tree/partition.js';
@@ -53,7 +53,7 @@ export class UsageSampler {
   readonly #start: SampleStart;
   readonly #ports: ListingPorts;
   readonly #signal: AbortSignal | undefined;
-  readonly #size = new AnswerSize(answersFirst, answersMost);
+  readonly #size = new ResponseSize(answersFirst, answersMost);
   #revision: number | undefined;
   #bytes = 0;
   #requests = 0;

@@ -22,7 +22,7 @@ import { type CountedSpan, Thinned, type UsageGroup, type UsageSurvey } from './
 
 export type UsageBy = 'prefix' | 'kind' | 'namespace';
 
-export interface UsageQuestion {
+export interface UsageQuery {
   readonly by: UsageBy;
   /** The prefix to survey. For kinds and namespaces, the root of the registry; empty: find it. */
   readonly prefix: ByteString;
@@ -66,7 +66,7 @@ export interface SurveyOptions {
 
 /** Counts keys with bounded requests, all at one revision as long as the server keeps it. */
 export class UsageSurveyor {
-  readonly #question: UsageQuestion;
+  readonly #question: UsageQuery;
   readonly #ports: ListingPorts;
   readonly #signal: AbortSignal | undefined;
   readonly #progress: (keys: number) => void;
@@ -79,7 +79,7 @@ export class UsageSurveyor {
   readonly #rest = new Thinned(restMost);
   readonly #restSpans: CountedSpan[] = [];
 
-  constructor(question: UsageQuestion, ports: ListingPorts, { signal, progress, roots }: SurveyOptions) {
+  constructor(question: UsageQuery, ports: ListingPorts, { signal, progress, roots }: SurveyOptions) {
     this.#question = question;
     this.#ports = ports;
     this.#signal = signal;

@@ -6,7 +6,7 @@ import { KeyScan } from './key-scan.js';
 import type { UsageEstimate } from './usage-estimate.js';
 import { GroupFinder, type UsageGroup, type UsageSurvey } from './usage-groups.js';
 import { UsageSampler } from './usage-sample.js';
-import { type UsageQuestion, UsageSurveyor } from './usage-survey.js';
+import { type UsageQuery, UsageSurveyor } from './usage-survey.js';
 
 export interface UsageRow {
   readonly group: UsageGroup;
@@ -43,7 +43,7 @@ const readWholeMax = 300;
 const sideBySide = 3;
 
 /** Counts keys with bounded requests. Reads no values. */
-export function surveyUsage(question: UsageQuestion, ports: UsagePorts): Promise<UsageSurvey> {
+export function surveyUsage(question: UsageQuery, ports: UsagePorts): Promise<UsageSurvey> {
   const reportProgress = (keys: number): void => ports.progress?.({ kind: 'counting', keys });
   return new UsageSurveyor(question, ports, {
     signal: ports.signal,

@@ -56,7 +56,7 @@ export interface RangeAnswer {
 }
 
 /** A question, and the stretch that it is about. */
-export interface Question {
+export interface RangeQuery {
   readonly ask: RangeAsk;
   /** undefined for the question that checks the layout. */
   readonly part: Part | undefined;
@@ -91,7 +91,7 @@ export class ListingPlan {
   /** Directories that need a count of their own, because their account was dropped. */
   #recounts: Part[] = [];
   readonly #estimates = new Estimates();
-  #sign: Question | undefined;
+  #sign: RangeQuery | undefined;
   #isSignOut = false;
   /** Counts that became known after their directories were reported. */
   #settled: Discovery[] = [];
@@ -133,7 +133,7 @@ export class ListingPlan {
    * Yields the next questions. Each one counts as asked when it is taken. Ends when an answer is needed
    * first.
    */
-  *takeQuestions(): Generator<Question, void, void> {
+  *takeQuestions(): Generator<RangeQuery, void, void> {
     if (this.#sign !== undefined) {
       if (this.#isSignOut) {
         return;
@@ -149,7 +149,7 @@ export class ListingPlan {
   }
 
   /** Takes back a question that was not answered, so that it is asked again. */
-  withdrawQuestion({ part }: Question): void {
+  withdrawQuestion({ part }: RangeQuery): void {
     if (part === undefined) {
       this.#isSignOut = false;
     } else {
@@ -158,7 +158,7 @@ export class ListingPlan {
   }
 
   /** Takes the answer to a question. Then call `takeDiscoveries`. */
-  applyAnswer({ part }: Question, answer: RangeAnswer): void {
+  applyAnswer({ part }: RangeQuery, answer: RangeAnswer): void {
     if (part === undefined) {
       this.#sign = undefined;
       this.#begin(answer.count > 0 ? this.#layout : undefined);
@@ -240,7 +240,7 @@ export class ListingPlan {
     }
   }
 
-  #question(part: Part): Question {
+  #question(part: Part): RangeQuery {
     const { from, to, account, page, known, counts } = part;
     const atMost = account?.unread;
     const visits =

@@ -6,7 +6,13 @@ import { isRevisionGone } from '../../etcd/client/read-failure.js';
 import type { Budget } from './budget.js';
 import { type Discovery, toFoundKey } from './discovery.js';
 import type { Layout } from './layout.js';
-import { ListingPlan, type Question, type RangeAnswer, type RangeAsk, type Region } from './listing-plan.js';
+import {
+  ListingPlan,
+  type RangeAnswer,
+  type RangeAsk,
+  type RangeQuery,
+  type Region,
+} from './listing-plan.js';
 import type { RangeBatch } from './range-batch.js';
 
 export type RangeFunction = (
@@ -80,7 +86,7 @@ type Outcome =
 
 /** A request that is not answered yet, and its questions. */
 interface Flight {
-  readonly questions: readonly Question[];
+  readonly questions: readonly RangeQuery[];
   readonly signal: AbortSignal | undefined;
   /** Never rejects. */
   readonly landed: Promise<Flight>;
@@ -180,12 +186,12 @@ export class DirectoryListing {
   }
 
   /** Takes the next questions, and distributes them over this many requests. */
-  #gather(requests: number): readonly (readonly Question[])[] {
+  #gather(requests: number): readonly (readonly RangeQuery[])[] {
     if (requests === 0) {
       return [];
     }
     const most = this.#ports.batch?.most ?? 1;
-    const gathered: Question[] = [];
+    const gathered: RangeQuery[] = [];
     let visits = 0;
     let keys = 0;
     for (const question of this.#plan.takeQuestions()) {
@@ -204,7 +210,7 @@ export class DirectoryListing {
     return groupQuestions(gathered, share, most);
   }
 
-  #send(questions: readonly Question[], signal: AbortSignal | undefined): void {
+  #send(questions: readonly RangeQuery[], signal: AbortSignal | undefined): void {
     const flight: Flight = {
       questions,
       signal,
@@ -226,7 +232,7 @@ export class DirectoryListing {
   }
 
   async #answers(
-    questions: readonly Question[],
+    questions: readonly RangeQuery[],
     signal: AbortSignal | undefined,
   ): Promise<readonly RangeResponse[]> {
     const options = signal === undefined ? {} : { signal };
@@ -249,7 +255,7 @@ export class DirectoryListing {
     return first;
   }
 
-  #takeAll(questions: readonly Question[], responses: readonly RangeResponse[]): readonly Discovery[] {
+  #takeAll(questions: readonly RangeQuery[], responses: readonly RangeResponse[]): readonly Discovery[] {
     this.#cost = { ...this.#cost, requests: this.#cost.requests + 1 };
     for (const [index, question] of questions.entries()) {
       const response = responses[index];
@@ -262,7 +268,7 @@ export class DirectoryListing {
     return this.#plan.takeDiscoveries();
   }
 
-  #take(question: Question, response: RangeResponse): void {
+  #take(question: RangeQuery, response: RangeResponse): void {
     this.#revision ??= response.header?.revision;
     const { kvs, count } = response;
     const { keysVisited, keysRead } = this.#cost;
@@ -290,7 +296,7 @@ export class DirectoryListing {
     throw error;
   }
 
-  #withdraw(questions: readonly Question[]): void {
+  #withdraw(questions: readonly RangeQuery[]): void {
     for (const question of questions) {
       this.#plan.withdrawQuestion(question);
     }
@@ -307,11 +313,11 @@ export class DirectoryListing {
 
 /** Groups questions into requests with about this many visits each. */
 function groupQuestions(
-  questions: readonly Question[],
+  questions: readonly RangeQuery[],
   visitsInEach: number,
   most: number,
-): readonly (readonly Question[])[] {
-  const requests: Question[][] = [];
+): readonly (readonly RangeQuery[])[] {
+  const requests: RangeQuery[][] = [];
   let [visits, keys] = [0, 0];
   for (const question of questions) {
     const last = requests.at(-1);

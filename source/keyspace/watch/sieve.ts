@@ -47,7 +47,7 @@ export const readChange: ChangeReader = { writerOf: findWriterOfChange, wordsOf:
  * a limited number, so that a flood of changes, a slow pattern or a filter that reads values does not block
  * the program. It is mutable, like the log.
  */
-export class WatchSieve {
+export class IncrementalFilter {
   readonly #log: WatchLogView;
   readonly #filter: WatchFilter;
   readonly #marks: Uint8Array;
@@ -178,9 +178,13 @@ export class WatchSieve {
 const valueBytes = ({ before, after }: LoggedChange): number => (before?.length ?? 0) + (after?.length ?? 0);
 
 /** Returns the next entry that is shown, from `number` on in either direction; undefined if there is none. */
-export function findNextShown(sieve: WatchSieve, number: number, by: 1 | -1): number | undefined {
-  for (let at = number; at >= sieve.first && at < sieve.next; at += by) {
-    if (sieve.isShown(at)) {
+export function findNextShown(
+  incrementalFilter: IncrementalFilter,
+  number: number,
+  by: 1 | -1,
+): number | undefined {
+  for (let at = number; at >= incrementalFilter.first && at < incrementalFilter.next; at += by) {
+    if (incrementalFilter.isShown(at)) {
       return at;
     }
   }
@@ -188,10 +192,18 @@ export function findNextShown(sieve: WatchSieve, number: number, by: 1 | -1): nu
 }
 
 /** Returns the numbers of the last `count` entries that are shown up to `last`, oldest first. */
-export function findLastShown(sieve: WatchSieve, last: number, count: number): readonly number[] {
+export function findLastShown(
+  incrementalFilter: IncrementalFilter,
+  last: number,
+  count: number,
+): readonly number[] {
   const found: number[] = [];
-  for (let at = Math.min(last, sieve.next - 1); at >= sieve.first && found.length < count; at -= 1) {
-    if (sieve.isShown(at)) {
+  for (
+    let at = Math.min(last, incrementalFilter.next - 1);
+    at >= incrementalFilter.first && found.length < count;
+    at -= 1
+  ) {
+    if (incrementalFilter.isShown(at)) {
       found.push(at);
     }
   }

@@ -9,7 +9,7 @@ import {
   rangeEnd,
   rangeStart,
 } from '../../base/bytes/byte-string.js';
-import { AnswerSize } from '../../etcd/client/answer-size.js';
+import { ResponseSize } from '../../etcd/client/answer-size.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { isTooLarge } from '../../etcd/client/read-failure.js';
 
@@ -47,7 +47,7 @@ export class ValuePages {
   readonly #kv: Pick<EtcdClient['kv'], 'range'>;
   readonly #to: ByteString;
   readonly #limit: number;
-  readonly #size = new AnswerSize(firstPageValues, pageValuesMax, pageHaste);
+  readonly #size = new ResponseSize(firstPageValues, pageValuesMax, pageHaste);
   #next: ByteString;
   #revision: number;
   #read = 0;

@@ -1,15 +1,15 @@
 import type { CallOptions, EtcdClient } from '../../etcd/client/api.js';
 import type {
-  Answer,
   ClusterEvidence,
   MemberEvidence,
   MemberStatus,
-  UnansweredReason,
+  ProbeFailureReason,
+  ProbeResult,
 } from '../etcd/evidence.js';
-import { answerTimeoutMs, captureAnswer } from './status.js';
+import { captureResult, responseTimeoutMs } from './status.js';
 
 /** The client, the previous evidence and the options for one look at the cluster. */
-export interface Look {
+export interface ProbeContext {
   readonly client: EtcdClient;
   readonly previous: ClusterEvidence | undefined;
   readonly nowMs: () => number;
@@ -22,17 +22,17 @@ export interface Look {
 export type Listed = Pick<MemberEvidence, 'id' | 'name' | 'clientUrls' | 'peerUrls' | 'isLearner'>;
 
 /** The status that an endpoint returned, or the reason why it returned none. */
-export interface EndpointAnswer {
+export interface EndpointResult {
   readonly endpoint: string;
-  readonly status: Answer<MemberStatus>;
+  readonly status: ProbeResult<MemberStatus>;
 }
 
-export function callOptions({ client, signal }: Look): CallOptions {
-  return { timeoutMs: answerTimeoutMs(client), ...(signal === undefined ? {} : { signal }) };
+export function callOptions({ client, signal }: ProbeContext): CallOptions {
+  return { timeoutMs: responseTimeoutMs(client), ...(signal === undefined ? {} : { signal }) };
 }
 
 /** Reasons that concern only the member that was asked, so that another member may still answer. */
-const reasonsToAskOthers: ReadonlySet<UnansweredReason> = new Set([
+const reasonsToAskOthers: ReadonlySet<ProbeFailureReason> = new Set([
   'unreachable',
   'timeout',
   'other-cluster',
@@ -46,14 +46,14 @@ const reasonsToAskOthers: ReadonlySet<UnansweredReason> = new Set([
  * asks all `others` in parallel.
  */
 export async function askOthersIfNeeded<T>(
-  answer: Answer<T>,
+  answer: ProbeResult<T>,
   others: readonly MemberEvidence[],
   ask: (at: { readonly endpoint: string }) => Promise<T>,
-): Promise<Answer<T>> {
+): Promise<ProbeResult<T>> {
   if (answer.known || !reasonsToAskOthers.has(answer.why.reason)) {
     return answer;
   }
   const endpoints = others.flatMap(({ endpoint }) => endpoint ?? []);
-  const answers = await Promise.all(endpoints.map((endpoint) => captureAnswer(ask({ endpoint }))));
+  const answers = await Promise.all(endpoints.map((endpoint) => captureResult(ask({ endpoint }))));
   return answers.find(({ known }) => known) ?? answers[0] ?? answer;
 }

@@ -2,13 +2,13 @@ import type * as etcd from '../../../proto/generated/etcdserverpb.js';
 import { hexId } from '../../base/text/quantities.js';
 import type { CallOptions } from '../../etcd/client/api.js';
 import { normalizeUrl } from '../../etcd/client/cluster-vote.js';
-import type { Answer, MemberEvidence, MemberStatus, OtherCluster } from '../etcd/evidence.js';
-import { callOptions, type EndpointAnswer, type Look } from './asked-members.js';
-import { buildNoAnswer, captureAnswer } from './status.js';
+import type { MemberEvidence, MemberStatus, OtherCluster, ProbeResult } from '../etcd/evidence.js';
+import { callOptions, type EndpointResult, type ProbeContext } from './asked-members.js';
+import { buildProbeFailure, captureResult } from './status.js';
 
 /** Separates the members of the cluster that is looked at from those of other clusters. */
 
-export function askList(look: Look, at: CallOptions = {}): Promise<etcd.MemberListResponse> {
+export function askList(look: ProbeContext, at: CallOptions = {}): Promise<etcd.MemberListResponse> {
   return look.client.cluster.memberList({ linearizable: false }, { ...callOptions(look), ...at });
 }
 
@@ -17,8 +17,8 @@ export function findFirstCluster(asked: readonly { readonly member: MemberEviden
   return asked.flatMap(({ member: { status } }) => (status.known ? [status.value.clusterId] : []))[0];
 }
 
-export function buildOtherClusterAnswer(endpoint: string, clusterId: bigint): Answer<never> {
-  return buildNoAnswer('other-cluster', `${endpoint} answers for another cluster, ${hexId(clusterId)}`);
+export function buildOtherClusterAnswer(endpoint: string, clusterId: bigint): ProbeResult<never> {
+  return buildProbeFailure('other-cluster', `${endpoint} answers for another cluster, ${hexId(clusterId)}`);
 }
 
 /** Returns the member, without a status that it gave for another cluster. */
@@ -31,8 +31,8 @@ export function keepToCluster(member: MemberEvidence, clusterId: bigint | undefi
 
 /** Finds the other clusters among the answers, with the names of their members. */
 export function findOtherClusters(
-  look: Look,
-  answers: readonly EndpointAnswer[],
+  look: ProbeContext,
+  answers: readonly EndpointResult[],
   members: readonly MemberEvidence[],
   clusterId: bigint | undefined,
 ): Promise<readonly OtherCluster[]> {
@@ -58,13 +58,13 @@ interface ForeignAnswer {
 }
 
 async function readOtherCluster(
-  look: Look,
+  look: ProbeContext,
   clusterId: bigint,
   answers: readonly ForeignAnswer[],
   members: readonly MemberEvidence[],
 ): Promise<OtherCluster> {
   const endpoint = answers[0]?.endpoint ?? '';
-  const list = await captureAnswer(askList(look, { endpoint, anyCluster: true }));
+  const list = await captureResult(askList(look, { endpoint, anyCluster: true }));
   const listed = list.known ? list.value.members.map(({ id, name }) => name || hexId(id)) : [];
   const answered = answers.map(({ status }) => hexId(status.memberId));
   return {

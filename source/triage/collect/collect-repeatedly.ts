@@ -7,9 +7,9 @@ import { mayBeSlow } from '../etcd/rules/slow-members.js';
 import { collectEvidence } from './evidence.js';
 import { addHostReport, type ReadHost } from './host-report.js';
 import { MetricsReader } from './metrics-reader.js';
-import { answerTimeoutMs } from './status.js';
+import { responseTimeoutMs } from './status.js';
 
-interface LookPorts {
+interface ProbePorts {
   readonly client: EtcdClient;
   readonly signal: AbortSignal;
   readonly readHost?: ReadHost | undefined;
@@ -37,7 +37,7 @@ const diskWatchMs = 10_000;
  * Metrics are read before and after. Those since the start of a member hide a disk that became slow today, so that
  * a slow write in between is a reason to watch the disks for ten seconds.
  */
-export async function collectEvidenceRepeatedly(ports: LookPorts): Promise<ClusterEvidence> {
+export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<ClusterEvidence> {
   const collectOnce = async (previous: ClusterEvidence | undefined) => {
     const look = await collectEvidence(ports.client, previous, ports.nowMs, ports.signal);
     return addHostReport(look, previous, ports.readHost);
@@ -48,7 +48,7 @@ export async function collectEvidenceRepeatedly(ports: LookPorts): Promise<Clust
   await metrics.addMetrics(evidence);
   const isQuick = () =>
     evidence.members.every(({ status }) => status.known || status.why.reason !== 'timeout') &&
-    (evidence.clusterId !== undefined || evidence.durationMs < answerTimeoutMs(ports.client));
+    (evidence.clusterId !== undefined || evidence.durationMs < responseTimeoutMs(ports.client));
   const chooseLookCount = () => (mayBeSlow(evidence) ? looksWhenSlow : looksAlways);
   while (!ports.signal.aborted && isQuick() && evidence.history.looks < chooseLookCount()) {
     await ports.pause(pauseMs);

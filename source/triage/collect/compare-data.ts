@@ -4,7 +4,7 @@
  */
 
 import { EtcdError } from '../../etcd/client/errors.js';
-import { type AnsweringMember, findAnsweringMembers } from '../etcd/answering-members.js';
+import { findRespondingMembers, type RespondingMember } from '../etcd/answering-members.js';
 import type {
   ClusterEvidence,
   DataCheck,
@@ -13,8 +13,8 @@ import type {
   MemberEvidence,
   MemberStatus,
 } from '../etcd/evidence.js';
-import type { Look } from './asked-members.js';
-import { askStatus, captureAnswer } from './status.js';
+import type { ProbeContext } from './asked-members.js';
+import { askStatus, captureResult } from './status.js';
 
 /** A member's status, read twice. */
 interface Reading {
@@ -32,7 +32,7 @@ interface Reading {
  * before it reads the index. A suspicion therefore counts only if a second reading rules that out.
  */
 export async function findRevisionConflict(
-  look: Look,
+  look: ProbeContext,
   members: readonly MemberEvidence[],
 ): Promise<readonly bigint[]> {
   const known = members.flatMap((member) =>
@@ -78,7 +78,7 @@ const isConflict: Judge = (ahead, behind) => {
  */
 const hasAppliedAll = ({ appliedIndex, raftIndex }: MemberStatus): boolean => appliedIndex === raftIndex;
 
-export interface ComparisonPorts extends Pick<Look, 'client' | 'nowMs' | 'signal'> {
+export interface ComparisonPorts extends Pick<ProbeContext, 'client' | 'nowMs' | 'signal'> {
   /** Called before each member is asked; `index` counts from 0. */
   report(member: MemberEvidence, index: number, count: number): void;
 }
@@ -94,12 +94,12 @@ export async function compareData(
   ports: ComparisonPorts,
   evidence: ClusterEvidence,
 ): Promise<DataCheck | undefined> {
-  const all = findAnsweringMembers(evidence);
+  const all = findRespondingMembers(evidence);
   const revision = Math.min(...all.map(({ status }) => status.revision));
   const members: HashedMember[] = [];
   for (const [index, each] of all.entries()) {
     ports.report(each.member, index, all.length);
-    const hash = await captureAnswer(askHash(ports, each, revision));
+    const hash = await captureResult(askHash(ports, each, revision));
     if (ports.signal?.aborted === true) {
       return undefined;
     }
@@ -110,7 +110,7 @@ export async function compareData(
 
 async function askHash(
   { client, signal }: ComparisonPorts,
-  { member, status }: AnsweringMember,
+  { member, status }: RespondingMember,
   revision: number,
 ): Promise<DataHash> {
   const options = {

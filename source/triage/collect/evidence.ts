@@ -3,14 +3,14 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { normalizeUrl } from '../../etcd/client/cluster-vote.js';
 import { EtcdError } from '../../etcd/client/errors.js';
-import { advertisesLoopback, isInconclusive, mayBeWell } from '../etcd/answering-members.js';
+import { advertisesLoopback, isInconclusive, mayBeHealthy } from '../etcd/answering-members.js';
 import type {
-  Answer,
   CertificateEvidence,
   ClusterEvidence,
   DeadEndpoint,
   MemberEvidence,
   MemberStatus,
+  ProbeResult,
   QuorumRead,
   Stranger,
 } from '../etcd/evidence.js';
@@ -18,15 +18,15 @@ import { extendHistory } from '../etcd/history.js';
 import {
   askOthersIfNeeded,
   callOptions,
-  type EndpointAnswer,
+  type EndpointResult,
   type Listed,
-  type Look,
+  type ProbeContext,
 } from './asked-members.js';
 import { buildOtherClusterAnswer, findFirstCluster, findOtherClusters, keepToCluster } from './clusters.js';
 import { findRevisionConflict } from './compare-data.js';
 import { listMembers, recallMembers } from './member-list.js';
 import { addPeerContact } from './peer-contact.js';
-import { answerTimeoutMs, askStatus, buildNoAnswer, captureAnswer } from './status.js';
+import { askStatus, buildProbeFailure, captureResult, responseTimeoutMs } from './status.js';
 
 /**
  * Looks at the whole cluster once. It reads the member list from any member, asks every member for its status
@@ -41,9 +41,9 @@ export async function collectEvidence(
   signal?: AbortSignal,
   rereadsCertificates = false,
 ): Promise<ClusterEvidence> {
-  const look: Look = { client, previous, nowMs, signal, rereadsCertificates };
-  const lookedAtMs = nowMs();
-  const reading = captureAnswer(readWithQuorum(look));
+  const look: ProbeContext = { client, previous, nowMs, signal, rereadsCertificates };
+  const probedAtMs = nowMs();
+  const reading = captureResult(readWithQuorum(look));
   const list = await listMembers(look);
   const { members: listed, sources } = list.known
     ? { members: list.value.members, sources: ['cluster'] as const }
@@ -57,8 +57,8 @@ export async function collectEvidence(
   );
   const answering = members.filter(({ status }) => status.known);
   return {
-    lookedAtMs,
-    durationMs: nowMs() - lookedAtMs,
+    probedAtMs,
+    durationMs: nowMs() - probedAtMs,
     clusterId,
     otherClusters: await findOtherClusters(
       look,
@@ -80,23 +80,23 @@ export async function collectEvidence(
       members,
     ),
     revisionConflict: await findRevisionConflict(look, members),
-    history: extendHistory(previous, { atMs: lookedAtMs, members }),
+    history: extendHistory(previous, { atMs: probedAtMs, members }),
   };
 }
 
 /** A learner refuses the read whatever the state of its cluster is. If all voters are down, that is the reason. */
 function preferVoterFailure(
-  read: Answer<QuorumRead>,
+  read: ProbeResult<QuorumRead>,
   members: readonly MemberEvidence[],
-): Answer<QuorumRead> {
+): ProbeResult<QuorumRead> {
   const statuses = members.filter(({ isLearner }) => !isLearner).map(({ status }) => status);
-  const failures = statuses.flatMap((status) => (status.known || mayBeWell(status.why) ? [] : [status]));
+  const failures = statuses.flatMap((status) => (status.known || mayBeHealthy(status.why) ? [] : [status]));
   const isRefusedByLearner = !read.known && read.why.reason === 'not-supported';
   return (isRefusedByLearner && failures.length === statuses.length ? failures[0] : undefined) ?? read;
 }
 
 function describeCutOff(
-  { client: { connection } }: Look,
+  { client: { connection } }: ProbeContext,
   answering: readonly MemberEvidence[],
 ): string | undefined {
   return connection.kind === 'down' && answering.length > 0 ? connection.error.message : undefined;
@@ -108,7 +108,7 @@ const healthKey = new TextEncoder().encode('health');
  * Makes the read that `etcdctl endpoint health` makes. If etcd refuses the key, the read still counts,
  * because etcd checks permissions after the quorum has confirmed the read.
  */
-async function readWithQuorum(look: Look, at = {}): Promise<QuorumRead> {
+async function readWithQuorum(look: ProbeContext, at = {}): Promise<QuorumRead> {
   const { client, nowMs } = look;
   const askedMs = nowMs();
   const options = { ...callOptions(look), unexplained: true, ...at };
@@ -125,14 +125,14 @@ function ignoreRefusal(error: unknown): undefined {
 /** A member, and the answers at the URLs that it advertises. */
 interface Asked {
   readonly member: MemberEvidence;
-  readonly answers: readonly EndpointAnswer[];
+  readonly answers: readonly EndpointResult[];
 }
 
 async function askEveryone(
-  look: Look,
+  look: ProbeContext,
   listed: readonly Listed[],
   clusterId: bigint | undefined,
-): Promise<{ readonly asked: readonly Asked[]; readonly answers: readonly EndpointAnswer[] }> {
+): Promise<{ readonly asked: readonly Asked[]; readonly answers: readonly EndpointResult[] }> {
   const advertised = new Set(listed.flatMap(({ clientUrls }) => clientUrls.map(normalizeUrl)));
   const others = needsEndpoints(look)
     ? look.client.endpoints.filter((endpoint) => !advertised.has(normalizeUrl(endpoint)))
@@ -149,7 +149,7 @@ async function askEveryone(
  * looks do while such an endpoint is the only way to a member, belongs to another cluster or a removed
  * member, or does not answer.
  */
-function needsEndpoints({ previous }: Look): boolean {
+function needsEndpoints({ previous }: ProbeContext): boolean {
   if (previous === undefined || previous.otherClusters.length > 0) {
     return true;
   }
@@ -159,14 +159,14 @@ function needsEndpoints({ previous }: Look): boolean {
   return previous.members.some(({ route }) => route !== 'advertised');
 }
 
-async function askEndpoint(look: Look, endpoint: string): Promise<EndpointAnswer> {
+async function askEndpoint(look: ProbeContext, endpoint: string): Promise<EndpointResult> {
   return { endpoint, status: await askStatus(look.client, endpoint, look.nowMs, look.signal) };
 }
 
 async function askMember(
-  look: Look,
+  look: ProbeContext,
   listed: Listed,
-  asking: readonly Promise<EndpointAnswer>[],
+  asking: readonly Promise<EndpointResult>[],
   clusterId: bigint | undefined,
   isMisleading: boolean,
 ): Promise<Asked> {
@@ -192,14 +192,14 @@ async function askMember(
     route,
     status,
     ...(await readCertificate(look, endpoint, isReached(status), before)),
-    metrics: buildNoAnswer('not-asked', 'its metrics were not read'),
+    metrics: buildProbeFailure('not-asked', 'its metrics were not read'),
   };
   return { member, answers: isMisleading ? [] : advertised };
 }
 
 function chooseRoute(
-  direct: EndpointAnswer | undefined,
-  indirect: EndpointAnswer | undefined,
+  direct: EndpointResult | undefined,
+  indirect: EndpointResult | undefined,
 ): MemberEvidence['route'] {
   if (direct !== undefined) {
     return 'advertised';
@@ -211,7 +211,7 @@ function chooseRoute(
  * True when there was a TLS handshake, which showed the certificate. That is so even if the member refused
  * this user, or if the certificate was refused.
  */
-function isReached(status: Answer<MemberStatus>): boolean {
+function isReached(status: ProbeResult<MemberStatus>): boolean {
   return status.known || status.why.reason === 'not-permitted' || status.why.reason === 'tls';
 }
 
@@ -219,7 +219,7 @@ function isReached(status: Answer<MemberStatus>): boolean {
  * True when the answer is from this member. Ids are compared because a loopback URL that a member on another
  * host advertises leads to our own host.
  */
-function isMember({ status }: EndpointAnswer, { id }: Listed, clusterId: bigint | undefined): boolean {
+function isMember({ status }: EndpointResult, { id }: Listed, clusterId: bigint | undefined): boolean {
   if (!status.known || (clusterId !== undefined && status.value.clusterId !== clusterId)) {
     return false;
   }
@@ -230,7 +230,7 @@ function isMember({ status }: EndpointAnswer, { id }: Listed, clusterId: bigint 
  * False for a URL without TLS when the configured endpoints use TLS: passwords and tokens must not be sent in
  * the clear.
  */
-function canBeAsked({ client }: Look, url: string): boolean {
+function canBeAsked({ client }: ProbeContext, url: string): boolean {
   return isSecure(url) || !client.endpoints.some(isSecure);
 }
 
@@ -238,35 +238,41 @@ function isSecure(url: string): boolean {
   return /^https:/i.test(url);
 }
 
-function buildNotAskedAnswer({ id, name, clientUrls: [url] }: Listed, isMisleading: boolean): Answer<never> {
+function buildNotAskedAnswer(
+  { id, name, clientUrls: [url] }: Listed,
+  isMisleading: boolean,
+): ProbeResult<never> {
   if (isMisleading) {
-    return buildNoAnswer('not-asked', `it only advertises ${url}, which does not lead to its host`);
+    return buildProbeFailure('not-asked', `it only advertises ${url}, which does not lead to its host`);
   }
   if (url !== undefined) {
-    return buildNoAnswer(
+    return buildProbeFailure(
       'not-asked',
       `it advertises ${url}, which is not asked because this connection uses TLS`,
     );
   }
   if (id === undefined) {
-    return buildNoAnswer('not-asked', 'its client URL is not known on this host: name it with --endpoints');
+    return buildProbeFailure(
+      'not-asked',
+      'its client URL is not known on this host: name it with --endpoints',
+    );
   }
   return name === ''
-    ? buildNoAnswer('not-started', 'it has no name and no client URL')
-    : buildNoAnswer('not-asked', 'it advertises no client URL');
+    ? buildProbeFailure('not-started', 'it has no name and no client URL')
+    : buildProbeFailure('not-asked', 'it advertises no client URL');
 }
 
 function statusOf(
-  { endpoint, status }: EndpointAnswer,
+  { endpoint, status }: EndpointResult,
   isTheMember: boolean,
   clusterId: bigint | undefined,
-): Answer<MemberStatus> {
+): ProbeResult<MemberStatus> {
   if (!status.known || isTheMember) {
     return status;
   }
   return clusterId !== undefined && status.value.clusterId !== clusterId
     ? buildOtherClusterAnswer(endpoint, status.value.clusterId)
-    : buildNoAnswer('unreachable', `${endpoint} leads to another member from here`);
+    : buildProbeFailure('unreachable', `${endpoint} leads to another member from here`);
 }
 
 /**
@@ -277,7 +283,7 @@ const certificateAgeMaxMs = 10 * 60_000;
 const endingAgeMaxMs = 30_000;
 const endingMs = 30 * 86_400_000;
 
-function isOutdated(look: Look, { certificate, certificateAtMs }: MemberEvidence): boolean {
+function isOutdated(look: ProbeContext, { certificate, certificateAtMs }: MemberEvidence): boolean {
   const nowMs = look.nowMs();
   const ageMs = nowMs - (certificateAtMs ?? Number.NEGATIVE_INFINITY);
   const isEnding =
@@ -286,7 +292,7 @@ function isOutdated(look: Look, { certificate, certificateAtMs }: MemberEvidence
 }
 
 async function readCertificate(
-  look: Look,
+  look: ProbeContext,
   endpoint: string | undefined,
   answers: boolean,
   before: MemberEvidence | undefined,
@@ -299,7 +305,7 @@ async function readCertificate(
   }
   if (!answers || endpoint === undefined) {
     return {
-      certificate: buildNoAnswer('not-asked', 'the member does not answer'),
+      certificate: buildProbeFailure('not-asked', 'the member does not answer'),
       certificateAtMs: undefined,
     };
   }
@@ -307,16 +313,16 @@ async function readCertificate(
 }
 
 async function askCertificate(
-  { client, signal }: Look,
+  { client, signal }: ProbeContext,
   endpoint: string,
-): Promise<Answer<CertificateEvidence | undefined>> {
-  const timeout = AbortSignal.timeout(answerTimeoutMs(client));
+): Promise<ProbeResult<CertificateEvidence | undefined>> {
+  const timeout = AbortSignal.timeout(responseTimeoutMs(client));
   const either = signal === undefined ? timeout : AbortSignal.any([signal, timeout]);
-  return captureAnswer(client.servedCertificate(endpoint, either));
+  return captureResult(client.servedCertificate(endpoint, either));
 }
 
 function findStrangers(
-  answers: readonly EndpointAnswer[],
+  answers: readonly EndpointResult[],
   listed: readonly Listed[],
   clusterId: bigint | undefined,
 ): readonly Stranger[] {
@@ -333,7 +339,7 @@ function findStrangers(
  * may be another name for that member.
  */
 function findDeadEndpoints(
-  answers: readonly EndpointAnswer[],
+  answers: readonly EndpointResult[],
   members: readonly MemberEvidence[],
 ): readonly DeadEndpoint[] {
   if (!members.every(({ status }) => status.known)) {

@@ -51,14 +51,14 @@ export async function addHostReport(
   const isCurrent =
     before !== undefined &&
     isTroubled === (before.stored !== undefined) &&
-    evidence.lookedAtMs - before.readAtMs < maxMs;
+    evidence.probedAtMs - before.readAtMs < maxMs;
   if (isCurrent) {
     return complete({ ...evidence, host: before, certificateFiles: previous?.certificateFiles });
   }
   try {
     const { certificateFiles, etcd, examine, readDiskFree, findFormerMembers, readMembersBeforeRescue } =
       await read();
-    const readAtMs = evidence.lookedAtMs;
+    const readAtMs = evidence.probedAtMs;
     const host = { etcd, isSource: certificateFiles !== undefined, memoryBytes: totalmem(), readAtMs };
     const examined =
       etcd !== undefined && needsData({ ...evidence, host }) ? await examine?.(etcd) : undefined;

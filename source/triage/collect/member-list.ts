@@ -3,24 +3,24 @@
 import type * as etcd from '../../../proto/generated/etcdserverpb.js';
 import { compareNaturally } from '../../base/text/natural-order.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
-import type { Answer, UnansweredReason } from '../etcd/evidence.js';
-import { askOthersIfNeeded, type Listed, type Look } from './asked-members.js';
+import type { ProbeFailureReason, ProbeResult } from '../etcd/evidence.js';
+import { askOthersIfNeeded, type Listed, type ProbeContext } from './asked-members.js';
 import { askList } from './clusters.js';
-import { askStatus, buildNoAnswer, captureAnswer } from './status.js';
+import { askStatus, buildProbeFailure, captureResult } from './status.js';
 
 /** `etcd grpc-proxy` lists the proxies, which have no ids, instead of the members. */
 const proxyMessage =
   'a gRPC proxy answers, which does not list the members: name their own URLs with --endpoints';
 
 /** Reads the member list of any member. That needs no leader, so it works when it is needed most. */
-export async function listMembers(look: Look): Promise<Answer<Listing>> {
+export async function listMembers(look: ProbeContext): Promise<ProbeResult<Listing>> {
   const before = look.previous?.members.filter(({ status }) => status.known) ?? [];
-  const answer = await askOthersIfNeeded(await captureAnswer(askList(look)), before, (at) =>
+  const answer = await askOthersIfNeeded(await captureResult(askList(look)), before, (at) =>
     askList(look, at),
   );
   if (answer.known) {
     return answer.value.members.some(({ id }) => id === 0n)
-      ? buildNoAnswer('not-supported', proxyMessage)
+      ? buildProbeFailure('not-supported', proxyMessage)
       : { known: true, value: listingOf(answer.value, false) };
   }
   return (await listDirectly(look, answer.why.reason)) ?? answer;
@@ -35,14 +35,17 @@ function listingOf({ header, members }: etcd.MemberListResponse, isUndecided: bo
  * Asks each endpoint and each member that this host knows, when the client finds none or refuses to choose
  * between clusters. It takes the cluster with the most members. That does not mean that this is the real one.
  */
-async function listDirectly(look: Look, reason: UnansweredReason): Promise<Answer<Listing> | undefined> {
+async function listDirectly(
+  look: ProbeContext,
+  reason: ProbeFailureReason,
+): Promise<ProbeResult<Listing> | undefined> {
   const known = await look.client.readKnownMembers?.();
   if (known === undefined && reason !== 'other-cluster') {
     return undefined;
   }
   const asking = [...new Set([...look.client.endpoints, ...(known?.clientUrls ?? [])])].map(
     async (endpoint) => {
-      const answer = await captureAnswer(askList(look, { endpoint, anyCluster: true }));
+      const answer = await captureResult(askList(look, { endpoint, anyCluster: true }));
       if (!answer.known) {
         return [];
       }
@@ -64,7 +67,7 @@ async function listDirectly(look: Look, reason: UnansweredReason): Promise<Answe
 }
 
 async function recognize(
-  look: Look,
+  look: ProbeContext,
   known: KnownMembers,
   endpoint: string,
   { members }: etcd.MemberListResponse,
@@ -103,7 +106,7 @@ interface Listing {
 export async function recallMembers({
   client,
   previous,
-}: Look): Promise<Pick<KnownMembers, 'members' | 'sources'>> {
+}: ProbeContext): Promise<Pick<KnownMembers, 'members' | 'sources'>> {
   if (previous?.knownFrom.includes('cluster') === true) {
     return { members: previous.members, sources: previous.knownFrom };
   }

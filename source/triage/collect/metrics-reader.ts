@@ -4,9 +4,9 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
 import { type MetricsReading, readMetricsPage } from '../../etcd/metrics/reading.js';
 import { summarizeReadings } from '../../etcd/metrics/summarize-readings.js';
-import type { Answer, ClusterEvidence, MemberEvidence, MemberStatus } from '../etcd/evidence.js';
+import type { ClusterEvidence, MemberEvidence, MemberStatus, ProbeResult } from '../etcd/evidence.js';
 import { findMemberOnHost } from '../etcd/host.js';
-import { answerTimeoutMs, buildNoAnswer, captureAnswer } from './status.js';
+import { buildProbeFailure, captureResult, responseTimeoutMs } from './status.js';
 
 interface MetricsPorts {
   readonly client: EtcdClient;
@@ -24,7 +24,7 @@ const slackMs = 500;
 
 /** The metrics of one member. */
 interface Known {
-  readonly answer: Answer<MemberMetrics>;
+  readonly answer: ProbeResult<MemberMetrics>;
   /** The readings so far, the oldest first. A failure does not end them. */
   readonly readings: readonly MetricsReading[];
   readonly dueMs: number;
@@ -90,33 +90,33 @@ export class MetricsReader {
       reasons.push(answer.why.message);
     }
     this.#known.set(id, {
-      answer: buildNoAnswer('failed', reasons.join('; ')),
+      answer: buildProbeFailure('failed', reasons.join('; ')),
       readings: before?.readings ?? [],
       dueMs: this.#ports.nowMs() + retryMs,
     });
   }
 
-  async #readPage(url: string, id: bigint): Promise<Answer<MetricsReading>> {
+  async #readPage(url: string, id: bigint): Promise<ProbeResult<MetricsReading>> {
     const { client, signal } = this.#ports;
-    const timeoutMs = answerTimeoutMs(client);
-    const page = await captureAnswer(client.metricsPage(url, { timeoutMs, ...(signal && { signal }) }));
+    const timeoutMs = responseTimeoutMs(client);
+    const page = await captureResult(client.metricsPage(url, { timeoutMs, ...(signal && { signal }) }));
     if (!page.known) {
       return page;
     }
     const reading = readMetricsPage(page.value, this.#ports.nowMs());
     if (reading === undefined) {
-      return buildNoAnswer('failed', `${url}/metrics is not a page of etcd's metrics`);
+      return buildProbeFailure('failed', `${url}/metrics is not a page of etcd's metrics`);
     }
     // A proxy, or a loopback URL that a member on another host advertises, leads to somebody else's metrics.
     return reading.memberId === id
       ? { known: true, value: reading }
-      : buildNoAnswer('failed', `${url}/metrics is not about this member`);
+      : buildProbeFailure('failed', `${url}/metrics is not about this member`);
   }
 
   #attach(member: MemberEvidence): MemberEvidence {
     const { id, status } = member;
     if (!status.known) {
-      return { ...member, metrics: buildNoAnswer('not-asked', 'the member does not answer') };
+      return { ...member, metrics: buildProbeFailure('not-asked', 'the member does not answer') };
     }
     const answer = id === undefined ? undefined : this.#known.get(id)?.answer;
     if (answer === undefined) {

@@ -7,8 +7,8 @@ import { type MetricsReading, readMetricsPage } from '../../etcd/metrics/reading
 import { advertisesLoopback } from '../etcd/answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../etcd/evidence.js';
 import { findMemberOnHost } from '../etcd/host.js';
-import { callOptions, type Look } from './asked-members.js';
-import { buildNoAnswer, captureAnswer } from './status.js';
+import { callOptions, type ProbeContext } from './asked-members.js';
+import { buildProbeFailure, captureResult } from './status.js';
 
 /** A page of metrics has some hundred kilobytes, so it is not read for every refresh. */
 const contactAgeMaxMs = 5_000;
@@ -17,7 +17,7 @@ const startingMs = 30_000;
 
 /** Adds `contact` to those members. One without a connection counts as unreachable. */
 export async function addPeerContact(
-  look: Look,
+  look: ProbeContext,
   members: readonly MemberEvidence[],
 ): Promise<readonly MemberEvidence[]> {
   const isUnasked = (member: MemberEvidence): boolean =>
@@ -44,17 +44,17 @@ export async function addPeerContact(
         : {
             ...member,
             contact,
-            status: contact.isConnected ? member.status : buildNoAnswer('unreachable', message),
+            status: contact.isConnected ? member.status : buildProbeFailure('unreachable', message),
           };
     }),
   );
 }
 
 async function readMetrics(
-  look: Look,
+  look: ProbeContext,
   { id, endpoint = '' }: MemberEvidence,
 ): Promise<MetricsReading | undefined> {
-  const page = await captureAnswer(look.client.metricsPage(endpoint, callOptions(look)));
+  const page = await captureResult(look.client.metricsPage(endpoint, callOptions(look)));
   const reading = page.known ? readMetricsPage(page.value, look.nowMs()) : undefined;
   return reading?.memberId === id ? reading : undefined;
 }

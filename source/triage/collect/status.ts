@@ -5,10 +5,10 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
 import type {
   AlarmEvidence,
-  Answer,
   MemberStatus,
+  ProbeFailureReason,
+  ProbeResult,
   QuotaEvidence,
-  UnansweredReason,
 } from '../etcd/evidence.js';
 
 const shortestAnswerMs = 1_500;
@@ -17,11 +17,11 @@ const shortestAnswerMs = 1_500;
  * The time limit for each request of a look, in milliseconds. A look makes up to three requests in a row,
  * which together fit into `--command-timeout`. A higher value there helps when members are slow.
  */
-export function answerTimeoutMs({ commandTimeoutMs }: EtcdClient): number {
+export function responseTimeoutMs({ commandTimeoutMs }: EtcdClient): number {
   return Math.max(shortestAnswerMs, 0.3 * commandTimeoutMs);
 }
 
-const reasons: Readonly<Record<EtcdErrorKind, UnansweredReason>> = {
+const reasons: Readonly<Record<EtcdErrorKind, ProbeFailureReason>> = {
   unreachable: 'unreachable',
   timeout: 'timeout',
   cancelled: 'timeout',
@@ -44,19 +44,19 @@ const reasons: Readonly<Record<EtcdErrorKind, UnansweredReason>> = {
   internal: 'failed',
 };
 
-export function buildNoAnswer(reason: UnansweredReason, message: string): Answer<never> {
+export function buildProbeFailure(reason: ProbeFailureReason, message: string): ProbeResult<never> {
   return { known: false, why: { reason, message } };
 }
 
 /** Returns the promise's value, or the client's error as evidence. */
-export async function captureAnswer<T>(call: Promise<T>): Promise<Answer<T>> {
+export async function captureResult<T>(call: Promise<T>): Promise<ProbeResult<T>> {
   try {
     return { known: true, value: await call };
   } catch (error) {
     if (!(error instanceof EtcdError)) {
       throw error;
     }
-    return buildNoAnswer(reasons[error.kind], error.message);
+    return buildProbeFailure(reasons[error.kind], error.message);
   }
 }
 
@@ -66,29 +66,29 @@ export async function askStatus(
   endpoint: string,
   nowMs: () => number,
   signal?: AbortSignal,
-): Promise<Answer<MemberStatus>> {
+): Promise<ProbeResult<MemberStatus>> {
   const askedMs = nowMs();
   const options = {
     endpoint,
-    timeoutMs: answerTimeoutMs(client),
+    timeoutMs: responseTimeoutMs(client),
     anyCluster: true,
     ...(signal === undefined ? {} : { signal }),
   };
-  const answer = await captureAnswer(client.maintenance.status(options));
+  const answer = await captureResult(client.maintenance.status(options));
   if (!answer.known) {
     return answer;
   }
   const { header } = answer.value;
   if (header === undefined) {
-    return buildNoAnswer('failed', `${endpoint} sent a status without a header`);
+    return buildProbeFailure('failed', `${endpoint} sent a status without a header`);
   }
-  const answeredAtMs = nowMs();
+  const respondedAtMs = nowMs();
   return {
     known: true,
     value: {
       ...readStatus(answer.value, header),
-      answeredAtMs,
-      latencyMs: answeredAtMs - askedMs,
+      respondedAtMs,
+      latencyMs: respondedAtMs - askedMs,
       connectedSinceMs: client.connectedSinceMs(endpoint),
     },
   };
@@ -97,7 +97,7 @@ export async function askStatus(
 function readStatus(
   status: etcd.StatusResponse,
   header: etcd.ResponseHeader,
-): Omit<MemberStatus, 'answeredAtMs' | 'latencyMs' | 'connectedSinceMs'> {
+): Omit<MemberStatus, 'respondedAtMs' | 'latencyMs' | 'connectedSinceMs'> {
   return {
     clusterId: header.clusterId,
     memberId: header.memberId,

@@ -1,16 +1,16 @@
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { Answer, ClusterEvidence, MemberEvidence, MemberStatus, Unanswered } from './evidence.js';
+import type { ClusterEvidence, MemberEvidence, MemberStatus, ProbeFailure, ProbeResult } from './evidence.js';
 
 /** Functions that several triage rules share: which members answer, who leads, and how to name them. */
 
 /** A member that returned its status. */
-export interface AnsweringMember {
+export interface RespondingMember {
   readonly member: MemberEvidence;
   readonly status: MemberStatus;
 }
 
-export function findAnsweringMembers(evidence: ClusterEvidence): readonly AnsweringMember[] {
+export function findRespondingMembers(evidence: ClusterEvidence): readonly RespondingMember[] {
   return evidence.members.flatMap((member) =>
     member.status.known ? [{ member, status: member.status.value }] : [],
   );
@@ -72,7 +72,7 @@ export function findLeader(
  * for the quorum. Empty while no majority agrees on a leader.
  */
 export function findCutOffVoters(evidence: ClusterEvidence): readonly MemberEvidence[] {
-  const leader = findLeader(findAnsweringMembers(evidence).map(({ status }) => status));
+  const leader = findLeader(findRespondingMembers(evidence).map(({ status }) => status));
   const voters = findVoters(evidence);
   const isFollowing = ({ status }: MemberEvidence): boolean =>
     status.known && status.value.leader === leader?.id;
@@ -82,8 +82,8 @@ export function findCutOffVoters(evidence: ClusterEvidence): readonly MemberEvid
 }
 
 /** The leader with its own status. Undefined when there is no leader, or it does not answer. */
-export function findAnsweringLeader(evidence: ClusterEvidence): AnsweringMember | undefined {
-  const all = findAnsweringMembers(evidence);
+export function findRespondingLeader(evidence: ClusterEvidence): RespondingMember | undefined {
+  const all = findRespondingMembers(evidence);
   const leader = findLeader(all.map(({ status }) => status));
   return all.find(({ member }) => member.id !== undefined && member.id === leader?.id);
 }
@@ -92,7 +92,7 @@ export function findAnsweringLeader(evidence: ClusterEvidence): AnsweringMember 
  * True when a missing answer says nothing about the member's health: it refused this user, or it was never
  * asked.
  */
-export function isInconclusive({ reason }: Unanswered): boolean {
+export function isInconclusive({ reason }: ProbeFailure): boolean {
   return reason === 'not-permitted' || reason === 'not-asked';
 }
 
@@ -100,7 +100,7 @@ export function isInconclusive({ reason }: Unanswered): boolean {
  * Like `isInconclusive`, but also true when only a certificate prevents the question. Such a member runs and
  * votes.
  */
-export function mayBeWell(why: Unanswered): boolean {
+export function mayBeHealthy(why: ProbeFailure): boolean {
   return isInconclusive(why) || why.reason === 'tls';
 }
 
@@ -130,7 +130,7 @@ export function isUnstarted({ status }: MemberEvidence): boolean {
 }
 
 /** The reason for a missing answer, as one safe sentence. Undefined when there is an answer. */
-export function describeMissingAnswer(answer: Answer<unknown>): string | undefined {
+export function describeMissingResponse(answer: ProbeResult<unknown>): string | undefined {
   return answer.known ? undefined : safeText(answer.why.message);
 }
 
@@ -140,7 +140,7 @@ export function describeMissingAnswer(answer: Answer<unknown>): string | undefin
  */
 export function describeMissingMembers({ members }: ClusterEvidence): string {
   const refused = members.find(({ status }) => !status.known && status.why.reason === 'not-permitted');
-  const why = refused === undefined ? undefined : describeMissingAnswer(refused.status);
+  const why = refused === undefined ? undefined : describeMissingResponse(refused.status);
   return why?.replace(/\.$/u, '') ?? 'no member answers';
 }
 

@@ -9,7 +9,7 @@ import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
  */
 export interface ClusterEvidence {
   /** Wall time at which the look began, in milliseconds. */
-  readonly lookedAtMs: number;
+  readonly probedAtMs: number;
   readonly durationMs: number;
   /** The cluster that this evidence describes. Undefined when no member answered. */
   readonly clusterId: bigint | undefined;
@@ -21,7 +21,7 @@ export interface ClusterEvidence {
    * The result of reading the member list. If it failed, `members` has the last list that was read, the
    * members that this host knows, or else the endpoints.
    */
-  readonly membership: Answer<'listed'>;
+  readonly membership: ProbeResult<'listed'>;
   readonly members: readonly MemberEvidence[];
   /** The sources of `members`. Empty when they are only the endpoints. */
   readonly knownFrom: readonly MemberSource[];
@@ -37,7 +37,7 @@ export interface ClusterEvidence {
    */
   readonly cutOff?: string | undefined;
   /** The result of a linearizable read. Only a leader with a quorum can serve one. */
-  readonly quorumRead: Answer<QuorumRead>;
+  readonly quorumRead: ProbeResult<QuorumRead>;
   /** Ids of members whose revisions cannot come from the same log. Empty when there is no conflict. */
   readonly revisionConflict: readonly bigint[];
   /**
@@ -118,7 +118,7 @@ export interface HostEvidence {
    * The cluster in the member's data directory; the value is undefined when it has no data. Only read while the
    * member does not serve.
    */
-  readonly stored?: Answer<StoredCluster | undefined> | undefined;
+  readonly stored?: ProbeResult<StoredCluster | undefined> | undefined;
   /** True when the member's client port accepts connections. Checked when `stored` is read. */
   readonly isListening?: boolean | undefined;
   /** Members of this host's `--initial-cluster` that the member list lacks, and that run. */
@@ -134,16 +134,16 @@ export interface HostEvidence {
 }
 
 /** An answer, or the reason why it is missing. */
-export type Answer<T> =
-  { readonly known: true; readonly value: T } | { readonly known: false; readonly why: Unanswered };
+export type ProbeResult<T> =
+  { readonly known: true; readonly value: T } | { readonly known: false; readonly why: ProbeFailure };
 
-export interface Unanswered {
-  readonly reason: UnansweredReason;
+export interface ProbeFailure {
+  readonly reason: ProbeFailureReason;
   /** One sentence. */
   readonly message: string;
 }
 
-export type UnansweredReason =
+export type ProbeFailureReason =
   /** Nothing listens there, or the network does not lead there. */
   | 'unreachable'
   /** No answer came within the time limit. */
@@ -176,18 +176,18 @@ export interface MemberEvidence {
    * `configured` means that its advertised URLs cannot be reached from here, but a configured endpoint can.
    */
   readonly route: 'advertised' | 'configured' | 'none';
-  readonly status: Answer<MemberStatus>;
+  readonly status: ProbeResult<MemberStatus>;
   /** For a member that cannot be asked from this host: whether a member that responds is connected to it. */
   readonly contact?: { readonly isConnected: boolean; readonly atMs: number } | undefined;
   /** The certificate from the TLS handshake. The value is undefined on a connection without TLS. */
-  readonly certificate: Answer<CertificateEvidence | undefined>;
+  readonly certificate: ProbeResult<CertificateEvidence | undefined>;
   /** Wall time of that handshake. Undefined when there was none yet. */
   readonly certificateAtMs: number | undefined;
   /**
    * Figures from the member's `/metrics`. Not known unless the look included them, or when they cannot be read.
    * Everything else is known without them.
    */
-  readonly metrics: Answer<MemberMetrics>;
+  readonly metrics: ProbeResult<MemberMetrics>;
 }
 
 /** The status that a member reports about itself. */
@@ -198,7 +198,7 @@ export interface MemberStatus {
    * Wall time of the answer, in milliseconds. It differs between members, which are not read at the same
    * instant.
    */
-  readonly answeredAtMs: number;
+  readonly respondedAtMs: number;
   readonly latencyMs: number;
   /** Wall time since when the connection has lasted. A member that was restarted has a new one. */
   readonly connectedSinceMs: number | undefined;
@@ -304,7 +304,7 @@ export interface DataCheck {
 export interface HashedMember {
   readonly id: bigint;
   readonly version: string;
-  readonly hash: Answer<DataHash>;
+  readonly hash: ProbeResult<DataHash>;
 }
 
 /**

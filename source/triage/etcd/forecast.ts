@@ -1,5 +1,5 @@
 import { formatCount } from '../../base/text/quantities.js';
-import type { AnsweringMember } from './answering-members.js';
+import type { RespondingMember } from './answering-members.js';
 import type { ClusterHistory } from './evidence.js';
 
 /** Estimates when a database will be full from how it grew while it was watched. */
@@ -25,14 +25,14 @@ export interface Growth {
 /** Undefined when the file does not grow, or was not watched long enough to say when it will be full. */
 export function forecastFull(
   { sizes }: ClusterHistory,
-  { status }: AnsweringMember,
+  { status }: RespondingMember,
   quotaBytes: number,
 ): Growth | undefined {
   const seen = sizes.flatMap(({ atMs, members }): readonly Size[] => {
     const own = members.find(({ id }) => id === status.memberId);
     return own === undefined ? [] : [{ atMs, bytes: own.dbSize }];
   });
-  const last = { atMs: status.answeredAtMs, bytes: status.dbSize };
+  const last = { atMs: status.respondedAtMs, bytes: status.dbSize };
   const growing = cutBeforeShrinking([...seen, last]);
   const [first = last] = growing;
   const watchedMs = last.atMs - first.atMs;

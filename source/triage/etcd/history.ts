@@ -21,7 +21,7 @@ const sizesMax = 240;
 const sizesEveryMs = 60_000;
 
 /** The members as one look at the cluster found them. */
-export interface Look {
+export interface MembersProbe {
   readonly atMs: number;
   readonly members: readonly MemberEvidence[];
 }
@@ -33,7 +33,7 @@ export interface Before {
 }
 
 /** Adds one look to the history: what changed since the previous look, and the figures of this one. */
-export function extendHistory(before: Before | undefined, look: Look): ClusterHistory {
+export function extendHistory(before: Before | undefined, look: MembersProbe): ClusterHistory {
   const statuses = look.members.flatMap((member) => (member.status.known ? [member.status.value] : []));
   const history = before?.history;
   const leader = updateLeader(history?.leader, statuses, look.atMs);
@@ -98,7 +98,7 @@ function isInconclusiveMember({ status }: MemberEvidence): boolean {
 
 function findMemberChanges(
   earlier: readonly MemberEvidence[] | undefined,
-  look: Look,
+  look: MembersProbe,
 ): readonly MemberChange[] {
   if (earlier === undefined) {
     return [];
@@ -140,7 +140,7 @@ function findMemberChanges(
 }
 
 /** Finds members that were restarted between two looks, and so were never seen to be down. */
-function findReconnections(earlier: readonly MemberEvidence[], look: Look): readonly Reconnection[] {
+function findReconnections(earlier: readonly MemberEvidence[], look: MembersProbe): readonly Reconnection[] {
   const connectionsOf = (members: readonly MemberEvidence[]) =>
     members.flatMap(({ id, status }) =>
       id !== undefined && status.known && status.value.connectedSinceMs !== undefined
@@ -154,13 +154,13 @@ function findReconnections(earlier: readonly MemberEvidence[], look: Look): read
 }
 
 /** Returns no sample when no member answered, so that the gap is not mistaken for zeros. */
-function sampleOf(look: Look, statuses: readonly MemberStatus[]): readonly Sample[] {
+function sampleOf(look: MembersProbe, statuses: readonly MemberStatus[]): readonly Sample[] {
   if (statuses.length === 0) {
     return [];
   }
   const members = statuses.map((status) => ({
     id: status.memberId,
-    atMs: status.answeredAtMs,
+    atMs: status.respondedAtMs,
     latencyMs: status.latencyMs,
     raftIndex: status.raftIndex,
     dbSize: status.dbSize,
@@ -171,7 +171,7 @@ function sampleOf(look: Look, statuses: readonly MemberStatus[]): readonly Sampl
 /** Returns the sizes of this look if the last ones are old enough. */
 function sizesOf(
   last: SizeSample | undefined,
-  { atMs }: Look,
+  { atMs }: MembersProbe,
   statuses: readonly MemberStatus[],
 ): readonly SizeSample[] {
   const isDue = last === undefined || atMs - last.atMs >= sizesEveryMs;

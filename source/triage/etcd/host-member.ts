@@ -2,7 +2,7 @@
 
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { serviceControl } from '../../etcd/distributions/service-control.js';
-import { mayBeWell } from './answering-members.js';
+import { mayBeHealthy } from './answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { findHostEtcd, findMemberOnHost } from './host.js';
 import { findRescuedRevision } from './rescued-cluster.js';
@@ -34,7 +34,7 @@ export function findDownMember(evidence: ClusterEvidence): DownMember | undefine
   const isDown =
     member === undefined
       ? !isListening || data === 'other-cluster' || data === 'unlisted'
-      : !member.status.known && !mayBeWell(member.status.why);
+      : !member.status.known && !mayBeHealthy(member.status.why);
   return isDown ? { etcd, member, data, isRunning: isListening } : undefined;
 }
 

@@ -1,6 +1,6 @@
 /** Turns the evidence about etcd into findings. */
 
-import { findAnsweringMembers } from './answering-members.js';
+import { findRespondingMembers } from './answering-members.js';
 import type { ClusterEvidence } from './evidence.js';
 import type { Finding, RuleId, Severity, Verdict } from './finding.js';
 import { judgeAlarms } from './rules/alarms.js';
@@ -72,7 +72,7 @@ export const severityOrder: readonly Severity[] = ['critical', 'warning', 'unkno
 
 /** Runs all rules on the evidence and returns their findings, worst first. */
 export function judgeCluster(evidence: ClusterEvidence): readonly Finding[] {
-  const isAnswered = findAnsweringMembers(evidence).length > 0;
+  const isAnswered = findRespondingMembers(evidence).length > 0;
   const findings = ruleIds.flatMap((rule) =>
     rules[rule](evidence).map((verdict) => ({ rule, ...(isAnswered ? verdict : shortenUnknown(verdict)) })),
   );
@@ -119,5 +119,5 @@ const exitCodes = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
  * no member returned its status, although that finding is critical.
  */
 export function triageExitCode(evidence: ClusterEvidence, findings: readonly Finding[]): 0 | 1 | 2 | 3 {
-  return findAnsweringMembers(evidence).length === 0 ? 3 : exitCodes[worstSeverity(findings)];
+  return findRespondingMembers(evidence).length === 0 ? 3 : exitCodes[worstSeverity(findings)];
 }

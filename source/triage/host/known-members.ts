@@ -8,7 +8,7 @@ import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { ignoreUnreadable } from '../../etcd/connect/discovery/optional-files.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMembers, StoredCluster } from '../../etcd/distributions/known-members.js';
-import type { Answer } from '../etcd/evidence.js';
+import type { ProbeResult } from '../etcd/evidence.js';
 import { plainUrl } from '../etcd/host.js';
 import { KnownClusters } from './known-clusters.js';
 import { mergeMembers } from './merge-members.js';
@@ -54,14 +54,14 @@ const readTimeoutMs = 10_000;
 export async function readHostData(
   host: HostFiles,
   { dataDirectory, walDirectory }: HostEtcd,
-): Promise<Answer<StoredCluster | undefined>> {
+): Promise<ProbeResult<StoredCluster | undefined>> {
   if (dataDirectory === undefined) {
     return {
       known: false,
       why: { reason: 'not-asked', message: "this host's files name no data directory" },
     };
   }
-  const read = async (): Promise<Answer<StoredCluster | undefined>> => {
+  const read = async (): Promise<ProbeResult<StoredCluster | undefined>> => {
     try {
       const wal = walDirectory === undefined ? undefined : await host.actualPath(walDirectory);
       return { known: true, value: await readStoredCluster(await host.actualPath(dataDirectory), wal) };

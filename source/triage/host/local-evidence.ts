@@ -46,17 +46,17 @@ export class LocalEvidence {
 
   /** Never rejects: a home directory that cannot be read or written must not stop triage. */
   async add(evidence: ClusterEvidence): Promise<ClusterEvidence> {
-    const { lookedAtMs, clusterId } = evidence;
+    const { probedAtMs, clusterId } = evidence;
     if (clusterId === undefined) {
       return evidence;
     }
     const latest = this.#latest;
     const maxMs = latest?.recalled.seenBefore === undefined ? ageMaxMs : ageOfFindingMaxMs;
-    if (latest?.clusterId === clusterId && lookedAtMs - latest.atMs < maxMs) {
+    if (latest?.clusterId === clusterId && probedAtMs - latest.atMs < maxMs) {
       return { ...evidence, ...latest.recalled };
     }
     const recalled = await this.#recall(evidence, clusterId);
-    this.#latest = { atMs: lookedAtMs, clusterId, recalled };
+    this.#latest = { atMs: probedAtMs, clusterId, recalled };
     return { ...evidence, ...recalled };
   }
 
@@ -109,7 +109,7 @@ export class LocalEvidence {
       directories,
       findHostEtcd(evidence),
       clusterId,
-      evidence.lookedAtMs,
+      evidence.probedAtMs,
     ).finally(() => {
       this.#reading = undefined;
     });
@@ -151,7 +151,7 @@ export class LocalEvidence {
     const all = evidence.host?.etcd === undefined ? [] : await this.#findOlderData(now);
     const olderData = all.filter(
       ({ revision, writtenAtMs }) =>
-        isFarBelow(now.revision, revision) && evidence.lookedAtMs - writtenAtMs < ageOfDataMaxMs,
+        isFarBelow(now.revision, revision) && evidence.probedAtMs - writtenAtMs < ageOfDataMaxMs,
     );
     const [newest] = olderData;
     return (
@@ -175,7 +175,7 @@ export class LocalEvidence {
 
   /** undefined when no member answers, or when peer URLs are loopback ones, which many clusters have. */
   #describe(evidence: ClusterEvidence): KnownCluster | undefined {
-    const { clusterId, isUndecided, membership, members, lookedAtMs, durationMs } = evidence;
+    const { clusterId, isUndecided, membership, members, probedAtMs, durationMs } = evidence;
     // A restored member may be listed with localhost. The peer URL in its host's files still identifies it.
     const own = findMemberOnHost(evidence);
     const urls = members.flatMap((member) =>
@@ -194,7 +194,7 @@ export class LocalEvidence {
           endpoints,
           clusterId,
           revision,
-          seenAtMs: lookedAtMs + durationMs,
+          seenAtMs: probedAtMs + durationMs,
           backups: undefined,
         };
   }

@@ -11,7 +11,7 @@ export interface ClusterTime {
   readonly halt: 'stopped' | 'cut-off' | undefined;
 }
 
-type Heartbeats = Pick<KubernetesEvidence, 'lookedAtMs' | 'aliveApiServers' | 'systemLeases' | 'nodeLeases'>;
+type Heartbeats = Pick<KubernetesEvidence, 'probedAtMs' | 'aliveApiServers' | 'systemLeases' | 'nodeLeases'>;
 
 /** Kubernetes renews its leases every 2 to 10 s, and gives up on a node after 40 to 50 s. */
 const renewalMaxMs = 60_000;
@@ -30,18 +30,18 @@ const lastWrites = 5;
  * or accept no client, every lease grows old for that one reason. So everything is judged as it was then.
  */
 export function findClusterTime(evidence: Heartbeats): ClusterTime {
-  const { lookedAtMs, aliveApiServers, nodeLeases } = evidence;
+  const { probedAtMs, aliveApiServers, nodeLeases } = evidence;
   const leases = sortByRevision([...evidence.systemLeases.items, ...nodeLeases.items]);
   if (aliveApiServers.items.length === 0) {
     const lastWriteMs = findLastWrite(leases);
     // An API server can be told to keep no sign of life, and then only the leases show that it runs.
-    return lastWriteMs === undefined || lookedAtMs - lastWriteMs <= writeMaxMs
-      ? { judgedAtMs: lookedAtMs, halt: undefined }
+    return lastWriteMs === undefined || probedAtMs - lastWriteMs <= writeMaxMs
+      ? { judgedAtMs: probedAtMs, halt: undefined }
       : { judgedAtMs: lastWriteMs, halt: 'stopped' };
   }
-  const heartbeat = leases.find(({ isApiServer }) => isApiServer)?.renewedAtMs ?? lookedAtMs;
-  const isClockWrong = Math.abs(lookedAtMs - heartbeat) > renewalMaxMs;
-  const clusterMs = isClockWrong ? heartbeat : lookedAtMs;
+  const heartbeat = leases.find(({ isApiServer }) => isApiServer)?.renewedAtMs ?? probedAtMs;
+  const isClockWrong = Math.abs(probedAtMs - heartbeat) > renewalMaxMs;
+  const clusterMs = isClockWrong ? heartbeat : probedAtMs;
   const lastOfOthersMs = findLastWrite(leases.filter(({ isApiServer }) => !isApiServer));
   const isCutOff = nodeLeases.items.length > 0 && clusterMs - (lastOfOthersMs ?? clusterMs) > cutOffMs;
   return isCutOff && lastOfOthersMs !== undefined

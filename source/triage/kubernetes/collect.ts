@@ -64,7 +64,7 @@ const openShiftNamespaces = [
   'openshift-sdn',
 ];
 
-export interface LookPorts {
+export interface ProbePorts {
   /** Pods that are read at most of each namespace of Kubernetes itself. Large clusters have thousands. */
   readonly podsMax: number;
   readonly source: ObjectSource;
@@ -102,9 +102,9 @@ const rangeOf = (kind: string, fields: readonly string[], limit: number, namespa
 });
 
 /** Looks at Kubernetes once. It reads a bounded number of objects, and changes nothing. */
-export async function collectKubernetesEvidence(ports: LookPorts): Promise<KubernetesEvidence> {
+export async function collectKubernetesEvidence(ports: ProbePorts): Promise<KubernetesEvidence> {
   const { source, nowMs, signal } = ports;
-  const lookedAtMs = nowMs();
+  const probedAtMs = nowMs();
   const reader = new ObjectReader(source, signal);
   const host = readOwnHost(reader, ports);
   const [aliveApiServers, systemLeases, nodeLeases] = await Promise.all([
@@ -112,7 +112,7 @@ export async function collectKubernetesEvidence(ports: LookPorts): Promise<Kuber
     readSystemLeases(reader, source.root),
     readLeases(reader, 'kube-node-lease'),
   ]);
-  const heartbeats = { lookedAtMs, aliveApiServers, systemLeases, nodeLeases };
+  const heartbeats = { probedAtMs, aliveApiServers, systemLeases, nodeLeases };
   const silent = findOldLeases(nodeLeases.items, heartbeats).map(({ name }) => name);
   const { judgedAtMs } = findClusterTime(heartbeats);
   const [nodes, pods, webhooks, conversions, apiServices, namespaces, certificateRequests] =
@@ -156,14 +156,14 @@ export async function collectKubernetesEvidence(ports: LookPorts): Promise<Kuber
     objectsDecoded: reader.objectsDecoded,
     damaged: reader.damaged,
     encryptionKeys: reader.encryptionKeys,
-    durationMs: nowMs() - lookedAtMs,
+    durationMs: nowMs() - probedAtMs,
   };
 }
 
 /** Undefined when this host belongs to another cluster, or to none. */
 async function readOwnHost(
   reader: ObjectReader,
-  { host, isHostOfCluster }: LookPorts,
+  { host, isHostOfCluster }: ProbePorts,
 ): Promise<HostEvidence | undefined> {
   const found = host && (await readKubernetesHost(host));
   if (found === undefined || isHostOfCluster) {
@@ -230,7 +230,7 @@ async function readPods(
       namespaces.map((namespace) =>
         reader.read(rangeOf('pods', fields, podsMax, namespace), (object, stored) =>
           // A pod that failed for good was replaced, and only its record is left.
-          textAt(object, 'status', 'phase') === 'Failed' || table.isWell(object, nowMs)
+          textAt(object, 'status', 'phase') === 'Failed' || table.isHealthy(object, nowMs)
             ? []
             : [readPod(object, stored)],
         ),

@@ -5,7 +5,7 @@
  */
 export interface KubernetesEvidence {
   /** By this machine's clock. */
-  readonly lookedAtMs: number;
+  readonly probedAtMs: number;
   readonly durationMs: number;
   /** The cost of the look. */
   readonly objectsRead: number;

@@ -5,11 +5,11 @@ import { byteSize, formatNumber, hexId, percent, unknownText } from '../../base/
 import { safeText } from '../../base/text/safe-text.js';
 import type { MemberMetrics, Timing } from '../../etcd/metrics/member-metrics.js';
 import {
-  type AnsweringMember,
-  describeMissingAnswer,
-  findAnsweringMembers,
+  describeMissingResponse,
   findLeader,
+  findRespondingMembers,
   memberLabel,
+  type RespondingMember,
 } from '../etcd/answering-members.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../etcd/evidence.js';
 import { chooseFigures } from '../etcd/measured-members.js';
@@ -36,7 +36,7 @@ export function statusRow(evidence: ClusterEvidence, member: MemberEvidence): st
   const head = [memberLabel(member), safeText(member.endpoint ?? unknownText)];
   if (!member.status.known) {
     const missing = statusColumns.slice(head.length, -1).map(() => unknownText);
-    return [...head, ...missing, describeMissingAnswer(member.status) ?? ''];
+    return [...head, ...missing, describeMissingResponse(member.status) ?? ''];
   }
   const known = member.status.value;
   return [
@@ -57,14 +57,14 @@ export function statusRow(evidence: ClusterEvidence, member: MemberEvidence): st
 }
 
 function findRole(evidence: ClusterEvidence, status: MemberStatus): string {
-  const leader = findLeader(findAnsweringMembers(evidence).map((each) => each.status));
+  const leader = findLeader(findRespondingMembers(evidence).map((each) => each.status));
   if (status.isLearner) {
     return 'learner';
   }
   return leader?.id === status.memberId ? 'leader' : 'follower';
 }
 
-function quotaText(asked: AnsweringMember): string {
+function quotaText(asked: RespondingMember): string {
   const use = measureQuotaUse(asked);
   return use === undefined ? unknownText : percent(use.ratio);
 }

@@ -9,7 +9,7 @@ import { sumOfRows, type UsageSum } from '../../keyspace/search/describe-usage.j
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
-import { findAnsweringMembers } from '../etcd/answering-members.js';
+import { findRespondingMembers } from '../etcd/answering-members.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import type { Finding } from '../etcd/finding.js';
 import { findMemberOnHost } from '../etcd/host.js';
@@ -85,7 +85,7 @@ export interface ReportPorts {
 /** Collects what triage has not read yet. What cannot be read is missing, because the cluster may be down. */
 export async function collectReport(subject: ReportSubject, ports: ReportPorts): Promise<Report> {
   const { evidence } = subject;
-  const isAnswering = findAnsweringMembers(evidence).length > 0;
+  const isAnswering = findRespondingMembers(evidence).length > 0;
   const [sizes, events, actions] = await Promise.all([
     isAnswering ? readSizes(ports) : undefined,
     isAnswering ? readEvents(ports) : [],

@@ -59,7 +59,7 @@ function countLogged(client: EtcdClient): () => Pick<Absorbed, 'events' | 'behin
     dispatch({ type: 'filter-entered' });
   }
   setInterval(() => dispatch({ type: 'second-passed', nowMs: Date.now() }), 1_000);
-  return () => ({ events: state.log?.changes ?? 0, behind: state.sieve?.behind ?? 0 });
+  return () => ({ events: state.log?.changes ?? 0, behind: state.incrementalFilter?.behind ?? 0 });
 }
 
 if (mode === 'log') {

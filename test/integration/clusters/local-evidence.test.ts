@@ -189,7 +189,7 @@ test('the snapshots of k3s are found where its configuration puts them', async (
   // At hour 13, the later files are dated in the future, and their age is unknown.
   const backups = await readBackups(machineHostFiles(root), [], etcd, 1n, 13 * hourMs);
   assert.deepEqual(
-    judgeBackups({ ...clusterOf([]), backups, lookedAtMs: 13 * hourMs }).map(({ title }) => title),
+    judgeBackups({ ...clusterOf([]), backups, probedAtMs: 13 * hourMs }).map(({ title }) => title),
     ['a backup is dated in the future', 'the last good backup is 1 h old'],
   );
 });

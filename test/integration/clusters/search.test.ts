@@ -5,7 +5,7 @@ import { toBytes } from '../../../source/base/bytes/byte-string.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { KeyScan } from '../../../source/keyspace/search/key-scan.js';
 import { readUsage, sampleUsage, surveyUsage, type UsageRow } from '../../../source/keyspace/search/usage.js';
-import type { UsageQuestion } from '../../../source/keyspace/search/usage-survey.js';
+import type { UsageQuery } from '../../../source/keyspace/search/usage-survey.js';
 import { Budget } from '../../../source/keyspace/tree/budget.js';
 import type { ListingPorts } from '../../../source/keyspace/tree/listing.js';
 import { RangeBatch } from '../../../source/keyspace/tree/range-batch.js';
@@ -119,7 +119,7 @@ for (const version of etcdVersions) {
     t.after(etcd.stop);
     const client = connect(t, { endpoints: etcd.endpoints });
     const ports = portsOf(client);
-    const ask = (question: Pick<UsageQuestion, 'by'> & Partial<UsageQuestion>) =>
+    const ask = (question: Pick<UsageQuery, 'by'> & Partial<UsageQuery>) =>
       surveyUsage({ ...usual, prefix: '', ...question }, ports);
 
     const empty = await ask({ by: 'prefix' });

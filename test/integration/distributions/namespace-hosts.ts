@@ -9,7 +9,7 @@ import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { findEtcd } from '../../support/etcd/etcd-binaries.js';
 import { kubernetesBinary } from '../../support/kubernetes/api-server.js';
-import { patientVariables } from '../../support/patience.js';
+import { longTimeoutVariables } from '../../support/patience.js';
 import { bundle } from '../../support/program/bundle.js';
 
 export interface Typed {
@@ -73,7 +73,7 @@ export async function createHosts(t: TestContext, count: number): Promise<readon
       'br0',
       'up',
     ]);
-    const env = { PATH: [...tools, process.env['PATH']].join(':'), HOME: root, ...patientVariables };
+    const env = { PATH: [...tools, process.env['PATH']].join(':'), HOME: root, ...longTimeoutVariables };
     const start = (lines: string): Typed => {
       const child = spawn('nsenter', ['-t', pid, '-n', '-m', 'bash', '-c', `cd ${root}\n${lines}`], { env });
       children.push(child);

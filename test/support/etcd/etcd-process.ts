@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { afterPatience } from '../patience.js';
+import { afterTimeout } from '../patience.js';
 
 /** A running etcd. */
 export interface EtcdProcess {
@@ -62,7 +62,7 @@ function waitUntilReady(child: ChildProcess, log: () => string): Promise<void> {
       done();
       reject(new Error(`etcd ${why}:\n${log().slice(-logCharactersShown)}`));
     };
-    const done = afterPatience((waited) => fail(`was not ready after ${waited}`));
+    const done = afterTimeout((waited) => fail(`was not ready after ${waited}`));
     child.once('error', (error) => fail(`cannot be run: ${error.message}`));
     child.once('exit', (code, signal) => fail(`ended with ${signal ?? code} before it was ready`));
     child.stderr?.on('data', () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePorts } from '../network/free-ports.js';
-import { patientVariables } from '../patience.js';
+import { longTimeoutVariables } from '../patience.js';
 import type { CertificateFiles } from './certificates.js';
 import { type EtcdBinaries, type EtcdVersion, findEtcd } from './etcd-binaries.js';
 import { type EtcdProcess, spawnEtcd } from './etcd-process.js';
@@ -241,7 +241,7 @@ function etcdctlOf(binary: string, members: readonly Member[], options: EtcdOpti
     const environment = {
       PATH: process.env['PATH'],
       ETCDCTL_API: '3',
-      ...patientVariables,
+      ...longTimeoutVariables,
       ETCDCTL_ENDPOINTS: endpoints,
       ...(credentials === undefined ? {} : { ETCDCTL_USER: credentials }),
       ...etcdctlTls(options.tls),

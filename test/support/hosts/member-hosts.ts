@@ -10,7 +10,7 @@ import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../etcd/start-etcd.js';
 import { eventually } from '../eventually.js';
 import { freePorts } from '../network/free-ports.js';
-import { patientVariables } from '../patience.js';
+import { longTimeoutVariables } from '../patience.js';
 import { bundle } from '../program/bundle.js';
 import { createHostTree } from './host-tree.js';
 
@@ -115,7 +115,7 @@ export async function startMemberHosts(
     type: (lines) =>
       typeLines(t, lines, work, {
         ...environment,
-        ...patientVariables,
+        ...longTimeoutVariables,
         HOME: work,
         PATH: `${tools}:${binaries}:${process.env['PATH']}`,
       }),

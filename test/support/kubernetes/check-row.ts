@@ -19,7 +19,7 @@ export function checkRow(kind: ObjectKind, value: Uint8Array, name: string): voi
   const table = tableOf(kind);
   const [whole, part] = [decode(value), decode(value, table.selection)];
   assert.deepEqual(table.cells(part, nowMs), table.cells(whole, nowMs), name);
-  assert.equal(table.isWell(part, nowMs), table.isWell(whole, nowMs), name);
+  assert.equal(table.isHealthy(part, nowMs), table.isHealthy(whole, nowMs), name);
   const narrow = decode(value, table.narrowSelection);
   const isNarrow = (_cell: unknown, column: number): boolean => table.columns[column]?.priority === 0;
   assert.deepEqual(
@@ -27,5 +27,5 @@ export function checkRow(kind: ObjectKind, value: Uint8Array, name: string): voi
     table.cells(whole, nowMs).filter(isNarrow),
     `${name}, narrow`,
   );
-  assert.equal(table.isWell(narrow, nowMs), table.isWell(whole, nowMs), `${name}, narrow`);
+  assert.equal(table.isHealthy(narrow, nowMs), table.isHealthy(whole, nowMs), `${name}, narrow`);
 }

@@ -3,7 +3,7 @@ import { parseArguments } from '../../../source/commands/parse.js';
 import type { Command } from '../../../source/commands/shared/command.js';
 import { connectionFlags } from '../../../source/commands/shared/connection-flags.js';
 import type { RunningEtcd } from '../etcd/start-etcd.js';
-import { patientVariablesFor } from '../patience.js';
+import { longTimeoutVariablesFor } from '../patience.js';
 
 export interface Said {
   readonly code: number;
@@ -44,7 +44,7 @@ export async function runCommandWith(
       stdin: new PassThrough(),
       stdout,
       stderr,
-      env: { ...patientVariablesFor(command.name), ...env },
+      env: { ...longTimeoutVariablesFor(command.name), ...env },
       signal: new AbortController().signal,
       now: () => Date.now(),
     },

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { afterPatience, patientVariablesFor } from '../patience.js';
+import { afterTimeout, longTimeoutVariablesFor } from '../patience.js';
 import { bundle } from './bundle.js';
 
 export interface Finished {
@@ -30,7 +30,7 @@ export function startProgram(args: readonly string[], options: RunOptions = {}):
       PATH: process.env['PATH'] ?? '',
       HOME: process.env['HOME'] ?? '',
       TZ: 'UTC',
-      ...patientVariablesFor(args[0]),
+      ...longTimeoutVariablesFor(args[0]),
       ...options.env,
     },
   });
@@ -47,7 +47,7 @@ export function startProgram(args: readonly string[], options: RunOptions = {}):
     stderr += chunk;
   });
   const finished = new Promise<Finished>((resolve, reject) => {
-    const done = afterPatience((waited) => {
+    const done = afterTimeout((waited) => {
       child.kill('SIGKILL');
       reject(new Error(`etcdscope ${args.join(' ')} did not end in ${waited}; stderr: ${stderr}`));
     });

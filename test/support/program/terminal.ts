@@ -1,6 +1,6 @@
 import { type IPty, spawn } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
-import { afterPatience, patientVariables } from '../patience.js';
+import { afterTimeout, longTimeoutVariables } from '../patience.js';
 import { bundle } from './bundle.js';
 import { followWholeFrames } from './whole-frames.js';
 
@@ -100,7 +100,7 @@ export function plainEnvironment(): Record<string, string> {
     TERM: 'xterm-256color',
     LANG: 'C.UTF-8',
     TZ: 'UTC',
-    ...patientVariables,
+    ...longTimeoutVariables,
   };
 }
 
@@ -122,7 +122,7 @@ function waitFor(
         resolve();
       }
     };
-    const done = afterPatience((waited) => {
+    const done = afterTimeout((waited) => {
       watchers.delete(check);
       reject(new Error(`waited ${waited} ${what}; the screen is:\n${screen()}`));
     });

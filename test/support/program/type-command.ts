@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
-import { patientVariables } from '../patience.js';
+import { longTimeoutVariables } from '../patience.js';
 import { bundle } from './bundle.js';
 
 const run = promisify(execFile);
@@ -22,7 +22,7 @@ export async function typeCommand(line: string, version: EtcdVersion, directory?
       PATH: `${tools}:${process.env['PATH']}`,
       HOME: directory ?? process.env['HOME'] ?? '',
       ETCDCTL_API: '3',
-      ...patientVariables,
+      ...longTimeoutVariables,
     },
   });
   return stdout;

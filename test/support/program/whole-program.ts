@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { findEtcd } from '../etcd/etcd-binaries.js';
 import { spawnEtcd } from '../etcd/etcd-process.js';
 import { freePorts } from '../network/free-ports.js';
-import { patientVariables } from '../patience.js';
+import { longTimeoutVariables } from '../patience.js';
 import { openCommand } from './terminal.js';
 
 const run = promisify(execFile);
@@ -50,7 +50,7 @@ export async function checkWholeProgram(t: TestContext, program: string, search:
   const etcdctl = async (args: readonly string[], input = ''): Promise<string> => {
     const { etcdctl: file = 'etcdctl' } = findEtcd('3.4') ?? {};
     const running = run(file, [`--endpoints=${url}`, ...args], {
-      env: { ETCDCTL_API: '3', ...patientVariables },
+      env: { ETCDCTL_API: '3', ...longTimeoutVariables },
     });
     running.child.stdin?.end(input);
     return (await running).stdout;

@@ -7,14 +7,14 @@ import type {
   HostEvidence,
   MemberEvidence,
   MemberStatus,
-  UnansweredReason,
+  ProbeFailureReason,
 } from '../../../source/triage/etcd/evidence.js';
 import { extendHistory } from '../../../source/triage/etcd/history.js';
 import { type ExamplePage, writeExamplePage } from '../etcd/example-page.js';
 
 /** Evidence of a healthy cluster, with the values of real members, for tests to change. */
 
-export const lookedAtMs = Date.UTC(2026, 10, 21, 10, 42, 7);
+export const probedAtMs = Date.UTC(2026, 10, 21, 10, 42, 7);
 export const clusterId = 0xcdf818194e3a8c32n;
 export const dayMs = 86_400_000;
 
@@ -29,7 +29,7 @@ export function statusOf(ordinal: number, change: Partial<MemberStatus> = {}): M
   return {
     clusterId,
     memberId: memberId(ordinal),
-    answeredAtMs: lookedAtMs + 4,
+    respondedAtMs: probedAtMs + 4,
     latencyMs: 4,
     connectedSinceMs: 0,
     version: '3.6.16',
@@ -65,11 +65,11 @@ export function memberOf(ordinal: number, change: Partial<MemberEvidence> = {}):
       known: true,
       value: {
         subject: `CN=m${ordinal}`,
-        validFromMs: lookedAtMs - 100 * dayMs,
-        validToMs: lookedAtMs + 265 * dayMs,
+        validFromMs: probedAtMs - 100 * dayMs,
+        validToMs: probedAtMs + 265 * dayMs,
       },
     },
-    certificateAtMs: lookedAtMs,
+    certificateAtMs: probedAtMs,
     metrics: { known: false, why: { reason: 'not-asked', message: 'its metrics were not read' } },
     ...change,
   };
@@ -79,7 +79,7 @@ export function withStatus(ordinal: number, change: Partial<MemberStatus>): Memb
   return memberOf(ordinal, { status: { known: true, value: statusOf(ordinal, change) } });
 }
 
-export function silentMember(ordinal: number, reason: UnansweredReason = 'unreachable'): MemberEvidence {
+export function silentMember(ordinal: number, reason: ProbeFailureReason = 'unreachable'): MemberEvidence {
   const message = `https://10.0.0.24${ordinal}:2379 refused the connection`;
   return memberOf(ordinal, { status: { known: false, why: { reason, message } }, route: 'none' });
 }
@@ -99,7 +99,7 @@ function healthyPage(ordinal: number): ExamplePage {
   const others = [1, 2, 3].filter((each) => each !== ordinal);
   return {
     serverId: memberId(ordinal).toString(16),
-    startedAtSeconds: (lookedAtMs - 19 * dayMs) / 1000,
+    startedAtSeconds: (probedAtMs - 19 * dayMs) / 1000,
     walFsync: [
       [0.0015, 900_000],
       [0.003, 4_000],
@@ -124,15 +124,15 @@ export function withMetrics(
     }
     return reading;
   };
-  const earlier = before === undefined ? [] : [read(before.page ?? {}, lookedAtMs - before.ms)];
-  const value = summarizeReadings(member.endpoint ?? '', read(change, lookedAtMs), earlier);
+  const earlier = before === undefined ? [] : [read(before.page ?? {}, probedAtMs - before.ms)];
+  const value = summarizeReadings(member.endpoint ?? '', read(change, probedAtMs), earlier);
   return { ...member, metrics: { known: true, value } };
 }
 
 /** The history of two looks, ten minutes apart, without any change. */
 export function calmHistory(members: readonly MemberEvidence[]): ClusterHistory {
-  const first = extendHistory(undefined, { atMs: lookedAtMs - 600_000, members });
-  return extendHistory({ history: first, members }, { atMs: lookedAtMs, members });
+  const first = extendHistory(undefined, { atMs: probedAtMs - 600_000, members });
+  return extendHistory({ history: first, members }, { atMs: probedAtMs, members });
 }
 
 export function clusterOf(
@@ -140,7 +140,7 @@ export function clusterOf(
   change: Partial<ClusterEvidence> = {},
 ): ClusterEvidence {
   return {
-    lookedAtMs,
+    probedAtMs,
     durationMs: 12,
     clusterId,
     otherClusters: [],
@@ -165,6 +165,6 @@ export function hostOf(change: Partial<HostEtcd> = {}): HostEvidence {
   return {
     etcd: { ...etcd, dataDirectory: '/var/lib/etcd', ...change },
     isSource: true,
-    readAtMs: lookedAtMs,
+    readAtMs: probedAtMs,
   };
 }

@@ -5,7 +5,7 @@ import { judgeCluster } from '../../../source/triage/etcd/judge.js';
 import { noCommandFlags } from '../../../source/triage/etcd/typed-command.js';
 import type { Report } from '../../../source/triage/report/report.js';
 import { reportPage } from '../../../source/triage/report/report-page.js';
-import { clusterOf, lookedAtMs, memberOf, silentMember } from '../../support/triage/cluster-evidence.js';
+import { clusterOf, memberOf, probedAtMs, silentMember } from '../../support/triage/cluster-evidence.js';
 
 /** Markup of Markdown and HTML, and what readers turn into links, mentions or pictures. */
 const hostile = '<img src=x>[a](http://x.io)`|` *b* @root www.x.io #12 \n# title';
@@ -17,7 +17,7 @@ test('names from a cluster are no markup in a report', () => {
     { ...silentMember(3), name: hostile },
   ]);
   const report: Report = {
-    atMs: lookedAtMs,
+    atMs: probedAtMs,
     evidence,
     findings: judgeCluster(evidence),
     commandFlags: noCommandFlags,
@@ -36,7 +36,7 @@ test('names from a cluster are no markup in a report', () => {
       sampled: 1,
       groups: [{ name: safeText(hostile), keys: 1, bytes: 1 }],
     },
-    notices: [{ atMs: lookedAtMs, from: 'etcd', text: safeText(hostile) }],
+    notices: [{ atMs: probedAtMs, from: 'etcd', text: safeText(hostile) }],
   };
   const page = reportPage(report);
   assert.ok(page.split('img').length > 10, page);

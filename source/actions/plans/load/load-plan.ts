@@ -4,7 +4,7 @@ import { byteSize, duration, formatCount, formatNumber } from '../../../base/tex
 import { safeText } from '../../../base/text/safe-text.js';
 import {
   describeMissingMembers,
-  findAnsweringMembers,
+  findRespondingMembers,
   findVoters,
 } from '../../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
@@ -14,7 +14,7 @@ import { type LoadStep, type PlanCheck, type PlanResult, refusePlan } from '../p
 import { checkAnswers, checkWrite } from '../plan-checks.js';
 import { checkQuotaRoom } from '../quota-room.js';
 import { loadSizes, valueBytes } from './load-size.js';
-import type { LoadWish } from './load-wish.js';
+import type { LoadOptions } from './load-wish.js';
 import { keysLastMs } from './test-leases.js';
 
 export interface LoadFacts {
@@ -32,23 +32,23 @@ export interface ExistingKeys {
 }
 
 /** Plans to write a load, measure it and remove its keys. */
-export function planLoad({ evidence, contextName, existing }: LoadFacts, wish: LoadWish): PlanResult {
+export function planLoad({ evidence, contextName, existing }: LoadFacts, options: LoadOptions): PlanResult {
   const voters = { ...evidence, members: findVoters(evidence) };
   const members = listPlanMembers(voters);
   if (evidence.clusterId === undefined || members.length === 0) {
     return refusePlan(describeMissingMembers(evidence));
   }
-  const prefix = safeText(wish.prefix);
+  const prefix = safeText(options.prefix);
   if (existing.count > 0) {
     return refusePlan(describeExisting(prefix, existing));
   }
-  const { durationMs, load } = wish;
+  const { durationMs, load } = options;
   const step: LoadStep = {
     kind: 'load-test',
     load,
     ...loadSizes[load],
     durationMs,
-    prefix: wish.prefix,
+    prefix: options.prefix,
     members,
   };
   const { writes, bytes } = estimateGrowth(step);
@@ -66,7 +66,7 @@ export function planLoad({ evidence, contextName, existing }: LoadFacts, wish: L
       // etcdctl always writes for a minute.
       sameAs:
         durationMs === 60_000
-          ? [{ program: 'etcdctl', words: ['check', 'perf', `--load=${load}`, `--prefix=${wish.prefix}`] }]
+          ? [{ program: 'etcdctl', words: ['check', 'perf', `--load=${load}`, `--prefix=${options.prefix}`] }]
           : [],
       checks: checkLoad(evidence, step),
       undo: 'Nothing to undo: the keys are removed.',
@@ -111,7 +111,7 @@ const roomLimits = {
 
 /** Fails when the test would fill a database, because etcd then refuses all writes. */
 function checkRoom(evidence: ClusterEvidence, step: LoadStep): readonly PlanCheck[] {
-  return findAnsweringMembers(evidence).map((answer) =>
+  return findRespondingMembers(evidence).map((answer) =>
     checkQuotaRoom(answer, estimateGrowth(step).bytes, roomLimits),
   );
 }

@@ -2,7 +2,7 @@ import { parseAge } from '../../../base/text/parse-age.js';
 import { type LoadName, loadNames } from './load-size.js';
 
 /** The operator's choices for a load test. */
-export interface LoadWish {
+export interface LoadOptions {
   readonly load: LoadName;
   readonly durationMs: number;
   /** All keys are written below it. Not safe text. */
@@ -10,7 +10,11 @@ export interface LoadWish {
 }
 
 /** The load of `etcdctl check perf` without flags, below a prefix of our own. */
-export const usualWish: LoadWish = { load: 's', durationMs: 60_000, prefix: '/etcdscope-check-perf/' };
+export const defaultLoadOptions: LoadOptions = {
+  load: 's',
+  durationMs: 60_000,
+  prefix: '/etcdscope-check-perf/',
+};
 
 const shortestMs = 1_000;
 const longestMs = 300_000;
@@ -18,9 +22,11 @@ const longestMs = 300_000;
 export const isTestDuration = (ms: number): boolean => ms >= shortestMs && ms <= longestMs;
 
 /** Reads `m` or `m 30s`. Undefined when the text is no load, or the time is not from 1 s to 5 minutes. */
-export function parseLoadWish(text: string): LoadWish | undefined {
+export function parseLoadOptions(text: string): LoadOptions | undefined {
   const [, name = '', time = ''] = /^\s*(\S+)\s*(.*?)\s*$/u.exec(text) ?? [];
   const load = loadNames.find((each) => each === name.toLowerCase());
-  const durationMs = time === '' ? usualWish.durationMs : (parseAge(time) ?? Number.NaN);
-  return load === undefined || !isTestDuration(durationMs) ? undefined : { ...usualWish, load, durationMs };
+  const durationMs = time === '' ? defaultLoadOptions.durationMs : (parseAge(time) ?? Number.NaN);
+  return load === undefined || !isTestDuration(durationMs)
+    ? undefined
+    : { ...defaultLoadOptions, load, durationMs };
 }

@@ -3,8 +3,8 @@
 import { estimateQuantile, type Histogram, subtractHistogram } from '../../../etcd/metrics/histogram.js';
 import type { MetricsReading } from '../../../etcd/metrics/reading.js';
 import {
-  findAnsweringMembers,
   findLeader,
+  findRespondingMembers,
   findVoters,
   memberLabel,
   quorumSize,
@@ -14,7 +14,7 @@ import type { MemberSpeed, WritePath } from './find-limit.js';
 
 /** Reads from the metrics of two looks how fast the members were between them. */
 export function measureSpeeds(before: ClusterEvidence, after: ClusterEvidence): readonly MemberSpeed[] {
-  return findAnsweringMembers(before).map(({ member, status }) => ({
+  return findRespondingMembers(before).map(({ member, status }) => ({
     name: memberLabel(member),
     ...measureBetween(...findReadings(before, after, member.id)),
     idleMs: status.latencyMs,
@@ -26,7 +26,7 @@ export function measureSpeeds(before: ClusterEvidence, after: ClusterEvidence): 
  * logs. Undefined when the leader shows no metrics.
  */
 export function measureWritePath(before: ClusterEvidence, after: ClusterEvidence): WritePath | undefined {
-  const leader = findLeader(findAnsweringMembers(after).map(({ status }) => status));
+  const leader = findLeader(findRespondingMembers(after).map(({ status }) => status));
   const path = measurePathFrom(leader?.id, before, after);
   const others = findVoters(after).flatMap((member) => {
     const other = member.id === leader?.id ? undefined : measurePathFrom(member.id, before, after);

@@ -2,7 +2,7 @@
 
 import { describeLeftOut } from '../../../actions/undelete/describe-restoration.js';
 import { type FoundKeys, findLostKeys } from '../../../actions/undelete/find-lost.js';
-import { type LostWish, resolveWish } from '../../../actions/undelete/lost-wish.js';
+import { resolveTarget, type UndeleteTarget } from '../../../actions/undelete/lost-wish.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
 import type { PresentPorts } from '../../../actions/undelete/present-objects.js';
 import { chooseKeys, restoreObjects } from '../../../actions/undelete/restore-objects.js';
@@ -207,9 +207,9 @@ async function searchSource(
   const { flags, io } = invocation;
   const chosen = await findRevision(parseMomentFlags(flags, io.now()), ports.client, io, target);
   const revision = chosen || target.file?.revision;
-  const wish = await parseWish(target, ports.client, revision, invocation);
-  const request = await resolveWish(wish, revision, ports);
-  if (revision === undefined && request.past !== undefined && wish.kind === 'namespace') {
+  const wanted = await parseRequest(target, ports.client, revision, invocation);
+  const request = await resolveTarget(wanted, revision, ports);
+  if (revision === undefined && request.past !== undefined && wanted.kind === 'namespace') {
     const before = formatNumber(request.past.revision);
     await write(io.stderr, `as of rev ${before}, before the deletion of the namespace began\n`);
   }
@@ -225,12 +225,12 @@ async function searchSource(
   return found;
 }
 
-async function parseWish(
+async function parseRequest(
   target: ConnectionTarget,
   client: EtcdClient,
   revision: number | undefined,
   invocation: Invocation,
-): Promise<LostWish> {
+): Promise<UndeleteTarget> {
   const { operands, flags } = invocation;
   const namespace = flags.get('namespace');
   if (typeof namespace === 'string') {

@@ -5,7 +5,7 @@ import { ConnectionError } from '../connection-error.js';
 import { type NamedFile, parseCertificates, readClientCertificate } from '../pem-files.js';
 import { type DiskProblem, readReadableCertificates } from './disk-certificates.js';
 import type { HostFiles } from './host-files.js';
-import type { ClientPair, Sighting } from './sighting.js';
+import type { Candidate, ClientPair } from './sighting.js';
 
 export interface ClientChoice {
   /** The first usable pair; undefined when there is none. */
@@ -16,7 +16,7 @@ export interface ClientChoice {
 
 /** Chooses the least privileged pair that is readable, valid now, and whose certificate and key match. */
 export async function chooseClient(
-  { clients = [], clientAuthority, source }: Sighting,
+  { clients = [], clientAuthority, source }: Candidate,
   host: HostFiles,
   nowMs: number,
 ): Promise<ClientChoice> {
@@ -42,7 +42,7 @@ export async function chooseClient(
  * elsewhere.
  */
 export async function findPairProblems(
-  { clients = [], clientAuthority, source }: Sighting,
+  { clients = [], clientAuthority, source }: Candidate,
   host: HostFiles,
   nowMs: number,
 ): Promise<readonly DiskProblem[]> {

@@ -8,7 +8,7 @@ import { readAuthorities } from '../pem-files.js';
 import { isSignedBy } from './choose-client-certificate.js';
 import { readReadableCertificates } from './disk-certificates.js';
 import type { HostFiles } from './host-files.js';
-import type { Sighting } from './sighting.js';
+import type { Candidate } from './sighting.js';
 
 /** The endpoints to connect to, and how to verify their certificates. */
 export interface ServerChoice {
@@ -25,18 +25,18 @@ export interface ServerChoice {
  * @throws ConnectionError when there is no address, or no authority that can be used.
  */
 export async function chooseServer(
-  sighting: Sighting,
+  candidate: Candidate,
   host: HostFiles,
   nowMs: number,
 ): Promise<ServerChoice> {
-  if (sighting.endpoints.length === 0) {
-    throw new ConnectionError(`${sighting.evidence} has no address for clients: give --endpoints.`);
+  if (candidate.endpoints.length === 0) {
+    throw new ConnectionError(`${candidate.evidence} has no address for clients: give --endpoints.`);
   }
-  const serving = await readReadableCertificates(host, sighting.servingCertificate);
-  const secure = sighting.endpoints.filter((endpoint) => endpoint.startsWith('https:'));
+  const serving = await readReadableCertificates(host, candidate.servingCertificate);
+  const secure = candidate.endpoints.filter((endpoint) => endpoint.startsWith('https:'));
   if (secure.length === 0) {
     return {
-      endpoints: chooseEndpoints(sighting, sighting.endpoints),
+      endpoints: chooseEndpoints(candidate, candidate.endpoints),
       authority: undefined,
       serverName: undefined,
     };
@@ -44,13 +44,13 @@ export async function chooseServer(
   const [leaf] = serving;
   const fitting = secure.filter((endpoint) => leaf === undefined || isIssuedFor(leaf, endpoint));
   return {
-    endpoints: chooseEndpoints(sighting, fitting.length > 0 ? fitting : secure),
-    authority: await chooseAuthority(sighting, serving, host, nowMs),
+    endpoints: chooseEndpoints(candidate, fitting.length > 0 ? fitting : secure),
+    authority: await chooseAuthority(candidate, serving, host, nowMs),
     serverName: fitting.length === 0 ? findDnsName(leaf) : undefined,
   };
 }
 
-const chooseEndpoints = ({ members }: Sighting, endpoints: readonly string[]): readonly string[] =>
+const chooseEndpoints = ({ members }: Candidate, endpoints: readonly string[]): readonly string[] =>
   members === 'here' ? endpoints.slice(0, 1) : endpoints;
 
 function isIssuedFor(certificate: X509Certificate, endpoint: string): boolean {
@@ -64,7 +64,7 @@ function findDnsName(certificate: X509Certificate | undefined): string | undefin
 }
 
 async function chooseAuthority(
-  { authorities, servingCertificate, source }: Sighting,
+  { authorities, servingCertificate, source }: Candidate,
   serving: readonly X509Certificate[],
   host: HostFiles,
   nowMs: number,

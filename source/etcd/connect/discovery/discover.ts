@@ -18,7 +18,7 @@ import { openshift } from './places/openshift.js';
 import { k3s, rke2 } from './places/rancher.js';
 import { defaultService, service } from './places/service.js';
 import { canonical, microk8s } from './places/snap.js';
-import type { Place, Sighting } from './sighting.js';
+import type { Candidate, Place } from './sighting.js';
 
 /** An etcd that this host's files lead to. */
 export interface FoundEtcd {
@@ -87,16 +87,16 @@ export async function discover(inputs: DiscoveryInputs): Promise<Discovery> {
   let etcd: HostEtcd | undefined;
   for (const place of places) {
     try {
-      const sighting = await probePlace(place, inputs.host);
-      if (sighting === undefined) {
+      const candidate = await probePlace(place, inputs.host);
+      if (candidate === undefined) {
         attempts.push({ source: place.source, isThere: false, problems: [`nothing at ${place.looksAt}.`] });
         continue;
       }
-      files = joinFiles(files, await readCertificateFiles(sighting, inputs));
-      etcd ??= sighting.etcd;
-      const reached = await chooseConnection(sighting, inputs);
+      files = joinFiles(files, await readCertificateFiles(candidate, inputs));
+      etcd ??= candidate.etcd;
+      const reached = await chooseConnection(candidate, inputs);
       if (!('problems' in reached)) {
-        return { found: reached, attempts, files, etcd: sighting.etcd };
+        return { found: reached, attempts, files, etcd: candidate.etcd };
       }
       attempts.push(reached);
     } catch (error) {
@@ -112,20 +112,20 @@ export async function discover(inputs: DiscoveryInputs): Promise<Discovery> {
 /** Finds the member on this host without reading its certificates. undefined when this user can see none. */
 export async function findMember(host: HostFiles): Promise<HostEtcd | undefined> {
   for (const place of places) {
-    const sighting = await ignoreUnreadable(probePlace(place, host));
-    if (sighting?.etcd !== undefined) {
-      return sighting.etcd;
+    const candidate = await ignoreUnreadable(probePlace(place, host));
+    if (candidate?.etcd !== undefined) {
+      return candidate.etcd;
     }
   }
   return undefined;
 }
 
 async function readCertificateFiles(
-  sighting: Sighting,
+  candidate: Candidate,
   { host, nowMs }: DiscoveryInputs,
 ): Promise<CertificateFiles> {
-  const { certificates, problems } = await readDiskCertificates(sighting, host);
-  return { certificates, problems: [...problems, ...(await findPairProblems(sighting, host, nowMs))] };
+  const { certificates, problems } = await readDiskCertificates(candidate, host);
+  return { certificates, problems: [...problems, ...(await findPairProblems(candidate, host, nowMs))] };
 }
 
 function joinFiles(one: CertificateFiles, other: CertificateFiles): CertificateFiles {
@@ -135,32 +135,32 @@ function joinFiles(one: CertificateFiles, other: CertificateFiles): CertificateF
   };
 }
 
-async function chooseConnection(sighting: Sighting, inputs: DiscoveryInputs): Promise<FoundEtcd | Attempt> {
+async function chooseConnection(candidate: Candidate, inputs: DiscoveryInputs): Promise<FoundEtcd | Attempt> {
   const { host, nowMs, authorityIsGiven } = inputs;
   const server = await chooseServer(
-    authorityIsGiven ? { ...sighting, authorities: [] } : sighting,
+    authorityIsGiven ? { ...candidate, authorities: [] } : candidate,
     host,
     nowMs,
   );
-  const wantsClient = isSecure(server) && sighting.clients !== undefined && !inputs.clientIsGiven;
-  const client = wantsClient ? await chooseClient(sighting, host, nowMs) : undefined;
+  const wantsClient = isSecure(server) && candidate.clients !== undefined && !inputs.clientIsGiven;
+  const client = wantsClient ? await chooseClient(candidate, host, nowMs) : undefined;
   if (client !== undefined && client.pair === undefined) {
-    return { source: sighting.source, isThere: true, problems: listProblems(sighting, client) };
+    return { source: candidate.source, isThere: true, problems: listProblems(candidate, client) };
   }
   return {
-    source: sighting.source,
-    sentence: `found ${sighting.evidence}, ${usedText(server, client, inputs)}`,
+    source: candidate.source,
+    sentence: `found ${candidate.evidence}, ${usedText(server, client, inputs)}`,
     passedOver: client?.passedOver ?? [],
     endpoints: server.endpoints,
     // A server name belongs to one member, so no other member can be verified with it.
-    otherEndpoints: server.serverName === undefined ? sighting.otherEndpoints : [],
+    otherEndpoints: server.serverName === undefined ? candidate.otherEndpoints : [],
     settings: await readSettings(server, client, host),
   };
 }
 
 const isSecure = ({ endpoints }: ServerChoice): boolean => endpoints[0]?.startsWith('https:') === true;
 
-function listProblems({ evidence }: Sighting, { passedOver }: ClientChoice): readonly string[] {
+function listProblems({ evidence }: Candidate, { passedOver }: ClientChoice): readonly string[] {
   return passedOver.length > 0
     ? [`found ${evidence}, but no usable client certificate:`, ...passedOver]
     : [`found ${evidence}, which asks for a client certificate but names none: give --cert and --key.`];

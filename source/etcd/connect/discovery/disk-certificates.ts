@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { ConnectionError } from '../connection-error.js';
 import { parseCertificates, readNamedFile } from '../pem-files.js';
 import type { HostFiles } from './host-files.js';
-import type { Sighting } from './sighting.js';
+import type { Candidate } from './sighting.js';
 
 /** A file of the host that should hold a certificate, but cannot be used. */
 export interface DiskProblem {
@@ -52,22 +52,22 @@ export async function readReadableCertificates(
 /**
  * Reads every certificate that etcd's configuration names, each once, and lists those that cannot be read.
  */
-export async function readDiskCertificates(sighting: Sighting, host: HostFiles): Promise<CertificateFiles> {
+export async function readDiskCertificates(candidate: Candidate, host: HostFiles): Promise<CertificateFiles> {
   const paths = new Set([
-    ...sighting.authorities,
-    ...(sighting.clientAuthority === undefined ? [] : [sighting.clientAuthority]),
-    ...(sighting.servingCertificate === undefined ? [] : [sighting.servingCertificate]),
-    ...(sighting.clients ?? []).map(({ certificate }) => certificate),
+    ...candidate.authorities,
+    ...(candidate.clientAuthority === undefined ? [] : [candidate.clientAuthority]),
+    ...(candidate.servingCertificate === undefined ? [] : [candidate.servingCertificate]),
+    ...(candidate.clients ?? []).map(({ certificate }) => certificate),
   ]);
   const certificates: DiskCertificate[] = [];
   const problems: DiskProblem[] = [];
   for (const path of paths) {
-    const read = await readOrProblem(host, path, sighting);
+    const read = await readOrProblem(host, path, candidate);
     if ('sentence' in read) {
       problems.push(read);
       continue;
     }
-    const renewal = sighting.clients?.find(({ certificate }) => certificate === path)?.renewal;
+    const renewal = candidate.clients?.find(({ certificate }) => certificate === path)?.renewal;
     for (const certificate of read.certificates) {
       certificates.push({
         path,
@@ -83,16 +83,16 @@ export async function readDiskCertificates(sighting: Sighting, host: HostFiles):
 }
 
 /** Returns false for client certificates: their paths are guesses, so a missing one is not a problem. */
-function isExpected(path: string, { clients = [] }: Sighting): boolean {
+function isExpected(path: string, { clients = [] }: Candidate): boolean {
   return !clients.some(({ certificate }) => certificate === path);
 }
 
 async function readOrProblem(
   host: HostFiles,
   path: string,
-  sighting: Sighting,
+  candidate: Candidate,
 ): Promise<{ readonly certificates: readonly X509Certificate[] } | DiskProblem> {
-  const file = { value: path, source: sighting.source };
+  const file = { value: path, source: candidate.source };
   try {
     const bytes = await readNamedFile(file, 'certificate', host.read);
     return { certificates: parseCertificates(bytes, file, 'certificate') };
@@ -100,7 +100,7 @@ async function readOrProblem(
     if (!(error instanceof ConnectionError)) {
       throw error;
     }
-    if (error.fault === 'missing' && !isExpected(path, sighting)) {
+    if (error.fault === 'missing' && !isExpected(path, candidate)) {
       return { certificates: [] };
     }
     return { path, sentence: error.message, isForbidden: error.fault === 'forbidden' };

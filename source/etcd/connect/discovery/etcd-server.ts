@@ -12,7 +12,7 @@ import type { HostPath } from './host-path.js';
 import type { Settings } from './settings.js';
 import { directoryOf } from './shell-words.js';
 import { maskSettings } from './shown-settings.js';
-import type { ClientPair, Sighting } from './sighting.js';
+import type { Candidate, ClientPair } from './sighting.js';
 
 /** Facts about an etcd that its settings do not contain. */
 export interface ServerContext {
@@ -30,7 +30,7 @@ export interface ServerContext {
 }
 
 /** Works out from etcd's settings how to connect to it. */
-export function createSighting(settings: Settings, context: ServerContext): Sighting {
+export function createCandidate(settings: Settings, context: ServerContext): Candidate {
   const path = (name: string): string | undefined => {
     const value = settings.get(name);
     return value === undefined ? undefined : context.hostPath(value);
@@ -194,7 +194,7 @@ export interface UsedEtcd {
   readonly clientName: string;
 }
 
-export function createRemoteSighting(used: UsedEtcd): Sighting {
+export function createRemoteCandidate(used: UsedEtcd): Candidate {
   const { source, evidence, endpoints, authority, certificate, key, clientName } = used;
   return {
     source,

@@ -5,22 +5,22 @@ import type { HostFiles } from './host-files.js';
 import { ignoreUnreadable } from './optional-files.js';
 import { readRancherFlags } from './rancher-flags.js';
 import { settingsFromArguments } from './settings.js';
-import type { Place, Sighting } from './sighting.js';
+import type { Candidate, Place } from './sighting.js';
 
 const flag = 'force-new-cluster';
 /** The flag or its variable, in a line that is no comment. */
 const mention = /^(?![ \t]*[#;]).*force[-_]new[-_]cluster(?![-_])/imu;
 
 /** Probes a place, and adds to its member the files that set the flag. @throws ConnectionError */
-export async function probePlace(place: Place, host: HostFiles): Promise<Sighting | undefined> {
+export async function probePlace(place: Place, host: HostFiles): Promise<Candidate | undefined> {
   const paths = new Set<string>();
   const read: HostFiles['read'] = (path) => {
     paths.add(path);
     return host.read(path);
   };
-  const sighting = await place.look({ ...host, read });
-  if (sighting?.etcd === undefined || !(await isForced(sighting.etcd, host))) {
-    return sighting;
+  const candidate = await place.look({ ...host, read });
+  if (candidate?.etcd === undefined || !(await isForced(candidate.etcd, host))) {
+    return candidate;
   }
   const forceNewClusterIn: string[] = [];
   for (const path of paths) {
@@ -29,7 +29,7 @@ export async function probePlace(place: Place, host: HostFiles): Promise<Sightin
       forceNewClusterIn.push(path);
     }
   }
-  return { ...sighting, etcd: { ...sighting.etcd, forceNewClusterIn } };
+  return { ...candidate, etcd: { ...candidate.etcd, forceNewClusterIn } };
 }
 
 /** k3s and RKE2 write etcd's configuration at each start, so only the flags that they are given count. */

@@ -12,7 +12,7 @@ export interface ClientPair {
 }
 
 /** An etcd that a host's files describe, and how to connect to it. */
-export interface Sighting {
+export interface Candidate {
   /** The installation that runs it, in a word or two: `kubeadm`. */
   readonly source: string;
   /**
@@ -49,5 +49,5 @@ export interface Place {
    * Looks for the installation. undefined when the host has no files of it.
    * @throws ConnectionError when its files cannot be read or understood.
    */
-  look(host: HostFiles): Promise<Sighting | undefined>;
+  look(host: HostFiles): Promise<Candidate | undefined>;
 }

@@ -65,10 +65,10 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
       return;
     case 'plan-reclaim': {
       const { snapshotFile: file, contextName } = effect;
-      const wish = { target: undefined, snapshotPath: file === undefined ? undefined : resolve(file) };
+      const options = { target: undefined, snapshotPath: file === undefined ? undefined : resolve(file) };
       void reportPlan(
         'reclaim',
-        prepareReclaim(createHistoryPorts(services, []), wish, contextName),
+        prepareReclaim(createHistoryPorts(services, []), options, contextName),
         dispatch,
       );
       return;
@@ -83,7 +83,7 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
       void reportPlan('members', prepareMemberChange(services, effect.change, effect.contextName), dispatch);
       return;
     case 'plan-load':
-      void reportPlan('check-perf', prepareLoad(services, effect.wish, effect.contextName), dispatch);
+      void reportPlan('check-perf', prepareLoad(services, effect.options, effect.contextName), dispatch);
       return;
     case 'plan-rescue':
       // The end of the inspector rejects it.

@@ -3,7 +3,7 @@
 import { loadNames, loadSizes } from '../../../actions/plans/load/load-size.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import { span } from '../../../base/text/rows.js';
-import { findAnsweringMembers } from '../../../triage/etcd/answering-members.js';
+import { findRespondingMembers } from '../../../triage/etcd/answering-members.js';
 import type { Dialog } from '../../components/pane.js';
 import { labelledRows, paragraph } from '../../components/plan-rows.js';
 import { noSnapshot, suggestRevisionsToKeep } from '../choose.js';
@@ -31,7 +31,7 @@ export function targetView(
   width: number,
 ): FieldView {
   const revisions =
-    evidence === undefined ? [] : findAnsweringMembers(evidence).map(({ status }) => status.revision);
+    evidence === undefined ? [] : findRespondingMembers(evidence).map(({ status }) => status.revision);
   const newest = revisions.length === 0 ? undefined : Math.max(...revisions);
   return {
     title: [span('Compact')],

@@ -10,10 +10,10 @@ import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import {
   describeMissingMembers,
-  findAnsweringMembers,
+  findRespondingMembers,
   formatList,
   labelOf,
-  mayBeWell,
+  mayBeHealthy,
   memberLabel,
 } from '../../../triage/etcd/answering-members.js';
 import type { AlarmEvidence, ClusterEvidence } from '../../../triage/etcd/evidence.js';
@@ -121,7 +121,7 @@ function itemLines(state: ActionsState, width: number, isSpaced: boolean): reado
 
 /** Returns what the latest evidence says about an action. */
 function factsOf(action: ActionId, evidence: ClusterEvidence): readonly string[] {
-  const all = findAnsweringMembers(evidence);
+  const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [describeMissingMembers(evidence)];
   }
@@ -151,7 +151,7 @@ function factsOf(action: ActionId, evidence: ClusterEvidence): readonly string[]
 }
 
 function describeLostMembers({ members }: ClusterEvidence): readonly string[] {
-  const lost = members.filter(({ status }) => !status.known && !mayBeWell(status.why)).map(memberLabel);
+  const lost = members.filter(({ status }) => !status.known && !mayBeHealthy(status.why)).map(memberLabel);
   return lost.length === 0 ? [] : [`${formatList(lost)} ${lost.length === 1 ? 'does' : 'do'} not answer`];
 }
 

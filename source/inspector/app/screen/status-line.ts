@@ -135,7 +135,7 @@ function labelFact(label: string, value: string | undefined): readonly Fact[] {
   return value === undefined ? [] : [[[span(`${label} `, 'dim'), span(value)]]];
 }
 
-function membersFact({ membersAnswering: answering, membersAll: all }: ClusterSummary): readonly Fact[] {
+function membersFact({ membersResponding: answering, membersAll: all }: ClusterSummary): readonly Fact[] {
   if (answering === undefined || all === undefined) {
     return [];
   }

@@ -10,7 +10,7 @@ import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import type { Services } from '../../effects/services.js';
 import { Ticker } from '../../effects/ticker.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';
-import { matchesMax, type SearchMatch, type WideSearch, wishOf } from '../search.js';
+import { matchesMax, requestOf, type SearchMatch, type WideSearch } from '../search.js';
 import type { KeyTree } from '../tree.js';
 
 /**
@@ -76,7 +76,7 @@ export class KeysSearchRun {
   async plan(wide: WideSearch, dispatch: Dispatch): Promise<void> {
     const signal = this.#begin();
     try {
-      const extent = await measureExtent(wishOf(wide, this.#roots), this.#ports, signal);
+      const extent = await measureExtent(requestOf(wide, this.#roots), this.#ports, signal);
       if (signal.aborted) {
         return;
       }
@@ -96,7 +96,7 @@ export class KeysSearchRun {
   ): Promise<void> {
     const signal = this.#begin();
     const job = goesOn ? this.#job : undefined;
-    const running = job ?? new KeySearch(wishOf(wide, this.#roots), extent, this.#ports);
+    const running = job ?? new KeySearch(requestOf(wide, this.#roots), extent, this.#ports);
     this.#job = running;
     const ticker = new Ticker(this.#services, reportMs, () => this.#report(running, dispatch));
     try {

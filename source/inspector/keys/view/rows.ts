@@ -65,7 +65,7 @@ function leafText({ modRevision, version, lease }: Leaf, sortedBy: SortOrder): s
   }
 }
 
-export interface TreeLook {
+export interface TreeStyle {
   /** In terminal cells. */
   readonly width: number;
   readonly clock: Clock;
@@ -73,7 +73,7 @@ export interface TreeLook {
   readonly toEnd: ReadingToEnd | undefined;
 }
 
-function childRow(row: Extract<TreeRow, { kind: 'child' }>, { width, clock, sortedBy }: TreeLook): Row {
+function childRow(row: Extract<TreeRow, { kind: 'child' }>, { width, clock, sortedBy }: TreeStyle): Row {
   const { parent, child, isOpen, depth } = row;
   const [right, tone] = rightText(child, sortedBy);
   const sign = child.directory === undefined ? '  ' : isOpen ? '▾ ' : '▸ ';
@@ -134,7 +134,7 @@ function tailText(
 }
 
 /** One row of the tree, at most `look.width` wide. */
-export function treeRow(row: TreeRow, look: TreeLook): Row {
+export function treeRow(row: TreeRow, look: TreeStyle): Row {
   if (row.kind === 'child') {
     return childRow(row, look);
   }

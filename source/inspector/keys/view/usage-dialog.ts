@@ -8,7 +8,7 @@ import { cutRow, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { bytesText as bytesWords, sumOfRows } from '../../../keyspace/search/describe-usage.js';
 import type { UsageProgress, UsageRow } from '../../../keyspace/search/usage.js';
-import type { UsageQuestion } from '../../../keyspace/search/usage-survey.js';
+import type { UsageQuery } from '../../../keyspace/search/usage-survey.js';
 import type { Dialog, PaneSize } from '../../components/pane.js';
 import { paragraph } from '../../components/plan-rows.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
@@ -37,7 +37,7 @@ export function usageDialog({ usage }: KeysState, { columns, rows }: PaneSize): 
   };
 }
 
-function questionText({ by, prefix, kind, namespace, revision }: UsageQuestion): string {
+function questionText({ by, prefix, kind, namespace, revision }: UsageQuery): string {
   const past = revision === undefined ? '' : `, as of rev ${formatNumber(revision)}`;
   if (kind !== undefined) {
     return `${bytesText(kind)} by namespace${past}`;
@@ -77,7 +77,7 @@ function tableRows(usage: KeysUsage, columns: number, room: number): readonly Ro
   return [[span(head, 'dim')], ...listed].map((row) => cutRow(row, columns));
 }
 
-function nameOf({ group }: UsageRow, { by, prefix }: UsageQuestion): string {
+function nameOf({ group }: UsageRow, { by, prefix }: UsageQuery): string {
   if (group.name === '') {
     return restNames[by];
   }
@@ -86,7 +86,7 @@ function nameOf({ group }: UsageRow, { by, prefix }: UsageQuestion): string {
   );
 }
 
-function usageRow(row: UsageRow, question: UsageQuestion, width: number, isSelected: boolean): Row {
+function usageRow(row: UsageRow, question: UsageQuery, width: number, isSelected: boolean): Row {
   const { group, estimate } = row;
   const isExact = estimate === undefined || estimate.sampled >= estimate.keys;
   const bytes = estimate === undefined ? '…' : `${isExact ? '' : 'about '}${byteSize(estimate.bytes)}`;

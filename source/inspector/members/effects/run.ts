@@ -21,8 +21,8 @@ export const runMembersEffect: RunEffect<MembersEffect, MembersEvent, Services> 
     return;
   }
   const { previous, rereadsCertificates } = effect;
-  void lookAtCluster();
-  async function lookAtCluster(): Promise<void> {
+  void probeCluster();
+  async function probeCluster(): Promise<void> {
     const evidence = await collectEvidence(
       services.client,
       previous,

@@ -5,7 +5,7 @@ import { byteSize, calendarDay, duration, formatNumber, hexId } from '../../../b
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { describeMissingAnswer } from '../../../triage/etcd/answering-members.js';
+import { describeMissingResponse } from '../../../triage/etcd/answering-members.js';
 import { describeMetrics } from '../../../triage/etcd/describe-metrics.js';
 import type {
   ClusterEvidence,
@@ -41,7 +41,7 @@ function detailsOf(evidence: ClusterEvidence, member: MemberEvidence, nowMs: num
     ['peers', member.peerUrls.map((url) => safeText(url)).join(' ') || 'not known'],
     ...(status.known
       ? statusDetails(status.value)
-      : [['no status', describeMissingAnswer(status) ?? ''] as const]),
+      : [['no status', describeMissingResponse(status) ?? ''] as const]),
     ['certificate', certificateText(member, nowMs)],
     ...metricsDetails(evidence, member),
   ];
@@ -49,7 +49,7 @@ function detailsOf(evidence: ClusterEvidence, member: MemberEvidence, nowMs: num
 
 function metricsDetails(evidence: ClusterEvidence, { metrics }: MemberEvidence): readonly Detail[] {
   if (!metrics.known) {
-    return metrics.why.reason === 'not-asked' ? [] : [['no metrics', describeMissingAnswer(metrics) ?? '']];
+    return metrics.why.reason === 'not-asked' ? [] : [['no metrics', describeMissingResponse(metrics) ?? '']];
   }
   return describeMetrics(evidence, metrics.value).map(({ label, text }) => [label, text]);
 }
@@ -101,7 +101,7 @@ function quotaText(quota: QuotaEvidence): string {
 
 function certificateText({ certificate }: MemberEvidence, nowMs: number): string {
   if (!certificate.known) {
-    return `not known: ${describeMissingAnswer(certificate)}`;
+    return `not known: ${describeMissingResponse(certificate)}`;
   }
   if (certificate.value === undefined) {
     return 'no TLS';

@@ -17,7 +17,7 @@ import type { Histogram } from '../../../etcd/metrics/histogram.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
 import type { MetricsReading } from '../../../etcd/metrics/reading.js';
 import { joinTrends, measureTrend } from '../../../etcd/metrics/trend.js';
-import { describeMissingAnswer, isInconclusive, labelOf } from '../../../triage/etcd/answering-members.js';
+import { describeMissingResponse, isInconclusive, labelOf } from '../../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import type { Finding, RuleId } from '../../../triage/etcd/finding.js';
 import { chooseFigures, findMeasuredMembers } from '../../../triage/etcd/measured-members.js';
@@ -41,7 +41,7 @@ function silenceRows({ members }: ClusterEvidence, width: number): readonly Row[
   if (members.some(({ status }) => status.known || !isInconclusive(status.why))) {
     return [];
   }
-  const reasons = new Set(members.map(({ status }) => describeMissingAnswer(status) ?? ''));
+  const reasons = new Set(members.map(({ status }) => describeMissingResponse(status) ?? ''));
   return [...reasons].flatMap((reason) => wrap(reason, width).map((text) => [span(text, 'warning')]));
 }
 
@@ -132,7 +132,7 @@ function findingRows(findings: readonly Finding[], rules: readonly RuleId[]): re
 
 /** Draws changes of leader and members, the newest first. */
 function changeRows(evidence: ClusterEvidence): readonly Row[] {
-  const { history, lookedAtMs } = evidence;
+  const { history, probedAtMs } = evidence;
   if (history.samples.length === 0) {
     return [];
   }
@@ -147,7 +147,7 @@ function changeRows(evidence: ClusterEvidence): readonly Row[] {
     ...history.memberChanges.map(({ atMs, name, what }) => ({ atMs, text: `${name} ${changeTexts[what]}` })),
   ].toSorted((a, b) => b.atMs - a.atMs);
   if (changes.length === 0) {
-    const seenMs = lookedAtMs - (history.leader?.sinceMs ?? lookedAtMs);
+    const seenMs = probedAtMs - (history.leader?.sinceMs ?? probedAtMs);
     return seenMs <= 0 ? [] : [[span(`same leader and members for ${duration(seenMs)}`, 'dim')]];
   }
   return changes.map(({ atMs, text }) => [span(`${clockTime(atMs)}  `, 'dim'), span(text, 'changed')]);

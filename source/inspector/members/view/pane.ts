@@ -78,8 +78,8 @@ function fileLines({ members }: ShownFile): readonly PaneLine[] {
   return [[span(text)], ...names].map((row, at) => ({ key: `file ${at}`, row }));
 }
 
-function noteRow({ durationMs, lookedAtMs }: ClusterEvidence, nowMs: number): Row {
-  const ageMs = Math.max(0, nowMs - lookedAtMs - durationMs);
+function noteRow({ durationMs, probedAtMs }: ClusterEvidence, nowMs: number): Row {
+  const ageMs = Math.max(0, nowMs - probedAtMs - durationMs);
   const age = ageMs < 5_000 ? 'just now' : `${duration(ageMs)} ago`;
   return [span(`asked ${age}, answered in ${duration(durationMs)}`, 'dim')];
 }
@@ -115,7 +115,7 @@ function tableLines(
   width: number,
   room: number,
 ): readonly PaneLine[] {
-  const isFresh = nowMs - evidence.lookedAtMs - evidence.durationMs < changeShownMs;
+  const isFresh = nowMs - evidence.probedAtMs - evidence.durationMs < changeShownMs;
   const before = isFresh ? state.previous : undefined;
   const cells = memberCells({ evidence, before, findings: state.findings, own: state.own }, width);
   const { top, end } = listWindow(0, state.cursor, cells.rows.length, room);

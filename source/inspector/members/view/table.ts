@@ -14,10 +14,10 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
 import {
-  findAnsweringLeader,
+  findRespondingLeader,
   isInconclusive,
   isUnstarted,
-  mayBeWell,
+  mayBeHealthy,
   memberLabel,
 } from '../../../triage/etcd/answering-members.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../../triage/etcd/evidence.js';
@@ -39,7 +39,7 @@ export interface MemberCells {
  * The evidence that is shown. Shortly after new evidence came, `before` has the previous one, to mark what
  * changed.
  */
-export interface MembersLook {
+export interface MembersStyle {
   readonly evidence: ClusterEvidence;
   readonly before: ClusterEvidence | undefined;
   readonly findings: readonly Finding[];
@@ -105,7 +105,7 @@ const shownOrder = [
 const columnGap = 2;
 const nameWidthMax = 24;
 
-export function memberCells({ evidence, before, findings, own }: MembersLook, width: number): MemberCells {
+export function memberCells({ evidence, before, findings, own }: MembersStyle, width: number): MemberCells {
   const labels = evidence.members.map((member) => `● ${memberLabel(member)}`);
   const name: Column = { heading: '  NAME', width: columnWidth(labels, 6, nameWidthMax) };
   const shown = columnsFor(width - name.width, evidence);
@@ -207,7 +207,7 @@ function roleCell(member: MemberEvidence, status: MemberStatus | undefined): Spa
     if (!member.status.known && member.status.why.reason === 'other-cluster') {
       return span('foreign', 'critical');
     }
-    const mayRun = !member.status.known && mayBeWell(member.status.why);
+    const mayRun = !member.status.known && mayBeHealthy(member.status.why);
     return mayRun ? span('unknown', 'dim') : span('silent', 'critical');
   }
   if (status.leader === status.memberId) {
@@ -246,7 +246,7 @@ function quotaCell(member: MemberEvidence, status: MemberStatus | undefined): Sp
 }
 
 function lagCell(status: MemberStatus | undefined, evidence: ClusterEvidence): Span {
-  if (status === undefined || findAnsweringLeader(evidence)?.status === status) {
+  if (status === undefined || findRespondingLeader(evidence)?.status === status) {
     return nothing;
   }
   const entries = raftLag(evidence, status);

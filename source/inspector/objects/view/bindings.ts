@@ -60,11 +60,11 @@ const explainNoFilter = ({ open, trail }: ObjectsState): string | undefined =>
 
 const isArranged = ({
   filter,
-  onlyUnwell,
+  onlyUnhealthy,
 }: {
   readonly filter: string;
-  readonly onlyUnwell: boolean;
-}): boolean => filter !== '' || onlyUnwell;
+  readonly onlyUnhealthy: boolean;
+}): boolean => filter !== '' || onlyUnhealthy;
 
 const createMoveBinding = (
   keys: readonly string[],

@@ -56,10 +56,10 @@ function freshnessSpans({ moment, isFile }: ObjectsState, { following, reading }
 }
 
 function titleRow(state: ObjectsState, open: OpenTable, columns: number): Row {
-  const { filter, onlyUnwell } = open.arrangement;
+  const { filter, onlyUnhealthy } = open.arrangement;
   const status = [separator, ...freshnessSpans(state, open)];
   const filters: Row = [
-    ...(onlyUnwell ? [separator, span('only what is not well', 'accent')] : []),
+    ...(onlyUnhealthy ? [separator, span('only what is not well', 'accent')] : []),
     ...(filter === '' || open.isTyping ? [] : [separator, span(`/${safeText(filter)}`, 'accent')]),
   ];
   const room = titleRoom('Objects', columns) - rowWidth(status);
@@ -79,7 +79,7 @@ function restText({ query, reading, cost, arrangement }: OpenTable): string | un
     return `${unread}: m searches on`;
   }
   const next = Math.min(reading.left, countPart(query));
-  return arrangement.filter === '' && !arrangement.onlyUnwell
+  return arrangement.filter === '' && !arrangement.onlyUnhealthy
     ? `${unread}: m reads ${formatNumber(next)}, ${sizeOf(next)}`
     : `${unread}: M searches them, ${sizeOf(reading.left + cost.objects)}`;
 }
@@ -100,8 +100,9 @@ function noteRow(open: OpenTable, columns: number): Row {
   const all = formatNumber(rows.length);
   const count = span(shown.length === rows.length ? all : `${formatNumber(shown.length)} of ${all}`, 'dim');
   const dot = span(' · ', 'dim');
-  const unwell = rows.reduce((sum, { isWell }) => sum + (isWell ? 0 : 1), 0);
-  const counts = unwell === 0 ? [count] : [span(`▲ ${formatNumber(unwell)} not well`, 'warning'), dot, count];
+  const unhealthy = rows.reduce((sum, { isHealthy }) => sum + (isHealthy ? 0 : 1), 0);
+  const counts =
+    unhealthy === 0 ? [count] : [span(`▲ ${formatNumber(unhealthy)} not well`, 'warning'), dot, count];
   const rest = restText(open);
   if (rest !== undefined) {
     const end = span(rest, 'warning');
@@ -136,7 +137,7 @@ function emptyLines(open: OpenTable, columns: number): readonly PaneLine[] {
       if (rows.length === 0) {
         return say(`There are no ${kindText(open)}${placeText(open)}.`, 'dim');
       }
-      return arrangement.onlyUnwell && arrangement.filter === ''
+      return arrangement.onlyUnhealthy && arrangement.filter === ''
         ? say(`All ${formatCount(rows.length, 'object')} are well.${unreadText(open)} esc shows them.`, 'ok')
         : say(`No row has these words.${unreadText(open)} esc shows all rows.`, 'dim');
   }

@@ -62,7 +62,7 @@ function changeMark(ageMs: number): Span {
 
 export function objectRow(open: OpenTable, layout: ColumnChoice, row: ObjectRow, nowMs: number): Row {
   const ageMs = row.changedMs === 0 ? Number.POSITIVE_INFINITY : nowMs - row.changedMs;
-  const sign = row.isWell ? span('  ') : span('▲ ', 'warning');
+  const sign = row.isHealthy ? span('  ') : span('▲ ', 'warning');
   const cells = row.object === undefined ? row.cells : open.table.cells(row.object, nowMs);
   const current = { ...row, cells };
   const shown = layout.columns.map((column) =>
@@ -113,9 +113,9 @@ function drawCell(
   return span(fit(cellWidth(text) > width ? shortText(text) : text, width), tone);
 }
 
-function toneOf({ isWell, changedCells }: ObjectRow, at: number, isName: boolean, isLoud: boolean): Tone {
+function toneOf({ isHealthy, changedCells }: ObjectRow, at: number, isName: boolean, isLoud: boolean): Tone {
   if (isLoud && changedCells.includes(at)) {
     return 'changed';
   }
-  return isWell ? (isName ? 'key' : 'plain') : 'warning';
+  return isHealthy ? (isName ? 'key' : 'plain') : 'warning';
 }

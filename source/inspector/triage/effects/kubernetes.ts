@@ -8,7 +8,7 @@ import { findObjectsRoot } from '../../../kubernetes/objects/find-root.js';
 import { collectKubernetesEvidence } from '../../../triage/kubernetes/collect.js';
 import { judgeKubernetes } from '../../../triage/kubernetes/judge.js';
 import type { Services } from '../../effects/services.js';
-import type { KubernetesLook } from '../reduce.js';
+import type { KubernetesCheck } from '../reduce.js';
 
 /** The pane reads without being asked for it, so it reads less than `etcdscope kube triage`. */
 const podsMax = 1_000;
@@ -17,7 +17,7 @@ const podsMax = 1_000;
  * Judges the Kubernetes whose API server keeps its objects in this etcd. Calls `reportFound` before it reads
  * them.
  */
-export async function lookAtKubernetes(services: Services, reportFound: () => void): Promise<KubernetesLook> {
+export async function checkKubernetes(services: Services, reportFound: () => void): Promise<KubernetesCheck> {
   const { client, signal, environment, readHost, registryRoot, isFile } = services;
   try {
     const root = await findObjectsRoot(client, likelyRoots(registryRoot), signal);
@@ -33,9 +33,9 @@ export async function lookAtKubernetes(services: Services, reportFound: () => vo
       nowMs: () => services.dataTimeMs?.() ?? services.nowMs(),
       signal,
     });
-    const { lookedAtMs, objectsRead, bytesRead } = evidence;
+    const { probedAtMs, objectsRead, bytesRead } = evidence;
     const findings = judgeKubernetes(evidence);
-    return { kind: 'judged', findings, lookedAtMs, objectsRead, bytesRead, isReading: false };
+    return { kind: 'judged', findings, probedAtMs, objectsRead, bytesRead, isReading: false };
   } catch (error) {
     return { kind: 'failed', message: safeText(error instanceof Error ? error.message : String(error)) };
   }

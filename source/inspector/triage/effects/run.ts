@@ -3,7 +3,7 @@ import { memberLabel } from '../../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import type { Services } from '../../effects/services.js';
 import type { RunEffect } from '../../state/step.js';
-import type { KubernetesLook, TriageEffect, TriageEvent } from '../reduce.js';
+import type { KubernetesCheck, TriageEffect, TriageEvent } from '../reduce.js';
 
 /** Compares the data of all members, stops that on request, and looks at Kubernetes. */
 
@@ -55,11 +55,11 @@ async function startComparison(
 
 async function reportKubernetes(services: Services, dispatch: (event: TriageEvent) => void): Promise<void> {
   // Few sessions need it, and none before the pane is opened.
-  const { lookAtKubernetes } = await import('./kubernetes.js');
-  const report = (look: KubernetesLook): void => {
+  const { checkKubernetes } = await import('./kubernetes.js');
+  const report = (look: KubernetesCheck): void => {
     if (!services.signal.aborted) {
       dispatch({ type: 'kubernetes-judged', look });
     }
   };
-  report(await lookAtKubernetes(services, () => report({ kind: 'reading' })));
+  report(await checkKubernetes(services, () => report({ kind: 'reading' })));
 }

@@ -7,7 +7,7 @@ import type { Row } from '../../../base/text/row.js';
 import { rowWidth, span, spreadRow } from '../../../base/text/rows.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import { wrapCommand } from '../../../base/text/wrap-command.js';
-import { findAnsweringMembers } from '../../../triage/etcd/answering-members.js';
+import { findRespondingMembers } from '../../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import type { Finding } from '../../../triage/etcd/finding.js';
 import { countFindings } from '../../../triage/etcd/judge.js';
@@ -19,7 +19,7 @@ import {
   type Comparison,
   findingKey,
   isOpen,
-  type KubernetesLook,
+  type KubernetesCheck,
   kubernetesFindings,
   listItems,
   problemsIn,
@@ -45,7 +45,7 @@ function explainNoComparison({ comparison, evidence }: TriageState): string | un
   if (comparison.kind === 'running') {
     return 'The data is already being compared. Press esc to stop it.';
   }
-  const answering = evidence === undefined ? 0 : findAnsweringMembers(evidence).length;
+  const answering = evidence === undefined ? 0 : findRespondingMembers(evidence).length;
   return answering < 2 ? 'Fewer than two members answer: there is no data to compare.' : undefined;
 }
 
@@ -173,8 +173,8 @@ function verdictRow(findings: readonly Pick<Finding, 'severity'>[]): Row {
   return verdict.flatMap((part, index) => (index === 0 ? part : [span(', ', 'dim'), ...part]));
 }
 
-function ageText({ lookedAtMs, durationMs }: ClusterEvidence, nowMs: number): string {
-  const ageMs = Math.max(0, nowMs - lookedAtMs - durationMs);
+function ageText({ probedAtMs, durationMs }: ClusterEvidence, nowMs: number): string {
+  const ageMs = Math.max(0, nowMs - probedAtMs - durationMs);
   return ageMs < 5_000 ? 'checked just now' : `checked ${duration(ageMs)} ago`;
 }
 
@@ -209,7 +209,7 @@ function kubernetesHeading({ kubernetes }: TriageState, width: number): readonly
   ];
 }
 
-function describeLook(look: KubernetesLook): Row {
+function describeLook(look: KubernetesCheck): Row {
   switch (look.kind) {
     case 'searching':
     case 'absent':
@@ -219,7 +219,7 @@ function describeLook(look: KubernetesLook): Row {
     case 'failed':
       return [span(`could not be judged: ${look.message}`)];
     case 'judged': {
-      const cost = `at ${clockTime(look.lookedAtMs)}, ${formatCount(look.objectsRead, 'object')}, ${byteSize(look.bytesRead)}`;
+      const cost = `at ${clockTime(look.probedAtMs)}, ${formatCount(look.objectsRead, 'object')}, ${byteSize(look.bytesRead)}`;
       return look.isReading
         ? [span('reading its objects again', 'dim')]
         : [span(`${cost} ─ `, 'dim'), ...verdictRow(look.findings)];

@@ -2,7 +2,7 @@
 
 import { applyCommand, printObjects } from '../../../actions/undelete/apply-file.js';
 import { findLostKeys } from '../../../actions/undelete/find-lost.js';
-import { resolveWish } from '../../../actions/undelete/lost-wish.js';
+import { resolveTarget } from '../../../actions/undelete/lost-wish.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
 import { chooseKeys, restoreObjects } from '../../../actions/undelete/restore-objects.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -55,7 +55,7 @@ async function findDeleted(
   const signal = AbortSignal.any([stop.signal, services.signal]);
   const ports = { client: services.client, reads: getListingPorts(services), signal };
   try {
-    const request = await resolveWish(choice.wish, choice.revision, ports);
+    const request = await resolveTarget(choice.target, choice.revision, ports);
     const found = await findLostKeys({ ...request, isAgreed }, ports);
     switch (found.kind) {
       case 'found': {

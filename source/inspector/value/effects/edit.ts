@@ -2,7 +2,7 @@
 
 import { prepareWrite } from '../../../actions/edit/prepare-write.js';
 import { findWriteLimit } from '../../../actions/edit/write-limit.js';
-import { refuseWrite, type Wish } from '../../../actions/edit/write-plan.js';
+import { refuseWrite, type WriteRequest } from '../../../actions/edit/write-plan.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { layOutJson } from '../../../base/text/one-line-json.js';
 import { plainText } from '../../../base/text/plain-text.js';
@@ -25,8 +25,12 @@ export async function runEditEffect(
       dispatch({ type: 'edited', edited: await editValue(effect, services) });
       return;
     case 'plan-write': {
-      const { wish, contextName } = effect;
-      dispatch({ type: 'write-planned', wish, planned: await prepareWrite(services, wish, contextName) });
+      const { request, contextName } = effect;
+      dispatch({
+        type: 'write-planned',
+        request,
+        planned: await prepareWrite(services, request, contextName),
+      });
       return;
     }
     case 'plan-undo':
@@ -81,20 +85,20 @@ async function readPrior({ key, target }: UndoEffect, services: Services): Promi
 
 async function planUndo(effect: UndoEffect, services: Services, dispatch: Dispatch): Promise<void> {
   try {
-    const wish = await buildUndoWish(effect, await readPrior(effect, services), services);
-    const planned = await prepareWrite(services, wish, effect.contextName);
-    dispatch({ type: 'write-planned', wish, planned });
+    const request = await buildUndoRequest(effect, await readPrior(effect, services), services);
+    const planned = await prepareWrite(services, request, effect.contextName);
+    dispatch({ type: 'write-planned', request, planned });
   } catch (error) {
     const reason = `The earlier value cannot be read: ${errorMessage(error)}`;
-    dispatch({ type: 'write-planned', wish: undefined, planned: refuseWrite(safeText(reason)) });
+    dispatch({ type: 'write-planned', request: undefined, planned: refuseWrite(safeText(reason)) });
   }
 }
 
-async function buildUndoWish(
+async function buildUndoRequest(
   { key, expected, bypasses, target }: UndoEffect,
   prior: Prior | undefined,
   services: Services,
-): Promise<Wish> {
+): Promise<WriteRequest> {
   const shared = { change: 'restore', key: toBytes(key), expected, bypasses } as const;
   const from = target.kind === 'value' ? target.stored.modRevision : target.revision;
   if (prior === undefined) {

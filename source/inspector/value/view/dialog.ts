@@ -102,13 +102,13 @@ function findConflictFacts(conflict: Conflict): ConflictFacts {
     return known;
   }
   const { draft, theirs } = conflict;
-  const { wish, base } = draft;
-  const values = [base, wish.value, theirs?.value];
+  const { request, base } = draft;
+  const values = [base, request.value, theirs?.value];
   const facts = {
-    isSecret: values.some((value) => isSecretSubject({ key: wish.key, value })),
+    isSecret: values.some((value) => isSecretSubject({ key: request.key, value })),
     merged: mergeConflict(conflict),
     theirs: previewLines(base, theirs?.value),
-    mine: previewLines(base, wish.value),
+    mine: previewLines(base, request.value),
   };
   knownConflicts.set(conflict, facts);
   return facts;
@@ -137,13 +137,13 @@ function mergeText({ merged }: ConflictFacts): string {
     : `${formatCount(merged.conflicts, 'place')} changed on both sides; each is marked in the text.`;
 }
 
-const conflictTitle = ({ wish }: Draft): string => `Changed meanwhile: ${keyText(wish.key)}`;
+const conflictTitle = ({ request }: Draft): string => `Changed meanwhile: ${keyText(request.key)}`;
 
 function conflictView(conflict: Conflict, width: number): ValueDialog {
   const { draft, theirs, showsSecrets, problem } = conflict;
   const facts = findConflictFacts(conflict);
   const isHidden = facts.isSecret && !showsSecrets;
-  const { base, wish } = draft;
+  const { base, request } = draft;
   const now =
     theirs === undefined
       ? 'Someone deleted it. Nothing was written.'
@@ -156,7 +156,7 @@ function conflictView(conflict: Conflict, width: number): ValueDialog {
       ...(problem === undefined ? [] : paragraph(problem, width, 'critical')),
       [],
       ...sideRows('Theirs', sizesText(base, theirs?.value), facts.theirs, isHidden, width),
-      ...sideRows('Mine', sizesText(base, wish.value), facts.mine, isHidden, width),
+      ...sideRows('Mine', sizesText(base, request.value), facts.mine, isHidden, width),
     ],
     bindings: conflictBindings(facts),
   };

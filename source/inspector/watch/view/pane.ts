@@ -70,8 +70,8 @@ function foldedSpans(state: WatchState): Row {
 /**
  * Says if the filter has not judged all entries. A filter that reads values can be slower than the changes.
  */
-function behindSpans({ sieve }: WatchState): Row {
-  const { behind = 0, unseen = 0 } = sieve ?? {};
+function behindSpans({ incrementalFilter }: WatchState): Row {
+  const { behind = 0, unseen = 0 } = incrementalFilter ?? {};
   return [
     ...(behind === 0 ? [] : [separator, span(`${formatNumber(behind)} not filtered yet`, 'warning')]),
     ...(unseen === 0 ? [] : [separator, span(`${formatNumber(unseen)} dropped unfiltered`, 'warning')]),
@@ -113,7 +113,7 @@ function keptText({ first, next, changes, bytes }: NonNullable<WatchState['log']
  * filter is typed, it shows examples or what is wrong with it.
  */
 function noteRow(state: WatchState): Row {
-  const { log, sieve, problem, typed } = state;
+  const { log, incrementalFilter, problem, typed } = state;
   if (problem !== undefined) {
     return [span(`✖ ${safeText(problem)}`, 'critical')];
   }
@@ -125,7 +125,7 @@ function noteRow(state: WatchState): Row {
   }
   const rate = changeRate(state);
   const { changes } = countFolded(state);
-  const filtered = sieve?.filtered ?? 0;
+  const filtered = incrementalFilter?.filtered ?? 0;
   const parts = [
     ...(rate === undefined ? [] : [perSecond(rate)]),
     keptText(log),

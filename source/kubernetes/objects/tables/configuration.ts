@@ -52,7 +52,7 @@ const certificateSigningRequests = defineTable({
       signingStatus(request),
     ];
   },
-  isWell: (request, nowMs) => {
+  isHealthy: (request, nowMs) => {
     const status = signingStatus(request);
     return status.includes('Issued') || (status === 'Pending' && ageMsOf(request, nowMs) < signingPatienceMs);
   },
@@ -87,7 +87,7 @@ const podCertificateRequests = defineTable({
     ),
     podCertificateState(object),
   ],
-  isWell: (object) => !['Denied', 'Failed'].includes(podCertificateState(object)),
+  isHealthy: (object) => !['Denied', 'Failed'].includes(podCertificateState(object)),
 });
 
 function podCertificateState(object: KubeMap): string {

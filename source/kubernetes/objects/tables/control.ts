@@ -17,7 +17,7 @@ const leases = defineTable({
   columns: 'Name, Holder, Age',
   reads: ['spec.holderIdentity', 'spec.renewTime', 'spec.leaseDurationSeconds'],
   cells: (lease, nowMs) => [nameOf(lease), textAt(lease, 'spec', 'holderIdentity'), ageOf(lease, nowMs)],
-  isWell: (lease, nowMs) => {
+  isHealthy: (lease, nowMs) => {
     const renewed = textAt(lease, 'spec', 'renewTime');
     const duration = numberAt(lease, 'spec', 'leaseDurationSeconds') * 1_000;
     return renewed === '' || duration === 0 || nowMs - Date.parse(renewed) <= duration;
@@ -67,7 +67,7 @@ const apiServices = defineTable({
       ageOf(object, nowMs),
     ];
   },
-  isWell: (object) => isConditionTrue(object, 'Available'),
+  isHealthy: (object) => isConditionTrue(object, 'Available'),
 });
 
 const webhookConfigurations = defineTable({
@@ -125,7 +125,7 @@ const flowSchemas = defineTable({
     ageOf(object, nowMs),
     textAt(findCondition(object, 'Dangling'), 'status') || '?',
   ],
-  isWell: (object) => !isConditionTrue(object, 'Dangling'),
+  isHealthy: (object) => !isConditionTrue(object, 'Dangling'),
 });
 
 const priorityLevels = defineTable({
@@ -232,7 +232,8 @@ export const controlTables: Readonly<Record<string, ObjectTable>> = {
   'admissionregistration.k8s.io/validatingwebhookconfigurations': webhookConfigurations,
   'apiextensions.k8s.io/customresourcedefinitions': {
     ...createdTable,
-    isWell: (object, nowMs) => createdTable.isWell(object, nowMs) && isConditionTrue(object, 'Established'),
+    isHealthy: (object, nowMs) =>
+      createdTable.isHealthy(object, nowMs) && isConditionTrue(object, 'Established'),
   },
   'apiregistration.k8s.io/apiservices': apiServices,
   'coordination.k8s.io/leasecandidates': leaseCandidates,

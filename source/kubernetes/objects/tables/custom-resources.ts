@@ -40,7 +40,7 @@ export function customResourceTable(kind: ObjectKind, definition: KubeMap): Obje
       nameOf(object),
       ...columns.map(({ column, find }) => toCell(column.type, find(object)[0], nowMs)),
     ],
-    isWell: (object, nowMs) =>
+    isHealthy: (object, nowMs) =>
       !isDeletionLate(object, nowMs) && textAt(findCondition(object, 'Ready'), 'status') !== 'False',
   };
 }

@@ -78,5 +78,5 @@ export const eventTable: ObjectTable = defineTable({
       nameOf(event),
     ];
   },
-  isWell: (event) => textAt(event, 'type') !== 'Warning',
+  isHealthy: (event) => textAt(event, 'type') !== 'Warning',
 });

@@ -44,7 +44,7 @@ const pluginKinds: Readonly<Record<string, { readonly directory: string; readonl
         listAt(block, 'allocations').filter(isSet).length,
         listAt(block, 'unallocated').length,
       ],
-      isWell: (block) => listAt(block, 'unallocated').length > 0,
+      isHealthy: (block) => listAt(block, 'unallocated').length > 0,
     }),
   },
   'flannel-networks': {

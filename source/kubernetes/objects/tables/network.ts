@@ -38,7 +38,7 @@ const services = defineTable({
       formatLabels(valueAt(service, 'spec', 'selector')),
     ];
   },
-  isWell: (service, nowMs) =>
+  isHealthy: (service, nowMs) =>
     externalAddress(service) !== '<pending>' || ageMsOf(service, nowMs) < balancerPatienceMs,
 });
 
@@ -92,7 +92,7 @@ const endpointSlices = defineTable({
       ageOf(slice, nowMs),
     ];
   },
-  isWell: (slice) => {
+  isHealthy: (slice) => {
     const all = listAt(slice, 'endpoints');
     return all.length === 0 || all.some((endpoint) => valueAt(endpoint, 'conditions', 'ready') !== false);
   },

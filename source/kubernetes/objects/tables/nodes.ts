@@ -34,7 +34,7 @@ export const nodeTable: ObjectTable = defineTable({
       textAt(info, 'containerRuntimeVersion') || '<unknown>',
     ];
   },
-  isWell: (node) =>
+  isHealthy: (node) =>
     isConditionTrue(node, 'Ready') &&
     !['MemoryPressure', 'DiskPressure', 'PIDPressure', 'NetworkUnavailable'].some((type) =>
       isConditionTrue(node, type),

@@ -19,14 +19,14 @@ export interface TableColumn {
 /** The rows of one kind, as `kubectl get` prints them. */
 export interface ObjectTable {
   readonly columns: readonly TableColumn[];
-  /** The fields that `cells` and `isWell` read, for `describeValue(value, selection)`; undefined: the whole object. */
+  /** The fields that `cells` and `isHealthy` read, for `describeValue(value, selection)`; undefined: the whole object. */
   readonly selection: FieldSelection | undefined;
   /** The same without what only wide columns need. Their cells then say that there is nothing. */
   readonly narrowSelection: FieldSelection | undefined;
   /** Cells in the order of `columns`, wide ones included, exactly as an API server prints them: ages as text at `nowMs`. */
   cells(object: KubeMap, nowMs: number): readonly Cell[];
   /** False for an object that an operator should look at: a pod that crashes, a node that is not ready. */
-  isWell(object: KubeMap, nowMs: number): boolean;
+  isHealthy(object: KubeMap, nowMs: number): boolean;
 }
 
 export interface TableDefinition {
@@ -40,14 +40,14 @@ export interface TableDefinition {
   readonly readsMore?: { readonly fields: readonly string[]; isNeeded(object: KubeMap): boolean };
   readonly cells: ObjectTable['cells'];
   /** False for what an operator should look at. Objects whose deletion hangs never are well. */
-  readonly isWell?: ObjectTable['isWell'];
+  readonly isHealthy?: ObjectTable['isHealthy'];
 }
 
 const metadataFields = ['metadata.name', 'metadata.creationTimestamp', 'metadata.deletionTimestamp'];
 
 /** Columns and fields are worked out when they are first needed: the inspector starts with all tables, and shows none. */
 export function defineTable(definition: TableDefinition): ObjectTable {
-  const { reads, wideReads = [], cells, isWell } = definition;
+  const { reads, wideReads = [], cells, isHealthy } = definition;
   let columns: readonly TableColumn[] | undefined;
   let selection: FieldSelection | undefined;
   let narrowSelection: FieldSelection | undefined;
@@ -65,7 +65,7 @@ export function defineTable(definition: TableDefinition): ObjectTable {
       return narrowSelection;
     },
     cells,
-    isWell: (object, nowMs) => !isDeletionLate(object, nowMs) && (isWell?.(object, nowMs) ?? true),
+    isHealthy: (object, nowMs) => !isDeletionLate(object, nowMs) && (isHealthy?.(object, nowMs) ?? true),
   };
 }
 

@@ -65,7 +65,7 @@ export const podTable: ObjectTable = defineTable({
       formatReadinessGates(pod),
     ];
   },
-  isWell: isPodWell,
+  isHealthy: isPodHealthy,
 });
 
 /** The conditions of a pod whose containers just run say nothing more. */
@@ -83,7 +83,7 @@ function needsConditions(pod: KubeMap): boolean {
 const startPatienceMs = 120_000;
 const startingStatus = /^(?:Pending|ContainerCreating|PodInitializing|Init:\d+\/\d+|Running)$/u;
 
-function isPodWell(pod: KubeMap, nowMs: number): boolean {
+function isPodHealthy(pod: KubeMap, nowMs: number): boolean {
   if (isBeingDeleted(pod)) {
     return true;
   }

@@ -60,7 +60,7 @@ const persistentVolumes = defineTable({
       textAt(volume, 'spec', 'volumeMode') || '<unset>',
     ];
   },
-  isWell: (volume) => textAt(volume, 'status', 'phase') !== 'Failed',
+  isHealthy: (volume) => textAt(volume, 'status', 'phase') !== 'Failed',
 });
 
 const persistentVolumeClaims = defineTable({
@@ -90,7 +90,7 @@ const persistentVolumeClaims = defineTable({
       textAt(claim, 'spec', 'volumeMode') || '<unset>',
     ];
   },
-  isWell: (claim) => textAt(claim, 'status', 'phase') === 'Bound',
+  isHealthy: (claim) => textAt(claim, 'status', 'phase') === 'Bound',
 });
 
 const defaultClassAnnotations = [
@@ -138,7 +138,7 @@ const volumeAttachments = defineTable({
     valueAt(object, 'status', 'attached') === true,
     ageOf(object, nowMs),
   ],
-  isWell: (object) =>
+  isHealthy: (object) =>
     !isSet(valueAt(object, 'status', 'attachError')) && !isSet(valueAt(object, 'status', 'detachError')),
 });
 

@@ -50,7 +50,7 @@ const deployments = defineTable({
     ...containerCells(valueAt(object, 'spec', 'template')),
     formatSelector(valueAt(object, 'spec', 'selector')),
   ],
-  isWell: hasReplicas,
+  isHealthy: hasReplicas,
 });
 
 const replicaSets = defineTable({
@@ -65,7 +65,7 @@ const replicaSets = defineTable({
     ageOf(object, nowMs),
     ...templateCells(object),
   ],
-  isWell: hasReplicas,
+  isHealthy: hasReplicas,
 });
 
 /** As replica sets, but their selector is a plain map of labels. */
@@ -87,7 +87,7 @@ const statefulSets = defineTable({
     ageOf(object, nowMs),
     ...containerCells(valueAt(object, 'spec', 'template')),
   ],
-  isWell: hasReplicas,
+  isHealthy: hasReplicas,
 });
 
 const daemonSets = defineTable({
@@ -107,7 +107,7 @@ const daemonSets = defineTable({
     ageOf(object, nowMs),
     ...templateCells(object),
   ],
-  isWell: (object) =>
+  isHealthy: (object) =>
     numberAt(object, 'status', 'numberReady') >= numberAt(object, 'status', 'desiredNumberScheduled'),
 });
 
@@ -130,7 +130,7 @@ const jobs = defineTable({
     ageOf(job, nowMs),
     ...templateCells(job),
   ],
-  isWell: (job) => !isConditionTrue(job, 'Failed'),
+  isHealthy: (job) => !isConditionTrue(job, 'Failed'),
 });
 
 function jobStatus(job: KubeMap): string {
@@ -238,7 +238,7 @@ const horizontalPodAutoscalers = defineTable({
       ageOf(object, nowMs),
     ];
   },
-  isWell: (object) =>
+  isHealthy: (object) =>
     listAt(object, 'status', 'conditions').every(
       (condition) =>
         textAt(condition, 'type') === 'ScalingLimited' || textAt(condition, 'status') !== 'False',
@@ -292,7 +292,7 @@ const podDisruptionBudgets = defineTable({
       ageOf(object, nowMs),
     ];
   },
-  isWell: (object) =>
+  isHealthy: (object) =>
     numberAt(object, 'status', 'currentHealthy') >= numberAt(object, 'status', 'desiredHealthy'),
 });
 

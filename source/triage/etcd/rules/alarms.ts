@@ -1,6 +1,6 @@
 import { byteSize, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { findAnsweringMembers, formatList, labelOf } from '../answering-members.js';
+import { findRespondingMembers, formatList, labelOf } from '../answering-members.js';
 import type { AlarmEvidence, ClusterEvidence } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { etcdscopeCommand } from '../typed-command.js';
@@ -9,7 +9,7 @@ import { fullRatio, measureQuotaUse } from './storage.js';
 
 /** Returns one finding for each kind of alarm, however many members have it. */
 export function judgeAlarms(evidence: ClusterEvidence): readonly Verdict[] {
-  if (findAnsweringMembers(evidence).length === 0) {
+  if (findRespondingMembers(evidence).length === 0) {
     return [reportUnknown('alarms', 'no member returned its status')];
   }
   const byKind = Map.groupBy(alarmsOf(evidence), ({ alarm }) => alarm);
@@ -24,7 +24,7 @@ export function judgeAlarms(evidence: ClusterEvidence): readonly Verdict[] {
  * another order each time (etcd walks over a map).
  */
 export function alarmsOf(evidence: ClusterEvidence): readonly AlarmEvidence[] {
-  const all = findAnsweringMembers(evidence).flatMap(({ status }) => status.alarms);
+  const all = findRespondingMembers(evidence).flatMap(({ status }) => status.alarms);
   const once = new Map(
     all.map((alarm) => [`${alarm.alarm} ${alarm.memberId.toString(16).padStart(16)}`, alarm]),
   );
@@ -121,13 +121,13 @@ function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
 const roomAgainRatio = 0.8;
 
 function hasRoom(evidence: ClusterEvidence, { memberId }: AlarmEvidence): boolean {
-  const own = findAnsweringMembers(evidence).find(({ status }) => status.memberId === memberId);
+  const own = findRespondingMembers(evidence).find(({ status }) => status.memberId === memberId);
   const use = own === undefined ? undefined : measureQuotaUse(own);
   return use !== undefined && !use.assumed && use.ratio < roomAgainRatio;
 }
 
 function findFullMembers(evidence: ClusterEvidence) {
-  return findAnsweringMembers(evidence).filter((answer) => {
+  return findRespondingMembers(evidence).filter((answer) => {
     const use = measureQuotaUse(answer);
     return use !== undefined && !use.assumed && use.ratio >= fullRatio;
   });
@@ -135,7 +135,7 @@ function findFullMembers(evidence: ClusterEvidence) {
 
 /** Returns a text such as `quota used: m1 98 % of 2.1 GB`, with each member whose quota is known. */
 function describeQuotaUse(evidence: ClusterEvidence): readonly string[] {
-  const uses = findAnsweringMembers(evidence).flatMap((answer) => {
+  const uses = findRespondingMembers(evidence).flatMap((answer) => {
     const use = measureQuotaUse(answer);
     if (use === undefined || use.assumed) {
       return [];

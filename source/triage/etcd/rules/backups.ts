@@ -14,13 +14,13 @@ const ageMaxMs = 8 * dayMs;
 const gapsMax = 3;
 
 /** Says how old the last good backup is. Returns nothing when no directory of backups is known. */
-export function judgeBackups({ backups = [], lookedAtMs }: ClusterEvidence): readonly Verdict[] {
+export function judgeBackups({ backups = [], probedAtMs }: ClusterEvidence): readonly Verdict[] {
   const misdated = backups.flatMap(judgeDates);
   const newest = findNewestBackup(backups);
   if (newest?.newest === undefined) {
     return misdated.length > 0 ? misdated : judgeMissing(backups);
   }
-  return [...misdated, ...judgeAge(newest, newest.newest, lookedAtMs)];
+  return [...misdated, ...judgeAge(newest, newest.newest, probedAtMs)];
 }
 
 function judgeDates({ path, futureDated }: BackupDirectory): readonly Verdict[] {
@@ -42,11 +42,11 @@ function judgeDates({ path, futureDated }: BackupDirectory): readonly Verdict[] 
 function judgeAge(
   directory: BackupDirectory,
   { path, savedAtMs, state }: NonNullable<BackupDirectory['newest']>,
-  lookedAtMs: number,
+  probedAtMs: number,
 ): readonly Verdict[] {
-  const age = duration(Math.max(0, lookedAtMs - savedAtMs));
+  const age = duration(Math.max(0, probedAtMs - savedAtMs));
   const file = `${safeText(path)}, ${state}`;
-  if (lookedAtMs - savedAtMs <= limitOf(directory)) {
+  if (probedAtMs - savedAtMs <= limitOf(directory)) {
     const title = `the last good backup is ${age} old`;
     return [{ severity: 'ok', subject: wholeCluster, title, why: file, evidence: '', next: '' }];
   }

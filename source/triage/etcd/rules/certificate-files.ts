@@ -13,18 +13,18 @@ const subject = 'this host';
  * was not found by this host's files.
  */
 export function judgeCertificateFiles(evidence: ClusterEvidence): readonly Verdict[] {
-  const { certificateFiles, lookedAtMs } = evidence;
+  const { certificateFiles, probedAtMs } = evidence;
   if (certificateFiles === undefined) {
     return [];
   }
   const verdicts = [
-    ...judgeDates(certificateFiles, lookedAtMs, commandsOf(evidence).renewal),
+    ...judgeDates(certificateFiles, probedAtMs, commandsOf(evidence).renewal),
     ...certificateFiles.problems
       .filter(({ isForbidden }) => !isForbidden)
       .map(({ path, sentence }) => reportUnusableFile(path, sentence)),
     ...judgeForbidden(certificateFiles),
   ];
-  return verdicts.length > 0 ? verdicts : [summariseFiles(certificateFiles, lookedAtMs)];
+  return verdicts.length > 0 ? verdicts : [summariseFiles(certificateFiles, probedAtMs)];
 }
 
 /** Reports files that expire at the same time as one finding: they are renewed together. */

@@ -1,5 +1,5 @@
 import { calendarDay, duration, formatCount } from '../../../base/text/quantities.js';
-import { describeMissingAnswer, formatList, isUnstarted, memberLabel } from '../answering-members.js';
+import { describeMissingResponse, formatList, isUnstarted, memberLabel } from '../answering-members.js';
 import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { commandsOf } from '../host.js';
@@ -7,7 +7,7 @@ import { judgeValidity, suggestRenewal } from './validity.js';
 
 /** Judges the certificates that members show on their client ports, by this machine's clock. */
 export function judgeCertificates(evidence: ClusterEvidence): readonly Verdict[] {
-  const { members, lookedAtMs } = evidence;
+  const { members, probedAtMs } = evidence;
   if (members.every(isUnstarted)) {
     return [reportUnknown('certificates', 'no member is known')];
   }
@@ -19,7 +19,7 @@ export function judgeCertificates(evidence: ClusterEvidence): readonly Verdict[]
       : [];
   });
   // Certificates with the same text expire together and are renewed together.
-  const groups = Map.groupBy(served, ({ certificate }) => judgeValidity(certificate, lookedAtMs)?.text);
+  const groups = Map.groupBy(served, ({ certificate }) => judgeValidity(certificate, probedAtMs)?.text);
   const expiring = [...groups.values()].flatMap((group) => judgeGroup(evidence, group));
   const notable = [...expiring, ...unknown];
   return notable.length > 0 ? notable : [summariseCertificates(evidence)];
@@ -32,7 +32,7 @@ function judgeUnknown(member: MemberEvidence): readonly Verdict[] {
     return [];
   }
   const name = memberLabel(member);
-  return [reportUnknown(`${name}: certificate`, describeMissingAnswer(certificate) ?? '', '', name)];
+  return [reportUnknown(`${name}: certificate`, describeMissingResponse(certificate) ?? '', '', name)];
 }
 
 interface Served {
@@ -45,7 +45,7 @@ function judgeGroup(evidence: ClusterEvidence, group: readonly Served[]): readon
   if (first === undefined) {
     return [];
   }
-  const judged = judgeValidity(first.certificate, evidence.lookedAtMs);
+  const judged = judgeValidity(first.certificate, evidence.probedAtMs);
   if (judged === undefined) {
     return [];
   }
@@ -66,7 +66,7 @@ function formatValidity({ validFromMs, validToMs }: CertificateEvidence): string
   return `${calendarDay(validFromMs)} to ${calendarDay(validToMs)}`;
 }
 
-function summariseCertificates({ members, lookedAtMs }: ClusterEvidence): Verdict {
+function summariseCertificates({ members, probedAtMs }: ClusterEvidence): Verdict {
   const ends = members.flatMap(({ certificate }) =>
     certificate.known && certificate.value !== undefined ? [certificate.value.validToMs] : [],
   );
@@ -76,6 +76,6 @@ function summariseCertificates({ members, lookedAtMs }: ClusterEvidence): Verdic
       : reportUnknown('certificates', 'no member answers');
   }
   return reportOk(
-    `${formatCount(ends.length, 'certificate')} for ${duration(Math.min(...ends) - lookedAtMs)} or longer`,
+    `${formatCount(ends.length, 'certificate')} for ${duration(Math.min(...ends) - probedAtMs)} or longer`,
   );
 }

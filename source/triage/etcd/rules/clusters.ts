@@ -1,6 +1,6 @@
 import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { findAnsweringMembers, formatList, memberLabel } from '../answering-members.js';
+import { findRespondingMembers, formatList, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, MemberEvidence, OtherCluster } from '../evidence.js';
 import { type Verdict, wholeCluster } from '../finding.js';
 import { findHostEtcd } from '../host.js';
@@ -74,7 +74,7 @@ function judgeForeign(evidence: ClusterEvidence, other: OtherCluster): Verdict {
 
 function judgeUndecided(evidence: ClusterEvidence): Verdict {
   const others = evidence.otherClusters;
-  const endpoint = findAnsweringMembers(evidence)[0]?.member.endpoint ?? '';
+  const endpoint = findRespondingMembers(evidence)[0]?.member.endpoint ?? '';
   const silent = evidence.members.filter(
     ({ status }) => !status.known && status.why.reason !== 'other-cluster',
   );
@@ -95,7 +95,7 @@ function judgeUndecided(evidence: ClusterEvidence): Verdict {
  * Only one member answers. The other configured endpoints are silent, and its member list does not have them.
  */
 function judgeLonely(evidence: ClusterEvidence): Verdict {
-  const all = findAnsweringMembers(evidence);
+  const all = findRespondingMembers(evidence);
   const names = formatList(all.map(({ member }) => memberLabel(member)));
   const silent = evidence.deadEndpoints.map((each) => safeText(each.endpoint));
   return {
@@ -116,7 +116,7 @@ const commandForEndpoint = (endpoint: string): TypedCommand => ({
 
 /** `cluster 1f2e of m1, m2 and m3 (revision 812), answered by m1 and m2` */
 function describeThisCluster(evidence: ClusterEvidence): string {
-  const all = findAnsweringMembers(evidence);
+  const all = findRespondingMembers(evidence);
   const members = evidence.members.map(memberLabel);
   const by = all.map(({ member }) => memberLabel(member));
   const revision = Math.max(0, ...all.map(({ status }) => status.revision));

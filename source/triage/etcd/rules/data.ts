@@ -3,8 +3,8 @@
 import { byteSize, duration, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import {
-  describeMissingAnswer,
-  findAnsweringMembers,
+  describeMissingResponse,
+  findRespondingMembers,
   formatList,
   labelOf,
   memberLabel,
@@ -36,7 +36,7 @@ export function judgeData(evidence: ClusterEvidence): readonly Verdict[] {
  * Describes what a comparison of all data costs, for the operator who confirms it. It continues "Comparing".
  */
 export function comparisonCost(evidence: ClusterEvidence): string {
-  const sizes = findAnsweringMembers(evidence).map(
+  const sizes = findRespondingMembers(evidence).map(
     ({ member, status }) => `${memberLabel(member)} ${byteSize(status.dbSizeInUse ?? status.dbSize)}`,
   );
   return `makes each member read its whole database, one member after the other (${sizes.join(', ')}); a member may answer more slowly meanwhile`;
@@ -45,7 +45,7 @@ export function comparisonCost(evidence: ClusterEvidence): string {
 const byRevision = 'although they applied the same log';
 
 function revisionGroups(evidence: ClusterEvidence): readonly Group[] {
-  const marks = findAnsweringMembers(evidence).map(({ status }) => ({
+  const marks = findRespondingMembers(evidence).map(({ status }) => ({
     id: status.memberId,
     mark: `revision ${formatNumber(status.revision)}`,
   }));
@@ -64,7 +64,7 @@ function judgeCheck(evidence: ClusterEvidence, check: DataCheck): Verdict {
   if (failed.length > 0) {
     return reportNotCompared(evidence, failed);
   }
-  const at = `at revision ${formatNumber(check.revision)}, compared ${duration(Math.max(0, evidence.lookedAtMs - check.comparedAtMs))} ago`;
+  const at = `at revision ${formatNumber(check.revision)}, compared ${duration(Math.max(0, evidence.probedAtMs - check.comparedAtMs))} ago`;
   const marked = check.members.map((member) => ({ id: member.id, mark: hashText(member) }));
   const groups = groupsOf(marked);
   if (groups.length < 2) {
@@ -78,7 +78,7 @@ function judgeCheck(evidence: ClusterEvidence, check: DataCheck): Verdict {
 
 function reportNotCompared(evidence: ClusterEvidence, failed: readonly HashedMember[]): Verdict {
   const names = formatList(failed.map(({ id }) => labelOf(evidence, id)));
-  const why = failed.map(({ hash }) => describeMissingAnswer(hash) ?? '')[0] ?? '';
+  const why = failed.map(({ hash }) => describeMissingResponse(hash) ?? '')[0] ?? '';
   return reportUnknown(
     `data of ${names}`,
     why,

@@ -3,8 +3,8 @@
 import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import {
-  describeMissingAnswer,
-  findAnsweringMembers,
+  describeMissingResponse,
+  findRespondingMembers,
   findVoters,
   formatList,
   memberLabel,
@@ -39,7 +39,7 @@ export function judgeDownMember(
   down: DownMember,
   { hasQuorum, isLast }: { readonly hasQuorum: boolean; readonly isLast: boolean },
 ): Verdict {
-  const others = findAnsweringMembers(evidence).map(({ member }) => memberLabel(member));
+  const others = findRespondingMembers(evidence).map(({ member }) => memberLabel(member));
   const isVoter = down.member?.isLearner === false;
   const needsRejoin = hasQuorum && down.data !== 'intact' && down.data !== 'unreadable';
   return {
@@ -57,7 +57,7 @@ export function judgeDownMember(
         : 'clients that use only this host cannot reach the cluster',
     ].join('; '),
     evidence: [
-      down.member && describeMissingAnswer(down.member.status)?.replace(/\.$/u, ''),
+      down.member && describeMissingResponse(down.member.status)?.replace(/\.$/u, ''),
       describeData(evidence, down),
     ]
       .filter((part) => part !== undefined)
@@ -91,7 +91,7 @@ function describeData({ host, clusterId = 0n }: ClusterEvidence, down: DownMembe
     case 'ahead':
       return `${directory} on this host has revision ${formatNumber(stored?.revision ?? 0)}, so its data and that of the cluster have diverged`;
     case 'unreadable':
-      return (host?.stored && describeMissingAnswer(host.stored)) ?? '';
+      return (host?.stored && describeMissingResponse(host.stored)) ?? '';
     case 'empty':
       return `${directory} on this host is empty or missing`;
     case 'other-cluster':
@@ -218,7 +218,7 @@ export function judgeUnknownMembers(evidence: ClusterEvidence): readonly Verdict
   ) {
     return [];
   }
-  const why = (host.stored && describeMissingAnswer(host.stored)) ?? 'the data directory lists no members';
+  const why = (host.stored && describeMissingResponse(host.stored)) ?? 'the data directory lists no members';
   return [
     {
       severity: 'critical',

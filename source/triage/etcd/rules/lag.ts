@@ -2,12 +2,12 @@
 
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import {
-  type AnsweringMember,
   entriesPerSecond,
-  findAnsweringLeader,
-  findAnsweringMembers,
+  findRespondingLeader,
+  findRespondingMembers,
   formatList,
   memberLabel,
+  type RespondingMember,
 } from '../answering-members.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict } from '../finding.js';
@@ -36,21 +36,21 @@ const applyLagCritical = 5_000;
  * time are subtracted.
  */
 export function raftLag(evidence: ClusterEvidence, status: MemberStatus): number | undefined {
-  const leader = findAnsweringLeader(evidence)?.status;
+  const leader = findRespondingLeader(evidence)?.status;
   if (leader === undefined) {
     return undefined;
   }
-  const apartMs = Math.max(0, leader.answeredAtMs - status.answeredAtMs);
+  const apartMs = Math.max(0, leader.respondedAtMs - status.respondedAtMs);
   const meanwhile = Math.ceil((entriesPerSecond(evidence) * apartMs) / 1000);
   return Math.max(0, leader.raftIndex - status.raftIndex - meanwhile);
 }
 
 export function judgeRaftLag(evidence: ClusterEvidence): readonly Verdict[] {
-  const leader = findAnsweringLeader(evidence);
+  const leader = findRespondingLeader(evidence);
   if (leader === undefined) {
     return [reportUnknown('raft lag', 'the leader did not return its status')];
   }
-  const followers = findAnsweringMembers(evidence).filter(
+  const followers = findRespondingMembers(evidence).filter(
     ({ member, status }) => !member.isLearner && status !== leader.status,
   );
   const behind = followers.map((follower) => ({
@@ -75,10 +75,10 @@ export function judgeRaftLag(evidence: ClusterEvidence): readonly Verdict[] {
 
 function judgeLate(
   evidence: ClusterEvidence,
-  { member, status }: AnsweringMember,
+  { member, status }: RespondingMember,
   entries: number,
-  leader: AnsweringMember,
-  upToDate: readonly AnsweringMember[],
+  leader: RespondingMember,
+  upToDate: readonly RespondingMember[],
 ): Verdict {
   const name = memberLabel(member);
   return {
@@ -107,7 +107,7 @@ function describeTrend(evidence: ClusterEvidence, status: MemberStatus, entries:
 }
 
 export function judgeApplyLag(evidence: ClusterEvidence): readonly Verdict[] {
-  const all = findAnsweringMembers(evidence);
+  const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('apply lag', 'no member returned its status')];
   }

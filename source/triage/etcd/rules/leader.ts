@@ -1,7 +1,7 @@
 /** Findings about a missing leader and frequent elections. */
 
 import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
-import { findAnsweringMembers, findLeader, formatList, labelOf, memberLabel } from '../answering-members.js';
+import { findLeader, findRespondingMembers, formatList, labelOf, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { findMeasuredMembers } from '../measured-members.js';
@@ -9,7 +9,7 @@ import { diskCheck } from './lag.js';
 import { isQuorumLost, measureMargin } from './quorum.js';
 
 export function judgeLeader(evidence: ClusterEvidence): readonly Verdict[] {
-  const all = findAnsweringMembers(evidence);
+  const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('leader', 'no member returned its status')];
   }
@@ -126,14 +126,14 @@ function findDefragmentations({ history, members }: ClusterEvidence, id: bigint)
  * Until the session has lasted that long, the members' own counts say whether elections are frequent.
  */
 export function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict[] {
-  const { history, lookedAtMs } = evidence;
-  const counted = lookedAtMs - history.sinceMs < windowMs ? findElectionCount(evidence) : undefined;
+  const { history, probedAtMs } = evidence;
+  const counted = probedAtMs - history.sinceMs < windowMs ? findElectionCount(evidence) : undefined;
   if (history.looks < 2 && counted === undefined) {
     return [
       reportUnknown('leader stability', 'elections show only over several looks', 'keep the inspector open'),
     ];
   }
-  const all = history.leaderChanges.filter(({ atMs }) => lookedAtMs - atMs <= windowMs);
+  const all = history.leaderChanges.filter(({ atMs }) => probedAtMs - atMs <= windowMs);
   const recent = all.filter((change) => !hasKnownCause(evidence, change));
   if (recent.length < changesWarning && counted !== undefined && areFrequent(counted)) {
     return [reportFrequentElections(counted)];
@@ -142,7 +142,7 @@ export function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdic
   if (last === undefined) {
     return counted === undefined ? reportStableLeader(evidence) : [reportOk(formatElectionCount(counted))];
   }
-  const moved = `${labelOf(evidence, last.to)} was elected ${duration(lookedAtMs - last.atMs)} ago`;
+  const moved = `${labelOf(evidence, last.to)} was elected ${duration(probedAtMs - last.atMs)} ago`;
   if (recent.length < changesWarning) {
     return [
       reportOk(`${moved}${recent.length < all.length ? '' : `, once in ${formatWatchedTime(evidence)}`}`),
@@ -206,16 +206,16 @@ const formatElectionCount = ({ elections, uptimeMs }: ElectionCount): string =>
   `${formatCount(elections, 'election')} in ${duration(uptimeMs)}`;
 
 /** Counts from the first look that saw the leader: it may have been elected just before. */
-function reportStableLeader({ history, lookedAtMs }: ClusterEvidence): readonly Verdict[] {
+function reportStableLeader({ history, probedAtMs }: ClusterEvidence): readonly Verdict[] {
   if (history.leader === undefined) {
     return [reportUnknown('leader stability', 'no leader was seen yet')];
   }
-  const seenMs = lookedAtMs - history.leader.sinceMs;
+  const seenMs = probedAtMs - history.leader.sinceMs;
   return seenMs <= 0
     ? [reportUnknown('leader stability', 'one look cannot tell')]
     : [reportOk(`no election in ${duration(Math.min(windowMs, seenMs))}`)];
 }
 
-function formatWatchedTime({ history, lookedAtMs }: ClusterEvidence): string {
-  return duration(Math.min(windowMs, lookedAtMs - history.sinceMs));
+function formatWatchedTime({ history, probedAtMs }: ClusterEvidence): string {
+  return duration(Math.min(windowMs, probedAtMs - history.sinceMs));
 }

@@ -2,11 +2,11 @@
 
 import { duration, formatCount, formatNumber, hexId, percent } from '../../../base/text/quantities.js';
 import {
-  type AnsweringMember,
-  describeMissingAnswer,
-  findAnsweringLeader,
-  findAnsweringMembers,
+  describeMissingResponse,
+  findRespondingLeader,
+  findRespondingMembers,
   memberLabel,
+  type RespondingMember,
 } from '../answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict } from '../finding.js';
@@ -40,7 +40,7 @@ export function judgeLearner(evidence: ClusterEvidence): readonly Verdict[] {
  * its own learner, which does not list the other members.
  */
 function judgeOnlyLearners(evidence: ClusterEvidence): Verdict | undefined {
-  const all = findAnsweringMembers(evidence);
+  const all = findRespondingMembers(evidence);
   const [first] = all;
   // Other rules report voters that this host knows.
   const knowsVoters = evidence.members.some(({ isLearner, peerUrls }) => !isLearner && peerUrls.length > 0);
@@ -53,7 +53,7 @@ function judgeOnlyLearners(evidence: ClusterEvidence): Verdict | undefined {
     subject: name,
     title: `connected only to a learner: ${name}`,
     why: 'a learner serves only snapshots and reads that may be old. Without writes, watches and the member list, the cluster cannot be judged',
-    evidence: describeMissingAnswer(evidence.membership) ?? '',
+    evidence: describeMissingResponse(evidence.membership) ?? '',
     next: `name the voting members with --endpoints. If ${name} is to become one of them, triage on those says when it is ready`,
   };
 }
@@ -72,7 +72,7 @@ export function learnerProgress(
   evidence: ClusterEvidence,
   { status }: MemberEvidence,
 ): LearnerProgress | undefined {
-  const leader = findAnsweringLeader(evidence)?.status;
+  const leader = findRespondingLeader(evidence)?.status;
   if (!status.known || leader === undefined) {
     return undefined;
   }
@@ -83,7 +83,7 @@ export function learnerProgress(
 
 function judgeLearnerMember(evidence: ClusterEvidence, member: MemberEvidence): Verdict {
   const name = memberLabel(member);
-  const leader = findAnsweringLeader(evidence)?.status;
+  const leader = findRespondingLeader(evidence)?.status;
   const progress = learnerProgress(evidence, member);
   if (!member.status.known) {
     return reportUnknown(`learner ${name}`, 'it does not answer', '', name);
@@ -121,7 +121,7 @@ function reportReady(member: MemberEvidence): Verdict {
   };
 }
 
-function reportStuck({ member, status }: AnsweringMember, leaderIndex: number, stoodMs: number): Verdict {
+function reportStuck({ member, status }: RespondingMember, leaderIndex: number, stoodMs: number): Verdict {
   const name = memberLabel(member);
   return {
     severity: 'warning',
@@ -135,11 +135,11 @@ function reportStuck({ member, status }: AnsweringMember, leaderIndex: number, s
 }
 
 /** The time for which the samples show the learner at the same index, in milliseconds. */
-function measureStandstillMs(evidence: ClusterEvidence, { status }: AnsweringMember): number {
+function measureStandstillMs(evidence: ClusterEvidence, { status }: RespondingMember): number {
   const own = evidence.history.samples.flatMap(({ members }) =>
     members.filter(({ id }) => id === status.memberId),
   );
   const lastMove = own.findLastIndex(({ raftIndex }) => raftIndex !== status.raftIndex);
   const since = own[lastMove + 1];
-  return since === undefined ? 0 : status.answeredAtMs - since.atMs;
+  return since === undefined ? 0 : status.respondedAtMs - since.atMs;
 }

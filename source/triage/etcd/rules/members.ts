@@ -2,8 +2,8 @@
 
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { findAnsweringMembers, formatList, isInconclusive, memberLabel } from '../answering-members.js';
-import type { ClusterEvidence, DeadEndpoint, MemberEvidence, Stranger, Unanswered } from '../evidence.js';
+import { findRespondingMembers, formatList, isInconclusive, memberLabel } from '../answering-members.js';
+import type { ClusterEvidence, DeadEndpoint, MemberEvidence, ProbeFailure, Stranger } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf, findHostEtcd } from '../host.js';
 import { findDownMember } from '../host-member.js';
@@ -14,9 +14,9 @@ import { hasQuorum, isQuorumLost, measureMargin } from './quorum.js';
 import { hasBadDates, judgeSilentMembers, messagesOf, namesOf } from './silent-members.js';
 
 export function judgeMembersAnswer(evidence: ClusterEvidence): readonly Verdict[] {
-  const { members, lookedAtMs } = evidence;
+  const { members, probedAtMs } = evidence;
   if (members.every(isUnreached)) {
-    const isExplained = members.length > 0 && members.every((member) => hasBadDates(member, lookedAtMs));
+    const isExplained = members.length > 0 && members.every((member) => hasBadDates(member, probedAtMs));
     return isExplained ? [] : reportNoAnswers(evidence);
   }
   const down = findDownMember(evidence);
@@ -34,11 +34,11 @@ export function judgeMembersAnswer(evidence: ClusterEvidence): readonly Verdict[
         ...(down === undefined || isReported ? [] : [judgeDownMember(evidence, down, margin)]),
         ...judgeSilentMembers(evidence, silent),
       ]
-    : [reportOk(`${formatCount(findAnsweringMembers(evidence).length, 'member')} answering`)];
+    : [reportOk(`${formatCount(findRespondingMembers(evidence).length, 'member')} answering`)];
 }
 
 /** True for a member that answers for another cluster, which `judgeClusters` reports. */
-const isOfOtherCluster = ({ reason }: Unanswered): boolean => reason === 'other-cluster';
+const isOfOtherCluster = ({ reason }: ProbeFailure): boolean => reason === 'other-cluster';
 
 function isUnreached({ status }: MemberEvidence): boolean {
   return !status.known && !isInconclusive(status.why);
@@ -80,7 +80,7 @@ function reportNoTls(members: ClusterEvidence['members']): Verdict {
 }
 
 export function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict[] {
-  const all = findAnsweringMembers(evidence);
+  const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('members’ own errors', 'no member returned its status')];
   }
@@ -118,7 +118,7 @@ export function judgeEndpoints(evidence: ClusterEvidence): readonly Verdict[] {
   if (indirect.length > 0) {
     return indirect.map(reportOtherAddress);
   }
-  return findAnsweringMembers(evidence).length === 0
+  return findRespondingMembers(evidence).length === 0
     ? [reportUnknown('endpoints', 'no member returned its status')]
     : [reportOk('endpoints of one cluster')];
 }
@@ -128,7 +128,7 @@ export function judgeEndpoints(evidence: ClusterEvidence): readonly Verdict[] {
  * configured endpoints.
  */
 function judgeCutOff(evidence: ClusterEvidence, message: string): Verdict {
-  const others = findAnsweringMembers(evidence).map(({ member }) => member);
+  const others = findRespondingMembers(evidence).map(({ member }) => member);
   const urls = others.flatMap(({ endpoint }) => endpoint ?? []);
   return {
     severity: 'warning',

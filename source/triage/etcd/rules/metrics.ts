@@ -1,4 +1,4 @@
-import { describeMissingAnswer, formatList, memberLabel } from '../answering-members.js';
+import { describeMissingResponse, formatList, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { findMeasuredMembers } from '../measured-members.js';
@@ -12,7 +12,7 @@ export function judgeMetrics(evidence: ClusterEvidence): readonly Verdict[] {
     return findMeasuredMembers(evidence).length === 0 ? [] : [reportOk('metrics read')];
   }
   const names = refused.map(memberLabel);
-  const reasons = new Set(refused.map(({ metrics }) => describeMissingAnswer(metrics) ?? ''));
+  const reasons = new Set(refused.map(({ metrics }) => describeMissingResponse(metrics) ?? ''));
   return [
     {
       ...reportUnknown(

@@ -1,4 +1,4 @@
-import { findAnsweringMembers, formatList, memberLabel } from '../answering-members.js';
+import { findRespondingMembers, formatList, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { buildSubject, reportOk, type Verdict } from '../finding.js';
 
@@ -11,7 +11,7 @@ const startingMs = 30_000;
  */
 export function judgePeerConnections(evidence: ClusterEvidence): readonly Verdict[] {
   // Another rule reports members without a leader, and says to check the same ports.
-  const voters = findAnsweringMembers(evidence)
+  const voters = findRespondingMembers(evidence)
     .filter(({ member, status }) => !member.isLearner && status.leader !== undefined && !isStarting(member))
     .map(({ member }) => member);
   const paths = voters.flatMap(({ id: from, metrics }) =>

@@ -2,14 +2,14 @@
 
 import { formatCount } from '../../../base/text/quantities.js';
 import {
-  describeMissingAnswer,
-  findAnsweringMembers,
+  describeMissingResponse,
   findCutOffVoters,
+  findRespondingMembers,
   findVoters,
   formatList,
   isLoopback,
   isRunning,
-  mayBeWell,
+  mayBeHealthy,
   memberLabel,
   quorumSize,
 } from '../answering-members.js';
@@ -38,7 +38,7 @@ export function measureMargin(evidence: ClusterEvidence): Margin {
   const answer = all.filter(isRunning).length - findCutOffVoters(evidence).length;
   const needed = quorumSize(all.length);
   const unasked = all.filter(
-    ({ status, contact }) => !status.known && mayBeWell(status.why) && contact === undefined,
+    ({ status, contact }) => !status.known && mayBeHealthy(status.why) && contact === undefined,
   ).length;
   return { voters: all.length, answer, needed, spare: answer - needed, unasked };
 }
@@ -50,21 +50,21 @@ export function measureMargin(evidence: ClusterEvidence): Margin {
 export function judgeQuorum(evidence: ClusterEvidence): readonly Verdict[] {
   const { membership, quorumRead } = evidence;
   const margin = measureMargin(evidence);
-  if (findAnsweringMembers(evidence).length === 0 && !quorumRead.known) {
+  if (findRespondingMembers(evidence).length === 0 && !quorumRead.known) {
     return [reportUnknown('quorum', 'no member returned its status')];
   }
   if (!quorumRead.known && cannotServe.has(quorumRead.why.reason)) {
-    return [reportFailedReads(evidence, margin, describeMissingAnswer(quorumRead) ?? '')];
+    return [reportFailedReads(evidence, margin, describeMissingResponse(quorumRead) ?? '')];
   }
   if (!membership.known) {
     return [
-      reportUnknown('quorum margin', `the members are not known: ${describeMissingAnswer(membership)}`),
+      reportUnknown('quorum margin', `the members are not known: ${describeMissingResponse(membership)}`),
     ];
   }
   return [
     quorumRead.known
       ? judgeWorking(margin)
-      : judgeByCount(evidence, margin, describeMissingAnswer(quorumRead) ?? ''),
+      : judgeByCount(evidence, margin, describeMissingResponse(quorumRead) ?? ''),
   ];
 }
 
@@ -152,7 +152,7 @@ function describeAnswers(margin: Margin): string {
 
 export function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict[] {
   if (!evidence.membership.known) {
-    return [reportUnknown('member count', describeMissingAnswer(evidence.membership) ?? '')];
+    return [reportUnknown('member count', describeMissingResponse(evidence.membership) ?? '')];
   }
   const all = findVoters(evidence);
   if (all.length === 1) {

@@ -1,5 +1,5 @@
 import { calendarDay, clockTime, hexId } from '../../../base/text/quantities.js';
-import { findAnsweringMembers, findVoters, formatList, memberLabel } from '../answering-members.js';
+import { findRespondingMembers, findVoters, formatList, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { type EtcdscopeCommand, etcdscopeCommand, type TypedCommand } from '../typed-command.js';
 
@@ -40,7 +40,7 @@ const keptPart = 0.1;
  * there is something to remove.
  */
 export function revisionsToKeep(evidence: ClusterEvidence): number {
-  const newest = Math.max(0, ...findAnsweringMembers(evidence).map(({ status }) => status.revision));
+  const newest = Math.max(0, ...findRespondingMembers(evidence).map(({ status }) => status.revision));
   return Math.min(keptMax, Math.floor(newest * keptPart));
 }
 

@@ -1,4 +1,4 @@
-import { findAnsweringMembers, memberLabel } from '../answering-members.js';
+import { findRespondingMembers, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import type { Verdict } from '../finding.js';
 import { findMemberOnHost } from '../host.js';
@@ -13,7 +13,7 @@ export function suggestReplacement(
   evidence: ClusterEvidence,
   member: MemberEvidence | undefined,
 ): Pick<Verdict, 'next' | 'commands'> {
-  const others = findAnsweringMembers(evidence).filter((each) => each.member.id !== member?.id);
+  const others = findRespondingMembers(evidence).filter((each) => each.member.id !== member?.id);
   const endpoint = others[0]?.member.endpoint;
   if (member?.id === undefined || endpoint === undefined || !evidence.quorumRead.known) {
     return {

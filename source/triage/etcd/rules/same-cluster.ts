@@ -2,7 +2,7 @@
 
 import { duration, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { findAnsweringMembers } from '../answering-members.js';
+import { findRespondingMembers } from '../answering-members.js';
 import type { ClusterEvidence, OlderData, SeenCluster } from '../evidence.js';
 import { type Verdict, wholeCluster } from '../finding.js';
 import { findRescuedRevision } from '../rescued-cluster.js';
@@ -35,7 +35,7 @@ export function findReplacement(
     return undefined;
   }
   // A linearizable read is never behind a revision that was seen before it began.
-  const wasSeenBefore = seen.seenAtMs !== undefined && seen.seenAtMs < evidence.lookedAtMs;
+  const wasSeenBefore = seen.seenAtMs !== undefined && seen.seenAtMs < evidence.probedAtMs;
   const { revision } = quorumRead.value;
   const isBehind =
     wasSeenBefore && revision !== undefined
@@ -46,7 +46,7 @@ export function findReplacement(
 
 /** The newest revision that a member reports; 0 when none answers. */
 export const newestRevision = (evidence: ClusterEvidence): number =>
-  Math.max(0, ...findAnsweringMembers(evidence).map(({ status }) => status.revision));
+  Math.max(0, ...findRespondingMembers(evidence).map(({ status }) => status.revision));
 
 /**
  * Reports a cluster that took the place of another one. An empty etcd is healthy by all other rules. Returns nothing
@@ -60,7 +60,7 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict[] 
   }
   const now = formatNumber(newestRevision(evidence));
   const before = formatNumber(seen.revision);
-  const age = duration(evidence.lookedAtMs - seen.seenAtMs);
+  const age = duration(evidence.probedAtMs - seen.seenAtMs);
   const earlier =
     seen.clusterId === undefined
       ? `this host has data of the same members at revision ${before}, written ${age} ago`
@@ -76,7 +76,7 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict[] 
           : `the data went back from revision ${before} to ${now}`,
       why: 'if nobody did this on purpose, data is lost although etcd is healthy: Kubernetes no longer knows its objects, and kubelets end pods that it does not know',
       evidence: `${earlier}; now cluster ${hexId(evidence.clusterId ?? 0n)} at revision ${now}`,
-      next: `${older === undefined ? adviceWithoutData : describeOlderData(seen.olderData, evidence.lookedAtMs)}${describeBackup(evidence)}. If it was restored or rebuilt on purpose, accept it with the last command`,
+      next: `${older === undefined ? adviceWithoutData : describeOlderData(seen.olderData, evidence.probedAtMs)}${describeBackup(evidence)}. If it was restored or rebuilt on purpose, accept it with the last command`,
       commands: [
         ...(older === undefined ? [] : [hostCommand('etcdscope', 'open', older.path)]),
         etcdscopeCommand('triage', '--accept-cluster'),
@@ -89,11 +89,11 @@ const adviceWithoutData =
   'stop the API servers, so that no more is lost. Then look for the old data: run etcdscope triage as root on each host of a member, which names older data directories there';
 
 /** Names the last backup, as the end of a sentence. */
-function describeBackup({ backups = [], lookedAtMs }: ClusterEvidence): string {
+function describeBackup({ backups = [], probedAtMs }: ClusterEvidence): string {
   const newest = findNewestBackup(backups)?.newest;
   return newest === undefined
     ? ', or restore the last backup'
-    : `, or restore the last backup: ${safeText(newest.path)}, ${duration(lookedAtMs - newest.savedAtMs)} old`;
+    : `, or restore the last backup: ${safeText(newest.path)}, ${duration(probedAtMs - newest.savedAtMs)} old`;
 }
 
 function describeOlderData(all: readonly OlderData[], nowMs: number): string {

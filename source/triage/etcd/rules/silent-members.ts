@@ -4,14 +4,14 @@ import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdCommands } from '../../../etcd/distributions/installation.js';
 import {
-  describeMissingAnswer,
+  describeMissingResponse,
   findVoters,
   formatList,
   isInconclusive,
   isUnstarted,
   memberLabel,
 } from '../answering-members.js';
-import type { ClusterEvidence, MemberEvidence, UnansweredReason } from '../evidence.js';
+import type { ClusterEvidence, MemberEvidence, ProbeFailureReason } from '../evidence.js';
 import { buildSubject, reportUnknown, type Verdict } from '../finding.js';
 import { commandsOf } from '../host.js';
 import { findMembersInContact } from '../measured-members.js';
@@ -37,13 +37,13 @@ export function judgeSilentMembers(
     ...(lost.length === 0 ? [] : [judgeDownVoters(evidence, lost)]),
     ...(hidden.length === 0 ? [] : [judgeHiddenVoters(evidence, hidden)]),
     ...(downLearners.length === 0 ? [] : [judgeDownLearners(downLearners, commandsOf(evidence))]),
-    ...untrusted.filter((member) => !hasBadDates(member, evidence.lookedAtMs)).map(judgeUntrusted),
+    ...untrusted.filter((member) => !hasBadDates(member, evidence.probedAtMs)).map(judgeUntrusted),
     ...unstarted.map((member) => judgeUnstarted(member, measureMargin(evidence).spare === 0)),
     ...[...Map.groupBy(unasked, reasonOf).values()].map(judgeUnasked),
   ];
 }
 
-const reasonOf = ({ status }: MemberEvidence): UnansweredReason | undefined =>
+const reasonOf = ({ status }: MemberEvidence): ProbeFailureReason | undefined =>
   status.known ? undefined : status.why.reason;
 
 export const namesOf = (members: readonly MemberEvidence[]): string => formatList(members.map(memberLabel));
@@ -52,7 +52,7 @@ export const namesOf = (members: readonly MemberEvidence[]): string => formatLis
 export function messagesOf(members: readonly MemberEvidence[]): string {
   const answers = members.map((member) => ({
     member,
-    message: describeMissingAnswer(member.status)?.replace(/\.$/u, '') ?? '',
+    message: describeMissingResponse(member.status)?.replace(/\.$/u, '') ?? '',
   }));
   const endpoints = members.flatMap(({ endpoint }) => endpoint ?? []);
   const causeOf = (message: string) => endpoints.reduce((rest, url) => rest.replaceAll(url, ''), message);
@@ -179,7 +179,7 @@ function judgeDownLearners(down: readonly MemberEvidence[], { status, log }: Etc
   };
 }
 
-const adviceByReason: Readonly<Partial<Record<UnansweredReason, string>>> = {
+const adviceByReason: Readonly<Partial<Record<ProbeFailureReason, string>>> = {
   'not-permitted':
     'start etcdscope with --user NAME, for a user that has the permission. It asks for the password, or reads it from --password-file',
   'not-asked': 'name an endpoint that leads to it with --endpoints',

@@ -1,7 +1,12 @@
 /** Findings about members that answer slowly. */
 
 import { duration, formatCount } from '../../../base/text/quantities.js';
-import { findAnsweringLeader, findAnsweringMembers, formatList, memberLabel } from '../answering-members.js';
+import {
+  findRespondingLeader,
+  findRespondingMembers,
+  formatList,
+  memberLabel,
+} from '../answering-members.js';
 import type { ClusterEvidence, MemberSample, Sample } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { diskCheck } from './lag.js';
@@ -43,7 +48,7 @@ export function mayBeSlow({ history }: ClusterEvidence): boolean {
  * proves nothing.
  */
 export function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict[] {
-  const all = findAnsweringMembers(evidence);
+  const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('response times', 'no member returned its status')];
   }
@@ -65,7 +70,7 @@ export function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict[] 
     return [reportOk('no member slower than the others')];
   }
   const names = slow.map(({ name }) => name);
-  const leader = findAnsweringLeader(evidence);
+  const leader = findRespondingLeader(evidence);
   const isLeader = leader !== undefined && names.includes(memberLabel(leader.member));
   return [
     {

@@ -2,7 +2,12 @@
 
 import { byteSize, duration, percent } from '../../../base/text/quantities.js';
 import { defaultQuotaBytes, type EtcdCommands } from '../../../etcd/distributions/installation.js';
-import { type AnsweringMember, findAnsweringMembers, formatList, memberLabel } from '../answering-members.js';
+import {
+  findRespondingMembers,
+  formatList,
+  memberLabel,
+  type RespondingMember,
+} from '../answering-members.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { forecastFull, type Growth, roughTime } from '../forecast.js';
@@ -29,7 +34,7 @@ export interface QuotaUse {
  * Returns undefined when there is no quota to compare with: it is turned off, or it is unknown and the size
  * of the file contradicts the one that would be assumed.
  */
-export function measureQuotaUse({ status }: AnsweringMember): QuotaUse | undefined {
+export function measureQuotaUse({ status }: RespondingMember): QuotaUse | undefined {
   const { quota, dbSize } = status;
   switch (quota.kind) {
     case 'reported':
@@ -63,7 +68,7 @@ function assumeQuotaUse(status: MemberStatus, bytes: number): QuotaUse | undefin
 }
 
 export function judgeQuota(evidence: ClusterEvidence): readonly Verdict[] {
-  const all = findAnsweringMembers(evidence);
+  const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('quota', 'no member returned its status')];
   }
@@ -92,7 +97,7 @@ export function judgeQuota(evidence: ClusterEvidence): readonly Verdict[] {
 const soonMs = 4 * 3_600_000;
 
 interface SoonFull {
-  readonly answer: AnsweringMember;
+  readonly answer: RespondingMember;
   readonly growth: Growth;
   readonly quotaBytes: number;
 }
@@ -100,7 +105,7 @@ interface SoonFull {
 /** The member whose database will be full first. Undefined when that cannot be said of any. */
 function findSoonestFull(
   { history }: ClusterEvidence,
-  all: readonly AnsweringMember[],
+  all: readonly RespondingMember[],
 ): SoonFull | undefined {
   const growing = all.flatMap((answer): readonly SoonFull[] => {
     const use = measureQuotaUse(answer);
@@ -129,12 +134,12 @@ const forecastText = (soonest: SoonFull | undefined): string =>
  * True when NOSPACE is active. The finding about that alarm then has the figures and the next steps, and the
  * rules here stay silent.
  */
-function hasNoSpaceAlarm(all: readonly AnsweringMember[]): boolean {
+function hasNoSpaceAlarm(all: readonly RespondingMember[]): boolean {
   return all.some(({ status }) => status.alarms.some(({ alarm }) => alarm === 'NOSPACE'));
 }
 
 interface Filling {
-  readonly answer: AnsweringMember;
+  readonly answer: RespondingMember;
   readonly use: QuotaUse;
 }
 
@@ -166,7 +171,7 @@ function judgeFilling(
   };
 }
 
-function reportUnknownQuota({ status }: AnsweringMember, name: string, commands: EtcdCommands): Verdict {
+function reportUnknownQuota({ status }: RespondingMember, name: string, commands: EtcdCommands): Verdict {
   const [bytes, whose] =
     status.quota.kind === 'configured'
       ? [status.quota.bytes, 'the quota of the member on this host']
@@ -183,7 +188,7 @@ function reportUnknownQuota({ status }: AnsweringMember, name: string, commands:
   );
 }
 
-function summariseQuota(all: readonly AnsweringMember[], soonest: SoonFull | undefined): Verdict {
+function summariseQuota(all: readonly RespondingMember[], soonest: SoonFull | undefined): Verdict {
   const [fullest] = all
     .flatMap((answer) => measureQuotaUse(answer) ?? [])
     .toSorted((one, other) => other.ratio - one.ratio || Number(one.assumed) - Number(other.assumed));
@@ -204,13 +209,13 @@ const reclaimableMin = 100 * 1000 ** 2;
 const fragmentedMin = 0.5;
 
 /** The bytes that a defragmentation frees. Undefined when the server does not report how much is in use. */
-export function reclaimableBytes({ status }: AnsweringMember): number | undefined {
+export function reclaimableBytes({ status }: RespondingMember): number | undefined {
   return status.dbSizeInUse === undefined ? undefined : Math.max(0, status.dbSize - status.dbSizeInUse);
 }
 
 /** Leaves out learners, which refuse to be defragmented. */
 export function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict[] {
-  const all = findAnsweringMembers(evidence).filter(({ member }) => !member.isLearner);
+  const all = findRespondingMembers(evidence).filter(({ member }) => !member.isLearner);
   if (hasNoSpaceAlarm(all)) {
     return [];
   }

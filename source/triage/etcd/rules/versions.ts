@@ -1,7 +1,12 @@
 /** Findings about the versions of etcd that the members run. */
 
 import { safeText } from '../../../base/text/safe-text.js';
-import { type AnsweringMember, findAnsweringMembers, formatList, memberLabel } from '../answering-members.js';
+import {
+  findRespondingMembers,
+  formatList,
+  memberLabel,
+  type RespondingMember,
+} from '../answering-members.js';
 import { type Defect, findDefects, findFixedVersion } from '../defects.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
@@ -27,12 +32,12 @@ const patchBeforeUpgrade: ReadonlyMap<number, { readonly patch: number; readonly
   [6, { patch: 11, why: 'earlier releases may not work together with 3.7' }],
 ]);
 
-interface Running extends AnsweringMember {
+interface Running extends RespondingMember {
   readonly version: Version;
 }
 
 export function judgeVersions(evidence: ClusterEvidence): readonly Verdict[] {
-  const all = findAnsweringMembers(evidence);
+  const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('versions', 'no member returned its status')];
   }
@@ -130,10 +135,10 @@ function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): 
   };
 }
 
-const namesOf = (all: readonly AnsweringMember[]): string =>
+const namesOf = (all: readonly RespondingMember[]): string =>
   formatList(all.map(({ member }) => memberLabel(member)));
 
-const versionsText = (all: readonly AnsweringMember[]): string =>
+const versionsText = (all: readonly RespondingMember[]): string =>
   all.map(({ member, status }) => `${memberLabel(member)} ${safeText(status.version)}`).join(', ');
 
 function judgeDefects({ members }: ClusterEvidence, all: readonly Running[]): readonly Verdict[] {

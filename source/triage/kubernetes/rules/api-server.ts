@@ -33,15 +33,15 @@ export function judgeApiServer(evidence: KubernetesEvidence): readonly Verdict[]
       ];
 }
 
-function describeLastWrite({ systemLeases, nodeLeases, lookedAtMs }: KubernetesEvidence): string {
+function describeLastWrite({ systemLeases, nodeLeases, probedAtMs }: KubernetesEvidence): string {
   const ages = [...systemLeases.items, ...nodeLeases.items]
-    .map(({ renewedAtMs }) => lookedAtMs - renewedAtMs)
+    .map(({ renewedAtMs }) => probedAtMs - renewedAtMs)
     .filter((ageMs) => ageMs >= 0);
   return ages.length === 0 ? 'just now' : `${duration(Math.min(...ages))} ago`;
 }
 
 function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdict {
-  const { host, lookedAtMs } = evidence;
+  const { host, probedAtMs } = evidence;
   const pod = host?.staticPods.find((each) => each.program === program);
   const sign =
     evidence.aliveApiServers.problem === undefined ? ['etcd holds no sign of life of an API server'] : [];
@@ -50,7 +50,7 @@ function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdi
   return {
     severity: 'critical',
     subject: wholeCluster,
-    title: `no API server has run for ${duration(lookedAtMs - stoppedAtMs)}`,
+    title: `no API server has run for ${duration(probedAtMs - stoppedAtMs)}`,
     why: 'kubectl does not answer, and nothing is started, repaired or moved; containers that run go on. All other findings are of the time when it stopped',
     evidence: [
       `the last lease was renewed at ${clockTime(stoppedAtMs)}`,
@@ -70,7 +70,7 @@ function reportCutOff(evidence: KubernetesEvidence, cutOffAtMs: number): Verdict
   return {
     severity: 'critical',
     subject: wholeCluster,
-    title: `the API server runs, but no node or controller has reached it for ${duration(evidence.lookedAtMs - cutOffAtMs)}`,
+    title: `the API server runs, but no node or controller has reached it for ${duration(evidence.probedAtMs - cutOffAtMs)}`,
     why: 'neither nodes nor controllers can work with it: nothing is started, repaired or moved. All other findings are of the time when that began',
     evidence: `it renews its own sign of life in etcd, and all other leases were last renewed at ${clockTime(cutOffAtMs)} or before`,
     next: 'see whether certificates expired, whether the address that nodes use leads to it, and whether a webhook refuses leases; its log says whom it refuses',

@@ -13,18 +13,18 @@ import { renewKubelet } from '../kubeadm-commands.js';
 const lastPart = 0.1;
 
 /** Judges the certificates of the control plane and the kubelet in this host's files. */
-export function judgeHostCertificates({ host, lookedAtMs }: KubernetesEvidence): readonly Verdict[] {
+export function judgeHostCertificates({ host, probedAtMs }: KubernetesEvidence): readonly Verdict[] {
   if (host === undefined) {
     return [];
   }
   const groups = Map.groupBy(host.certificates, (certificate) =>
-    [judge(certificate, lookedAtMs)?.text, findRole(certificate)].join(' '),
+    [judge(certificate, probedAtMs)?.text, findRole(certificate)].join(' '),
   );
-  const verdicts = [...groups.values()].flatMap((group) => judgeGroup(group, host, lookedAtMs));
+  const verdicts = [...groups.values()].flatMap((group) => judgeGroup(group, host, probedAtMs));
   return [
     ...verdicts,
     ...judgeForbidden(host),
-    ...(verdicts.length === 0 ? summarise(host.certificates, lookedAtMs) : []),
+    ...(verdicts.length === 0 ? summarise(host.certificates, probedAtMs) : []),
   ];
 }
 

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { prepareWrite } from '../../../../source/actions/edit/prepare-write.js';
-import type { Wish } from '../../../../source/actions/edit/write-plan.js';
+import type { WriteRequest } from '../../../../source/actions/edit/write-plan.js';
 import { canRun, type MaintenancePlan } from '../../../../source/actions/plans/plan.js';
 import { type MaintenancePorts, type RunResult, runPlan } from '../../../../source/actions/plans/run.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
@@ -14,7 +14,7 @@ import { startEtcd } from '../../../support/etcd/start-etcd.js';
 import { portsFor } from '../../../support/hosts/machine-ports.js';
 import { typeCommand } from '../../../support/program/type-command.js';
 
-const wishFor = (key: string, value: string | undefined, more: Partial<Wish> = {}): Wish => ({
+const wishFor = (key: string, value: string | undefined, more: Partial<WriteRequest> = {}): WriteRequest => ({
   change: value === undefined ? 'delete' : 'put',
   key: Buffer.from(key),
   value: value === undefined ? undefined : Buffer.from(value),
@@ -24,8 +24,8 @@ const wishFor = (key: string, value: string | undefined, more: Partial<Wish> = {
   ...more,
 });
 
-async function plan(client: EtcdClient, wish: Wish): Promise<MaintenancePlan> {
-  const planned = await prepareWrite({ client, nowMs: Date.now }, wish, 'test');
+async function plan(client: EtcdClient, request: WriteRequest): Promise<MaintenancePlan> {
+  const planned = await prepareWrite({ client, nowMs: Date.now }, request, 'test');
   assert.ok(planned.kind === 'plan', planned.kind === 'refused' ? planned.reason : planned.kind);
   assert.ok(canRun(planned.plan));
   return planned.plan;

@@ -4,7 +4,7 @@ import type { MaintenancePorts } from '../../../../source/actions/plans/run.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { refuseStream } from '../../../support/network/refuse-stream.js';
-import { clusterId, lookedAtMs } from '../../../support/triage/cluster-evidence.js';
+import { clusterId, probedAtMs } from '../../../support/triage/cluster-evidence.js';
 
 /** A scripted cluster for the runner. It records its calls in order. */
 export interface FakePorts extends MaintenancePorts {
@@ -26,7 +26,7 @@ interface Script {
 export function fakePorts(script: Script): FakePorts {
   const calls: string[] = [];
   const auditLines: string[] = [];
-  let nowMs = lookedAtMs;
+  let nowMs = probedAtMs;
   const looks = [...script.looks];
   const audit: AuditLog = {
     path: '/state/etcdscope/audit.log',

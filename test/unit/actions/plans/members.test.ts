@@ -20,10 +20,10 @@ import { FakeClient } from '../../../support/inspector/fake-client.js';
 import {
   clusterId,
   clusterOf,
-  lookedAtMs,
   memberId,
   memberOf,
   membersOf,
+  probedAtMs,
   silentMember,
   unstartedMember,
   withStatus,
@@ -43,7 +43,7 @@ function factsOf(
     quotaBytes: undefined,
     settings: new Map(),
   };
-  const host = etcd && { etcd, isSource: true, readAtMs: lookedAtMs };
+  const host = etcd && { etcd, isSource: true, readAtMs: probedAtMs };
   return { evidence: clusterOf(members, { host }), contextName: 'prod-a', remembered: [], ...more };
 }
 

@@ -12,9 +12,9 @@ import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/
 import { extendHistory } from '../../../../source/triage/etcd/history.js';
 import {
   clusterOf,
-  lookedAtMs,
   memberOf,
   membersOf,
+  probedAtMs,
   silentMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
@@ -54,9 +54,9 @@ const looked = (evidence: ClusterEvidence, nowMs: number): MembersEvent => ({
 function series(...looks: readonly (readonly MemberEvidence[])[]): readonly ClusterEvidence[] {
   const evidences: ClusterEvidence[] = [];
   for (const [index, members] of looks.entries()) {
-    const atMs = lookedAtMs + index * 2_000;
+    const atMs = probedAtMs + index * 2_000;
     const history = extendHistory(evidences.at(-1), { atMs, members });
-    evidences.push(clusterOf(members, { lookedAtMs: atMs, history }));
+    evidences.push(clusterOf(members, { probedAtMs: atMs, history }));
   }
   return evidences;
 }
@@ -159,7 +159,7 @@ test('the top line: members, leader, newest revision, and the worst finding', ()
   const summary = summarizeMembers(after([started, looked(evidence, 5_000)]).state);
   assert.equal(summary.health, 'warning');
   assert.equal(summary.reason, 'm3 does not answer: the next failure stops the cluster');
-  assert.equal(summary.membersAnswering, 2);
+  assert.equal(summary.membersResponding, 2);
   assert.equal(summary.membersAll, 3);
   assert.equal(summary.leaderName, 'm1');
   assert.equal(summary.revision, 29_253_470);

@@ -109,13 +109,13 @@ describe('rows of a table', () => {
   test('become unwell by waiting', () => {
     const [starting] = listRows(rowOf('slow', 3, { waiting: 'ContainerCreating', minutes: 1 }));
     assert.ok(starting !== undefined);
-    assert.equal(starting.isWell, true);
+    assert.equal(starting.isHealthy, true);
     assert.equal(judgeAgain([starting], table, startMs + 1_000).touched.size, 0);
-    assert.equal(judgeAgain([starting], table, startMs + 600_000).rows[0]?.isWell, false);
+    assert.equal(judgeAgain([starting], table, startMs + 600_000).rows[0]?.isHealthy, false);
   });
 
   test('are only those that a search looks for', () => {
-    const search = { ...query, search: { filter: '', onlyUnwell: true } };
+    const search = { ...query, search: { filter: '', onlyUnhealthy: true } };
     assert.equal(rowOf('api', 1, {}, search), undefined);
     assert.equal(rowOf('web', 1, { waiting: 'CrashLoopBackOff' }, search)?.name, 'web');
   });

@@ -11,8 +11,8 @@ import type { LogEntry, LoggedChange } from '../../../../source/keyspace/watch/l
 import {
   findLastShown,
   findNextShown,
+  IncrementalFilter,
   readChange,
-  WatchSieve,
 } from '../../../../source/keyspace/watch/sieve.js';
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import { change } from '../../../support/inspector/changes.js';
@@ -49,10 +49,10 @@ function logOf(...entries: readonly LogEntry[]): WatchLog {
   return log;
 }
 
-function sieveOf(log: WatchLog, filter: WatchFilter): WatchSieve {
-  const sieve = new WatchSieve(log, filter);
-  sieve.judgeEntries();
-  return sieve;
+function sieveOf(log: WatchLog, filter: WatchFilter): IncrementalFilter {
+  const incrementalFilter = new IncrementalFilter(log, filter);
+  incrementalFilter.judgeEntries();
+  return incrementalFilter;
 }
 
 describe('a filter of the log', () => {
@@ -175,25 +175,25 @@ describe('a sieve', () => {
     );
 
   test('finds what is shown, and its neighbours', () => {
-    const sieve = sieveOf(logOf(...keys(6)), filterOf('/b/'));
-    assert.deepEqual(findLastShown(sieve, 5, 10), [1, 3, 5]);
-    assert.deepEqual(findLastShown(sieve, 4, 1), [3]);
-    assert.equal(findNextShown(sieve, 4, -1), 3);
-    assert.equal(findNextShown(sieve, 4, 1), 5);
-    assert.equal(findNextShown(sieve, 6, 1), undefined);
-    assert.equal(sieve.filtered, 3);
+    const incrementalFilter = sieveOf(logOf(...keys(6)), filterOf('/b/'));
+    assert.deepEqual(findLastShown(incrementalFilter, 5, 10), [1, 3, 5]);
+    assert.deepEqual(findLastShown(incrementalFilter, 4, 1), [3]);
+    assert.equal(findNextShown(incrementalFilter, 4, -1), 3);
+    assert.equal(findNextShown(incrementalFilter, 4, 1), 5);
+    assert.equal(findNextShown(incrementalFilter, 6, 1), undefined);
+    assert.equal(incrementalFilter.filtered, 3);
   });
 
   test('counts what it hides of what is kept, not of what is gone', () => {
     const log = new WatchLog({ entries: 4, bytes: 100_000 });
-    const sieve = sieveOf(log, filterOf('/b/'));
+    const incrementalFilter = sieveOf(log, filterOf('/b/'));
     for (const entry of keys(11)) {
       log.push(entry);
-      sieve.judgeEntries();
+      incrementalFilter.judgeEntries();
     }
     assert.deepEqual([log.first, log.next], [7, 11]);
-    assert.deepEqual(findLastShown(sieve, 10, 10), [7, 9]);
-    assert.equal(sieve.filtered, 2);
+    assert.deepEqual(findLastShown(incrementalFilter, 10, 10), [7, 9]);
+    assert.equal(incrementalFilter.filtered, 2);
   });
 
   test('does a part at a time, the newest first, and says how much waits', () => {
@@ -202,25 +202,28 @@ describe('a sieve', () => {
     for (let revision = 0; revision < 200; revision += 1) {
       log.push({ ...change('/registry/pods/a/b', revision, 'created'), after: value });
     }
-    const sieve = sieveOf(log, filterOf('-by:nobody'));
-    assert.ok(sieve.behind > 0 && sieve.behind < 200, `behind by ${sieve.behind}`);
-    assert.ok(sieve.isShown(199) && !sieve.isShown(0));
-    for (let looks = 0; sieve.behind > 0; looks += 1) {
+    const incrementalFilter = sieveOf(log, filterOf('-by:nobody'));
+    assert.ok(
+      incrementalFilter.behind > 0 && incrementalFilter.behind < 200,
+      `behind by ${incrementalFilter.behind}`,
+    );
+    assert.ok(incrementalFilter.isShown(199) && !incrementalFilter.isShown(0));
+    for (let looks = 0; incrementalFilter.behind > 0; looks += 1) {
       assert.ok(looks < 100, 'it comes to an end');
-      sieve.judgeEntries();
+      incrementalFilter.judgeEntries();
     }
-    assert.equal(findLastShown(sieve, 199, 1_000).length, 200);
+    assert.equal(findLastShown(incrementalFilter, 199, 1_000).length, 200);
   });
 
   test('says what left the log before it was looked at', () => {
     const log = new WatchLog({ entries: 10, bytes: 100_000 });
-    const sieve = sieveOf(log, filterOf('/b/'));
+    const incrementalFilter = sieveOf(log, filterOf('/b/'));
     for (const entry of keys(25)) {
       log.push(entry);
     }
-    sieve.judgeEntries();
-    assert.equal(sieve.unseen, 15);
-    assert.equal(sieve.behind, 0);
-    assert.deepEqual(findLastShown(sieve, 24, 10), [15, 17, 19, 21, 23]);
+    incrementalFilter.judgeEntries();
+    assert.equal(incrementalFilter.unseen, 15);
+    assert.equal(incrementalFilter.behind, 0);
+    assert.deepEqual(findLastShown(incrementalFilter, 24, 10), [15, 17, 19, 21, 23]);
   });
 });

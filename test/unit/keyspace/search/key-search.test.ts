@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
-import { KeySearch, measureExtent, type SearchWish } from '../../../../source/keyspace/search/key-search.js';
+import {
+  KeySearch,
+  measureExtent,
+  type SearchOptions,
+} from '../../../../source/keyspace/search/key-search.js';
 import type { RangeFunction } from '../../../../source/keyspace/tree/listing.js';
 import { FakeRange, portsOf } from '../../../support/etcd/fake-range.js';
 
-const wish: SearchWish = {
+const options: SearchOptions = {
   prefix: 'a/',
   mode: 'exact',
   pattern: '1',
@@ -21,7 +25,7 @@ function over(...keys: readonly string[]): RangeFunction {
 }
 
 async function searchOver(range: RangeFunction): Promise<KeySearch> {
-  const search = new KeySearch(wish, await measureExtent(wish, portsOf(range)), portsOf(range));
+  const search = new KeySearch(options, await measureExtent(options, portsOf(range)), portsOf(range));
   while (!search.report.isDone) {
     await search.searchPage();
   }
@@ -39,7 +43,7 @@ test('a search that gets fewer keys than were counted, and no failure, never cal
     const answer = await range(request, options);
     return request.countOnly === true ? answer : RangeResponse.create({ header: answer.header });
   };
-  const search = new KeySearch(wish, await measureExtent(wish, portsOf(empty)), portsOf(empty));
+  const search = new KeySearch(options, await measureExtent(options, portsOf(empty)), portsOf(empty));
   await assert.rejects(async () => {
     while (!search.report.isDone) {
       await search.searchPage();

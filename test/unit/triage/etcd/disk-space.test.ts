@@ -4,7 +4,7 @@ import { planDefragment } from '../../../../source/actions/plans/defragment-plan
 import { failedChecks } from '../../../../source/actions/plans/plan.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeDiskSpace } from '../../../../source/triage/etcd/rules/disk-space.js';
-import { clusterOf, lookedAtMs, memberId, withStatus } from '../../../support/triage/cluster-evidence.js';
+import { clusterOf, memberId, probedAtMs, withStatus } from '../../../support/triage/cluster-evidence.js';
 
 /** Three members with 1 GB in use, seen from the host of the named one. */
 function withFree(diskFreeBytes: number | undefined, name = 'm1'): ClusterEvidence {
@@ -18,7 +18,7 @@ function withFree(diskFreeBytes: number | undefined, name = 'm1'): ClusterEviden
     dataDirectory: '/var/lib/etcd',
   } as const;
   const members = [1, 2, 3].map((ordinal) => withStatus(ordinal, { dbSize: 2e9, dbSizeInUse: 1e9 }));
-  return clusterOf(members, { host: { etcd, isSource: false, diskFreeBytes, readAtMs: lookedAtMs } });
+  return clusterOf(members, { host: { etcd, isSource: false, diskFreeBytes, readAtMs: probedAtMs } });
 }
 
 test("a full disk is critical, no room for a copy warns, and another cluster's disk is not judged", () => {

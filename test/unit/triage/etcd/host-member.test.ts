@@ -9,9 +9,9 @@ import {
   clusterId,
   clusterOf,
   hostOf,
-  lookedAtMs,
   memberId,
   memberOf,
+  probedAtMs,
   silentMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
@@ -126,7 +126,7 @@ test('a linearizable read shows the loss of one revision, unless that was seen a
   const evidence = clusterOf([withStatus(1, { revision: 60 })], {
     quorumRead: { known: true, value: { latencyMs: 1, revision: 61 } },
   });
-  assert.equal(findReplacement(evidence, { clusterId, revision: 62, seenAtMs: lookedAtMs - 1 }), 'older');
-  assert.equal(findReplacement(evidence, { clusterId, revision: 61, seenAtMs: lookedAtMs - 1 }), undefined);
-  assert.equal(findReplacement(evidence, { clusterId, revision: 62, seenAtMs: lookedAtMs + 1 }), undefined);
+  assert.equal(findReplacement(evidence, { clusterId, revision: 62, seenAtMs: probedAtMs - 1 }), 'older');
+  assert.equal(findReplacement(evidence, { clusterId, revision: 61, seenAtMs: probedAtMs - 1 }), undefined);
+  assert.equal(findReplacement(evidence, { clusterId, revision: 62, seenAtMs: probedAtMs + 1 }), undefined);
 });

@@ -22,10 +22,10 @@ import {
   clusterId,
   clusterOf,
   dayMs,
-  lookedAtMs,
   memberId,
   memberOf,
   membersOf,
+  probedAtMs,
   silentMember,
   unstartedMember,
   withStatus,
@@ -111,7 +111,7 @@ test('members are not called down when only their certificates are refused', () 
 });
 
 test('where the dates of all certificates are why nobody answers, that is said once', () => {
-  const expired = { subject: 'CN=etcd', validFromMs: 0, validToMs: lookedAtMs - 1 };
+  const expired = { subject: 'CN=etcd', validFromMs: 0, validToMs: probedAtMs - 1 };
   const members = [1, 2].map((ordinal) => ({
     ...silentMember(ordinal, 'tls'),
     certificate: { known: true, value: expired } as const,
@@ -182,7 +182,7 @@ test('leader stability: one look is not enough; two elections in ten minutes war
       history: {
         ...calm,
         leaderChanges: agesMs.map((ageMs) => ({
-          atMs: lookedAtMs - ageMs,
+          atMs: probedAtMs - ageMs,
           from: memberId(1),
           to: memberId(2),
           terms: 1,
@@ -206,7 +206,7 @@ test('leader stability: what was before a leader was seen is not called calm', (
   const members = membersOf(3);
   const calm = calmHistory(members);
   assert.ok(calm.leader !== undefined);
-  const leader = { ...calm.leader, sinceMs: lookedAtMs - 4_000 };
+  const leader = { ...calm.leader, sinceMs: probedAtMs - 4_000 };
   const [finding] = findingsOf(
     clusterOf(members, { history: { ...calm, sinceMs: 0, leader } }),
     'leader-stability',
@@ -218,14 +218,14 @@ test('leader stability: elections with a known cause do not count', () => {
   const members = membersOf(3);
   const calm = calmHistory(members);
   const election = (minutesAgo: number, from: number, isOwn = false) => ({
-    atMs: lookedAtMs - minutesAgo * 60_000,
+    atMs: probedAtMs - minutesAgo * 60_000,
     from: memberId(from),
     to: memberId((from % 3) + 1),
     terms: 1,
     isOwn,
   });
   const loss = (minutesAgo: number, ordinal: number) => ({
-    atMs: lookedAtMs - minutesAgo * 60_000 + 2_000,
+    atMs: probedAtMs - minutesAgo * 60_000 + 2_000,
     id: memberId(ordinal),
     name: `m${ordinal}`,
     what: 'lost' as const,
@@ -245,11 +245,11 @@ test('leader stability: elections with a known cause do not count', () => {
   assert.equal(severity({ leaderChanges: [election(8, 1, true), election(5, 2, true)] }), 'ok');
   // Another program defragments one member after the other, and moves the leadership away before.
   const sizes = (minutesAgo: number, ...all: readonly number[]) => ({
-    atMs: lookedAtMs - minutesAgo * 60_000,
+    atMs: probedAtMs - minutesAgo * 60_000,
     revision: 1,
     members: all.map((dbSize, index) => ({
       id: memberId(index + 1),
-      atMs: lookedAtMs,
+      atMs: probedAtMs,
       latencyMs: 4,
       raftIndex: 1,
       dbSize,
@@ -266,11 +266,11 @@ test('response times: a member that is slow for several looks, against the other
   /** `looks` has the response times of the three members for each look. */
   const severity = (looks: readonly (readonly number[])[]) => {
     const samples = looks.map((latencies, look) => ({
-      atMs: lookedAtMs + look * 2_000,
+      atMs: probedAtMs + look * 2_000,
       revision: 1,
       members: latencies.map((latencyMs, index) => ({
         id: memberId(index + 1),
-        atMs: lookedAtMs,
+        atMs: probedAtMs,
         latencyMs,
         raftIndex: 1,
         dbSize: 1,
@@ -531,7 +531,7 @@ test("quota: this host's files give the quota of its member, which is assumed fo
           ...etcd,
         },
         isSource: false,
-        readAtMs: lookedAtMs,
+        readAtMs: probedAtMs,
       },
     });
   assert.deepEqual(
@@ -560,7 +560,7 @@ test('advice names the commands of the installation that was found', () => {
     };
     const evidence = clusterOf([silentMember(1), memberOf(2), memberOf(3)]);
     return findingsOf(
-      { ...evidence, host: { etcd, isSource: true, readAtMs: lookedAtMs } },
+      { ...evidence, host: { etcd, isSource: true, readAtMs: probedAtMs } },
       'member-answers',
     )[0]?.next;
   };
@@ -583,7 +583,7 @@ test("without any answer, an endpoint shows whether this host's files are about 
       metricsUrls: [],
       quotaBytes: undefined,
     } as const;
-    const host = { etcd, isSource: false, readAtMs: lookedAtMs };
+    const host = { etcd, isSource: false, readAtMs: probedAtMs };
     return findingsOf({ ...clusterOf([unlisted]), host }, 'member-answers')[0]?.next ?? '';
   };
   assert.match(next('https://127.0.0.1:2379'), /systemctl status k3s/);
@@ -612,7 +612,7 @@ test('raft lag: 1,000 entries warn, more than 5,000 are critical, and no leader 
 });
 
 test('raft lag: entries that the leader committed between two answers do not count as lag', () => {
-  const late = { answeredAtMs: lookedAtMs + 1_004 };
+  const late = { respondedAtMs: probedAtMs + 1_004 };
   const members = [withStatus(1, late), memberOf(2), withStatus(3, { raftIndex: 31_204_118 - 1_200 })];
   const calm = calmHistory(members);
   const [first, last] = calm.samples;
@@ -671,7 +671,7 @@ test('learner: stuck only when it is behind and has stood still for a minute', (
       atMs,
       members: sample.members.map((each) => ({ ...each, atMs })),
     });
-    const samples = [at(first, lookedAtMs + 4 - stoodMs), at(last, lookedAtMs + 4)];
+    const samples = [at(first, probedAtMs + 4 - stoodMs), at(last, probedAtMs + 4)];
     return clusterOf(members, { history: { ...calm, samples } });
   };
   assert.deepEqual(severitiesOf(evidence(60_000, behind), 'learner'), ['warning']);
@@ -765,7 +765,7 @@ test('certificates: 30 days warn, 7 days and expired are critical, no TLS is ok,
         memberOf(1, {
           certificate: {
             known: true,
-            value: { subject: 'CN=m1', validFromMs: lookedAtMs - dayMs, validToMs: lookedAtMs + ms },
+            value: { subject: 'CN=m1', validFromMs: probedAtMs - dayMs, validToMs: probedAtMs + ms },
           },
         }),
       ]),
@@ -779,7 +779,7 @@ test('certificates: 30 days warn, 7 days and expired are critical, no TLS is ok,
     'critical',
     'critical',
   ]);
-  const future = { subject: 'CN=m1', validFromMs: lookedAtMs + 1, validToMs: lookedAtMs + dayMs };
+  const future = { subject: 'CN=m1', validFromMs: probedAtMs + 1, validToMs: probedAtMs + dayMs };
   const notYet = clusterOf([memberOf(1, { certificate: { known: true, value: future } })]);
   assert.deepEqual(severitiesOf(notYet, 'certificates'), ['critical']);
   const plain = clusterOf([memberOf(1, { certificate: { known: true, value: undefined } })]);
@@ -833,8 +833,8 @@ test('names from the cluster cannot act on a terminal', () => {
 const fileOf = (path: string, daysLeft: number, renewal?: string) => ({
   path,
   subject: 'CN=x',
-  validFromMs: lookedAtMs - 300 * dayMs,
-  validToMs: lookedAtMs + daysLeft * dayMs,
+  validFromMs: probedAtMs - 300 * dayMs,
+  validToMs: probedAtMs + daysLeft * dayMs,
   renewal,
 });
 
@@ -843,7 +843,7 @@ test('certificate files: judged only on a host of the cluster, by the first to e
   assert.deepEqual(findingsOf(evidence, 'certificate-files'), []);
   const judged = (...certificates: readonly ReturnType<typeof fileOf>[]) =>
     findingsOf(
-      { ...evidence, certificateFiles: { certificates, problems: [], readAtMs: lookedAtMs } },
+      { ...evidence, certificateFiles: { certificates, problems: [], readAtMs: probedAtMs } },
       'certificate-files',
     );
   assert.deepEqual(
@@ -861,7 +861,7 @@ test('certificate files: judged only on a host of the cluster, by the first to e
     ['warning', '/a expires in 20 d', 'kubeadm certs renew a'],
   );
   assert.deepEqual(
-    judged({ ...fileOf('/a', 300), validFromMs: lookedAtMs + dayMs }).map(({ severity }) => severity),
+    judged({ ...fileOf('/a', 300), validFromMs: probedAtMs + dayMs }).map(({ severity }) => severity),
     ['critical'],
   );
 });
@@ -874,7 +874,7 @@ test('certificate files: an unusable file is a warning, an unreadable one is unk
     { path: '/etc/other', sentence: 'it may not be read by this user', isForbidden: true },
   ];
   const findings = findingsOf(
-    { ...evidence, certificateFiles: { certificates: [], problems, readAtMs: lookedAtMs } },
+    { ...evidence, certificateFiles: { certificates: [], problems, readAtMs: probedAtMs } },
     'certificate-files',
   );
   assert.deepEqual(
@@ -892,7 +892,7 @@ test('data: different hashes prove nothing across versions or compactions, but e
   });
   const judgedData = (...members: readonly ReturnType<typeof hashed>[]) => {
     const all = members.map((member, index) => ({ id: memberId(index + 1), ...member }));
-    const dataCheck = { comparedAtMs: lookedAtMs, revision: 9, members: all };
+    const dataCheck = { comparedAtMs: probedAtMs, revision: 9, members: all };
     return findingsOf(clusterOf(membersOf(3), { dataCheck }), 'data')[0];
   };
   assert.equal(judgedData(hashed(1), hashed(1, '3.4.23'), hashed(1))?.severity, 'ok');

@@ -9,10 +9,10 @@ import {
   calmHistory,
   clusterOf,
   dayMs,
-  lookedAtMs,
   memberId,
   memberOf,
   membersOf,
+  probedAtMs,
   silentMember,
   withMetrics,
   withStatus,
@@ -85,7 +85,7 @@ test('disks: the limits of etcd’s own alerts, once enough writes are slow for 
 
   const sinceStart = (walFsync: Durations, uptimeMs: number) =>
     severityWith(
-      withMetrics(3, { walFsync, startedAtSeconds: (lookedAtMs - uptimeMs) / 1000 }),
+      withMetrics(3, { walFsync, startedAtSeconds: (probedAtMs - uptimeMs) / 1000 }),
       'disk-speed',
     );
   assert.equal(sinceStart([...quick, [0.7, 300]], dayMs), 'warning');
@@ -151,11 +151,11 @@ test('elections before the session began count when they are frequent', () => {
   const counting = (elections: number, uptimeMs: number) => {
     const members = [1, 2, 3].map((ordinal) =>
       withMetrics(ordinal, {
-        startedAtSeconds: (lookedAtMs - uptimeMs) / 1000,
+        startedAtSeconds: (probedAtMs - uptimeMs) / 1000,
         values: { etcd_server_leader_changes_seen_total: elections },
       }),
     );
-    const history = extendHistory(undefined, { atMs: lookedAtMs, members });
+    const history = extendHistory(undefined, { atMs: probedAtMs, members });
     return judged(clusterOf(members, { history }), 'leader-stability');
   };
   assert.deepEqual(counting(3, 10 * minuteMs), [['ok', '3 elections in 10 m']], 'a rolling restart');
@@ -165,7 +165,7 @@ test('elections before the session began count when they are frequent', () => {
 
 test('elections around a defragmentation of the old leader have a known cause', () => {
   const election = (minutesAgo: number, from: number, to: number) => ({
-    atMs: lookedAtMs - minutesAgo * minuteMs,
+    atMs: probedAtMs - minutesAgo * minuteMs,
     from: memberId(from),
     to: memberId(to),
     terms: 1,
@@ -196,7 +196,7 @@ test('quota: how long it lasts is only said from growth that was watched long en
   const growing = (megabytes: readonly number[], quota = 2e9) => {
     const members = [withStatus(1, { dbSize: now, quota: { kind: 'reported', bytes: quota } })];
     const sizes = megabytes.map((size, index) => ({
-      atMs: lookedAtMs - (megabytes.length - index) * minuteMs,
+      atMs: probedAtMs - (megabytes.length - index) * minuteMs,
       members: [{ id: memberId(1), dbSize: size * 1e6 }],
     }));
     return judged(clusterOf(members, { history: { ...calmHistory(members), sizes } }), 'quota')[0] ?? [];

@@ -12,10 +12,10 @@ import { freePorts } from '../../../support/network/free-ports.js';
 import {
   clusterId,
   clusterOf,
-  lookedAtMs,
   memberId,
   memberOf,
   membersOf,
+  probedAtMs,
   silentMember,
   unstartedMember,
   withStatus,
@@ -91,7 +91,7 @@ function quietIo(): CommandIo {
     stderr: sink(),
     env: { HOME: '/nonexistent' },
     signal: new AbortController().signal,
-    now: () => lookedAtMs,
+    now: () => probedAtMs,
   };
 }
 

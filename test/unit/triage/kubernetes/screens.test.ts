@@ -89,7 +89,7 @@ test('Kubernetes is read when the pane is opened, and again only on r', async ()
       eventually('it was judged', async () => {
         await screen.settle();
         const look = lookOf();
-        return look?.kind === 'judged' && !look.isReading && look.lookedAtMs >= atMs && look;
+        return look?.kind === 'judged' && !look.isReading && look.probedAtMs >= atMs && look;
       });
     await screen.advance(60_000);
     assert.equal(lookOf(), undefined);
@@ -98,6 +98,6 @@ test('Kubernetes is read when the pane is opened, and again only on r', async ()
     await screen.advance(600_000);
     assert.equal(lookOf(), first);
     await screen.press('r');
-    await judged(first.lookedAtMs + 600_000);
+    await judged(first.probedAtMs + 600_000);
   });
 });

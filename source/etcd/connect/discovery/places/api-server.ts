@@ -2,10 +2,10 @@
 
 import type { HostEtcd } from '../../../distributions/installation.js';
 import { findApiServer } from '../api-server.js';
-import { createRemoteSighting, parseQuota, splitUrls } from '../etcd-server.js';
+import { createRemoteCandidate, parseQuota, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { ignoreUnreadable } from '../optional-files.js';
-import type { Place, Sighting } from '../sighting.js';
+import type { Candidate, Place } from '../sighting.js';
 import { findStaticPod, manifestDirectory } from '../static-pod.js';
 
 const source = 'API server';
@@ -17,7 +17,7 @@ export const apiServer: Place = {
   look,
 };
 
-async function look(host: HostFiles): Promise<Sighting | undefined> {
+async function look(host: HostFiles): Promise<Candidate | undefined> {
   const found = await findApiServer(host);
   const endpoints = splitUrls(found?.settings.get('etcd-servers') ?? '');
   if (found === undefined || endpoints.length === 0) {
@@ -27,7 +27,7 @@ async function look(host: HostFiles): Promise<Sighting | undefined> {
     const value = found.settings.get(flag);
     return value === undefined ? undefined : found.hostPath(value);
   };
-  const used = createRemoteSighting({
+  const used = createRemoteCandidate({
     source,
     evidence: found.evidence,
     endpoints,
@@ -44,7 +44,7 @@ async function look(host: HostFiles): Promise<Sighting | undefined> {
  */
 async function findKopsMember(
   host: HostFiles,
-  { authorities: [authority], endpoints }: Sighting,
+  { authorities: [authority], endpoints }: Candidate,
 ): Promise<HostEtcd | undefined> {
   const manager = await ignoreUnreadable(findStaticPod(host, 'etcd-manager', 'kops'));
   const isKops = manager !== undefined || /^(\/etc)?\/srv\/kubernetes\//u.test(authority ?? '');

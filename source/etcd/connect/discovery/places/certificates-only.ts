@@ -1,8 +1,8 @@
 import type { Installation } from '../../../distributions/installation.js';
-import { createSighting } from '../etcd-server.js';
+import { createCandidate } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
-import type { ClientPair, Place, Sighting } from '../sighting.js';
+import type { Candidate, ClientPair, Place } from '../sighting.js';
 
 /** Installations whose files on the host are only etcd's certificates, not its settings. */
 
@@ -55,7 +55,7 @@ function createPlace(
   installation: Installation,
   find: (host: HostFiles, directory: string) => Promise<Certificates>,
 ): Place {
-  const look = async (host: HostFiles): Promise<Sighting | undefined> => {
+  const look = async (host: HostFiles): Promise<Candidate | undefined> => {
     const { authority, clients } = await find(host, directory);
     if (clients.length === 0) {
       return undefined;
@@ -64,7 +64,7 @@ function createPlace(
       ['listen-client-urls', 'https://127.0.0.1:2379'],
       ['trusted-ca-file', authority],
     ]);
-    return createSighting(settings, {
+    return createCandidate(settings, {
       source,
       evidence: `${source} certificates in ${directory}`,
       installation,

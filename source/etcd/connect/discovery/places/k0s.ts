@@ -2,12 +2,12 @@
 
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
-import { createRemoteSighting, createSighting, listPairsNextTo, splitUrls } from '../etcd-server.js';
+import { createCandidate, createRemoteCandidate, listPairsNextTo, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
 import { ignoreMissing } from '../optional-files.js';
 import { flattenScalars, readYamlFile, type Settings, settingsFromArguments } from '../settings.js';
-import type { Place, Sighting } from '../sighting.js';
+import type { Candidate, Place } from '../sighting.js';
 import { findService } from '../system-service.js';
 import { selectUnitFlags } from '../unit-flags.js';
 import { findYamlValue, itemsOf, textOf, type YamlValue } from '../yaml/yaml-value.js';
@@ -18,7 +18,7 @@ const defaultDirectory = '/var/lib/k0s';
 /** An etcd that the k0s controller starts as a process. */
 export const k0s: Place = { source, looksAt: `${defaultDirectory} and k0scontroller.service`, look };
 
-async function look(host: HostFiles): Promise<Sighting | undefined> {
+async function look(host: HostFiles): Promise<Candidate | undefined> {
   const service = await findService(host, 'k0s', (args) => args[0] === 'controller');
   const directory = service?.settings.get('data-dir') ?? defaultDirectory;
   if (service === undefined && !(await host.exists(`${directory}/pki/etcd`))) {
@@ -29,7 +29,7 @@ async function look(host: HostFiles): Promise<Sighting | undefined> {
   const storage = findYamlValue(configuration, 'spec', 'storage');
   const external = findYamlValue(storage, 'etcd', 'externalCluster');
   if (external instanceof Map) {
-    return createExternalSighting(external, path);
+    return createExternalCandidate(external, path);
   }
   const type = textOf(findYamlValue(storage, 'type'));
   const isSingle = service?.settings.get('single') === 'true';
@@ -37,7 +37,7 @@ async function look(host: HostFiles): Promise<Sighting | undefined> {
     const database = textOf(findYamlValue(storage, 'kine', 'dataSource'))?.split(':')[0] ?? 'sqlite';
     throw new ConnectionError(`k0s keeps its data in ${database} here (kine), not in etcd.`);
   }
-  return createSighting(await readSettings(host, directory, storage), {
+  return createCandidate(await readSettings(host, directory, storage), {
     source,
     evidence: `k0s certificates in ${directory}/pki`,
     installation: {
@@ -73,11 +73,11 @@ async function readSettings(
   ]);
 }
 
-function createExternalSighting(cluster: YamlValue, path: string): Sighting {
+function createExternalCandidate(cluster: YamlValue, path: string): Candidate {
   const endpoints = itemsOf(findYamlValue(cluster, 'endpoints')).flatMap((endpoint) =>
     splitUrls(textOf(endpoint) ?? ''),
   );
-  return createRemoteSighting({
+  return createRemoteCandidate({
     source,
     evidence: `k0s configuration ${path}`,
     endpoints,

@@ -3,13 +3,13 @@
 import { clientRenewal, type Installation } from '../../../distributions/installation.js';
 import { parking } from '../../../distributions/service-control.js';
 import { ConnectionError } from '../../connection-error.js';
-import { createSighting, listPairsNextTo } from '../etcd-server.js';
+import { createCandidate, listPairsNextTo } from '../etcd-server.js';
 import { isExternalEtcd } from '../external-etcd.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { ignoreUnreadable } from '../optional-files.js';
 import { withConfigurationFile } from '../settings.js';
 import { baseName, directoryOf } from '../shell-words.js';
-import type { ClientPair, Place, Sighting } from '../sighting.js';
+import type { Candidate, ClientPair, Place } from '../sighting.js';
 import {
   findStaticPod,
   manifestDirectory,
@@ -34,7 +34,7 @@ export const parkedPod: Place = {
   look: findParked,
 };
 
-async function look(host: HostFiles): Promise<Sighting | undefined> {
+async function look(host: HostFiles): Promise<Candidate | undefined> {
   const pod = await findStaticPod(host, 'etcd', source, (name) => name === 'etcd-pod.yaml');
   if (pod === undefined) {
     if (await host.exists(manifestPath)) {
@@ -42,11 +42,11 @@ async function look(host: HostFiles): Promise<Sighting | undefined> {
     }
     return undefined;
   }
-  return createPodSighting(host, pod, pod.path);
+  return createPodCandidate(host, pod, pod.path);
 }
 
 /** A manifest that this program's commands have moved away, then those that people move by hand. */
-async function findParked(host: HostFiles): Promise<Sighting | undefined> {
+async function findParked(host: HostFiles): Promise<Candidate | undefined> {
   const names = (await listNames(host, parking.directory)).filter((name) => name.endsWith(parking.suffix));
   const stopped = names
     .toSorted((one, other) => one.length - other.length)
@@ -60,17 +60,17 @@ async function findParked(host: HostFiles): Promise<Sighting | undefined> {
     const pod = (await host.exists(manifest))
       ? undefined
       : await ignoreUnreadable(readStaticPod(host, path, 'etcd', source));
-    const sighting = pod && (await createPodSighting(host, pod, manifest));
-    const data = sighting?.etcd?.dataDirectory;
-    if (sighting !== undefined && (isStopped || (data !== undefined && (await host.exists(data))))) {
-      return sighting;
+    const candidate = pod && (await createPodCandidate(host, pod, manifest));
+    const data = candidate?.etcd?.dataDirectory;
+    if (candidate !== undefined && (isStopped || (data !== undefined && (await host.exists(data))))) {
+      return candidate;
     }
   }
   return undefined;
 }
 
 /** @param manifest the path at which the kubelet runs the pod */
-async function createPodSighting(host: HostFiles, pod: StaticPod, manifest: string): Promise<Sighting> {
+async function createPodCandidate(host: HostFiles, pod: StaticPod, manifest: string): Promise<Candidate> {
   const { hostPath, path, variables, user } = pod;
   const parkedManifest = path === manifest ? undefined : path;
   const settings = await withConfigurationFile(pod.settings, host, source, hostPath);
@@ -81,7 +81,7 @@ async function createPodSighting(host: HostFiles, pod: StaticPod, manifest: stri
     manifest,
     ...(isKubeadm && (await isExternalEtcd(host, settings)) && { isExternal: true }),
   };
-  return createSighting(settings, {
+  return createCandidate(settings, {
     source: isKubeadm ? source : 'static pod',
     evidence: `${isKubeadm ? 'kubeadm' : 'static pod'} manifest ${path}`,
     installation,

@@ -1,10 +1,10 @@
 /** Finds the etcd of OpenShift. */
 
-import { createSighting, splitUrls } from '../etcd-server.js';
+import { createCandidate, splitUrls } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
 import type { Settings } from '../settings.js';
-import type { ClientPair, Place, Sighting } from '../sighting.js';
+import type { Candidate, ClientPair, Place } from '../sighting.js';
 import { manifestDirectory, readStaticPod, type StaticPod } from '../static-pod.js';
 import { findOperatorsPair } from '../usual-clients.js';
 
@@ -16,13 +16,13 @@ const etcdCertificates = `${resources}/etcd-certs`;
 /** An etcd that OpenShift's cluster-etcd-operator runs as a static pod. */
 export const openshift: Place = { source, looksAt: `${manifestPath} and ${resources}`, look };
 
-async function look(host: HostFiles): Promise<Sighting | undefined> {
+async function look(host: HostFiles): Promise<Candidate | undefined> {
   const pod = await findPod(host);
   const apiServersClients = await findApiServerClients(host);
   if (pod === undefined) {
     return findCertificateFiles(host, apiServersClients);
   }
-  const sighting = createSighting(pod.settings, {
+  const candidate = createCandidate(pod.settings, {
     source,
     evidence: `OpenShift manifest ${pod.path}`,
     installation: { kind: 'openshift' },
@@ -30,7 +30,7 @@ async function look(host: HostFiles): Promise<Sighting | undefined> {
     clients: [...apiServersClients, ...findOperatorsPair(pod.variables, pod.hostPath)],
   });
   return {
-    ...sighting,
+    ...candidate,
     otherEndpoints: splitUrls(pod.variables.get('ETCDCTL_ENDPOINTS') ?? ''),
   };
 }
@@ -71,7 +71,7 @@ async function listRevisions(host: HostFiles, name: string): Promise<readonly st
 async function findCertificateFiles(
   host: HostFiles,
   apiServersClients: readonly ClientPair[],
-): Promise<Sighting | undefined> {
+): Promise<Candidate | undefined> {
   const directory = `${etcdCertificates}/secrets/etcd-all-certs`;
   const findPairs = async (role: string): Promise<readonly ClientPair[]> =>
     (await listNames(host, directory)).flatMap((file) => {
@@ -90,7 +90,7 @@ async function findCertificateFiles(
     ...(serving === undefined ? [] : [['cert-file', serving.certificate] as const]),
     ['trusted-ca-file', await findAuthority(host)],
   ]);
-  return createSighting(settings, {
+  return createCandidate(settings, {
     source,
     evidence: `OpenShift certificates in ${etcdCertificates}`,
     installation: { kind: 'openshift' },

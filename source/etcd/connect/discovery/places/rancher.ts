@@ -2,7 +2,7 @@
 
 import type { RancherServer } from '../../../distributions/installation.js';
 import { ConnectionError } from '../../connection-error.js';
-import { createRemoteSighting, createSighting, splitUrls } from '../etcd-server.js';
+import { createCandidate, createRemoteCandidate, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
 import { ignoreMissing } from '../optional-files.js';
@@ -13,7 +13,7 @@ import {
   settingsFromArguments,
   settingsFromConfiguration,
 } from '../settings.js';
-import type { ClientPair, Place, Sighting } from '../sighting.js';
+import type { Candidate, ClientPair, Place } from '../sighting.js';
 
 type Distribution = 'k3s' | 'RKE2';
 
@@ -33,12 +33,12 @@ function createPlace(source: Distribution): Place {
   };
 }
 
-async function look(source: Distribution, host: HostFiles): Promise<Sighting | undefined> {
+async function look(source: Distribution, host: HostFiles): Promise<Candidate | undefined> {
   const name = nameOf(source);
   const flags = await readRancherFlags(host, name);
   const datastore = flags.get('datastore-endpoint');
   if (datastore !== undefined) {
-    return createExternalSighting(source, flags, datastore);
+    return createExternalCandidate(source, flags, datastore);
   }
   const dataDirectory = flags.get('data-dir') ?? `/var/lib/rancher/${name}`;
   const directory = `${dataDirectory}/server`;
@@ -47,7 +47,7 @@ async function look(source: Distribution, host: HostFiles): Promise<Sighting | u
   const configured = settingsFromConfiguration(configuration ?? null);
   // A full disk leaves an empty file.
   if (configured.has('listen-client-urls')) {
-    return createMemberSighting(
+    return createMemberCandidate(
       source,
       dataDirectory,
       flags.server,
@@ -68,7 +68,7 @@ async function look(source: Distribution, host: HostFiles): Promise<Sighting | u
     ...settingsFromArguments(flags.listValues('etcd-arg').map((flag) => `--${flag}`)),
   ]);
   return (await host.exists(`${certificates}/client.crt`))
-    ? createMemberSighting(
+    ? createMemberCandidate(
         source,
         dataDirectory,
         flags.server,
@@ -79,21 +79,21 @@ async function look(source: Distribution, host: HostFiles): Promise<Sighting | u
     : undefined;
 }
 
-function createMemberSighting(
+function createMemberCandidate(
   source: Distribution,
   dataDirectory: string,
   server: RancherServer,
   settings: Settings,
   what: string,
   isGuess: boolean,
-): Sighting {
+): Candidate {
   const certificates = `${dataDirectory}/server/tls/etcd`;
   const client: ClientPair = {
     name: 'client',
     certificate: `${certificates}/client.crt`,
     key: `${certificates}/client.key`,
   };
-  return createSighting(settings, {
+  return createCandidate(settings, {
     source,
     evidence: `${source} ${what}`,
     installation: { kind: nameOf(source), dataDirectory, server },
@@ -113,13 +113,13 @@ function defaultSettings(certificates: string): Settings {
   ]);
 }
 
-function createExternalSighting(source: Distribution, flags: RancherFlags, datastore: string): Sighting {
+function createExternalCandidate(source: Distribution, flags: RancherFlags, datastore: string): Candidate {
   const endpoints = splitUrls(datastore);
   if (endpoints.length === 0) {
     const [kind = 'another database'] = datastore.split(':');
     throw new ConnectionError(`${source} keeps its data in ${kind} (datastore-endpoint), not in etcd.`);
   }
-  return createRemoteSighting({
+  return createRemoteCandidate({
     source,
     evidence: `${source} datastore-endpoint`,
     endpoints,

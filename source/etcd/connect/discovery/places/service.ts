@@ -3,7 +3,7 @@
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
 import { parseEnvironmentFile } from '../environment-file.js';
-import { createSighting } from '../etcd-server.js';
+import { createCandidate } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { type HostPath, sameOnHost } from '../host-path.js';
 import { ignoreMissing, ignoreUnreadable } from '../optional-files.js';
@@ -15,7 +15,7 @@ import {
   withConfigurationFile,
 } from '../settings.js';
 import { baseName, type Variables } from '../shell-words.js';
-import type { Place, Sighting } from '../sighting.js';
+import type { Candidate, Place } from '../sighting.js';
 import { findService } from '../system-service.js';
 import { findUsualClients } from '../usual-clients.js';
 
@@ -47,11 +47,11 @@ interface Configured {
   readonly user?: string | undefined;
 }
 
-async function look(host: HostFiles): Promise<Sighting | undefined> {
+async function look(host: HostFiles): Promise<Candidate | undefined> {
   const unit = await readUnit(host);
   const configured = unit !== undefined && isConfigured(unit.settings) ? unit : await readFiles(host);
   if (configured !== undefined) {
-    return createServiceSighting(host, configured);
+    return createServiceCandidate(host, configured);
   }
   if (unit !== undefined) {
     throw new ConnectionError(
@@ -61,20 +61,20 @@ async function look(host: HostFiles): Promise<Sighting | undefined> {
   return undefined;
 }
 
-async function lookForDefaults(host: HostFiles): Promise<Sighting | undefined> {
+async function lookForDefaults(host: HostFiles): Promise<Candidate | undefined> {
   const unit = await ignoreUnreadable(readUnit(host));
-  const sighting =
-    unit === undefined || isConfigured(unit.settings) ? undefined : await createServiceSighting(host, unit);
-  const data = sighting?.etcd?.dataDirectory;
-  return data !== undefined && (await host.exists(data)) ? sighting : undefined;
+  const candidate =
+    unit === undefined || isConfigured(unit.settings) ? undefined : await createServiceCandidate(host, unit);
+  const data = candidate?.etcd?.dataDirectory;
+  return data !== undefined && (await host.exists(data)) ? candidate : undefined;
 }
 
-async function createServiceSighting(
+async function createServiceCandidate(
   host: HostFiles,
   { unit, settings, variables, ...context }: Configured,
-): Promise<Sighting> {
+): Promise<Candidate> {
   const clients = await findUsualClients(host, variables, settings.get('cert-file'), context.hostPath);
-  return createSighting(settings, { ...context, installation: { kind: 'service', unit }, clients });
+  return createCandidate(settings, { ...context, installation: { kind: 'service', unit }, clients });
 }
 
 /**

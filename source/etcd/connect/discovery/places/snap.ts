@@ -1,11 +1,11 @@
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
-import { createRemoteSighting, splitUrls } from '../etcd-server.js';
+import { createRemoteCandidate, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { ignoreMissing } from '../optional-files.js';
 import { settingsFromArguments } from '../settings.js';
 import { splitWords } from '../shell-words.js';
-import type { Place, Sighting } from '../sighting.js';
+import type { Candidate, Place } from '../sighting.js';
 
 /** MicroK8s and Canonical Kubernetes. They usually keep their data in dqlite, not in etcd. */
 export const microk8s: Place = createPlace('MicroK8s', '/var/snap/microk8s/current');
@@ -13,7 +13,7 @@ export const canonical: Place = createPlace('Canonical K8s', '/var/snap/k8s/comm
 
 function createPlace(source: string, directory: string): Place {
   const path = `${directory}/args/kube-apiserver`;
-  const look = async (host: HostFiles): Promise<Sighting | undefined> => {
+  const look = async (host: HostFiles): Promise<Candidate | undefined> => {
     const text = await ignoreMissing(readNamedText({ value: path, source }, 'file', host.read));
     if (text === undefined && !(await host.exists(directory))) {
       return undefined;
@@ -24,7 +24,7 @@ function createPlace(source: string, directory: string): Place {
     if (endpoints.length === 0) {
       throw new ConnectionError(`${source} keeps its data in dqlite here, not in etcd.`);
     }
-    return createRemoteSighting({
+    return createRemoteCandidate({
       source,
       evidence: `${source} settings ${path}`,
       endpoints,

@@ -13,7 +13,7 @@ import {
 } from '../../../../../source/actions/plans/load/load-figures.js';
 import { type ExistingKeys, planLoad } from '../../../../../source/actions/plans/load/load-plan.js';
 import { loadSizes } from '../../../../../source/actions/plans/load/load-size.js';
-import type { LoadWish } from '../../../../../source/actions/plans/load/load-wish.js';
+import type { LoadOptions } from '../../../../../source/actions/plans/load/load-wish.js';
 import { failedChecks } from '../../../../../source/actions/plans/plan.js';
 import type { ClusterEvidence } from '../../../../../source/triage/etcd/evidence.js';
 import {
@@ -25,13 +25,13 @@ import {
   withStatus,
 } from '../../../../support/triage/cluster-evidence.js';
 
-const wish: LoadWish = { load: 's', durationMs: 60_000, prefix: '/test/' };
+const options: LoadOptions = { load: 's', durationMs: 60_000, prefix: '/test/' };
 const none: ExistingKeys = { count: 0, leftSeconds: undefined };
 
-const plan = (evidence: ClusterEvidence, change: Partial<LoadWish> = {}, existing = none) =>
-  planLoad({ evidence, contextName: 'prod', existing }, { ...wish, ...change });
+const plan = (evidence: ClusterEvidence, change: Partial<LoadOptions> = {}, existing = none) =>
+  planLoad({ evidence, contextName: 'prod', existing }, { ...options, ...change });
 
-function refusalsOf(evidence: ClusterEvidence, change: Partial<LoadWish> = {}): readonly string[] {
+function refusalsOf(evidence: ClusterEvidence, change: Partial<LoadOptions> = {}): readonly string[] {
   const planned = plan(evidence, change);
   assert.ok(planned.kind === 'plan', planned.kind);
   return failedChecks(planned.plan.checks).map(({ text }) => text);
@@ -43,7 +43,7 @@ test('a load test is refused on a cluster that it could harm', () => {
     clusterOf(
       [1, 2, 3].map((each) => withStatus(each, { alarms: [{ memberId: memberId(2), alarm: name }] })),
     );
-  const cases: readonly (readonly [RegExp, ClusterEvidence, Partial<LoadWish>?])[] = [
+  const cases: readonly (readonly [RegExp, ClusterEvidence, Partial<LoadOptions>?])[] = [
     [/NOSPACE/u, alarm('NOSPACE')],
     [/CORRUPT/u, alarm('CORRUPT')],
     [/m3 does not answer/u, clusterOf([memberOf(1), memberOf(2), silentMember(3)])],

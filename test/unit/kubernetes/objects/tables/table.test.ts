@@ -21,7 +21,7 @@ function toTree(object: unknown): KubeMap {
 interface Row {
   readonly cells: readonly Cell[];
   readonly titles: readonly TableColumn['name'][];
-  readonly isWell: boolean;
+  readonly isHealthy: boolean;
 }
 
 function readRow(kindName: string, object: unknown, definitions: readonly KubeMap[] = []): Row {
@@ -32,7 +32,7 @@ function readRow(kindName: string, object: unknown, definitions: readonly KubeMa
   return {
     cells: table.cells(tree, nowMs),
     titles: table.columns.map(({ name }) => name),
-    isWell: table.isWell(tree, nowMs),
+    isHealthy: table.isHealthy(tree, nowMs),
   };
 }
 
@@ -92,10 +92,10 @@ describe('a pod', () => {
       false,
     ],
   ];
-  for (const [pod, expected, isWell] of cases) {
-    test(`${expected} is ${isWell ? '' : 'not '}well`, () => {
+  for (const [pod, expected, isHealthy] of cases) {
+    test(`${expected} is ${isHealthy ? '' : 'not '}well`, () => {
       const row = readRow('pods', pod);
-      assert.deepEqual([row.cells.slice(1, 4).join(' '), row.isWell], [expected, isWell]);
+      assert.deepEqual([row.cells.slice(1, 4).join(' '), row.isHealthy], [expected, isHealthy]);
     });
   }
 });
@@ -142,7 +142,7 @@ test('a custom resource has the columns of its definition, in v1 and v1beta1', (
     const row = readRow('widgets', widget, [toTree({ spec })]);
     assert.deepEqual(row.titles, ['Name', 'Size', 'Ready']);
     assert.deepEqual(row.cells, ['one', 3, 'False']);
-    assert.equal(row.isWell, false);
+    assert.equal(row.isHealthy, false);
   }
   const plain = readRow('widgets', widget, [
     toTree({ spec: { ...v1, versions: [{ name: 'v1', served: true }] } }),
