@@ -12,7 +12,7 @@ import { AuthError } from '../storage/auth/errors.js';
 import type { Passwords } from '../storage/auth/passwords.js';
 import type { TokenScheme } from '../storage/auth/token-scheme.js';
 import { anonymous, type Caller, type Credentials, type TokenProvider } from '../storage/auth/types.js';
-import type { Acknowledgement, AuthKind, LoginAnswer, ProposalAnswers } from './apply/answers.js';
+import type { Acknowledgement, AuthKind, LoginAnswer, ProposalAnswers } from './apply/results.js';
 import type { Proposals } from './proposals/proposals.js';
 
 /** Settings for logins and passwords. */

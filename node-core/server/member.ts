@@ -17,6 +17,7 @@ import type { ClusterMember } from '../storage/membership/member-json.js';
 import type { MvccStore } from '../storage/mvcc/types.js';
 import type { DatabaseFile } from '../storage/snapshot/database-file.js';
 import type { WatchHub } from '../storage/watch/types.js';
+import type { Quota } from './apply/quota.js';
 import type {
   Acknowledgement,
   AlarmAnswer,
@@ -25,8 +26,7 @@ import type {
   PutAnswer,
   RangeAnswer,
   TxnAnswer,
-} from './apply/answers.js';
-import type { Quota } from './apply/quota.js';
+} from './apply/results.js';
 import type { MemberChanges } from './cluster/member-changes.js';
 import type { MemberAuth } from './member-auth.js';
 import type { Activity } from './metrics/activity.js';

@@ -24,6 +24,9 @@ import { type ClusterMember, encodeMemberJson } from '../storage/membership/memb
 import type { MvccStore, StoreView } from '../storage/mvcc/types.js';
 import type { DatabaseFile } from '../storage/snapshot/database-file.js';
 import type { SnapshotMaker } from '../storage/snapshot/snapshot-maker.js';
+import { Permissions } from './apply/permissions.js';
+import type { Quota } from './apply/quota.js';
+import { executeRange } from './apply/range.js';
 import type {
   Acknowledgement,
   AlarmAnswer,
@@ -32,10 +35,7 @@ import type {
   PutAnswer,
   RangeAnswer,
   TxnAnswer,
-} from './apply/answers.js';
-import { Permissions } from './apply/permissions.js';
-import type { Quota } from './apply/quota.js';
-import { executeRange } from './apply/range.js';
+} from './apply/results.js';
 import type { SpaceGuard } from './apply/space-guard.js';
 import { checkTxn, isReadOnly, isSerializable, planTxn, readTxn } from './apply/txn.js';
 import type { Cooperation } from './cluster/cooperation.js';

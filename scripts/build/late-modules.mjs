@@ -12,7 +12,7 @@ import path from 'node:path';
 export const lateModules = {
   /** Needed once the inspector is connected. */
   effects: [
-    'source/keyspace/watch/sieve.ts',
+    'source/keyspace/watch/incremental-filter.ts',
     'source/inspector/contexts/effects/run.ts',
     'source/inspector/keys/effects/run.ts',
     'source/inspector/members/effects/run.ts',

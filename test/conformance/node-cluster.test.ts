@@ -19,7 +19,7 @@ import { startEtcd } from '../support/etcd/start-etcd.js';
 import { eventually } from '../support/eventually.js';
 import { type PeerProxy, startPeerProxy } from '../support/network/peer-network.js';
 import { type SlowRoad, startSlowRoad } from '../support/network/slow-road.js';
-import { longTimeoutVariables } from '../support/patience.js';
+import { longTimeoutVariables } from '../support/timeouts.js';
 import { bytes } from '../support/wire/requests.js';
 import { WireClient } from '../support/wire/wire-client.js';
 

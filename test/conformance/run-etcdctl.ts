@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type EtcdVersion, findEtcd } from '../support/etcd/etcd-binaries.js';
-import { afterTimeout } from '../support/patience.js';
+import { afterTimeout } from '../support/timeouts.js';
 import type { Command } from './etcdctl-commands.js';
 
 /**

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterTimeout } from './patience.js';
+import { afterTimeout } from './timeouts.js';
 
 const pollMs = 10;
 

@@ -33,11 +33,11 @@ import { RequestError } from '../errors.js';
 import type { Activity } from '../metrics/activity.js';
 import type { LoggedRequest } from '../proposals/proposal-codec.js';
 import type { Outcome } from '../proposals/proposals.js';
-import type { Acknowledgement, ProposalAnswers } from './answers.js';
 import { AuthApplier } from './auth-applier.js';
 import { Permissions } from './permissions.js';
 import { leaseCostBytes, putCostBytes, type Quota, txnCostBytes } from './quota.js';
 import { isRequestFailure } from './request-failure.js';
+import type { Acknowledgement, ProposalAnswers } from './results.js';
 import { checkPut, checkTxn, executeDeleteRange, executePut, executeTxn, planTxn } from './txn.js';
 
 export interface ApplierOptions {

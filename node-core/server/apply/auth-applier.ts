@@ -16,7 +16,7 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 import type { AuthStore } from '../../storage/auth/auth-store.js';
 import type { Caller } from '../../storage/auth/types.js';
-import type { AuthKind, ProposalAnswers } from './answers.js';
+import type { AuthKind, ProposalAnswers } from './results.js';
 
 type Handlers = {
   readonly [K in AuthKind]: (body: Uint8Array, index: number) => Omit<ProposalAnswers[K], 'revision'>;

@@ -8,7 +8,7 @@ import {
 import type { Steps } from '../../ports/turns.js';
 import { packKeyValues } from '../../storage/mvcc/packed-key-values.js';
 import type { RangeReader, StoredKeyValue } from '../../storage/mvcc/types.js';
-import type { RangeAnswer } from './answers.js';
+import type { RangeAnswer } from './results.js';
 import { sortKeyValues } from './sort-key-values.js';
 
 /**

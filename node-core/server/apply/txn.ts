@@ -14,9 +14,9 @@ import type { Lessor } from '../../storage/lease/types.js';
 import { CompactedError, FutureRevisionError } from '../../storage/mvcc/errors.js';
 import type { RangeReader, StoredKeyValue, StoreView, WriteTransaction } from '../../storage/mvcc/types.js';
 import { RequestError } from '../errors.js';
-import type { DeleteRangeAnswer, OperationAnswer, PutAnswer, TxnAnswer } from './answers.js';
 import { allHold } from './compare.js';
 import { executeRange } from './range.js';
+import type { DeleteRangeAnswer, OperationAnswer, PutAnswer, TxnAnswer } from './results.js';
 import { readStoredValue } from './stored-value.js';
 
 /**

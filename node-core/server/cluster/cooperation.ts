@@ -23,8 +23,8 @@ import type { OwnProposals } from '../upkeep/own-proposals.js';
 import { fetchPeerHashes } from '../upkeep/peer-hashes.js';
 import { AtLeader } from './at-leader.js';
 import { MemberChanges } from './member-changes.js';
-import { answerPeer, type RespondingMember } from './peer-answers.js';
 import { PeerNetwork, type PeerSettings } from './peer-network.js';
+import { answerPeer, type RespondingMember } from './peer-responses.js';
 import { SnapshotExchange } from './snapshot-exchange.js';
 import { WaitingProposals } from './waiting-proposals.js';
 

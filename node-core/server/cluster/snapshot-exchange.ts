@@ -21,7 +21,7 @@ import type { ClusterMember } from '../../storage/membership/member-json.js';
 import { encodeMemberStore } from '../../storage/membership/member-store.js';
 import type { SnapshotMaker } from '../../storage/snapshot/snapshot-maker.js';
 import type { Logger } from '../logger.js';
-import { databaseFormatPath } from './peer-answers.js';
+import { databaseFormatPath } from './peer-responses.js';
 
 export interface SnapshotExchangeParts {
   readonly dataDirectory: string;

@@ -1,4 +1,4 @@
-import type { OperationAnswer, ProposalAnswers, TxnAnswer } from '../apply/answers.js';
+import type { OperationAnswer, ProposalAnswers, TxnAnswer } from '../apply/results.js';
 import { CompactionActivity } from './compaction-activity.js';
 import { Histogram, leaseBoundsSeconds } from './histogram.js';
 import { OutcomeDurations } from './outcome-durations.js';

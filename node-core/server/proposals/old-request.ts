@@ -4,7 +4,7 @@ import {
   ClusterVersionSetRequest,
 } from '../../../proto/generated/membershippb.js';
 import { MalformedMessageError } from '../../../proto/wire.js';
-import type { ProposalKind } from '../apply/answers.js';
+import type { ProposalKind } from '../apply/results.js';
 
 /**
  * Members of etcd 3.5 and older publish their name and the cluster's version as requests of the v2 API. A

@@ -2,7 +2,7 @@ import { RequestHeader } from '../../../proto/generated/etcdserverpb.js';
 import { decodeMessage, nestedEnd, newWriter, readUint64 } from '../../../proto/wire.js';
 import { anonymous, type Caller } from '../../storage/auth/types.js';
 import { sizeOfVarint, sizeOfVarint64, writeVarint, writeVarint64 } from '../../storage/mvcc/varint.js';
-import { type ProposalKind, proposalKinds } from '../apply/answers.js';
+import { type ProposalKind, proposalKinds } from '../apply/results.js';
 import { convertOldRequest, oldMethod } from './old-request.js';
 
 /**

@@ -2,7 +2,7 @@ import type { ConfChange } from '../../../proto/generated/raftpb.js';
 import type { Clock } from '../../ports/clock.js';
 import type { ProposalOutcome } from '../../raft/types.js';
 import { anonymous, type Caller } from '../../storage/auth/types.js';
-import type { ProposalAnswers, ProposalKind } from '../apply/answers.js';
+import type { ProposalAnswers, ProposalKind } from '../apply/results.js';
 import { RequestError, type RequestFailure } from '../errors.js';
 import { encodeProposal } from './proposal-codec.js';
 import type { RequestIds } from './request-ids.js';

@@ -3,8 +3,8 @@
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
-import { describeMissingMembers, findRespondingMembers } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { describeMissingMembers, findRespondingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { type CopyStep, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
 import { cautionCheck, checkWrite, failCheck, passCheck } from '../plans/plan-checks.js';

@@ -9,7 +9,7 @@ import { hasSameValue, type KeyChange, KeysDiff, type KeyVersion } from '../../k
 import { type CopyMark, markName, parseMark } from './copy-mark.js';
 import { type CopySide, NamesAt, rangeOf, readRevision } from './copy-side.js';
 import { FollowedChanges } from './followed-changes.js';
-import { Retrier } from './patience.js';
+import { Retrier } from './retrier.js';
 import { canFollow, readPosition, type SourcePosition } from './source-position.js';
 import { CopyFailure, type KeyWrite, TargetWriter } from './target-writer.js';
 

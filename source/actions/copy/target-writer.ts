@@ -15,7 +15,7 @@ import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { type CopyMark, formatMark } from './copy-mark.js';
-import type { Retrier } from './patience.js';
+import type { Retrier } from './retrier.js';
 
 /** One key to write or delete on the target. */
 export interface KeyWrite {

@@ -3,12 +3,12 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { byteSize, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
   findRespondingLeader,
   findRespondingMembers,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+} from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
 import { confirmationFor } from '../plans/confirmation.js';

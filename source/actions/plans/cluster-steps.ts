@@ -10,7 +10,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
-import { formatList } from '../../triage/etcd/answering-members.js';
+import { formatList } from '../../triage/etcd/responding-members.js';
 import type { MembershipStep } from './membership-checks.js';
 import type { NewMember, PlanMember, PlanStep } from './plan.js';
 

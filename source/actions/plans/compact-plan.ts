@@ -2,13 +2,13 @@
 
 import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
   findRespondingLeader,
   findRespondingMembers,
   memberLabel,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
+} from '../../triage/etcd/responding-members.js';
 import { findNewestBackup, saveCommand } from '../../triage/etcd/rules/backups.js';
 import { type DatedTarget, resolveTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';

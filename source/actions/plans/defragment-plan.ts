@@ -2,6 +2,7 @@
 
 import { byteSize, duration, formatCount, hexId } from '../../base/text/quantities.js';
 import type { Limits } from '../../etcd/client/errors.js';
+import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
   findRespondingLeader,
@@ -10,8 +11,7 @@ import {
   formatList,
   memberLabel,
   type RespondingMember,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
+} from '../../triage/etcd/responding-members.js';
 import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
 import { confirmationFor } from './confirmation.js';

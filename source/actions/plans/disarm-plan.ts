@@ -1,6 +1,7 @@
 /** The plan and the checks for ending an alarm. */
 
 import { duration, formatCount, percent } from '../../base/text/quantities.js';
+import type { AlarmEvidence, ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
   findRespondingMembers,
@@ -8,8 +9,7 @@ import {
   formatList,
   labelOf,
   memberLabel,
-} from '../../triage/etcd/answering-members.js';
-import type { AlarmEvidence, ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+} from '../../triage/etcd/responding-members.js';
 import { alarmsOf } from '../../triage/etcd/rules/alarms.js';
 import { fullRatio, measureQuotaUse } from '../../triage/etcd/rules/storage.js';
 import { listPlanMembers } from './compact-plan.js';

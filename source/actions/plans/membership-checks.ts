@@ -1,6 +1,8 @@
 /** Checks that keep the quorum while members change. They are made before the plan and before each step. */
 
 import { formatNumber } from '../../base/text/quantities.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { findMembersInContact } from '../../triage/etcd/measured-members.js';
 import {
   describeMissingResponse,
   findCutOffVoters,
@@ -12,9 +14,7 @@ import {
   mayBeHealthy,
   memberLabel,
   quorumSize,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findMembersInContact } from '../../triage/etcd/measured-members.js';
+} from '../../triage/etcd/responding-members.js';
 import { raftLag, raftLagWarning } from '../../triage/etcd/rules/lag.js';
 import { learnerProgress } from '../../triage/etcd/rules/learner.js';
 import { findNewMember } from './new-member.js';

@@ -3,15 +3,15 @@
 import { formatCount, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { addsMembersItself } from '../../etcd/distributions/new-member.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { findHostEtcd } from '../../triage/etcd/host.js';
 import {
   describeMissingMembers,
   findRespondingLeader,
   findVoters,
   memberLabel,
   quorumSize,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd } from '../../triage/etcd/host.js';
+} from '../../triage/etcd/responding-members.js';
 import { learnerProgress } from '../../triage/etcd/rules/learner.js';
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
 import { confirmationFor } from './confirmation.js';

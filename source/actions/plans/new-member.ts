@@ -4,6 +4,8 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { defaultQuotaBytes } from '../../etcd/distributions/installation.js';
 import { addsMembersItself, describeNewHost } from '../../etcd/distributions/new-member.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
 import {
   describeMissingResponse,
   findRespondingMembers,
@@ -12,9 +14,7 @@ import {
   isUnstarted,
   memberLabel,
   quorumSize,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
+} from '../../triage/etcd/responding-members.js';
 import { learnerProgress } from '../../triage/etcd/rules/learner.js';
 import type { NewMember, PlanStep } from './plan.js';
 

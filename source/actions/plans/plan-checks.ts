@@ -2,6 +2,8 @@
 
 import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { findDefects, findFixedVersion } from '../../triage/etcd/defects.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import {
   describeMissingResponse,
   findCutOffVoters,
@@ -10,9 +12,7 @@ import {
   findVoters,
   formatList,
   memberLabel,
-} from '../../triage/etcd/answering-members.js';
-import { findDefects, findFixedVersion } from '../../triage/etcd/defects.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+} from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { judgeData } from '../../triage/etcd/rules/data.js';
 import { findDataDisk } from '../../triage/etcd/rules/disk-space.js';

@@ -1,7 +1,7 @@
 /** The check of plans that write much data. */
 
 import { percent } from '../../base/text/quantities.js';
-import { memberLabel, type RespondingMember } from '../../triage/etcd/answering-members.js';
+import { memberLabel, type RespondingMember } from '../../triage/etcd/responding-members.js';
 import { measureQuotaUse } from '../../triage/etcd/rules/storage.js';
 import type { PlanCheck } from './plan.js';
 import { cautionCheck, failCheck, passCheck } from './plan-checks.js';

@@ -6,6 +6,7 @@
 
 import { byteSize, duration, formatCount, formatNumber, percent } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
   findRespondingLeader,
@@ -13,8 +14,7 @@ import {
   formatList,
   memberLabel,
   type RespondingMember,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
+} from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { measureQuotaUse, reclaimableBytes } from '../../triage/etcd/rules/storage.js';
 import { listPlanMembers } from './compact-plan.js';

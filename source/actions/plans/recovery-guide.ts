@@ -5,6 +5,9 @@ import {
   isManagedByDistribution,
   type ProcedureStep,
 } from '../../etcd/distributions/procedures/procedure.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { commandsOf, findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
+import { accidentAdvice, mayBeAccident } from '../../triage/etcd/host-member.js';
 import {
   describeMissingResponse,
   findRespondingMembers,
@@ -14,10 +17,7 @@ import {
   mayBeHealthy,
   memberLabel,
   type RespondingMember,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { commandsOf, findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
-import { accidentAdvice, mayBeAccident } from '../../triage/etcd/host-member.js';
+} from '../../triage/etcd/responding-members.js';
 import { isQuorumLost, measureMargin } from '../../triage/etcd/rules/quorum.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { formatSteps } from './recovery-steps.js';

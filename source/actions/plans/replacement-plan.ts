@@ -6,13 +6,13 @@
 
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import {
   describeMissingResponse,
   isRunning,
   isUnstarted,
   memberLabel,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+} from '../../triage/etcd/responding-members.js';
 import {
   checkMembership,
   checkOtherNewMembers,

@@ -8,12 +8,12 @@ import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { ArchiveError } from '../../etcd/snapshots/errors.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
   findRespondingLeader,
   findVoters,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+} from '../../triage/etcd/responding-members.js';
 import { type Actor, type AuditEntry, AuditError, type AuditLog, auditLine } from './audit.js';
 import { checkDisarm } from './disarm-plan.js';
 import { checkLoad } from './load/load-plan.js';

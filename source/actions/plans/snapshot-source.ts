@@ -1,5 +1,6 @@
 /** Decides where a backup comes from. */
 
+import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
   findLeader,
@@ -7,8 +8,7 @@ import {
   findVoters,
   quorumSize,
   type RespondingMember,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
+} from '../../triage/etcd/responding-members.js';
 import { raftLag, raftLagWarning } from '../../triage/etcd/rules/lag.js';
 
 /** The member that sends a snapshot, or the reason why none may. */

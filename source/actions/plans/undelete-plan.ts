@@ -1,7 +1,7 @@
 import { byteSize, formatCount, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
-import { describeMissingMembers } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from './confirmation.js';
 import { type KeyToRestore, type PlanCheck, type PlanResult, type PlanStep, refusePlan } from './plan.js';
 import { cautionCheck, checkWrite, failCheck } from './plan-checks.js';

@@ -3,8 +3,8 @@ import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
 import { captureResult } from '../../triage/collect/status.js';
+import type { LoadOptions } from '../plans/load/load-options.js';
 import { type ExistingKeys, planLoad } from '../plans/load/load-plan.js';
-import type { LoadOptions } from '../plans/load/load-wish.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { collectPlanEvidence, type PlanningPorts } from './prepare-plan.js';
 

@@ -11,12 +11,12 @@ import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport, type ReadHost } from '../../triage/collect/host-report.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
 import { buildProbeFailure, captureResult } from '../../triage/collect/status.js';
+import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
   findRespondingMembers,
   findVoters,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
+} from '../../triage/etcd/responding-members.js';
 import { revisionsToKeep } from '../../triage/etcd/rules/repair-commands.js';
 import { planCompact } from '../plans/compact-plan.js';
 import type { CompactTarget, DatedTarget } from '../plans/compact-target.js';

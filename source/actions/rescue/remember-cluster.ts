@@ -1,8 +1,8 @@
 import { stateDirectory } from '../../base/files/state-directory.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
-import { isLoopback } from '../../triage/etcd/answering-members.js';
 import { plainUrl } from '../../triage/etcd/host.js';
+import { isLoopback } from '../../triage/etcd/responding-members.js';
 import { KnownClusters } from '../../triage/host/known-clusters.js';
 import type { RescuePorts } from './situation.js';
 

@@ -1,7 +1,7 @@
 /** Decides from the state of all members whether this one may begin a new cluster. */
 
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
-import { formatList, quorumSize } from '../../triage/etcd/answering-members.js';
+import { formatList, quorumSize } from '../../triage/etcd/responding-members.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck, passCheck } from '../plans/plan-checks.js';
 import { isRunning, type ProbedMember } from './probe-members.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { duration, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
-import { quorumSize } from '../../triage/etcd/answering-members.js';
+import { quorumSize } from '../../triage/etcd/responding-members.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { type DataStep, failedChecks, type MaintenancePlan, type PlanCheck } from '../plans/plan.js';
 import { cautionCheck, failCheck } from '../plans/plan-checks.js';

@@ -9,8 +9,8 @@ import {
   rangeStart,
   toBytes,
 } from '../../base/bytes/byte-string.js';
-import { ResponseSize } from '../../etcd/client/answer-size.js';
 import { isTooLarge } from '../../etcd/client/read-failure.js';
+import { ResponseSize } from '../../etcd/client/response-size.js';
 import { KeysAt, type KeyVersion, type SortedKeys } from '../../keyspace/history/keys-diff.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 

@@ -1,8 +1,12 @@
 /** `etcdscope check perf`: a load test. */
 
 import { parseGoDuration } from '../../../node-core/ports/duration.js';
+import {
+  defaultLoadOptions,
+  isTestDuration,
+  type LoadOptions,
+} from '../../actions/plans/load/load-options.js';
 import { loadNames } from '../../actions/plans/load/load-size.js';
-import { defaultLoadOptions, isTestDuration, type LoadOptions } from '../../actions/plans/load/load-wish.js';
 import { prepareLoad } from '../../actions/prepare/prepare-load.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';

@@ -1,4 +1,4 @@
-import { formatList } from '../../triage/etcd/answering-members.js';
+import { formatList } from '../../triage/etcd/responding-members.js';
 import { findExisting, listReportPaths, type ReportFiles } from '../../triage/report/save-report.js';
 import { askLine } from '../shared/ask-line.js';
 import { type CommandIo, UsageError } from '../shared/command.js';

@@ -26,7 +26,7 @@ import { saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
 import { openSnapshotFile, reasonOf } from '../../etcd/snapshots/snapshot-file.js';
 import { readClusterRevision, surveySnapshot } from '../../etcd/snapshots/survey-snapshot.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
-import { memberLabel } from '../../triage/etcd/answering-members.js';
+import { memberLabel } from '../../triage/etcd/responding-members.js';
 import { judgeSameCluster } from '../../triage/etcd/rules/same-cluster.js';
 import { LocalEvidence } from '../../triage/host/local-evidence.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';

@@ -19,7 +19,7 @@ import { kvApi } from './kv.js';
 import { leaseApi } from './lease.js';
 import { Link } from './link.js';
 import { maintenanceApi } from './maintenance.js';
-import { MemberProbes } from './member-questions.js';
+import { MemberProbes } from './member-probes.js';
 import { readMetricsPage } from './metrics-page.js';
 import { Pool } from './pool.js';
 import { type ProbeOptions, probe } from './probe.js';

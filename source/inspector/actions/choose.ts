@@ -2,12 +2,12 @@
 
 import { confirmationFor } from '../../actions/plans/confirmation.js';
 import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
-import { defaultLoadOptions } from '../../actions/plans/load/load-wish.js';
+import { defaultLoadOptions } from '../../actions/plans/load/load-options.js';
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import { describeRecovery } from '../../actions/plans/recovery-guide.js';
 import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
-import { mayBeHealthy, memberLabel } from '../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { mayBeHealthy, memberLabel } from '../../triage/etcd/responding-members.js';
 import { alarmsOf } from '../../triage/etcd/rules/alarms.js';
 import { revisionsToKeep } from '../../triage/etcd/rules/repair-commands.js';
 import type { Intent } from '../state/intent.js';

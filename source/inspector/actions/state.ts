@@ -2,7 +2,7 @@
 
 import type { CompactTarget } from '../../actions/plans/compact-target.js';
 import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
-import type { LoadOptions } from '../../actions/plans/load/load-wish.js';
+import type { LoadOptions } from '../../actions/plans/load/load-options.js';
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import type { MaintenancePlan, PlanResult } from '../../actions/plans/plan.js';
 import type { RunEvent, RunResult } from '../../actions/plans/run.js';

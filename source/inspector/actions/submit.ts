@@ -1,7 +1,7 @@
 /** Handles the text fields of dialogs. */
 
 import { parseCompactTarget } from '../../actions/plans/compact-target.js';
-import { parseLoadOptions } from '../../actions/plans/load/load-wish.js';
+import { parseLoadOptions } from '../../actions/plans/load/load-options.js';
 import { parseNewMember } from '../../actions/plans/member-change.js';
 import { parsePeerUrl } from '../../actions/plans/new-member.js';
 import { canRun } from '../../actions/plans/plan.js';

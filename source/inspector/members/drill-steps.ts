@@ -1,14 +1,14 @@
 /** The steps of each drill, and the signs to watch for. They are loaded when the first drill begins. */
 
 import type { OwnMember } from '../../local/cluster/own-members.js';
+import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
 import {
   findLeader,
   findRespondingLeader,
   findRespondingMembers,
   formatList,
   quorumSize,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
+} from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { raftLag } from '../../triage/etcd/rules/lag.js';
 import type { DrillId } from './drills.js';

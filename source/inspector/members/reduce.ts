@@ -1,15 +1,15 @@
 /** State of the Members pane: when to look at the cluster again, and what has changed since. */
 
 import type { MemberChange } from '../../actions/plans/member-change.js';
+import type { ClusterEvidence, ClusterHistory, DataCheck, LeaderChange } from '../../triage/etcd/evidence.js';
+import type { Finding } from '../../triage/etcd/finding.js';
+import { judgeCluster, worstSeverity } from '../../triage/etcd/judge.js';
 import {
   findLeader,
   findRespondingMembers,
   isInconclusive,
   labelOf,
-} from '../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, ClusterHistory, DataCheck, LeaderChange } from '../../triage/etcd/evidence.js';
-import type { Finding } from '../../triage/etcd/finding.js';
-import { judgeCluster, worstSeverity } from '../../triage/etcd/judge.js';
+} from '../../triage/etcd/responding-members.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';

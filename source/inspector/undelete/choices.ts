@@ -1,4 +1,4 @@
-import type { UndeleteTarget } from '../../actions/undelete/lost-wish.js';
+import type { UndeleteTarget } from '../../actions/undelete/target.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';

@@ -2,8 +2,8 @@
 
 import type { PlanResult } from '../../actions/plans/plan.js';
 import type { FoundKeys } from '../../actions/undelete/find-lost.js';
-import type { UndeleteTarget } from '../../actions/undelete/lost-wish.js';
 import type { Restoration } from '../../actions/undelete/restore-objects.js';
+import type { UndeleteTarget } from '../../actions/undelete/target.js';
 import { byteSize } from '../../base/text/quantities.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';

@@ -1,5 +1,5 @@
+import { findLastShown, findNextShown } from '../../keyspace/watch/incremental-filter.js';
 import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
-import { findLastShown, findNextShown } from '../../keyspace/watch/sieve.js';
 import type { WatchState } from './state.js';
 
 /** Selects and scrolls entries of the log while it is paused. */

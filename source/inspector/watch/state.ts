@@ -2,8 +2,8 @@
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { chooseFolds, isFolding, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
+import type { IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
 import type { ChangeRates } from '../../keyspace/watch/rates.js';
-import type { IncrementalFilter } from '../../keyspace/watch/sieve.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';

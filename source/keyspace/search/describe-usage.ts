@@ -1,7 +1,7 @@
 /** The phrases for the sizes that `du` has counted or estimated. */
 
 import { byteSize, duration, formatCount, formatNumber } from '../../base/text/quantities.js';
-import { bytesOfVisit } from '../../etcd/client/answer-size.js';
+import { bytesOfVisit } from '../../etcd/client/response-size.js';
 import { type Budget, cautiousRates } from '../tree/budget.js';
 import type { UsageRow } from './usage.js';
 import type { UsageEstimate } from './usage-estimate.js';

@@ -1,8 +1,8 @@
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, keyAfter, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
-import { bytesOfVisit, ResponseSize } from '../../etcd/client/answer-size.js';
 import { isRevisionGone, isTooLarge, isUnimplemented } from '../../etcd/client/read-failure.js';
+import { bytesOfVisit, ResponseSize } from '../../etcd/client/response-size.js';
 import { type FoundKey, toFoundKey } from '../tree/discovery.js';
 import { DirectoryListing, type ListingPorts, type RangeStreamFunction } from '../tree/listing.js';
 

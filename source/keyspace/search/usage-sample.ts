@@ -2,8 +2,8 @@
 
 import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, fromBytes, keyAfter, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
-import { bytesOfVisit, ResponseSize } from '../../etcd/client/answer-size.js';
 import { isRevisionGone, isTooLarge } from '../../etcd/client/read-failure.js';
+import { bytesOfVisit, ResponseSize } from '../../etcd/client/response-size.js';
 import type { ListingPorts } from '../tree/listing.js';
 import { partition, type Span } from '../tree/partition.js';
 import { estimateUsage, type Stratum, type UsageEstimate } from './usage-estimate.js';

@@ -5,9 +5,9 @@ import { bytesField, type Json, leaseField } from '../../base/text/json-output.j
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
 import { findIdentifyingValue } from './changed-object.js';
 import { describeChange } from './describe-change.js';
+import { findWriterOfChange } from './incremental-filter.js';
 import type { KeyFacts, LoggedChange, LoggedMark } from './log-entry.js';
 import { holdsSecrets } from './secrets.js';
-import { findWriterOfChange } from './sieve.js';
 
 interface ValueOf {
   readonly facts: KeyFacts | undefined;

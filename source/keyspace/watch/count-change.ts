@@ -1,7 +1,7 @@
 import { findIdentifyingValue } from './changed-object.js';
+import { findWriterOfChange } from './incremental-filter.js';
 import type { LoggedChange } from './log-entry.js';
 import type { ChangeRates } from './rates.js';
-import { findWriterOfChange } from './sieve.js';
 import type { WriterBudget } from './writer-budget.js';
 
 /** Counts a change by kind, by prefix and, within the budget, by writer. */

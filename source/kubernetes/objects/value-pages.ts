@@ -9,9 +9,9 @@ import {
   rangeEnd,
   rangeStart,
 } from '../../base/bytes/byte-string.js';
-import { ResponseSize } from '../../etcd/client/answer-size.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { isTooLarge } from '../../etcd/client/read-failure.js';
+import { ResponseSize } from '../../etcd/client/response-size.js';
 
 /** A first screen of rows comes with the first answer. Later answers grow to a few megabytes, unless etcd is far away. */
 const firstPageValues = 100;

@@ -28,7 +28,7 @@ import { createListWriter, createTableWriter, type ObjectWriter } from './object
 import { parseRoute, type Route } from './route.js';
 import { schemaDocument, schemaIndex } from './schemas.js';
 import { ApiError, notFound, statusJson } from './status.js';
-import { parseRowObject } from './table-answer.js';
+import { parseRowObject } from './table-response.js';
 import { addedEvent, initialEventsEnd, watchObjects } from './watch-objects.js';
 
 export interface ApiOptions {

@@ -9,7 +9,7 @@ import { type ObjectTable, tableOf } from '../objects/tables/table.js';
 import { compactJson } from './compact-json.js';
 import type { LiveObject } from './live-objects.js';
 import { readObject } from './read-object.js';
-import { type RowObject, tableHead, tableRow } from './table-answer.js';
+import { type RowObject, tableHead, tableRow } from './table-response.js';
 
 /** Metadata that clients use of a row; what only the API server needs is left out. */
 const rowMetadata = selectFields(

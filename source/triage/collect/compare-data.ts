@@ -4,7 +4,6 @@
  */
 
 import { EtcdError } from '../../etcd/client/errors.js';
-import { findRespondingMembers, type RespondingMember } from '../etcd/answering-members.js';
 import type {
   ClusterEvidence,
   DataCheck,
@@ -13,6 +12,7 @@ import type {
   MemberEvidence,
   MemberStatus,
 } from '../etcd/evidence.js';
+import { findRespondingMembers, type RespondingMember } from '../etcd/responding-members.js';
 import type { ProbeContext } from './asked-members.js';
 import { askStatus, captureResult } from './status.js';
 

@@ -3,7 +3,6 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { normalizeUrl } from '../../etcd/client/cluster-vote.js';
 import { EtcdError } from '../../etcd/client/errors.js';
-import { advertisesLoopback, isInconclusive, mayBeHealthy } from '../etcd/answering-members.js';
 import type {
   CertificateEvidence,
   ClusterEvidence,
@@ -15,6 +14,7 @@ import type {
   Stranger,
 } from '../etcd/evidence.js';
 import { extendHistory } from '../etcd/history.js';
+import { advertisesLoopback, isInconclusive, mayBeHealthy } from '../etcd/responding-members.js';
 import {
   askOthersIfNeeded,
   callOptions,

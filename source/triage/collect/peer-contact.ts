@@ -4,9 +4,9 @@
  */
 
 import { type MetricsReading, readMetricsPage } from '../../etcd/metrics/reading.js';
-import { advertisesLoopback } from '../etcd/answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../etcd/evidence.js';
 import { findMemberOnHost } from '../etcd/host.js';
+import { advertisesLoopback } from '../etcd/responding-members.js';
 import { callOptions, type ProbeContext } from './asked-members.js';
 import { buildProbeFailure, captureResult } from './status.js';
 

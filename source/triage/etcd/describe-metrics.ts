@@ -2,9 +2,9 @@
 
 import { byteSize, duration, formatCount, formatNumber, shortDuration } from '../../base/text/quantities.js';
 import type { EventCount, MemberMetrics, Timing } from '../../etcd/metrics/member-metrics.js';
-import { memberLabel } from './answering-members.js';
 import type { ClusterEvidence } from './evidence.js';
 import { chooseFigures, formatPeriod } from './measured-members.js';
+import { memberLabel } from './responding-members.js';
 
 export interface MetricsLine {
   /** One or two words. */

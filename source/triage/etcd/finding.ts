@@ -1,4 +1,4 @@
-import { formatList } from './answering-members.js';
+import { formatList } from './responding-members.js';
 import { type CommandFlags, commandText, type TypedCommand } from './typed-command.js';
 
 /** `unknown` means that the rule could not be judged, and `evidence` says why. It never counts as ok. */

@@ -1,6 +1,6 @@
 import { formatCount } from '../../base/text/quantities.js';
-import type { RespondingMember } from './answering-members.js';
 import type { ClusterHistory } from './evidence.js';
+import type { RespondingMember } from './responding-members.js';
 
 /** Estimates when a database will be full from how it grew while it was watched. */
 

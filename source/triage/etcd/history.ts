@@ -1,6 +1,5 @@
 /** Builds the history of a cluster from one look after another, for rules that need more than one. */
 
-import { findLeader, isInconclusive, isUnstarted, memberLabel } from './answering-members.js';
 import type {
   ClusterHistory,
   LeaderChange,
@@ -12,6 +11,7 @@ import type {
   Sample,
   SizeSample,
 } from './evidence.js';
+import { findLeader, isInconclusive, isUnstarted, memberLabel } from './responding-members.js';
 
 /** Ten minutes of samples, at one look every two seconds. */
 const samplesMax = 300;

@@ -2,10 +2,10 @@
 
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { serviceControl } from '../../etcd/distributions/service-control.js';
-import { mayBeHealthy } from './answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { findHostEtcd, findMemberOnHost } from './host.js';
 import { findRescuedRevision } from './rescued-cluster.js';
+import { mayBeHealthy } from './responding-members.js';
 import { newestRevision } from './rules/same-cluster.js';
 import { shellCommand, type TypedCommand } from './typed-command.js';
 

@@ -1,8 +1,8 @@
 /** Turns the evidence about etcd into findings. */
 
-import { findRespondingMembers } from './answering-members.js';
 import type { ClusterEvidence } from './evidence.js';
 import type { Finding, RuleId, Severity, Verdict } from './finding.js';
+import { findRespondingMembers } from './responding-members.js';
 import { judgeAlarms } from './rules/alarms.js';
 import { judgeBackups } from './rules/backups.js';
 import { judgeCertificateFiles } from './rules/certificate-files.js';

@@ -1,8 +1,8 @@
 import { duration } from '../../base/text/quantities.js';
 import { estimateQuantile } from '../../etcd/metrics/histogram.js';
 import type { MemberMetrics, Timing, TimingFigures } from '../../etcd/metrics/member-metrics.js';
-import { memberLabel } from './answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
+import { memberLabel } from './responding-members.js';
 
 /** Functions that the rules about metrics share. */
 

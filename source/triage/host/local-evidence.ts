@@ -3,9 +3,9 @@
 import { stateDirectory } from '../../base/files/state-directory.js';
 import { userHome } from '../../base/files/user-home.js';
 import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
-import { isLoopback } from '../etcd/answering-members.js';
 import type { BackupDirectory, ClusterEvidence, OlderData, SeenCluster } from '../etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost, plainUrl } from '../etcd/host.js';
+import { isLoopback } from '../etcd/responding-members.js';
 import { findReplacement, isFarBelow, newestRevision } from '../etcd/rules/same-cluster.js';
 import { type KnownCluster, KnownClusters } from './known-clusters.js';
 import { waitAtMost } from './wait-at-most.js';

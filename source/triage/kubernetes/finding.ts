@@ -1,7 +1,7 @@
 /** The types and phrases that all rules about Kubernetes share. */
 
-import { formatList } from '../etcd/answering-members.js';
 import type { Finding, Verdict } from '../etcd/finding.js';
+import { formatList } from '../etcd/responding-members.js';
 import type { KubernetesEvidence } from './evidence.js';
 
 export type KubernetesRule =

@@ -4,15 +4,15 @@ import type { Json } from '../../base/text/json-output.js';
 import { byteSize, formatNumber, hexId, percent, unknownText } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { MemberMetrics, Timing } from '../../etcd/metrics/member-metrics.js';
+import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../etcd/evidence.js';
+import { chooseFigures } from '../etcd/measured-members.js';
 import {
   describeMissingResponse,
   findLeader,
   findRespondingMembers,
   memberLabel,
   type RespondingMember,
-} from '../etcd/answering-members.js';
-import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../etcd/evidence.js';
-import { chooseFigures } from '../etcd/measured-members.js';
+} from '../etcd/responding-members.js';
 import { alarmsOf, isAboutMember } from '../etcd/rules/alarms.js';
 import { raftLag } from '../etcd/rules/lag.js';
 import { measureQuotaUse } from '../etcd/rules/storage.js';

@@ -9,8 +9,8 @@ import { describeValue } from '../../kubernetes/codec/describe.js';
 import { selectFields } from '../../kubernetes/codec/field-selection.js';
 import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
 import { readEventTimes } from '../../kubernetes/objects/tables/events.js';
-import { labelOf } from '../etcd/answering-members.js';
 import type { ClusterEvidence, MemberChange } from '../etcd/evidence.js';
+import { labelOf } from '../etcd/responding-members.js';
 
 /** Something that happened in the last hour. It holds no message of a program, because those may quote secrets. */
 export interface Notice {

@@ -6,10 +6,10 @@ import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quan
 import { safeText } from '../../base/text/safe-text.js';
 import { severitySign } from '../../base/text/severity-sign.js';
 import { programVersion } from '../../base/version.js';
-import { memberLabel } from '../etcd/answering-members.js';
 import { describeMetrics } from '../etcd/describe-metrics.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { type Finding, isRemark } from '../etcd/finding.js';
+import { memberLabel } from '../etcd/responding-members.js';
 import { type CommandFlags, commandText } from '../etcd/typed-command.js';
 import { statusColumns, statusRow } from './member-status.js';
 import type { HostFacts, Report, Sizes } from './report.js';

@@ -9,10 +9,10 @@ import { sumOfRows, type UsageSum } from '../../keyspace/search/describe-usage.j
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
-import { findRespondingMembers } from '../etcd/answering-members.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import type { Finding } from '../etcd/finding.js';
 import { findMemberOnHost } from '../etcd/host.js';
+import { findRespondingMembers } from '../etcd/responding-members.js';
 import type { CommandFlags } from '../etcd/typed-command.js';
 import { listSeenChanges, type Notice, readAuditNotices, readEventNotices } from './notices.js';
 

@@ -5,7 +5,7 @@ import { errorCode } from '../../base/files/error-code.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { formatList } from '../etcd/answering-members.js';
+import { formatList } from '../etcd/responding-members.js';
 import type { Report } from './report.js';
 import { reportJson } from './report-json.js';
 import { reportPage } from './report-page.js';

@@ -9,8 +9,8 @@ import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { findEtcd } from '../../support/etcd/etcd-binaries.js';
 import { kubernetesBinary } from '../../support/kubernetes/api-server.js';
-import { longTimeoutVariables } from '../../support/patience.js';
 import { bundle } from '../../support/program/bundle.js';
+import { longTimeoutVariables } from '../../support/timeouts.js';
 
 export interface Typed {
   /** stdout and stderr so far. */

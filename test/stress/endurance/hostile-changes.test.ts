@@ -7,8 +7,8 @@ import { changeLines, changeTitle } from '../../../source/inspector/watch/view/c
 import { entryRows } from '../../../source/inspector/watch/view/entry-rows.js';
 import { changeJson } from '../../../source/keyspace/watch/change-json.js';
 import { describeChange } from '../../../source/keyspace/watch/describe-change.js';
+import { findWriterOfChange } from '../../../source/keyspace/watch/incremental-filter.js';
 import type { LoggedChange } from '../../../source/keyspace/watch/log-entry.js';
-import { findWriterOfChange } from '../../../source/keyspace/watch/sieve.js';
 import { change } from '../../support/inspector/changes.js';
 import { entry, field, int, stored } from '../../support/kubernetes/wire-writer.js';
 

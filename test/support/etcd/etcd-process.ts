@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { afterTimeout } from '../patience.js';
+import { afterTimeout } from '../timeouts.js';
 
 /** A running etcd. */
 export interface EtcdProcess {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePorts } from '../network/free-ports.js';
-import { longTimeoutVariables } from '../patience.js';
+import { longTimeoutVariables } from '../timeouts.js';
 import type { CertificateFiles } from './certificates.js';
 import { type EtcdBinaries, type EtcdVersion, findEtcd } from './etcd-binaries.js';
 import { type EtcdProcess, spawnEtcd } from './etcd-process.js';

@@ -10,8 +10,8 @@ import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../etcd/start-etcd.js';
 import { eventually } from '../eventually.js';
 import { freePorts } from '../network/free-ports.js';
-import { longTimeoutVariables } from '../patience.js';
 import { bundle } from '../program/bundle.js';
+import { longTimeoutVariables } from '../timeouts.js';
 import { createHostTree } from './host-tree.js';
 
 /**

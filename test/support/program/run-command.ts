@@ -3,7 +3,7 @@ import { parseArguments } from '../../../source/commands/parse.js';
 import type { Command } from '../../../source/commands/shared/command.js';
 import { connectionFlags } from '../../../source/commands/shared/connection-flags.js';
 import type { RunningEtcd } from '../etcd/start-etcd.js';
-import { longTimeoutVariablesFor } from '../patience.js';
+import { longTimeoutVariablesFor } from '../timeouts.js';
 
 export interface Said {
   readonly code: number;

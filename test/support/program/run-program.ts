@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { afterTimeout, longTimeoutVariablesFor } from '../patience.js';
+import { afterTimeout, longTimeoutVariablesFor } from '../timeouts.js';
 import { bundle } from './bundle.js';
 
 export interface Finished {

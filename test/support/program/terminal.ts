@@ -1,6 +1,6 @@
 import { type IPty, spawn } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
-import { afterTimeout, longTimeoutVariables } from '../patience.js';
+import { afterTimeout, longTimeoutVariables } from '../timeouts.js';
 import { bundle } from './bundle.js';
 import { followWholeFrames } from './whole-frames.js';
 

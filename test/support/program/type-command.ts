@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
-import { longTimeoutVariables } from '../patience.js';
+import { longTimeoutVariables } from '../timeouts.js';
 import { bundle } from './bundle.js';
 
 const run = promisify(execFile);

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { findEtcd } from '../etcd/etcd-binaries.js';
 import { spawnEtcd } from '../etcd/etcd-process.js';
 import { freePorts } from '../network/free-ports.js';
-import { longTimeoutVariables } from '../patience.js';
+import { longTimeoutVariables } from '../timeouts.js';
 import { openCommand } from './terminal.js';
 
 const run = promisify(execFile);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { complete, type Vocabulary } from '../../../source/commands/program/completion/complete.js';
 import { nextOperands } from '../../../source/commands/program/completion/operands.js';
-import { splitWords } from '../../../source/commands/program/completion/split-words.js';
+import { splitWords } from '../../../source/commands/program/completion/split-arguments.js';
 import { suggestMember } from '../../../source/commands/program/completion/vocabulary.js';
 import { loadCommands } from '../../../source/commands/registry.js';
 

@@ -1,6 +1,6 @@
 import { AuthService } from '../../../../proto/generated/etcdserverpb.js';
 import type { MethodDefinition } from '../../../../proto/wire.js';
-import type { Acknowledgement, AuthKind } from '../../../server/apply/answers.js';
+import type { Acknowledgement, AuthKind } from '../../../server/apply/results.js';
 import type { Member } from '../../../server/member.js';
 import { type ServiceEntry, unary } from '../transport/service-entry.js';
 import { responseHeader } from './response-header.js';

@@ -4,7 +4,7 @@ import { emptyBytes, newWriter, write64 } from '../../../../proto/wire.js';
 import { runToEnd, type Steps } from '../../../ports/turns.js';
 import type { WatchBatch } from '../../../storage/watch/types.js';
 import type { Message } from '../transport/message.js';
-import type { HeaderEncoder } from './encode-answer.js';
+import type { HeaderEncoder } from './encode-response.js';
 import { spliceFields } from './splice-fields.js';
 
 /** Tags of etcdserverpb.WatchResponse. */

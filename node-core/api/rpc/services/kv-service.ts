@@ -17,7 +17,7 @@ import {
   encodePutAnswer,
   encodeRangeAnswer,
   encodeTxnAnswer,
-} from './encode-answer.js';
+} from './encode-response.js';
 import { checkOverlap } from './overlap.js';
 import { checkRangeStream, streamRange } from './range-stream.js';
 import { headerEncoder, responseHeader } from './response-header.js';

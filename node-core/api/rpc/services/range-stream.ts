@@ -9,7 +9,7 @@ import { isFiltered } from '../../../server/apply/range.js';
 import type { Member } from '../../../server/member.js';
 import type { StreamContext } from '../transport/call.js';
 import { RpcError, StatusCode } from '../transport/status.js';
-import { encodeRangeChunk, type HeaderEncoder } from './encode-answer.js';
+import { encodeRangeChunk, type HeaderEncoder } from './encode-response.js';
 import { PacedClient } from './paced-client.js';
 import { checkRange } from './validate.js';
 

@@ -1,5 +1,5 @@
 import { formatCount, percent, shortDuration } from '../../../base/text/quantities.js';
-import { formatList } from '../../../triage/etcd/answering-members.js';
+import { formatList } from '../../../triage/etcd/responding-members.js';
 import type { LoadFigures } from './load-figures.js';
 
 /**

@@ -2,19 +2,19 @@
 
 import { byteSize, duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
   findRespondingMembers,
   findVoters,
-} from '../../../triage/etcd/answering-members.js';
-import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+} from '../../../triage/etcd/responding-members.js';
 import { listPlanMembers } from '../compact-plan.js';
 import { confirmationFor } from '../confirmation.js';
 import { type LoadStep, type PlanCheck, type PlanResult, refusePlan } from '../plan.js';
 import { checkAnswers, checkWrite } from '../plan-checks.js';
 import { checkQuotaRoom } from '../quota-room.js';
+import type { LoadOptions } from './load-options.js';
 import { loadSizes, valueBytes } from './load-size.js';
-import type { LoadOptions } from './load-wish.js';
 import { keysLastMs } from './test-leases.js';
 
 export interface LoadFacts {

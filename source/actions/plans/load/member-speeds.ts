@@ -2,14 +2,14 @@
 
 import { estimateQuantile, type Histogram, subtractHistogram } from '../../../etcd/metrics/histogram.js';
 import type { MetricsReading } from '../../../etcd/metrics/reading.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
 import {
   findLeader,
   findRespondingMembers,
   findVoters,
   memberLabel,
   quorumSize,
-} from '../../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
+} from '../../../triage/etcd/responding-members.js';
 import type { MemberSpeed, WritePath } from './find-limit.js';
 
 /** Reads from the metrics of two looks how fast the members were between them. */

@@ -2,10 +2,10 @@
 
 import { describeLeftOut } from '../../../actions/undelete/describe-restoration.js';
 import { type FoundKeys, findLostKeys } from '../../../actions/undelete/find-lost.js';
-import { resolveTarget, type UndeleteTarget } from '../../../actions/undelete/lost-wish.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
 import type { PresentPorts } from '../../../actions/undelete/present-objects.js';
 import { chooseKeys, restoreObjects } from '../../../actions/undelete/restore-objects.js';
+import { resolveTarget, type UndeleteTarget } from '../../../actions/undelete/target.js';
 import { fromBytes } from '../../../base/bytes/byte-string.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';

@@ -3,7 +3,7 @@ import { write } from '../../shared/output/write.js';
 import type { ProgramCommands } from '../program-commands.js';
 import { type Completion, complete } from './complete.js';
 import { completionScripts, type Shell } from './scripts.js';
-import { splitWords } from './split-words.js';
+import { splitWords } from './split-arguments.js';
 import { openVocabulary } from './vocabulary.js';
 
 /** `etcdscope completion SHELL` prints the shell's script, which runs the same command again at each Tab. */

@@ -3,9 +3,9 @@
 import type { X509Certificate } from 'node:crypto';
 import { ConnectionError } from '../connection-error.js';
 import { type NamedFile, parseCertificates, readClientCertificate } from '../pem-files.js';
+import type { Candidate, ClientPair } from './candidate.js';
 import { type DiskProblem, readReadableCertificates } from './disk-certificates.js';
 import type { HostFiles } from './host-files.js';
-import type { Candidate, ClientPair } from './sighting.js';
 
 export interface ClientChoice {
   /** The first usable pair; undefined when there is none. */

@@ -5,10 +5,10 @@ import { isIP } from 'node:net';
 import { ConnectionError } from '../connection-error.js';
 import { parseEndpointUrl } from '../endpoint.js';
 import { readAuthorities } from '../pem-files.js';
+import type { Candidate } from './candidate.js';
 import { isSignedBy } from './choose-client-certificate.js';
 import { readReadableCertificates } from './disk-certificates.js';
 import type { HostFiles } from './host-files.js';
-import type { Candidate } from './sighting.js';
 
 /** The endpoints to connect to, and how to verify their certificates. */
 export interface ServerChoice {

@@ -4,6 +4,7 @@ import type { HostEtcd } from '../../distributions/installation.js';
 import { ConnectionError } from '../connection-error.js';
 import type { ConnectionFlagName } from '../flags.js';
 import { formatDay } from '../pem-files.js';
+import type { Candidate, Place } from './candidate.js';
 import { type ClientChoice, chooseClient, findPairProblems } from './choose-client-certificate.js';
 import { chooseServer, type ServerChoice } from './choose-server.js';
 import { type CertificateFiles, readDiskCertificates } from './disk-certificates.js';
@@ -18,7 +19,6 @@ import { openshift } from './places/openshift.js';
 import { k3s, rke2 } from './places/rancher.js';
 import { defaultService, service } from './places/service.js';
 import { canonical, microk8s } from './places/snap.js';
-import type { Candidate, Place } from './sighting.js';
 
 /** An etcd that this host's files lead to. */
 export interface FoundEtcd {

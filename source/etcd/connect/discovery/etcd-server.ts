@@ -8,11 +8,11 @@ import {
   type Installation,
 } from '../../distributions/installation.js';
 import { formatEndpointUrl, isLoopbackUrl, parseEndpointUrl } from '../endpoint.js';
+import type { Candidate, ClientPair } from './candidate.js';
 import type { HostPath } from './host-path.js';
 import type { Settings } from './settings.js';
 import { directoryOf } from './shell-words.js';
 import { maskSettings } from './shown-settings.js';
-import type { Candidate, ClientPair } from './sighting.js';
 
 /** Facts about an etcd that its settings do not contain. */
 export interface ServerContext {

@@ -1,12 +1,12 @@
 /** The usual places of client certificates. */
 
 import { findApiServer } from './api-server.js';
+import type { ClientPair } from './candidate.js';
 import { listPairsNextTo } from './etcd-server.js';
 import type { HostFiles } from './host-files.js';
 import type { HostPath } from './host-path.js';
 import { ignoreUnreadable } from './optional-files.js';
 import { baseName, directoryOf, type Variables } from './shell-words.js';
-import type { ClientPair } from './sighting.js';
 
 /** Usual names of client certificates next to a server's certificate. */
 const usualNames = [

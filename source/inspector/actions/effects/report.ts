@@ -3,7 +3,7 @@
 import { auditPath } from '../../../actions/plans/audit-file.js';
 import { userHome } from '../../../base/files/user-home.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { formatList } from '../../../triage/etcd/answering-members.js';
+import { formatList } from '../../../triage/etcd/responding-members.js';
 import { collectReport } from '../../../triage/report/report.js';
 import {
   describeReport,

@@ -3,7 +3,7 @@
 import { loadNames, loadSizes } from '../../../actions/plans/load/load-size.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import { span } from '../../../base/text/rows.js';
-import { findRespondingMembers } from '../../../triage/etcd/answering-members.js';
+import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
 import type { Dialog } from '../../components/pane.js';
 import { labelledRows, paragraph } from '../../components/plan-rows.js';
 import { noSnapshot, suggestRevisionsToKeep } from '../choose.js';

@@ -8,6 +8,7 @@ import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import type { AlarmEvidence, ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
   findRespondingMembers,
@@ -15,8 +16,7 @@ import {
   labelOf,
   mayBeHealthy,
   memberLabel,
-} from '../../../triage/etcd/answering-members.js';
-import type { AlarmEvidence, ClusterEvidence } from '../../../triage/etcd/evidence.js';
+} from '../../../triage/etcd/responding-members.js';
 import { alarmsOf } from '../../../triage/etcd/rules/alarms.js';
 import { reclaimableBytes } from '../../../triage/etcd/rules/storage.js';
 import type { Pane, PaneContent, PaneLine, PaneSize } from '../../components/pane.js';

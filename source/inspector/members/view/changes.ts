@@ -1,6 +1,6 @@
 import type { MemberChange } from '../../../actions/plans/member-change.js';
-import { findLeader, memberLabel } from '../../../triage/etcd/answering-members.js';
 import type { MemberEvidence } from '../../../triage/etcd/evidence.js';
+import { findLeader, memberLabel } from '../../../triage/etcd/responding-members.js';
 import type { Binding } from '../../keymap/binding.js';
 import type { MembersEvent, MembersState } from '../reduce.js';
 

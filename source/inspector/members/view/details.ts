@@ -5,7 +5,6 @@ import { byteSize, calendarDay, duration, formatNumber, hexId } from '../../../b
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { describeMissingResponse } from '../../../triage/etcd/answering-members.js';
 import { describeMetrics } from '../../../triage/etcd/describe-metrics.js';
 import type {
   ClusterEvidence,
@@ -13,6 +12,7 @@ import type {
   MemberStatus,
   QuotaEvidence,
 } from '../../../triage/etcd/evidence.js';
+import { describeMissingResponse } from '../../../triage/etcd/responding-members.js';
 import { isAboutMember } from '../../../triage/etcd/rules/alarms.js';
 
 const labelWidth = 13;

@@ -17,10 +17,10 @@ import type { Histogram } from '../../../etcd/metrics/histogram.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
 import type { MetricsReading } from '../../../etcd/metrics/reading.js';
 import { joinTrends, measureTrend } from '../../../etcd/metrics/trend.js';
-import { describeMissingResponse, isInconclusive, labelOf } from '../../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import type { Finding, RuleId } from '../../../triage/etcd/finding.js';
 import { chooseFigures, findMeasuredMembers } from '../../../triage/etcd/measured-members.js';
+import { describeMissingResponse, isInconclusive, labelOf } from '../../../triage/etcd/responding-members.js';
 import { changeTexts, type MembersState, revisionRates } from '../reduce.js';
 
 const sparklineWidth = 16;

@@ -13,16 +13,16 @@ import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
+import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../../triage/etcd/evidence.js';
+import { type Finding, isAbout, type Severity } from '../../../triage/etcd/finding.js';
+import { chooseFigures } from '../../../triage/etcd/measured-members.js';
 import {
   findRespondingLeader,
   isInconclusive,
   isUnstarted,
   mayBeHealthy,
   memberLabel,
-} from '../../../triage/etcd/answering-members.js';
-import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../../triage/etcd/evidence.js';
-import { type Finding, isAbout, type Severity } from '../../../triage/etcd/finding.js';
-import { chooseFigures } from '../../../triage/etcd/measured-members.js';
+} from '../../../triage/etcd/responding-members.js';
 import { raftLag, raftLagWarning } from '../../../triage/etcd/rules/lag.js';
 import { measureQuotaUse } from '../../../triage/etcd/rules/storage.js';
 import { type Column, columnWidth } from '../../components/table.js';

@@ -2,10 +2,10 @@
 
 import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
-import { bytesOfVisit } from '../../../etcd/client/answer-size.js';
 import type { WatchMessage } from '../../../etcd/client/api.js';
 import { errorMessage } from '../../../etcd/client/error-message.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
+import { bytesOfVisit } from '../../../etcd/client/response-size.js';
 import type { Moment } from '../../../keyspace/history/moment.js';
 import type { Budget } from '../../../keyspace/tree/budget.js';
 import { EtcdObjects, keysOf, placeOf } from '../../../kubernetes/objects/etcd-objects.js';

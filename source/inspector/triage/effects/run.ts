@@ -1,6 +1,6 @@
 import { compareData } from '../../../triage/collect/compare-data.js';
-import { memberLabel } from '../../../triage/etcd/answering-members.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import { memberLabel } from '../../../triage/etcd/responding-members.js';
 import type { Services } from '../../effects/services.js';
 import type { RunEffect } from '../../state/step.js';
 import type { KubernetesCheck, TriageEffect, TriageEvent } from '../reduce.js';

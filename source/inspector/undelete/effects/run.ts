@@ -2,9 +2,9 @@
 
 import { applyCommand, printObjects } from '../../../actions/undelete/apply-file.js';
 import { findLostKeys } from '../../../actions/undelete/find-lost.js';
-import { resolveTarget } from '../../../actions/undelete/lost-wish.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
 import { chooseKeys, restoreObjects } from '../../../actions/undelete/restore-objects.js';
+import { resolveTarget } from '../../../actions/undelete/target.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { errorMessage } from '../../../etcd/client/error-message.js';
 import { resolveUserPath, writePrivateFile } from '../../effects/private-file.js';

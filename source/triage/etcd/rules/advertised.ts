@@ -1,8 +1,8 @@
 import { safeText } from '../../../base/text/safe-text.js';
-import { advertisesLoopback, formatList, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, type Verdict } from '../finding.js';
 import { commandsOf, findHostEtcd } from '../host.js';
+import { advertisesLoopback, formatList, memberLabel } from '../responding-members.js';
 
 /** Reports members that advertise a loopback URL: it leads every client to the client's own host. */
 export function judgeAdvertised(evidence: ClusterEvidence): readonly Verdict[] {

@@ -2,9 +2,9 @@
 
 import { duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { formatList } from '../answering-members.js';
 import type { BackupDirectory, ClusterEvidence } from '../evidence.js';
 import { reportUnknown, type Verdict, wholeCluster } from '../finding.js';
+import { formatList } from '../responding-members.js';
 import { etcdscopeCommand, hostCommand, type TypedCommand } from '../typed-command.js';
 
 const dayMs = 86_400_000;

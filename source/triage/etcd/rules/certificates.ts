@@ -1,8 +1,8 @@
 import { calendarDay, duration, formatCount } from '../../../base/text/quantities.js';
-import { describeMissingResponse, formatList, isUnstarted, memberLabel } from '../answering-members.js';
 import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { commandsOf } from '../host.js';
+import { describeMissingResponse, formatList, isUnstarted, memberLabel } from '../responding-members.js';
 import { judgeValidity, suggestRenewal } from './validity.js';
 
 /** Judges the certificates that members show on their client ports, by this machine's clock. */

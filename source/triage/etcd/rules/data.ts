@@ -2,15 +2,15 @@
 
 import { byteSize, duration, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import type { ClusterEvidence, DataCheck, HashedMember } from '../evidence.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import {
   describeMissingResponse,
   findRespondingMembers,
   formatList,
   labelOf,
   memberLabel,
-} from '../answering-members.js';
-import type { ClusterEvidence, DataCheck, HashedMember } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
+} from '../responding-members.js';
 import { etcdscopeCommand } from '../typed-command.js';
 import { suggestReplacement } from './replace-member.js';
 

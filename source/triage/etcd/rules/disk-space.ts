@@ -2,10 +2,10 @@
 
 import { byteSize } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { reportOk, type Verdict } from '../finding.js';
 import { findMemberOnHost } from '../host.js';
+import { memberLabel } from '../responding-members.js';
 import { hostCommand } from '../typed-command.js';
 
 /** etcd allocates each WAL segment whole (etcd: wal.SegmentSizeBytes), and exits when it cannot. */

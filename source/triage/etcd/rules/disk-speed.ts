@@ -2,7 +2,6 @@
 
 import { shortDuration } from '../../../base/text/quantities.js';
 import type { Timing } from '../../../etcd/metrics/member-metrics.js';
-import { formatList } from '../answering-members.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Severity, type Verdict } from '../finding.js';
 import {
@@ -13,6 +12,7 @@ import {
   formatPeriod,
   type MeasuredMember,
 } from '../measured-members.js';
+import { formatList } from '../responding-members.js';
 import { diskCheck } from './lag.js';
 
 /**

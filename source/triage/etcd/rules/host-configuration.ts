@@ -2,10 +2,10 @@
 
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { formatList, isLoopback, memberLabel, quorumSize } from '../answering-members.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, reportOk, type Verdict, wholeCluster } from '../finding.js';
 import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../host.js';
+import { formatList, isLoopback, memberLabel, quorumSize } from '../responding-members.js';
 import { etcdscopeCommand } from '../typed-command.js';
 
 export function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict[] {

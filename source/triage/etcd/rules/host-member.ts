@@ -2,14 +2,6 @@
 
 import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import {
-  describeMissingResponse,
-  findRespondingMembers,
-  findVoters,
-  formatList,
-  memberLabel,
-  quorumSize,
-} from '../answering-members.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf, findHostEtcd } from '../host.js';
@@ -20,6 +12,14 @@ import {
   listStartCommands,
   mayBeAccident,
 } from '../host-member.js';
+import {
+  describeMissingResponse,
+  findRespondingMembers,
+  findVoters,
+  formatList,
+  memberLabel,
+  quorumSize,
+} from '../responding-members.js';
 import { etcdscopeCommand } from '../typed-command.js';
 import { isFarBelow, newestRevision } from './same-cluster.js';
 

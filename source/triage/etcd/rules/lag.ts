@@ -1,6 +1,8 @@
 /** Findings about members that are behind, in their log or in applying it. */
 
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
+import type { ClusterEvidence, MemberStatus } from '../evidence.js';
+import { reportOk, reportUnknown, type Verdict } from '../finding.js';
 import {
   entriesPerSecond,
   findRespondingLeader,
@@ -8,9 +10,7 @@ import {
   formatList,
   memberLabel,
   type RespondingMember,
-} from '../answering-members.js';
-import type { ClusterEvidence, MemberStatus } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict } from '../finding.js';
+} from '../responding-members.js';
 import { hostCommand } from '../typed-command.js';
 
 /** Shows how long processors wait for the disk, in column wa. `iostat` is missing on many hosts. */

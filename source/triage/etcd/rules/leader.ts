@@ -1,10 +1,16 @@
 /** Findings about a missing leader and frequent elections. */
 
 import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
-import { findLeader, findRespondingMembers, formatList, labelOf, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { findMeasuredMembers } from '../measured-members.js';
+import {
+  findLeader,
+  findRespondingMembers,
+  formatList,
+  labelOf,
+  memberLabel,
+} from '../responding-members.js';
 import { diskCheck } from './lag.js';
 import { isQuorumLost, measureMargin } from './quorum.js';
 

@@ -1,15 +1,15 @@
 /** Findings about learners that wait for their promotion. */
 
 import { duration, formatCount, formatNumber, hexId, percent } from '../../../base/text/quantities.js';
+import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
+import { reportOk, reportUnknown, type Verdict } from '../finding.js';
 import {
   describeMissingResponse,
   findRespondingLeader,
   findRespondingMembers,
   memberLabel,
   type RespondingMember,
-} from '../answering-members.js';
-import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict } from '../finding.js';
+} from '../responding-members.js';
 import { etcdscopeCommand } from '../typed-command.js';
 import { raftLag, raftLagWarning } from './lag.js';
 import { promotionCommand } from './repair-commands.js';

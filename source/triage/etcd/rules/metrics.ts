@@ -1,7 +1,7 @@
-import { describeMissingResponse, formatList, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { findMeasuredMembers } from '../measured-members.js';
+import { describeMissingResponse, formatList, memberLabel } from '../responding-members.js';
 
 /** Says once that metrics are missing. The rules that need them then say nothing about that member. */
 export function judgeMetrics(evidence: ClusterEvidence): readonly Verdict[] {

@@ -1,6 +1,6 @@
-import { findRespondingMembers, formatList, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { buildSubject, reportOk, type Verdict } from '../finding.js';
+import { findRespondingMembers, formatList, memberLabel } from '../responding-members.js';
 
 /** A member connects to the others within seconds of its start. */
 const startingMs = 30_000;

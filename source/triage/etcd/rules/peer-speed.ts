@@ -1,10 +1,10 @@
 /** Findings about a slow network between members. */
 
 import { shortDuration } from '../../../base/text/quantities.js';
-import { formatList, labelOf } from '../answering-members.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, reportOk, type Verdict } from '../finding.js';
 import { areSlow, type CurrentFigures, chooseFigures, findMeasuredMembers } from '../measured-members.js';
+import { formatList, labelOf } from '../responding-members.js';
 
 /**
  * The limit of etcd's own alert rules is 150 ms. This is the next bound of the histogram: what lies between two

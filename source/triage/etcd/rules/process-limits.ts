@@ -1,9 +1,9 @@
 import { byteSize, formatNumber, percent } from '../../../base/text/quantities.js';
-import { formatList } from '../answering-members.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, reportOk, type Verdict } from '../finding.js';
 import { findMemberOnHost } from '../host.js';
 import { findMeasuredMembers } from '../measured-members.js';
+import { formatList } from '../responding-members.js';
 
 /** Judges what the operating system gives to a member: open files and memory. */
 

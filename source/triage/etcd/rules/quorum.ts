@@ -1,6 +1,10 @@
 /** Findings about the quorum and the number of voters. */
 
 import { formatCount } from '../../../base/text/quantities.js';
+import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
+import { commandsOf } from '../host.js';
+import { findDownMember } from '../host-member.js';
 import {
   describeMissingResponse,
   findCutOffVoters,
@@ -12,11 +16,7 @@ import {
   mayBeHealthy,
   memberLabel,
   quorumSize,
-} from '../answering-members.js';
-import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
-import { commandsOf } from '../host.js';
-import { findDownMember } from '../host-member.js';
+} from '../responding-members.js';
 import { suggestWithoutQuorum } from './host-member.js';
 import { learnerProgress } from './learner.js';
 import { promotionCommand } from './repair-commands.js';

@@ -1,6 +1,6 @@
 import { calendarDay, clockTime, hexId } from '../../../base/text/quantities.js';
-import { findRespondingMembers, findVoters, formatList, memberLabel } from '../answering-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
+import { findRespondingMembers, findVoters, formatList, memberLabel } from '../responding-members.js';
 import { type EtcdscopeCommand, etcdscopeCommand, type TypedCommand } from '../typed-command.js';
 
 /** Commands that several findings recommend. Each runs as it is typed. */

@@ -3,6 +3,10 @@
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdCommands } from '../../../etcd/distributions/installation.js';
+import type { ClusterEvidence, MemberEvidence, ProbeFailureReason } from '../evidence.js';
+import { buildSubject, reportUnknown, type Verdict } from '../finding.js';
+import { commandsOf } from '../host.js';
+import { findMembersInContact } from '../measured-members.js';
 import {
   describeMissingResponse,
   findVoters,
@@ -10,11 +14,7 @@ import {
   isInconclusive,
   isUnstarted,
   memberLabel,
-} from '../answering-members.js';
-import type { ClusterEvidence, MemberEvidence, ProbeFailureReason } from '../evidence.js';
-import { buildSubject, reportUnknown, type Verdict } from '../finding.js';
-import { commandsOf } from '../host.js';
-import { findMembersInContact } from '../measured-members.js';
+} from '../responding-members.js';
 import { etcdscopeCommand, type TypedCommand } from '../typed-command.js';
 import { isQuorumLost, measureMargin } from './quorum.js';
 import { removalCommand, replacementCommand } from './repair-commands.js';

@@ -1,14 +1,14 @@
 /** Findings about members that answer slowly. */
 
 import { duration, formatCount } from '../../../base/text/quantities.js';
+import type { ClusterEvidence, MemberSample, Sample } from '../evidence.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import {
   findRespondingLeader,
   findRespondingMembers,
   formatList,
   memberLabel,
-} from '../answering-members.js';
-import type { ClusterEvidence, MemberSample, Sample } from '../evidence.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
+} from '../responding-members.js';
 import { diskCheck } from './lag.js';
 
 /** etcd's default heartbeat interval. A leader that is this slow is close to losing its followers. */

@@ -2,16 +2,16 @@
 
 import { byteSize, duration, percent } from '../../../base/text/quantities.js';
 import { defaultQuotaBytes, type EtcdCommands } from '../../../etcd/distributions/installation.js';
+import type { ClusterEvidence, MemberStatus } from '../evidence.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
+import { forecastFull, type Growth, roughTime } from '../forecast.js';
+import { commandsOf } from '../host.js';
 import {
   findRespondingMembers,
   formatList,
   memberLabel,
   type RespondingMember,
-} from '../answering-members.js';
-import type { ClusterEvidence, MemberStatus } from '../evidence.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
-import { forecastFull, type Growth, roughTime } from '../forecast.js';
-import { commandsOf } from '../host.js';
+} from '../responding-members.js';
 import { etcdscopeCommand } from '../typed-command.js';
 import { describeMissingFirst, freeSpaceCommands } from './repair-commands.js';
 

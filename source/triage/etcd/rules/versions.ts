@@ -1,15 +1,15 @@
 /** Findings about the versions of etcd that the members run. */
 
 import { safeText } from '../../../base/text/safe-text.js';
+import { type Defect, findDefects, findFixedVersion } from '../defects.js';
+import type { ClusterEvidence } from '../evidence.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import {
   findRespondingMembers,
   formatList,
   memberLabel,
   type RespondingMember,
-} from '../answering-members.js';
-import { type Defect, findDefects, findFixedVersion } from '../defects.js';
-import type { ClusterEvidence } from '../evidence.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
+} from '../responding-members.js';
 import type { TypedCommand } from '../typed-command.js';
 import { parseVersion, type Version } from '../version.js';
 

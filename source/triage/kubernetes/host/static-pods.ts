@@ -5,7 +5,7 @@ import { manifestDirectory } from '../../../etcd/connect/discovery/static-pod.js
 import { findYamlValue, itemsOf, textOf } from '../../../etcd/connect/discovery/yaml/yaml-value.js';
 import type { HostKind, MissingFile, StaticPodEvidence } from '../evidence.js';
 import type { HostReader } from './host-reader.js';
-import { findLastWords } from './last-words.js';
+import { findLastWords } from './last-log-lines.js';
 import { findProgram, type ManifestProgram } from './manifest.js';
 
 export const apiServer = 'kube-apiserver';

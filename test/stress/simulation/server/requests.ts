@@ -1,4 +1,4 @@
-import type { OperationAnswer, RangeAnswer } from '../../../../node-core/server/apply/answers.js';
+import type { OperationAnswer, RangeAnswer } from '../../../../node-core/server/apply/results.js';
 import type { Member } from '../../../../node-core/server/member.js';
 import type { Credentials } from '../../../../node-core/storage/auth/types.js';
 import {

@@ -6,7 +6,7 @@ import type {
   PeerTransportOptions,
 } from '../../../../node-core/peers/types.js';
 import { pause } from '../../../../node-core/ports/pause.js';
-import { databaseFormatPath } from '../../../../node-core/server/cluster/peer-answers.js';
+import { databaseFormatPath } from '../../../../node-core/server/cluster/peer-responses.js';
 import type { Message } from '../../../../proto/generated/raftpb.js';
 import type { Agenda } from '../host/agenda.js';
 import { Network } from '../host/network.js';

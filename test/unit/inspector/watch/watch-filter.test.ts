@@ -7,13 +7,13 @@ import {
   type WatchFilter,
 } from '../../../../source/keyspace/watch/filter.js';
 import { parseTerms } from '../../../../source/keyspace/watch/filter-terms.js';
-import type { LogEntry, LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
 import {
   findLastShown,
   findNextShown,
   IncrementalFilter,
   readChange,
-} from '../../../../source/keyspace/watch/sieve.js';
+} from '../../../../source/keyspace/watch/incremental-filter.js';
+import type { LogEntry, LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import { change } from '../../../support/inspector/changes.js';
 import { field, int, stored } from '../../../support/kubernetes/wire-writer.js';

@@ -2,10 +2,10 @@
 
 import type { HostEtcd } from '../../../distributions/installation.js';
 import { findApiServer } from '../api-server.js';
+import type { Candidate, Place } from '../candidate.js';
 import { createRemoteCandidate, parseQuota, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { ignoreUnreadable } from '../optional-files.js';
-import type { Candidate, Place } from '../sighting.js';
 import { findStaticPod, manifestDirectory } from '../static-pod.js';
 
 const source = 'API server';

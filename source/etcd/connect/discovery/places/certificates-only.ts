@@ -1,8 +1,8 @@
 import type { Installation } from '../../../distributions/installation.js';
+import type { Candidate, ClientPair, Place } from '../candidate.js';
 import { createCandidate } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
-import type { Candidate, ClientPair, Place } from '../sighting.js';
 
 /** Installations whose files on the host are only etcd's certificates, not its settings. */
 

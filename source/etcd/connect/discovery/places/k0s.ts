@@ -2,12 +2,12 @@
 
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
+import type { Candidate, Place } from '../candidate.js';
 import { createCandidate, createRemoteCandidate, listPairsNextTo, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
 import { ignoreMissing } from '../optional-files.js';
 import { flattenScalars, readYamlFile, type Settings, settingsFromArguments } from '../settings.js';
-import type { Candidate, Place } from '../sighting.js';
 import { findService } from '../system-service.js';
 import { selectUnitFlags } from '../unit-flags.js';
 import { findYamlValue, itemsOf, textOf, type YamlValue } from '../yaml/yaml-value.js';

@@ -3,13 +3,13 @@
 import { clientRenewal, type Installation } from '../../../distributions/installation.js';
 import { parking } from '../../../distributions/service-control.js';
 import { ConnectionError } from '../../connection-error.js';
+import type { Candidate, ClientPair, Place } from '../candidate.js';
 import { createCandidate, listPairsNextTo } from '../etcd-server.js';
 import { isExternalEtcd } from '../external-etcd.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { ignoreUnreadable } from '../optional-files.js';
 import { withConfigurationFile } from '../settings.js';
 import { baseName, directoryOf } from '../shell-words.js';
-import type { Candidate, ClientPair, Place } from '../sighting.js';
 import {
   findStaticPod,
   manifestDirectory,

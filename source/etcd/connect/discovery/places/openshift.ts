@@ -1,10 +1,10 @@
 /** Finds the etcd of OpenShift. */
 
+import type { Candidate, ClientPair, Place } from '../candidate.js';
 import { createCandidate, splitUrls } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
 import type { Settings } from '../settings.js';
-import type { Candidate, ClientPair, Place } from '../sighting.js';
 import { manifestDirectory, readStaticPod, type StaticPod } from '../static-pod.js';
 import { findOperatorsPair } from '../usual-clients.js';
 

@@ -2,6 +2,7 @@
 
 import type { RancherServer } from '../../../distributions/installation.js';
 import { ConnectionError } from '../../connection-error.js';
+import type { Candidate, ClientPair, Place } from '../candidate.js';
 import { createCandidate, createRemoteCandidate, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
@@ -13,7 +14,6 @@ import {
   settingsFromArguments,
   settingsFromConfiguration,
 } from '../settings.js';
-import type { Candidate, ClientPair, Place } from '../sighting.js';
 
 type Distribution = 'k3s' | 'RKE2';
 

@@ -2,6 +2,7 @@
 
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
+import type { Candidate, Place } from '../candidate.js';
 import { parseEnvironmentFile } from '../environment-file.js';
 import { createCandidate } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
@@ -15,7 +16,6 @@ import {
   withConfigurationFile,
 } from '../settings.js';
 import { baseName, type Variables } from '../shell-words.js';
-import type { Candidate, Place } from '../sighting.js';
 import { findService } from '../system-service.js';
 import { findUsualClients } from '../usual-clients.js';
 

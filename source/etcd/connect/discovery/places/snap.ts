@@ -1,11 +1,11 @@
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
+import type { Candidate, Place } from '../candidate.js';
 import { createRemoteCandidate, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { ignoreMissing } from '../optional-files.js';
 import { settingsFromArguments } from '../settings.js';
 import { splitWords } from '../shell-words.js';
-import type { Candidate, Place } from '../sighting.js';
 
 /** MicroK8s and Canonical Kubernetes. They usually keep their data in dqlite, not in etcd. */
 export const microk8s: Place = createPlace('MicroK8s', '/var/snap/microk8s/current');

@@ -11,9 +11,9 @@ import {
   type LoadFigures,
   measureTimes,
 } from '../../../../../source/actions/plans/load/load-figures.js';
+import type { LoadOptions } from '../../../../../source/actions/plans/load/load-options.js';
 import { type ExistingKeys, planLoad } from '../../../../../source/actions/plans/load/load-plan.js';
 import { loadSizes } from '../../../../../source/actions/plans/load/load-size.js';
-import type { LoadOptions } from '../../../../../source/actions/plans/load/load-wish.js';
 import { failedChecks } from '../../../../../source/actions/plans/plan.js';
 import type { ClusterEvidence } from '../../../../../source/triage/etcd/evidence.js';
 import {

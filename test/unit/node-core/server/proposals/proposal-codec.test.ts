@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { proposalKinds } from '../../../../../node-core/server/apply/answers.js';
+import { proposalKinds } from '../../../../../node-core/server/apply/results.js';
 import { decodeProposal, encodeProposal } from '../../../../../node-core/server/proposals/proposal-codec.js';
 import { anonymous } from '../../../../../node-core/storage/auth/types.js';
 import {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { encodeRangeAnswer } from '../../../../../../node-core/api/rpc/services/encode-answer.js';
+import { encodeRangeAnswer } from '../../../../../../node-core/api/rpc/services/encode-response.js';
 import { checkRangeStream, streamRange } from '../../../../../../node-core/api/rpc/services/range-stream.js';
 import { headerEncoder } from '../../../../../../node-core/api/rpc/services/response-header.js';
 import { joinMessage } from '../../../../../../node-core/api/rpc/transport/message.js';

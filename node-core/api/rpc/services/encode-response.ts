@@ -11,7 +11,7 @@ import type {
   PutAnswer,
   RangeAnswer,
   TxnAnswer,
-} from '../../../server/apply/answers.js';
+} from '../../../server/apply/results.js';
 import { sizeOfVarint, writeVarint } from '../../../storage/mvcc/varint.js';
 import { type Message, totalLength } from '../transport/message.js';
 import { spliceFields } from './splice-fields.js';
