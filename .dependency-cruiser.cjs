@@ -1,252 +1,103 @@
 /** Imports go one way; ARCHITECTURE.md has the map. */
 
-const notIn = (...folders) => `^(?!${folders.map((folder) => `${folder}/`).join('|')})`;
-
-/** A folder of node-core and what it may import from node-core. */
-const serverLayers = {
-  raft: [],
-  ports: [],
-  checksum: [],
-  schema: ['bbolt'],
-  bbolt: ['ports'],
-  wal: ['ports', 'checksum'],
-  backend: ['ports', 'schema'],
-  lease: ['backend', 'schema', 'ports'],
-  mvcc: ['backend', 'schema', 'lease', 'ports', 'checksum'],
-  watch: ['mvcc', 'schema', 'ports'],
-  snapshot: ['backend', 'bbolt', 'schema', 'ports'],
-  membership: ['backend', 'schema', 'ports'],
-  auth: ['backend', 'schema', 'ports'],
-  peers: ['membership', 'ports'],
-  alarm: ['backend', 'ports'],
-  import: ['backend', 'bbolt', 'membership', 'schema', 'wal', 'ports'],
-  server: [
-    'import',
-    'peers',
-    'raft',
-    'wal',
-    'mvcc',
-    'lease',
-    'watch',
-    'backend',
-    'schema',
-    'snapshot',
-    'membership',
-    'alarm',
-    'auth',
-    'checksum',
-    'ports',
-  ],
-  restore: ['server', 'wal', 'bbolt', 'schema', 'membership', 'mvcc', 'checksum', 'ports'],
-  offline: [
-    'import',
-    'restore',
-    'checksum',
-    'server',
-    'rpc',
-    'http',
-    'backend',
-    'bbolt',
-    'wal',
-    'mvcc',
-    'membership',
-    'auth',
-    'snapshot',
-    'schema',
-    'ports',
-  ],
-  'take-over': [
-    'offline',
-    'import',
-    'restore',
-    'server',
-    'backend',
-    'bbolt',
-    'wal',
-    'membership',
-    'auth',
-    'schema',
-    'checksum',
-    'ports',
-  ],
-  http: ['server', 'auth', 'ports'],
-  http2: ['ports'],
-  rpc: ['server', 'mvcc', 'watch', 'lease', 'auth', 'ports', 'http', 'http2'],
-  gateway: ['rpc', 'http', 'ports'],
-  config: ['auth', 'ports'],
+/** Each folder imports only the folders before it in its list. */
+const orders = {
+  source: ['base', 'etcd', 'kubernetes', 'keyspace', 'triage', 'local', 'actions', 'inspector', 'commands'],
+  'source/etcd': ['distributions', 'metrics', 'snapshots', 'connect', 'client'],
+  'source/kubernetes': ['codec', 'objects', 'serve'],
+  'source/keyspace': ['tree', 'search', 'history', 'values', 'watch'],
+  'source/triage': ['etcd', 'collect', 'host', 'kubernetes', 'report'],
+  'source/actions': ['plans', 'prepare', 'edit', 'copy', 'undelete', 'rescue'],
+  'node-core': ['ports', 'formats', 'raft', 'storage', 'config', 'peers', 'server', 'api', 'offline'],
 };
 
-/** A folder of source, below the terminal program and the commands, and what it may import from source. */
-const sharedLayers = {
-  bytes: [],
-  presentation: [],
-  installation: ['presentation'],
-  files: [],
-  metrics: [],
-  kube: ['bytes', 'presentation'],
-  connect: ['files', 'installation', 'presentation'],
-  archive: ['files', 'presentation'],
-  client: ['bytes', 'connect'],
-  tree: ['bytes'],
-  search: ['bytes', 'tree', 'kube', 'presentation'],
-  history: ['bytes', 'tree', 'search', 'kube', 'presentation'],
-  documents: ['bytes', 'kube', 'presentation'],
-  objects: ['bytes', 'client', 'tree', 'search', 'kube'],
-  'kube-api': ['bytes', 'client', 'kube', 'objects'],
-  changes: ['bytes', 'client', 'kube', 'history', 'presentation'],
-  triage: ['presentation', 'installation', 'metrics'],
-  'control-plane': [
-    'bytes',
-    'client',
-    'connect',
-    'files',
-    'installation',
-    'kube',
-    'objects',
-    'presentation',
-    'triage',
-  ],
-  'local-evidence': ['archive', 'connect', 'files', 'installation', 'presentation', 'triage'],
-  maintenance: ['archive', 'client', 'files', 'metrics', 'triage', 'presentation', 'installation'],
-  cluster: [
-    'bytes',
-    'client',
-    'tree',
-    'search',
-    'kube',
-    'history',
-    'triage',
-    'maintenance',
-    'metrics',
-    'presentation',
-    'installation',
-  ],
-  editing: ['bytes', 'client', 'tree', 'kube', 'history', 'cluster', 'triage', 'maintenance', 'presentation'],
-  rescue: [
-    'archive',
-    'client',
-    'cluster',
-    'connect',
-    'files',
-    'installation',
-    'kube',
-    'local',
-    'local-evidence',
-    'maintenance',
-    'objects',
-    'presentation',
-    'triage',
-  ],
-  copying: [
-    'bytes',
-    'client',
-    'tree',
-    'search',
-    'kube',
-    'history',
-    'triage',
-    'cluster',
-    'maintenance',
-    'presentation',
-  ],
-  undelete: [
-    'bytes',
-    'client',
-    'tree',
-    'search',
-    'kube',
-    'history',
-    'objects',
-    'cluster',
-    'maintenance',
-    'presentation',
-  ],
-};
-
-/** The domains of the terminal program: state and reducers at the root of each, and `effects/` and `view/`. */
+/** The domains of the inspector: state and reducers at the root of each, and `effects/` and `view/`. */
 const domains = '(keys|value|watch|members|triage|actions|objects|contexts|time|undelete)';
 
-const inspectorRules = [
-  {
-    name: 'domains of the inspector do not import each other',
-    severity: 'error',
-    from: { path: `^source/inspector/${domains}/[^/]+\\.ts$|^source/inspector/${domains}/view/` },
-    to: { path: `^source/inspector/${domains}/`, pathNot: '^source/inspector/($1|$2)/' },
-  },
-  {
-    name: 'a view reads state and runs no effects',
-    severity: 'error',
-    from: { path: '^source/inspector/[^/]+/view/' },
-    to: { path: '/effects/' },
-  },
-  {
-    name: 'commands import nothing of the inspector but what starts it',
-    severity: 'error',
-    from: {
-      path: '^source/commands/',
-      pathNot:
-        '^source/commands/(run-on-terminal|cluster/clusters|local/file-reading|program/manual/command)\\.ts$',
-    },
-    to: { path: '^source/inspector/' },
-  },
-];
+const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
 
-const layerRules = (root, layers) =>
-  Object.entries(layers).map(([folder, allowed]) => ({
-    name: `${root}/${folder} imports only what is below it`,
-    severity: 'error',
-    from: { path: `^${root}/${folder}/` },
-    to: { path: `^${root}/`, pathNot: `^${root}/(${[folder, ...allowed].join('|')})/` },
-  }));
+const orderRules = Object.entries(orders).flatMap(([root, folders]) =>
+  folders
+    .slice(0, -1)
+    .map((folder, index) =>
+      forbid(
+        `${root}/${folder} imports only the folders before it`,
+        { path: `^${root}/${folder}/` },
+        { path: `^${root}/(${folders.slice(index + 1).join('|')})/` },
+      ),
+    ),
+);
 
 module.exports = {
   forbidden: [
-    { name: 'no cycles', severity: 'error', from: {}, to: { circular: true } },
-    {
-      name: 'the server never imports the inspector',
-      severity: 'error',
-      from: { path: '^node-core/' },
-      to: { path: '^source/' },
-    },
-    {
-      name: 'the inspector runs servers as processes: it imports file formats and what makes a directory; the node command the entry, open the server of files, snapshot restore the restorer',
-      severity: 'error',
-      from: {
+    ...orderRules,
+    forbid('no cycles', {}, { circular: true }),
+    forbid('the server never imports source/', { path: '^node-core/' }, { path: '^source/' }),
+    forbid(
+      'servers run as processes: source/ imports only their file formats, and the entries that it starts',
+      {
         path: '^source/',
-        pathNot: '^source/(commands/local/(newest-directory|node|open)|archive/restore-snapshot)\\.ts$',
+        pathNot:
+          '^source/(commands/local/(newest-directory|node|open)|etcd/snapshots/restore-snapshot)\\.ts$',
       },
-      to: {
+      {
         path: '^node-core/',
         pathNot:
-          '^node-core/((bbolt|checksum|schema|wal)/|ports/(duration|file-lock|lock|real-disk|real-lock|make-directory|shell-word|text-file)\\.ts$|membership/member-json\\.ts$|config/self-signed\\.ts$|offline/file-contents\\.ts$)',
+          '^node-core/(formats/|ports/(duration|file-lock|lock|real-disk|real-lock|make-directory|shell-word|text-file)\\.ts$|storage/membership/member-json\\.ts$|config/self-signed\\.ts$|offline/open/file-contents\\.ts$)',
       },
-    },
-    {
-      name: 'pure folders do no I/O',
-      severity: 'error',
-      from: {
-        path:
-          '^source/(presentation|metrics|triage|tree|kube|history|search|documents|objects|control-plane/rules)/|^node-core/(raft|schema)/|' +
+    ),
+    forbid(
+      'Raft imports nothing of the server',
+      { path: '^node-core/raft/' },
+      { path: '^node-core/(?!raft/)' },
+    ),
+    forbid(
+      'rules judge evidence, and send no requests',
+      { path: '^source/triage/etcd/' },
+      { path: '^source/etcd/client/' },
+    ),
+    forbid(
+      'pure folders do no I/O',
+      {
+        path: [
+          '^source/(base/text|etcd/metrics|kubernetes/(codec|objects)|keyspace/(tree|search|history|values))/',
+          '^source/triage/(etcd|kubernetes/rules)/',
           `^source/inspector/(state|ui|keymap|${domains}/view)/|^source/inspector/${domains}/[^/]+\\.ts$`,
+          '^node-core/(raft|formats/schema)/',
+        ],
       },
-      to: { dependencyTypes: ['core'] },
-    },
-    {
-      name: 'only composition may know Ink',
-      severity: 'error',
-      from: { path: `${notIn('source/inspector/app', 'source/inspector/components')}(source|node-core)/` },
-      to: { path: '^node_modules/(ink|react)/' },
-    },
-    {
-      name: 'no package that is not declared',
-      severity: 'error',
-      from: { path: '^(source|node-core|proto)/' },
-      to: { dependencyTypes: ['npm-no-pkg', 'npm-unknown', 'undetermined'] },
-    },
-    { name: 'every import resolves', severity: 'error', from: {}, to: { couldNotResolve: true } },
-    ...layerRules('node-core', serverLayers),
-    ...layerRules('source', sharedLayers),
-    ...inspectorRules,
+      { dependencyTypes: ['core'] },
+    ),
+    forbid(
+      'domains of the inspector do not import each other',
+      { path: `^source/inspector/${domains}/[^/]+\\.ts$|^source/inspector/${domains}/view/` },
+      { path: `^source/inspector/${domains}/`, pathNot: '^source/inspector/($1|$2)/' },
+    ),
+    forbid(
+      'a view reads state and runs no effects',
+      { path: '^source/inspector/[^/]+/view/' },
+      { path: '/effects/' },
+    ),
+    forbid(
+      'only components may import Ink',
+      { path: '^(source|node-core)/', pathNot: '^source/inspector/(app|components)/' },
+      { path: '^node_modules/(ink|react)/' },
+    ),
+    forbid(
+      'commands load the inspector only to start it, and to list its keys',
+      {
+        path: '^source/commands/',
+        pathNot:
+          '^source/commands/(run-on-terminal|cluster/clusters|local/file-reading|program/manual/command)\\.ts$',
+      },
+      { path: '^source/inspector/' },
+    ),
+    forbid(
+      'no package that is not declared',
+      { path: '^(source|node-core|proto)/' },
+      { dependencyTypes: ['npm-no-pkg', 'npm-unknown', 'undetermined'] },
+    ),
+    forbid('every import resolves', {}, { couldNotResolve: true }),
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
