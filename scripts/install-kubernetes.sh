@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs a pinned Kubernetes control plane, kubectl and k9s from conda-forge into .cache/kubernetes, once. The conformance
-# compares the program's tables and its API with them.
+# Installs a pinned Kubernetes control plane, kubectl and k9s from conda-forge into .cache/kubernetes, once. The long tests
+# compare the program's tables and its API with them.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

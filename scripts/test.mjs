@@ -1,7 +1,7 @@
 /**
- * `npm test` checks types, lint, import rules and dead code, and then runs the tests. It leaves out those
- * that take long or need other programs (`test/conformance/`, `test/conformance/differential/`, `test/stress/endurance/`): they run with
- * `npm run conformance` (`--conformance` here), and in CI.
+ * `npm test` checks types, lint, import rules and dead code, and then runs `test/unit/` and `test/e2e/`. The tests in
+ * `test/integration/`, `test/conformance/` and `test/stress/` take long or need other programs. They run with
+ * `npm run test:long` (`--long` here), and in CI.
  *
  * `npm test -- FILE...` runs only those test files. ETCDSCOPE_FORBID_SKIP=1 makes skipped tests fail, as in
  * CI.
@@ -90,21 +90,21 @@ const inSharedProcesses = (processes, files, options) =>
     ...options,
   }));
 
-const words = process.argv.slice(2);
+const args = process.argv.slice(2);
 const all = globSync('test/**/*.test.{ts,tsx}', { cwd: root }).sort();
-const isConformance = (file) => /^test\/(integration|conformance|stress)\//u.test(file);
-const usual = all.filter((file) => !isConformance(file));
+const isLong = (file) => /^test\/(integration|conformance|stress)\//u.test(file);
+const usual = all.filter((file) => !isLong(file));
 const has = (file, pattern) => pattern.test(readFileSync(path.join(root, file), 'utf8'));
-if (words[0] === '--conformance') {
+if (args[0] === '--long') {
   const withTwoVersions = usual.filter((file) => has(file, /oldestAndNewest/u));
   await runGroups(
-    inProcessesOfTheirOwn(all.filter(isConformance)),
+    inProcessesOfTheirOwn(all.filter(isLong)),
     ...inSharedProcesses(1, withTwoVersions, { env: { ETCDSCOPE_TEST_ETCD: '3.7' } }),
   );
   process.exit(0);
 }
-if (words.length > 0) {
-  await runAll(['tests', process.execPath, [...sourceFlags, '--test', ...words]]);
+if (args.length > 0) {
+  await runAll(['tests', process.execPath, [...sourceFlags, '--test', ...args]]);
   process.exit(0);
 }
 
