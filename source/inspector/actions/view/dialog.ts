@@ -5,7 +5,7 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { CommandFlags } from '../../../triage/etcd/typed-command.js';
-import type { Dialog, PaneSize, ViewContext } from '../../components/pane.js';
+import type { DialogModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { paragraph, planRows, previewRows } from '../../components/plan-rows.js';
 import type { Binding } from '../../keymap/binding.js';
 import type { ActionsDialog } from '../dialog.js';
@@ -17,7 +17,7 @@ import { loadView, memberView, reportFileView, snapshotView, targetView } from '
 import { recoveryView } from './recovery.js';
 import { endedView, runningView } from './run.js';
 
-type ActionsDialogView = Dialog<ActionsState, ActionsEvent>;
+type ActionsDialogView = DialogModel<ActionsState, ActionsEvent>;
 
 /** Returns the open dialog as rows and key bindings, or undefined. */
 export function dialogView(

@@ -4,14 +4,14 @@ import { loadNames, loadSizes } from '../../../actions/plans/load/load-size.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import { span } from '../../../base/text/rows.js';
 import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
-import type { Dialog } from '../../components/pane.js';
+import type { DialogModel } from '../../components/pane-model.js';
 import { labelledRows, paragraph } from '../../components/plan-rows.js';
 import { noSnapshot, suggestRevisionsToKeep } from '../choose.js';
 import type { ActionsDialog, MemberDialog } from '../dialog.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { cancel, createEnterBinding } from './bindings.js';
 
-type FieldView = Dialog<ActionsState, ActionsEvent>;
+type FieldView = DialogModel<ActionsState, ActionsEvent>;
 
 const plan = createEnterBinding('plan', 'look at the cluster and show the plan');
 

@@ -19,7 +19,7 @@ import {
 } from '../../../triage/etcd/responding-members.js';
 import { alarmsOf } from '../../../triage/etcd/rules/alarms.js';
 import { reclaimableBytes } from '../../../triage/etcd/rules/storage.js';
-import type { Pane, PaneContent, PaneLine, PaneSize } from '../../components/pane.js';
+import type { PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
 import { labelledRows, paragraph, resultRows } from '../../components/plan-rows.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';
 import { type ActionId, actionItems } from '../list.js';
@@ -61,7 +61,7 @@ const bindings: readonly Binding<ActionsState, ActionsEvent>[] = [
   },
 ];
 
-export const actionsPane: Pane<ActionsState, ActionsEvent> = {
+export const actionsPane: PaneModel<ActionsState, ActionsEvent> = {
   id: 'actions',
   name: 'Actions',
   bindings,

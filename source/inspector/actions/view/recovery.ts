@@ -1,6 +1,6 @@
 import { listRecoverySteps } from '../../../actions/plans/recovery-guide.js';
 import { span } from '../../../base/text/rows.js';
-import type { Dialog } from '../../components/pane.js';
+import type { DialogModel } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import type { ActionsDialog } from '../dialog.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
@@ -11,7 +11,7 @@ import { commandRows } from './command-rows.js';
 export function recoveryView(
   { guide, copied }: Extract<ActionsDialog, { kind: 'recovery' }>,
   width: number,
-): Dialog<ActionsState, ActionsEvent> {
+): DialogModel<ActionsState, ActionsEvent> {
   const { title, members, first, ways, quorum } = guide;
   const all = listRecoverySteps(guide);
   const done = copied === 0 ? 0 : ((copied - 1) % all.length) + 1;

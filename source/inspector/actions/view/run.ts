@@ -9,7 +9,7 @@ import { byteSize, duration } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { Dialog } from '../../components/pane.js';
+import type { DialogModel } from '../../components/pane-model.js';
 import { labelledRows, paragraph, resultRows, sizeText, stepSign } from '../../components/plan-rows.js';
 import { progressBar } from '../../components/progress-bar.js';
 import { columnWidth } from '../../components/table.js';
@@ -19,7 +19,7 @@ import { close, copy, createLeaveBinding } from './bindings.js';
 import { commandRows, nextRows } from './command-rows.js';
 import { loadRows } from './load.js';
 
-type RunView = Dialog<ActionsState, ActionsEvent>;
+type RunView = DialogModel<ActionsState, ActionsEvent>;
 
 const stopAfterStep = createLeaveBinding('stop after this step', 'stop after the current step');
 const stopNow = createLeaveBinding('stop', 'stop now; nothing is half done');

@@ -1,7 +1,13 @@
 /** The list of all panes, and access to their content and dialogs. */
 
 import { actionsPane } from '../../actions/view/pane.js';
-import type { Dialog, Pane, PaneContent, PaneSize, ViewContext } from '../../components/pane.js';
+import type {
+  DialogModel,
+  PaneContent,
+  PaneModel,
+  PaneSize,
+  ViewContext,
+} from '../../components/pane-model.js';
 import { contextsDialog, findContextsTypingHandler } from '../../contexts/view/dialog.js';
 import type { KeyPress } from '../../keymap/binding.js';
 import { keysPane } from '../../keys/view/pane.js';
@@ -14,7 +20,7 @@ import { findUndeleteTypingHandler, undeleteDialog } from '../../undelete/view/d
 import { valuePane } from '../../value/view/pane.js';
 import { watchPane } from '../../watch/view/pane.js';
 
-export type PaneOf<Id extends PaneId> = Pane<DomainStates[Id], DomainEvents[Id]>;
+export type PaneOf<Id extends PaneId> = PaneModel<DomainStates[Id], DomainEvents[Id]>;
 
 export const panes: { readonly [Id in PaneId]: PaneOf<Id> } = {
   keys: keysPane,
@@ -46,11 +52,11 @@ export function partsOf<Id extends PaneId>(state: AppState, id: Id): readonly un
 export type DialogHostId = PaneId | 'contexts' | 'undelete';
 
 type DialogHost<Id extends DialogHostId> = Pick<
-  Pane<DomainStates[Id], DomainEvents[Id]>,
+  PaneModel<DomainStates[Id], DomainEvents[Id]>,
   'dialog' | 'typing'
 >;
 
-type DialogOf<State, Event> = NonNullable<Pane<State, Event>['dialog']>;
+type DialogOf<State, Event> = NonNullable<PaneModel<State, Event>['dialog']>;
 
 /** Caches a dialog, because events, keys and frames each ask for it, and it may have many lines. */
 function cacheDialog<State extends object, Event>(dialog: DialogOf<State, Event>): DialogOf<State, Event> {
@@ -108,7 +114,7 @@ export function dialogOf<Id extends DialogHostId>(
   state: AppState,
   id: Id,
   size: PaneSize,
-): Dialog<DomainStates[Id], DomainEvents[Id]> | undefined {
+): DialogModel<DomainStates[Id], DomainEvents[Id]> | undefined {
   const host: DialogHost<Id> = dialogHosts[id];
   return host.dialog?.(state[id], size, { focused: true, nowMs: state.ui.nowMs });
 }

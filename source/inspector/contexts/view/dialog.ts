@@ -5,13 +5,13 @@ import { listWindow } from '../../../base/text/list-window.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { Dialog, PaneSize } from '../../components/pane.js';
+import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';
 import type { ClusterChoice, ContextsDialog, ContextsEvent, ContextsState } from '../reduce.js';
 
-type ContextsDialogView = Dialog<ContextsState, ContextsEvent>;
+type ContextsDialogView = DialogModel<ContextsState, ContextsEvent>;
 type ContextsBinding = Binding<ContextsState, ContextsEvent>;
 
 const createLeaveBinding = (hint: string): ContextsBinding => ({

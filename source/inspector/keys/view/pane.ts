@@ -5,7 +5,7 @@ import { duration, formatCount, formatNumber } from '../../../base/text/quantiti
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { Pane, PaneContent, PaneLine, PaneSize, ViewContext } from '../../components/pane.js';
+import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import { cursorDirectory } from '../cursor.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
@@ -121,7 +121,7 @@ function view(state: KeysState, size: PaneSize, context: ViewContext): PaneConte
   };
 }
 
-export const keysPane: Pane<KeysState, KeysEvent> = {
+export const keysPane: PaneModel<KeysState, KeysEvent> = {
   id: 'keys',
   name: 'Keys',
   bindings: keysBindings,

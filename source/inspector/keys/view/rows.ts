@@ -6,7 +6,7 @@ import { formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { span, spreadRow } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
-import type { ViewContext } from '../../components/pane.js';
+import type { ViewContext } from '../../components/pane-model.js';
 import type { Child, Leaf } from '../children.js';
 import type { TreeRow } from '../rows.js';
 import type { SearchMatch } from '../search.js';

@@ -10,13 +10,13 @@ import {
   describeRevision,
   describeSearched,
 } from '../../../keyspace/search/describe-search.js';
-import type { Dialog, PaneLine, PaneSize } from '../../components/pane.js';
+import type { DialogModel, PaneLine, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { type KeysSearch, reportOf, type SearchMatch, type WidePhase, type WideSearch } from '../search.js';
 import { bytesText, matchRow } from './rows.js';
 
-type KeysDialog = Dialog<KeysState, KeysEvent>;
+type KeysDialog = DialogModel<KeysState, KeysEvent>;
 
 const placeText = ({ prefix }: WideSearch): string => (prefix === '' ? 'all keys' : bytesText(prefix));
 

@@ -9,13 +9,13 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { bytesText as bytesWords, sumOfRows } from '../../../keyspace/search/describe-usage.js';
 import type { UsageProgress, UsageRow } from '../../../keyspace/search/usage.js';
 import type { UsageQuery } from '../../../keyspace/search/usage-survey.js';
-import type { Dialog, PaneSize } from '../../components/pane.js';
+import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { findInnerQuestion, type KeysUsage } from '../usage.js';
 import { bytesText } from './rows.js';
 
-type KeysDialog = Dialog<KeysState, KeysEvent>;
+type KeysDialog = DialogModel<KeysState, KeysEvent>;
 type KeysBinding = KeysDialog['bindings'][number];
 
 const keysWidth = 12;

@@ -6,7 +6,7 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import type { Pane, PaneContent, PaneLine, PaneSize, ViewContext } from '../../components/pane.js';
+import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { tableHeading, tableRow } from '../../components/table.js';
 import type { Binding } from '../../keymap/binding.js';
 import type { ShownFile } from '../../state/session.js';
@@ -43,7 +43,7 @@ const bindings: readonly Binding<MembersState, MembersEvent>[] = [
   ...changeBindings,
 ];
 
-export const membersPane: Pane<MembersState, MembersEvent> = {
+export const membersPane: PaneModel<MembersState, MembersEvent> = {
   id: 'members',
   name: 'Members',
   bindings,

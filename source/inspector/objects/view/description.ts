@@ -2,12 +2,12 @@ import { cellWidth, fit, wrap } from '../../../base/text/cells.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { Dialog, PaneSize } from '../../components/pane.js';
+import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import type { Description, ObjectsEvent, ObjectsState } from '../state.js';
 
 /** The dialog that says in words what an object is, how it is, and what happened to it. */
 
-const bindings: Dialog<ObjectsState, ObjectsEvent>['bindings'] = [
+const bindings: DialogModel<ObjectsState, ObjectsEvent>['bindings'] = [
   {
     keys: ['escape', 'd'],
     action: 'objects.leave-description',
@@ -58,7 +58,7 @@ function textRows(text: string, hang: number, at: number, columns: number): read
 export function descriptionDialog(
   { description }: Pick<ObjectsState, 'description'>,
   { columns }: PaneSize,
-): Dialog<ObjectsState, ObjectsEvent> | undefined {
+): DialogModel<ObjectsState, ObjectsEvent> | undefined {
   if (description === undefined) {
     return undefined;
   }

@@ -5,7 +5,7 @@ import { byteSize, duration, formatCount, formatNumber } from '../../../base/tex
 import type { Row, Span } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { Pane, PaneContent, PaneLine, PaneSize, ViewContext } from '../../components/pane.js';
+import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import { titleRoom } from '../../components/title-room.js';
 import { countPart } from '../query.js';
@@ -172,7 +172,7 @@ function view(state: ObjectsState, size: PaneSize, context: ViewContext): PaneCo
   };
 }
 
-export const objectsPane: Pane<ObjectsState, ObjectsEvent> = {
+export const objectsPane: PaneModel<ObjectsState, ObjectsEvent> = {
   id: 'objects',
   name: 'Objects',
   bindings: objectsBindings,

@@ -13,7 +13,7 @@ import { countFindings } from '../../../triage/etcd/judge.js';
 import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
 import { comparisonCost } from '../../../triage/etcd/rules/data.js';
 import { type CommandFlags, commandText } from '../../../triage/etcd/typed-command.js';
-import type { Pane, PaneContent, PaneLine, PaneSize, ViewContext } from '../../components/pane.js';
+import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import type { Binding } from '../../keymap/binding.js';
 import {
   type Comparison,
@@ -97,7 +97,7 @@ const bindings: readonly Binding<TriageState, TriageEvent>[] = [
   },
 ];
 
-export const triagePane: Pane<TriageState, TriageEvent> = {
+export const triagePane: PaneModel<TriageState, TriageEvent> = {
   id: 'triage',
   name: 'Triage',
   bindings,

@@ -9,7 +9,7 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { isSecretKind } from '../../../kubernetes/codec/mask.js';
-import type { Dialog, PaneSize } from '../../components/pane.js';
+import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';
@@ -22,7 +22,7 @@ import {
   type UndeleteState,
 } from '../reduce.js';
 
-type UndeleteView = Dialog<UndeleteState, UndeleteEvent>;
+type UndeleteView = DialogModel<UndeleteState, UndeleteEvent>;
 type UndeleteBinding = Binding<UndeleteState, UndeleteEvent>;
 
 const createLeaveBinding = (hint: string): UndeleteBinding => ({

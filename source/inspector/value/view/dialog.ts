@@ -6,7 +6,7 @@ import { byteSize, formatCount, formatNumber } from '../../../base/text/quantiti
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { keyText } from '../../../base/text/safe-text.js';
-import type { Dialog, PaneSize } from '../../components/pane.js';
+import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { diffRows, paragraph } from '../../components/plan-rows.js';
 import type { Binding } from '../../keymap/binding.js';
 import { mergeConflict } from '../edit.js';
@@ -15,7 +15,7 @@ import { shownOwners } from '../owners.js';
 import type { ValueEvent, ValueState } from '../state.js';
 import { ownersView } from './owners-dialog.js';
 
-type ValueDialog = Dialog<ValueState, ValueEvent>;
+type ValueDialog = DialogModel<ValueState, ValueEvent>;
 type DialogBinding = Binding<ValueState, ValueEvent>;
 
 /** The dialog of the Value pane, if one is open. The plan of a change has its own. */

@@ -7,7 +7,7 @@ import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { endTexts } from '../../../keyspace/history/describe-end.js';
 import type { StoredValue } from '../../../keyspace/values/content.js';
-import type { PaneSize, ViewContext } from '../../components/pane.js';
+import type { PaneSize, ViewContext } from '../../components/pane-model.js';
 import { chooseFittingText } from '../../components/title-room.js';
 import { factLines } from '../facts.js';
 import type { PastState } from '../history.js';

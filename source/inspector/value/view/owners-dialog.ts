@@ -5,7 +5,7 @@ import { listWindow } from '../../../base/text/list-window.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
-import type { Dialog, PaneSize } from '../../components/pane.js';
+import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import type { Binding } from '../../keymap/binding.js';
 import type { OwnerSearch } from '../owner-search.js';
 import { fateText, ownerName } from '../owners.js';
@@ -42,7 +42,7 @@ export function ownersView(
   { references, fates, selected }: OwnerSearch,
   total: number,
   { columns, rows }: PaneSize,
-): Dialog<ValueState, ValueEvent> {
+): DialogModel<ValueState, ValueEvent> {
   const { top, end } = listWindow(0, selected, references.length, Math.max(1, rows - saidRows));
   const fateOf = (index: number): string => {
     const [reference, fate] = [references[index], fates?.[index]];

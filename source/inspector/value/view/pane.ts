@@ -8,7 +8,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { PresentContent } from '../../../keyspace/values/content.js';
 import { lineCount, type ValueFormat } from '../../../keyspace/values/document.js';
 import { keyName } from '../../components/key-name.js';
-import type { Pane, PaneContent, PaneLine, PaneSize, ViewContext } from '../../components/pane.js';
+import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import { chooseFittingText, titleRoom } from '../../components/title-room.js';
 import { factRowCount } from '../facts.js';
@@ -236,7 +236,7 @@ const typingQuery = (query: string) =>
     onLeave: () => [{ type: 'search-left' }],
   });
 
-export const valuePane: Pane<ValueState, ValueEvent> = {
+export const valuePane: PaneModel<ValueState, ValueEvent> = {
   id: 'value',
   name: 'Value',
   bindings: valueBindings,

@@ -12,7 +12,7 @@ import { type KeyFacts, type LoggedChange, wholeBytesMax } from '../../../keyspa
 import { holdsSecrets } from '../../../keyspace/watch/secrets.js';
 import { noiseRules } from '../../../kubernetes/codec/noise-rules.js';
 import { keyName } from '../../components/key-name.js';
-import type { PaneSize } from '../../components/pane.js';
+import type { PaneSize } from '../../components/pane-model.js';
 import type { ChangeDialog } from '../dialog.js';
 import { differenceRows } from './difference-rows.js';
 

@@ -5,7 +5,7 @@ import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { cutRow, span } from '../../../base/text/rows.js';
 import { noiseRules } from '../../../kubernetes/codec/noise-rules.js';
-import type { PaneSize } from '../../components/pane.js';
+import type { PaneSize } from '../../components/pane-model.js';
 import type { NoiseDialog } from '../dialog.js';
 import { countFolded, type WatchState } from '../state.js';
 

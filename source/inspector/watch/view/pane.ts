@@ -7,7 +7,7 @@ import type { Row } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { describeChange } from '../../../keyspace/watch/describe-change.js';
-import type { Dialog, Pane, PaneContent, PaneLine, PaneSize } from '../../components/pane.js';
+import type { DialogModel, PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import { titleRoom } from '../../components/title-room.js';
 import { shownEntries } from '../selection.js';
@@ -209,7 +209,7 @@ function listShownParts(state: WatchState): readonly unknown[] {
   return [...Object.values(shown), changeRate(state)];
 }
 
-function dialogView(state: WatchState, size: PaneSize): Dialog<WatchState, WatchEvent> | undefined {
+function dialogView(state: WatchState, size: PaneSize): DialogModel<WatchState, WatchEvent> | undefined {
   const open = state.dialog;
   switch (open?.kind) {
     case undefined:
@@ -233,7 +233,7 @@ function dialogView(state: WatchState, size: PaneSize): Dialog<WatchState, Watch
   }
 }
 
-export const watchPane: Pane<WatchState, WatchEvent> = {
+export const watchPane: PaneModel<WatchState, WatchEvent> = {
   id: 'watch',
   name: 'Watch',
   bindings: watchBindings,

@@ -7,7 +7,7 @@ import type { Row } from '../../../base/text/row.js';
 import { cutRow, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { type RateDimension, type RateRow, unnamed } from '../../../keyspace/watch/rates.js';
-import type { PaneSize } from '../../components/pane.js';
+import type { PaneSize } from '../../components/pane-model.js';
 import { type TopDialog, topCursor } from '../dialog.js';
 
 const rateWidth = 11;

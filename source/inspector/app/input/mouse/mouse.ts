@@ -2,7 +2,7 @@
 
 import { rowText } from '../../../../base/text/rows.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import type { PaneLine } from '../../../components/pane.js';
+import type { PaneLine } from '../../../components/pane-model.js';
 import { tabAt } from '../../../components/tabs.js';
 import { findTitleDirectory } from '../../../keys/view/title.js';
 import type { AppEvent, AppState } from '../../../state/app.js';

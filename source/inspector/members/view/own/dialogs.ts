@@ -2,14 +2,14 @@
 
 import type { Row } from '../../../../base/text/row.js';
 import { span } from '../../../../base/text/rows.js';
-import type { Dialog, PaneSize } from '../../../components/pane.js';
+import type { DialogModel, PaneSize } from '../../../components/pane-model.js';
 import { paragraph } from '../../../components/plan-rows.js';
 import type { Binding } from '../../../keymap/binding.js';
 import { drills } from '../../drills.js';
 import { explainNoDrill, listOthers, type OwnDialog, type OwnState } from '../../own-cluster.js';
 import type { MembersEvent, MembersState } from '../../reduce.js';
 
-type MembersDialog = Dialog<MembersState, MembersEvent>;
+type MembersDialog = DialogModel<MembersState, MembersEvent>;
 type MembersBinding = Binding<MembersState, MembersEvent>;
 
 const moveBindings: readonly MembersBinding[] = [

@@ -3,7 +3,7 @@
 import { wrap } from '../../../../base/text/cells.js';
 import type { Row } from '../../../../base/text/row.js';
 import { span } from '../../../../base/text/rows.js';
-import type { PaneSize } from '../../../components/pane.js';
+import type { PaneSize } from '../../../components/pane-model.js';
 import { paragraph } from '../../../components/plan-rows.js';
 import { drills } from '../../drills.js';
 import { isLastStep, type RunningDrill } from '../../own-cluster.js';

@@ -39,7 +39,7 @@ export interface PaneContent {
  * A plan to confirm, its progress or its result. It is drawn over the middle of the screen, and gets all
  * keys: first the domain's `typing`, then `bindings`, which also make the footer.
  */
-export interface Dialog<State, Event> {
+export interface DialogModel<State, Event> {
   readonly title: Row;
   readonly tone: 'plain' | 'warning' | 'critical';
   /** Lines are not wrapped: make them fit `size.columns`. */
@@ -50,7 +50,7 @@ export interface Dialog<State, Event> {
 }
 
 /** A pane: data and pure functions. The application draws it and sends it keys. */
-export interface Pane<State, Event> {
+export interface PaneModel<State, Event> {
   readonly id: PaneId;
   /** One word: `Keys`. */
   readonly name: string;
@@ -62,7 +62,7 @@ export interface Pane<State, Event> {
    */
   listShownParts?(state: State): readonly unknown[];
   /** Returns the open dialog, if there is one. `size` is the largest room inside its border. */
-  dialog?(state: State, size: PaneSize, context: ViewContext): Dialog<State, Event> | undefined;
+  dialog?(state: State, size: PaneSize, context: ViewContext): DialogModel<State, Event> | undefined;
   /**
    * Returns a function that takes every key while a text field is open; null leaves the keys to the bindings.
    */
