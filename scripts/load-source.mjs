@@ -1,14 +1,13 @@
 /**
  * Lets Node run the source for tests and benchmarks: `node --import ./scripts/load-source.mjs FILE.ts`.
  *
- * Node removes the types itself, so that the code runs as it is written and needs no source maps. Packages get the edits
- * of the build, so that tests run the code that users have.
+ * Node removes the types itself, so that the code runs as it is written and needs no source maps. Packages are loaded
+ * as they were published.
  */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire, enableCompileCache, registerHooks } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { applyEdit, packageEdits } from './build/package-edits.mjs';
 
 const require = createRequire(import.meta.url);
 const root = new URL('..', import.meta.url).href;
@@ -39,8 +38,6 @@ registerHooks({
     if (url.endsWith('.tsx')) {
       return { format: 'module', source: compileJsx(fileURLToPath(url)), shortCircuit: true };
     }
-    const loaded = next(url, context);
-    const edit = url.startsWith(packages) ? packageEdits.find(({ filter }) => filter.test(url)) : undefined;
-    return edit === undefined ? loaded : { ...loaded, source: applyEdit(edit, url, `${loaded.source}`) };
+    return next(url, context);
   },
 });

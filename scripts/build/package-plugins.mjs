@@ -14,24 +14,6 @@ const editPlugin = (edit) => ({
 });
 
 /**
- * Removes parts of grpc-js that are not used here: its server, ways to balance load that only a service configuration
- * can choose, and the loader of .proto files, which only channelz and ORCA need.
- */
-const dropUnusedGrpc = {
-  name: 'drop-unused-grpc',
-  setup(build) {
-    const unused =
-      /^(@grpc\/proto-loader|\.\/(server(-credentials|-interceptors)?|orca|load-balancer-(outlier-detection|weighted-round-robin)))$/;
-    build.onResolve({ filter: unused }, ({ path, importer }) =>
-      /[\\/]grpc-js[\\/]build[\\/]src[\\/]/.test(importer) ? { path, namespace: 'unused' } : undefined,
-    );
-    build.onLoad({ filter: /.*/, namespace: 'unused' }, () => ({
-      contents: 'module.exports = { setup() {} };',
-    }));
-  },
-};
-
-/**
  * Makes lmdb load the native module that `source/parts.ts` selects, instead of searching `node_modules`. Also
  * leaves out msgpackr's native module, which only speeds up values stored as msgpack. There are none here.
  */
@@ -51,4 +33,4 @@ const loadNativeModuleFromProgram = {
   },
 };
 
-export const packagePlugins = [...packageEdits.map(editPlugin), dropUnusedGrpc, loadNativeModuleFromProgram];
+export const packagePlugins = [...packageEdits.map(editPlugin), loadNativeModuleFromProgram];

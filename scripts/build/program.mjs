@@ -5,7 +5,6 @@
 
 import { createHash } from 'node:crypto';
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cachedDataVersionTag, setFlagsFromString } from 'node:v8';
@@ -19,7 +18,6 @@ import { makeParts } from './parts.mjs';
 import { writeShellFiles } from './shell-files.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const require = createRequire(import.meta.url);
 const { version, engines } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
 
 /** esbuild's settings for all parts. */
@@ -38,10 +36,6 @@ const settings = {
   keepNames: false,
   legalComments: 'none',
   external: ['native:*'],
-  alias: {
-    'string-width': path.join(root, 'scripts/build/string-width.mjs'),
-    'string-width-package': require.resolve('string-width'),
-  },
   define: {
     'process.env.NODE_ENV': '"production"',
     'process.env.DEV': '"false"',

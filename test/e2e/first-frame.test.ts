@@ -12,7 +12,7 @@ import { openCommand } from '../support/program/terminal.js';
 const firstParts = ['cli', 'inspector', 'shared'];
 
 /** Text of these parts in bytes. Each 100 kB add about 2 ms to every start. */
-const firstPartsMax = 1_050_000;
+const firstPartsMax = 1_150_000;
 
 const folder = path.join(path.dirname(bundle), 'parts');
 const isFirst = (file: string): boolean => firstParts.includes(file.split('-')[0] ?? '');
