@@ -74,7 +74,7 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} will reach its quota within 4 hours, if it goes on growing like that"
+          summary: "{{ $labels.instance }} will reach its quota within 4 hours, if it continues growing like that"
           next: 'see who writes with "etcdscope top"'
 
       - alert: EtcdFragmented

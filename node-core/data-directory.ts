@@ -38,8 +38,8 @@ export interface DataDirectories {
 }
 
 /**
- * Shows a text about the new data, and asks whether to go on.
- * @throws Error when the answer is no
+ * Shows a text about the new data, and asks whether to continue.
+ * @throws Error when the response is no
  */
 export type Confirm = (text: string) => Promise<void>;
 
@@ -233,7 +233,7 @@ function describeNewData(directory: string, earlier: readonly EarlierData[]): st
     `This sets up a new member without any keys, in ${directory}.`,
     'There is earlier data, which the new member will lack:',
     ...earlier.map(({ path, writtenMs }) => `  ${path}: last written ${formatMinute(writtenMs)}`),
-    'It stays as it is. To go on with it, name it with --data-dir.',
+    'It stays as it is. To continue with it, name it with --data-dir.',
   ].join('\n');
 }
 

@@ -106,7 +106,7 @@ export async function chooseFoundation(
   const source = discovery === undefined ? '--initial-cluster' : '--discovery-srv';
   if (found === undefined) {
     throw new JoinError(
-      `no member of the running cluster answers at ${otherUrls.join(', ') || `any URL: ${source} names no other member`}`,
+      `no member of the running cluster responds at ${otherUrls.join(', ') || `any URL: ${source} names no other member`}`,
     );
   }
   const memberId = findOwnId(found, cluster, config.name, etcdVersion, source);

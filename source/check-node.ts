@@ -1,6 +1,6 @@
 /**
  * Ends the program on a Node that is too old. `main.ts` imports this first and the build turns it into old syntax,
- * because an old Node would answer anything newer with a stack trace.
+ * because an old Node would fail on anything newer with a stack trace.
  */
 
 /** The oldest Node that works, such as `22.7`. The build takes it from `engines` in package.json. */

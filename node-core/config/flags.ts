@@ -164,13 +164,13 @@ export const flags = {
     kind: 'boolean',
     initial: 'false',
     group: 'Clustering',
-    help: 'Take over the data directory of an etcd that is stopped for good. Needed once, and not for a restored snapshot.',
+    help: 'Take over the data directory of an etcd that is stopped permanently. Needed once, and not for a restored snapshot.',
   },
   'force-new-cluster': {
     kind: 'boolean',
     initial: 'false',
     group: 'Clustering',
-    help: 'Remove all other members from the cluster. Stop them for good before. Needed once.',
+    help: 'Remove all other members from the cluster. Stop them permanently before. Needed once.',
   },
   'advertise-client-urls': {
     kind: 'urls',

@@ -30,7 +30,7 @@ export class JoinError extends Error {
 
 const answerWithinMs = 2_000;
 
-/** Asks the URLs for a running cluster, one after the other. @returns undefined when none answers */
+/** Asks the URLs for a running cluster, one after the other. @returns undefined when none responds */
 export async function findCluster(
   client: PeerClient,
   urls: readonly string[],

@@ -37,7 +37,7 @@ export function requestHeaders({ memberId, clusterId, version, peerUrls, origin 
   };
 }
 
-/** The headers of each answer between members. A real etcd takes no stream without the version. */
+/** The headers of each response between members. A real etcd takes no stream without the version. */
 export function replyHeaders({ clusterId, version, origin }: PeerIdentity) {
   return {
     [clusterIdHeader]: clusterId.toString(16),

@@ -93,7 +93,7 @@ export class IncomingStream {
           reason = failure;
         });
       } else {
-        reason = `the peer answered ${response.statusCode}`;
+        reason = `the peer responded with ${response.statusCode}`;
         response.resume();
         this.#noteRefusal(response);
       }

@@ -1,4 +1,4 @@
-/** A member's answer to `/version`. */
+/** A member's response to `/version`. */
 export interface MemberVersions {
   /** The version of the member, such as `3.6.16`. */
   readonly server: string | undefined;
@@ -9,7 +9,7 @@ export interface MemberVersions {
 /** `not_decided` and other words are no versions. */
 const versionPattern = /^\d[\w.+-]*$/;
 
-/** @throws SyntaxError for an answer that is not JSON */
+/** @throws SyntaxError for a response that is not JSON */
 export function parseMemberVersions(answer: Uint8Array): MemberVersions {
   const fields: unknown = JSON.parse(Buffer.from(answer).toString());
   const { etcdserver, etcdcluster } = Object(fields) as Readonly<Record<string, unknown>>;

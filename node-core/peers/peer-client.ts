@@ -19,7 +19,7 @@ export interface PeerRequestOptions {
   readonly idleMs?: number;
 }
 
-/** Time for a connection, and without an answer. etcd's default is the same. */
+/** Time for a connection, and without a response. etcd's default is the same. */
 export const usualIdleMs = 5_000;
 
 /**
@@ -64,17 +64,17 @@ function findPlace(url: string) {
   return { isSecure: protocol === 'https:', host: hostname.replace(/^\[|\]$/g, ''), port };
 }
 
-/** An answer that was read completely. */
+/** A response that was read completely. */
 export interface PeerReply {
   readonly status: number;
   readonly headers: IncomingMessage['headers'];
   readonly body: Buffer;
 }
 
-/** The largest answer that is kept in memory. */
+/** The largest response that is kept in memory. */
 const maxReplyBytes = 16 << 20;
 
-/** Ends a request with `body` and reads the answer. @throws the connection's error */
+/** Ends a request with `body` and reads the response. @throws the connection's error */
 export async function exchange(request: ClientRequest, body?: Uint8Array): Promise<PeerReply> {
   const response = await openResponse(request, body);
   const chunks: Buffer[] = [];
@@ -84,13 +84,13 @@ export async function exchange(request: ClientRequest, body?: Uint8Array): Promi
     length += chunk.length;
     if (length > maxReplyBytes) {
       request.destroy();
-      throw new Error(`the answer is longer than ${maxReplyBytes} bytes`);
+      throw new Error(`the response is longer than ${maxReplyBytes} bytes`);
     }
   }
   return { status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(chunks) };
 }
 
-/** Ends a request with `body` and waits for the head of the answer. @throws the connection's error */
+/** Ends a request with `body` and waits for the head of the response. @throws the connection's error */
 export function openResponse(request: ClientRequest, body?: Uint8Array): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     request.once('response', resolve);

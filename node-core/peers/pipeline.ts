@@ -68,7 +68,7 @@ export class Pipeline {
     });
     const { status } = await exchange(request, body);
     if (status !== 204) {
-      throw new Error(`the peer answered ${status}`);
+      throw new Error(`the peer responded with ${status}`);
     }
     onSent(body.length);
   }

@@ -1,7 +1,7 @@
 import type { Clock } from '../ports/clock.js';
 import type { PeerClient } from './peer-client.js';
 
-/** Measures how long a peer takes to answer, without the time to connect. @throws the connection's error */
+/** Measures how long a peer takes to respond, without the time to connect. @throws the connection's error */
 export function measureRoundTrip(client: PeerClient, url: string, clock: Clock): Promise<number> {
   return new Promise((resolve, reject) => {
     const request = client.request(url, '/raft/probing');

@@ -109,7 +109,7 @@ function openStream(
   }
   if (!transport.has(from)) {
     // This member may be behind the log that adds the sender, and the sender may even lead. It can only catch
-    // up if it can answer.
+    // up if it can respond.
     const peerUrls = textHeader(request.headers, 'X-PeerURLs')?.split(',') ?? [];
     transport.setPeer({ id: from, peerUrls: peerUrls.filter((url) => /^https?:\/\//.test(url)) });
     throw new Refusal(404, 'error sender not found');

@@ -17,7 +17,7 @@ export interface AskOptions {
   readonly body?: Uint8Array;
   /** One of the member's URLs. The default is the one that worked last, if the member is connected. */
   readonly url?: string;
-  /** Time for a connection, and without an answer. */
+  /** Time for a connection, and without a response. */
   readonly idleMs?: number;
 }
 

@@ -31,7 +31,7 @@ function close(server: Server): Promise<void> {
 
 /**
  * @returns undefined if nothing listens there. The pid is undefined if the holder is stopped or too busy to
- * answer.
+ * respond.
  */
 export function findSocketHolder(address: string): Promise<{ pid: number | undefined } | undefined> {
   const socket = connect(address);

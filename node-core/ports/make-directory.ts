@@ -7,7 +7,7 @@ const directoryMode = 0o700;
 
 /**
  * Creates a directory and its missing parents, for their owner only. Node's recursive `mkdir` cannot be used:
- * it never ends below a directory that answers ENOENT to every new name, such as /proc.
+ * it never ends below a directory that returns ENOENT to every new name, such as /proc.
  * @returns the topmost directory that was created, or undefined if all existed
  * @throws the `ErrnoException` of the file system
  */

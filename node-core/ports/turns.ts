@@ -8,7 +8,7 @@ const sliceMs = 3;
 
 /**
  * Number of slices before the next work in the line gets its turn. If the works changed places after each
- * slice, works of the same length would all finish late, at nearly the same time. This way the first answer
+ * slice, works of the same length would all finish late, at nearly the same time. This way the first response
  * is sent while the next one is computed.
  */
 const slicesInARow = 10;

@@ -79,7 +79,7 @@ export function answerVoteRequest(raft: Raft, request: Message): void {
   }
 }
 
-/** Counts an answer to this member's campaign. Answers to an earlier kind of campaign are ignored. */
+/** Counts a response to this member's campaign. Responses to an earlier kind of campaign are ignored. */
 export function countVote(raft: Raft, { from, type, reject }: Message): void {
   const awaited = raft.role === 'candidate' ? MessageType.MsgVoteResp : MessageType.MsgPreVoteResp;
   if (type !== awaited) {

@@ -6,7 +6,7 @@ import type { Raft } from './raft.js';
 import { snapshotPoint } from './snapshot-point.js';
 
 /**
- * Handles a message from the leader of this term. The answer leaves after the state that it confirms is
+ * Handles a message from the leader of this term. The response leaves after the state that it confirms is
  * durable.
  */
 export function followLeader(raft: Raft, message: Message): void {
@@ -35,7 +35,7 @@ function handleAppend(raft: Raft, { from: to, index, logTerm, entries, commit }:
   const { committed } = log;
   const lastNew = log.tryAppend({ index, term: logTerm }, entries, commit);
   if (lastNew !== undefined) {
-    // An append that only brings a commit index needs no answer, if the leader had one for all its entries. In case
+    // An append that only brings a commit index needs no response, if the leader had one for all its entries. In case
     // that one was lost, the leader asks again after a heartbeat, and then the commit index is not new.
     const isOnlyCommit = entries.length === 0 && log.committed > committed;
     if (!isOnlyCommit || lastNew > raft.acknowledged) {

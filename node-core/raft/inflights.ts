@@ -10,7 +10,7 @@ interface Inflight {
   readonly bytes: number;
 }
 
-/** A ring buffer of the append messages that a peer has not answered. */
+/** A ring buffer of the append messages that a peer has not responded. */
 export class Inflights {
   readonly #capacity: number;
   readonly #maxBytes: number;

@@ -77,7 +77,7 @@ export function handleUnreachable(leadership: Leadership, id: NodeId): void {
 
 /**
  * Counts a tick of the leader. Once per election timeout it gives up a transfer that has not finished, and
- * steps down if no quorum answers.
+ * steps down if no quorum responds.
  */
 export function tickLeader(raft: Raft, leadership: Leadership): void {
   leadership.heartbeatElapsed += 1;
@@ -140,7 +140,7 @@ function resumeReplication(raft: Raft, progress: Progress): void {
   }
 }
 
-/** Returns whether a quorum has answered since the last check. The leader itself always counts. */
+/** Returns whether a quorum has responded since the last check. The leader itself always counts. */
 function keepsQuorum(raft: Raft, leadership: Leadership): boolean {
   const active = isQuorumActive(
     raft.configuration,

@@ -32,7 +32,7 @@ export function restoreConfiguration(raft: Raft, configuration: Configuration): 
 }
 
 /**
- * Makes `configuration` the current one. As in etcd, a leader that was removed goes on leading, but accepts
+ * Makes `configuration` the current one. As in etcd, a leader that was removed continues leading, but accepts
  * no proposals: the others must learn from it that its removal is committed. Its driver stops it after a
  * while.
  */

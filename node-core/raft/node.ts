@@ -66,7 +66,7 @@ export function createRaftNode(config: RaftConfig): RaftNode {
 }
 
 function readIndex(raft: Raft, context: Uint8Array): 'accepted' | 'no-leader' {
-  invariant(context.length > 0, 'a read has a context that identifies its answer', { id: raft.id });
+  invariant(context.length > 0, 'a read has a context that identifies its response', { id: raft.id });
   if (raft.leader === noNode) {
     return 'no-leader';
   }

@@ -6,9 +6,9 @@ import type { PeerProgress } from './types.js';
 
 /**
  * The leader's view of one member's log, which decides how it sends to that member.
- * - `probe`: the leader guesses where the logs match. It sends one append at a time, and waits for its answer
+ * - `probe`: the leader guesses where the logs match. It sends one append at a time, and waits for its response
  *   or that of a heartbeat.
- * - `replicate`: the logs match. Appends are sent ahead of the answers, up to the window.
+ * - `replicate`: the logs match. Appends are sent ahead of the responses, up to the window.
  * - `snapshot`: the member needs compacted entries. Nothing is sent until the snapshot has arrived.
  * Invariant: match < next. Entries between them are on the way.
  */
@@ -17,7 +17,7 @@ export class Progress {
   match = 0;
   next: number;
   state: PeerProgress['state'] = 'probe';
-  /** The member has answered since the last quorum check. */
+  /** The member has responded since the last quorum check. */
   recentlyActive = false;
   /** No append is sent until the member answers a heartbeat. */
   paused = false;

@@ -36,7 +36,7 @@ export function forwardToLeader(raft: Raft, message: Partial<Message>): void {
 
 /**
  * Proposes entries that a peer has forwarded. As in etcd, a refused configuration change becomes an empty
- * entry, because no caller waits here for an answer.
+ * entry, because no caller waits here for a response.
  */
 export function proposeForPeer(raft: Raft, leadership: Leadership, proposals: readonly Proposal[]): void {
   for (const proposal of proposals) {

@@ -12,7 +12,7 @@ export function quorumIndex({ voters, outgoing }: Configuration, matchOf: (id: N
 
 /**
  * Returns the state of a vote.
- * @param votes answers so far, without the members that have not answered
+ * @param votes answers so far, without the members that have not responded
  */
 export function voteResult(
   { voters, outgoing }: Configuration,

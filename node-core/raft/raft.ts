@@ -43,7 +43,7 @@ export class Raft {
   leadership: Leadership | undefined;
   /** Last index that this member has acknowledged to the leader of this term. */
   acknowledged = 0;
-  /** Answers to this member's current campaign. */
+  /** Responses to this member's current campaign. */
   readonly votes = new Map<NodeId, boolean>();
   /** Ticks since a leader sent a message, this member voted, or, on a leader, the last quorum check. */
   electionElapsed = 0;

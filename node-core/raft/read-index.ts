@@ -63,7 +63,7 @@ export function acknowledgeRead(
   }
 }
 
-/** Handles the leader's answer to a read of this member. */
+/** Handles the leader's response to a read of this member. */
 export function receiveReadIndex(raft: Raft, response: Message): void {
   const context = readContext(response);
   if (context !== undefined) {

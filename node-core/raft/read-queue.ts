@@ -4,7 +4,7 @@ import type { NodeId } from './types.js';
 
 /** A read that waits until a quorum confirms the leader. */
 export interface ReadRequest {
-  /** The member that asked and receives the answer. */
+  /** The member that asked and receives the response. */
   readonly from: NodeId;
   readonly context: Uint8Array;
 }

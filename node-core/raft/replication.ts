@@ -62,7 +62,7 @@ function trySendAppend(raft: Raft, to: NodeId, progress: Progress, evenIfEmpty: 
   if (logTerm === undefined) {
     return trySendSnapshot(raft, to, progress);
   }
-  // An empty append is sent even if the window is full: its answer shows whether the messages in the window
+  // An empty append is sent even if the window is full: its response shows whether the messages in the window
   // were lost.
   const windowOpen = progress.state !== 'replicate' || !progress.inflights.isFull;
   const entries = windowOpen ? raft.log.entriesFrom(progress.next, raft.config.maxMessageBytes) : [];
@@ -76,7 +76,7 @@ function trySendAppend(raft: Raft, to: NodeId, progress: Progress, evenIfEmpty: 
   return true;
 }
 
-/** Sends a snapshot, but only to a peer that answers. For others it would be made and sent in vain. */
+/** Sends a snapshot, but only to a peer that responds. For others it would be made and sent in vain. */
 function trySendSnapshot(raft: Raft, to: NodeId, progress: Progress): boolean {
   const snapshot = progress.recentlyActive ? raft.log.snapshot() : undefined;
   if (snapshot === undefined) {

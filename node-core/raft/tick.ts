@@ -12,7 +12,7 @@ export function tick(raft: Raft): void {
   if (isPromotable(raft) && raft.electionElapsed >= raft.electionTimeout) {
     raft.electionElapsed = 0;
     if (raft.electionTimeout < raft.config.electionTicks) {
-      // The timeout is short after the leader's process has ended. Without an answer it grows to the usual one.
+      // The timeout is short after the leader's process has ended. Without a response it grows to the usual one.
       raft.electionTimeout *= 2;
     }
     campaign(raft);

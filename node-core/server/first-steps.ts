@@ -1,4 +1,4 @@
-/** Brings a member from its open files to its first answer. */
+/** Brings a member from its open files to its first response. */
 
 import { errorMessage } from '../ports/error-message.js';
 import { pause } from '../ports/pause.js';
@@ -27,7 +27,7 @@ interface Parts {
 /** etcd 3.5 refuses to start on data of a later cluster version. This one stays, so that it can go back there. */
 const keptClusterVersion = '3.5.0';
 
-/** As in etcd, a member answers after this time even if it has found no leader. */
+/** As in etcd, a member responds after this time even if it has found no leader. */
 const longestWaitForLeaderMs = 5_000;
 
 /** The steps of an assembled member before it serves: it replays its log, finds a leader, and publishes its name. */
@@ -90,7 +90,7 @@ export class FirstSteps {
     if (!this.#isOnlyVoter()) {
       throw new DataDirectoryError(
         `${options.dataDirectory} belongs to a cluster of several members: start it with its --initial-cluster, or with --experimental-cluster. ` +
-          'If the others are stopped for good, --force-new-cluster removes them',
+          'If the others are stopped permanently, --force-new-cluster removes them',
       );
     }
     driver.runOnNode((node) => node.campaign());

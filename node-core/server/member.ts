@@ -33,7 +33,7 @@ import type { Activity } from './metrics/activity.js';
 import type { Histogram } from './metrics/histogram.js';
 import type { PeerActivity } from './metrics/peer-activity.js';
 
-/** The ids in the header of every answer. */
+/** The ids in the header of every response. */
 export interface MemberIdentity {
   readonly clusterId: bigint;
   readonly memberId: bigint;
@@ -69,7 +69,7 @@ export interface Member {
   /** The version of etcd that this member is compatible with, such as `3.6.0`. */
   readonly version: string;
 
-  /** Raft's term, for the header of every answer. */
+  /** Raft's term, for the header of every response. */
   readonly term: number;
   raftStatus(): RaftStatus;
   hasLeader(): boolean;

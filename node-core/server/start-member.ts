@@ -40,7 +40,7 @@ import { etcdVersion } from './version.js';
 
 export interface StartedMember {
   readonly member: Member;
-  /** Stops answering, makes everything durable and closes all files. */
+  /** Stops responding, makes everything durable and closes all files. */
   stop(): Promise<void>;
 }
 
@@ -56,7 +56,7 @@ const maxMessageBytes = 512 * 1024;
  */
 const smallBucketsBytes = 8 * 4096;
 const maxInflightMessages = 512;
-/** Bounds the memory for a peer that is slow to answer. */
+/** Bounds the memory for a peer that is slow to respond. */
 const maxInflightBytes = 64 << 20;
 
 /** Timeout of a request: etcd's 5 s, plus the time for two elections. */
@@ -68,7 +68,7 @@ const minLeaseTtlSeconds = ({ electionMs }: StartOptions) => Math.ceil((election
 /**
  * Starts a member on its data, or creates a new one in an empty directory. Resolves when the member has
  * published its name and client URLs, and so can serve. A member of several serves after five seconds in any
- * case, because it can answer some requests without the others.
+ * case, because it can serve some requests without the others.
  * @throws DataDirectoryError, and the errors of backend, store and log for data that cannot be used
  */
 export async function startMember(options: StartOptions): Promise<StartedMember> {

@@ -149,7 +149,7 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
       memberOf(3, {
         metrics: {
           known: false,
-          why: { reason: 'failed', message: 'https://10.0.0.243:2379/metrics answers with HTTP status 404' },
+          why: { reason: 'failed', message: 'https://10.0.0.243:2379/metrics responds with HTTP status 404' },
         },
       }),
     ]),
@@ -223,7 +223,7 @@ function withGrowth(): ClusterEvidence {
 }
 
 function noAnswer(): ClusterEvidence['quorumRead'] {
-  return { known: false, why: { reason: 'timeout', message: 'no answer in 1,500 ms' } };
+  return { known: false, why: { reason: 'timeout', message: 'no response in 1,500 ms' } };
 }
 
 function withAlarm(alarm: string, ordinal: number, change: Partial<MemberStatus> = {}): ClusterEvidence {

@@ -38,7 +38,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
       'Revisions that cannot come from the same log are always reported. `etcdscope triage --data`, or `d` in the Triage pane, also compares a hash of all data. If no majority of members has the same data, stop all writers, save a snapshot of each member, and restore all members from the correct one.',
   },
   'member-answers': {
-    title: 'Members that do not answer',
+    title: 'Members that do not respond',
     about:
       'Each member is asked for its status. When the member of this host does not serve, its data directory decides the advice: it is started only on its own data, and joins again if the others have a quorum and do not accept its data. [Connecting](connecting.md#when-this-hosts-member-does-not-serve) says how the other members are found.',
   },

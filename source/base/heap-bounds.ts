@@ -6,7 +6,7 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 /**
  * Largest space for new objects, in bytes. V8 needs it twice. V8 starts with this size, but after a flood of
  * objects it grows to sixteen times of it and stays there. Frequent collections also free the buffers of
- * answers sooner, which live outside the heap.
+ * responses sooner, which live outside the heap.
  */
 const youngBytesMax = 8_000_000;
 
@@ -40,7 +40,7 @@ function boundYoungHeap(): void {
 
 /**
  * Limits the memory of this process while it reads a large part of a cluster, or a flood of changes. A search
- * of 300,000 keys takes 110 MB instead of 236, and half as much processor time again.
+ * of 300,000 keys takes 110 MB instead of 236, and half as much CPU time again.
  */
 export function boundHeap(): void {
   boundYoungHeap();

@@ -55,7 +55,7 @@ async function measureOutage(target: ClusterTarget): Promise<number> {
   return servedMs - killedMs;
 }
 
-/** Resolves with the time of the first answer. */
+/** Resolves with the time of the first response. */
 async function firstPut(callers: readonly Http2Caller[]): Promise<number> {
   const body = grpcFrame(PutRequest.encode({ key: Buffer.from('/failover'), value: Buffer.from('v') }));
   let servedMs: number | undefined;

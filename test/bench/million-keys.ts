@@ -75,7 +75,7 @@ export const countPrefix: Bench = {
   release,
 };
 
-/** The time from the start of the process to its first answer to a linearizable range. */
+/** The time from the start of the process to its first response to a linearizable range. */
 export const startWithKeys: Bench = {
   name: 'start',
   summary: 'start on 1,000,000 keys, from the process to the first linearizable answer',
@@ -86,7 +86,7 @@ export const startWithKeys: Bench = {
       const { ours, peer } = await alternate(pair, 3, (target) => restart(target, generator));
       const peerName = pair.peer.name;
       report({
-        what: 'time to the first answer',
+        what: 'time to the first response',
         ours: median(ours.map(({ seconds }) => seconds)),
         peer: median(peer.map(({ seconds }) => seconds)),
         peerName,

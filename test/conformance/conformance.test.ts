@@ -87,7 +87,7 @@ const scenarios: readonly Scenario[] = [
 ];
 
 for (const scenario of scenarios) {
-  test(`node-core answers as etcd: ${scenario.name}`, async (t) => {
+  test(`node-core responds as etcd: ${scenario.name}`, async (t) => {
     if (!haveEtcd(t, '3.6')) {
       return;
     }

@@ -77,7 +77,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     await watcher.cancel();
   },
 
-  'goes on with a watch where its connection broke, and misses nothing': async (client, server, t) => {
+  'continues with a watch where its connection broke, and misses nothing': async (client, server, t) => {
     const proxy = await startProxy(`http://${server.address}`);
     const behind = new Etcd3({ hosts: proxy.endpoint });
     t.after(async () => {

@@ -86,7 +86,7 @@ async function runAll(
   for (const line of commands) {
     const ids = await findIds(client);
     const args = line.split(' ').map((word) => ids.get(word)?.toString(16) ?? word);
-    // A member that removes itself may stop before it answers.
+    // A member that removes itself may stop before it responds.
     const asked = line === 'member remove FOLLOWER' ? endpoints.slice(0, 1) : endpoints;
     outputs.push(listParts(await runEtcdctl(version, asked, directory, { args })));
   }

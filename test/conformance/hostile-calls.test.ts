@@ -52,7 +52,7 @@ const calls: Readonly<Record<string, RawCall>> = {
   'a subtype nobody knows': { headers: { 'content-type': 'application/grpc+thrift' }, body },
   'the subtype proto': { headers: { 'content-type': 'application/grpc+proto' }, body },
   'a content type with a parameter': { headers: { 'content-type': 'application/grpc; charset=utf-8' }, body },
-  'a content type that goes on': { headers: { 'content-type': 'application/grpcx' }, body },
+  'a content type that continues': { headers: { 'content-type': 'application/grpcx' }, body },
   'the content type of grpc-web': { headers: { 'content-type': 'application/grpc-web' }, body },
   'a content type in capitals': { headers: { 'content-type': 'Application/GRPC' }, body },
   'a right and a wrong content type': { more: [['content-type', 'text/html']], body },
@@ -60,7 +60,7 @@ const calls: Readonly<Record<string, RawCall>> = {
 
   'another path': { path: '/etcdserverpb.KV/Nothing', body },
   'a path in lower case': { path: '/etcdserverpb.KV/range', body },
-  'a path that goes on': { path: '/etcdserverpb.KV/Range/more', body },
+  'a path that continues': { path: '/etcdserverpb.KV/Range/more', body },
   'a path with a slash behind': { path: '/etcdserverpb.KV/Range/', body },
   'a path with a query': { path: '/etcdserverpb.KV/Range?a=b', body },
   'a service alone': { path: '/etcdserverpb.KV', body },
@@ -195,7 +195,7 @@ function inOwnWords({ fields, ...answer }: RawAnswer): unknown {
   return { ...answer, fields: cut };
 }
 
-test('invalid calls get the same answers as from etcd 3.6', async (t) => {
+test('invalid calls get the same responses as from etcd 3.6', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }

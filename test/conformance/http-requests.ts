@@ -5,7 +5,7 @@ export interface HttpCase {
   readonly body?: string;
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Number of lines to read from an answer that is a stream. */
+  /** Number of lines to read from a response that is a stream. */
   readonly lines?: number;
 }
 
@@ -136,7 +136,7 @@ export const wrongBodyCases: readonly HttpCase[] = [
   post('election/observe', '{"name":5}'),
 ];
 
-/** Requests for the JSON gateway. Their answers are compared as JSON. */
+/** Requests for the JSON gateway. Their responses are compared as JSON. */
 export const gatewayCases: readonly HttpCase[] = [
   post('kv/range', { key }),
   post('kv/range', {}),

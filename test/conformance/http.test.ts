@@ -125,6 +125,6 @@ httpTest(
   })),
 );
 
-httpTest("the JSON gateway answers as etcd's", gatewayCases);
+httpTest("the JSON gateway responds as etcd's", gatewayCases);
 
 httpTest('what is no JSON, or not the message, is refused in the words of etcd', wrongBodyCases);

@@ -77,7 +77,7 @@ test('grpc-js: large messages both ways, and many calls at once', async (t) => {
   );
 });
 
-test('grpc-js: a stream of answers in order, and a failure', async (t) => {
+test('grpc-js: a stream of responses in order, and a failure', async (t) => {
   const { listener } = await startLarge(t);
   const client = grpcJs(t, listener.port);
   const lengths: number[] = [];

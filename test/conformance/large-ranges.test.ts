@@ -73,7 +73,7 @@ interface Connection {
 }
 
 /**
- * Does not decode answers: decoding a large one would delay the client so much that it misses the answer to
+ * Does not decode answers: decoding a large one would delay the client so much that it misses the response to
  * its own ping.
  */
 function connect(options: Record<string, number> = {}): Connection {
@@ -120,7 +120,7 @@ function watchEverything(client: Client): ReturnType<Connection['watch']> {
   });
 }
 
-/** Repeats a call until the work is done. @returns the answers received until then */
+/** Repeats a call until the work is done. @returns the responses received until then */
 async function until<T>(work: Promise<unknown>, call: () => Promise<T>): Promise<T[]> {
   let done = false;
   const finish = () => {

@@ -51,12 +51,12 @@ test('one member without space stops writes everywhere, until there is space and
     assert.ok('response' in alarms);
     assert.deepEqual(alarms.response.alarms, [{ memberID, alarm: AlarmType.NOSPACE }]);
     const read = await client.call(KVService.range, { key: bytes('large'), keysOnly: true });
-    assert.ok('response' in read && read.response.count === 1, 'reads go on');
+    assert.ok('response' in read && read.response.count === 1, 'reads continue');
   }
   const deletion = await first.call(KVService.deleteRange, { key: bytes('large') });
   assert.ok('response' in deletion, 'a deletion needs no space');
   const revision = deletion.response.header?.revision ?? 0;
-  // The member that answers has finished its compaction. The others may still compact.
+  // The member that responds has finished its compaction. The others may still compact.
   assert.ok('response' in (await second.call(KVService.compact, { revision, physical: true })));
   assert.ok('response' in (await second.call(MaintenanceService.defragment, {})));
   const request = { action: AlarmAction.DEACTIVATE, memberID, alarm: AlarmType.NOSPACE };

@@ -95,11 +95,11 @@ test('the others take writes while their leader is killed or paused', async (t) 
   try {
     for (const isKilled of [true, false, true, false]) {
       const before = countWrites();
-      await eventually('writes go on', () => countWrites() > before + 100);
+      await eventually('writes continue', () => countWrites() > before + 100);
       const leader = await findLeader(cluster.members);
       await (isKilled ? leader.end('SIGKILL') : leader.signal('SIGSTOP'));
       const withoutIt = countWrites();
-      await eventually('the others go on without the leader', () => countWrites() > withoutIt + 100);
+      await eventually('the others continue without the leader', () => countWrites() > withoutIt + 100);
       await (isKilled ? leader.start() : leader.signal('SIGCONT'));
     }
   } finally {
@@ -125,7 +125,7 @@ test('a member without its data is told to join again, but not if another cluste
   });
 });
 
-test('a member goes on alone after the others are lost for good, and takes in a new one', async (t) => {
+test('a member continues alone after the others are lost permanently, and takes in a new one', async (t) => {
   const cluster = await start(t, 3);
   const [first, ...others] = cluster.members;
   assert.ok(first !== undefined);
@@ -394,7 +394,7 @@ test('members encrypt what they send each other, and need a certificate', async 
   await checkData(t, cluster, writer.acknowledged);
 });
 
-test('a leader that removes itself answers, and leaves a working cluster', async (t) => {
+test('a leader that removes itself responds, and leaves a working cluster', async (t) => {
   const cluster = await start(t, 3);
   const leader = await findLeader(cluster.members);
   const id = (await readStatus(leader))?.leader ?? 0n;

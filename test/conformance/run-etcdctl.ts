@@ -94,7 +94,7 @@ function comparable(output: string, args: readonly string[]): string {
   );
 }
 
-/** Removes the header, with which every answer begins: field 1, whose ids are long varints. */
+/** Removes the header, with which every response begins: field 1, whose ids are long varints. */
 function withoutHeader(output: string): string {
   const bytes = Buffer.from(output, 'latin1');
   return bytes[0] === 0x0a ? bytes.subarray(2 + (bytes[1] ?? 0)).toString('latin1') : output;

@@ -23,7 +23,7 @@ async function put(script: Script, key: string, value: string): Promise<void> {
 }
 
 /**
- * Joins the events of all answers to one watch, because servers may split events into answers differently.
+ * Joins the events of all answers to one watch, because servers may split events into responses differently.
  */
 function ofWatch(received: readonly WatchResponse[], watchId: bigint): unknown {
   const answers = received.filter((answer) => answer.watchId === watchId);

@@ -58,7 +58,7 @@ test('a walk through the demo: a key, the log, the help, a compaction, and out',
   shell.type('\x15');
   await shell.unsee('Compact: keep');
   shell.type('keep 5\r');
-  const plan = await shell.see('Type local to go on:');
+  const plan = await shell.see('Type local to confirm:');
   assert.match(plan, /History from revision 1 to [\d,]+ is dropped/u);
   assert.match(plan, /etcdctl --endpoints=http:\/\/127\.0\.0\.1:\d+ compact \d+/u);
   shell.type('loca\r');

@@ -142,12 +142,12 @@ test('this host’s member dies while the inspector runs: it continues with anot
   await terminal.see('/first');
   await terminal.see('healthy');
   await etcd.kill(0);
-  await terminal.see('m1 does not answer');
+  await terminal.see('m1 does not respond');
   await eventuallySucceeds('the others take writes', () => etcd.etcdctl('put', '/second', 'x'));
   await terminal.see('+ /second');
   terminal.type('5');
-  await terminal.see('m1 does not answer');
-  assert.doesNotMatch(terminal.screen(), /no given endpoint answers/u);
+  await terminal.see('m1 does not respond');
+  assert.doesNotMatch(terminal.screen(), /no given endpoint responds/u);
   terminal.type('q');
   assert.equal(await terminal.exited, 0);
 });
@@ -301,7 +301,7 @@ test('if nothing is found, one message shows the places that were searched, and 
   const host = await createHostTree();
   t.after(host.remove);
   const { code, stdout, stderr } = await runProgram(['status'], { env: environment(host) });
-  if (stderr.includes('found an etcd that answers') || stderr.includes('it speaks TLS')) {
+  if (stderr.includes('found an etcd that responds') || stderr.includes('it speaks TLS')) {
     skip(t, 'something listens at 127.0.0.1:2379 on this machine');
     return;
   }
@@ -309,7 +309,7 @@ test('if nothing is found, one message shows the places that were searched, and 
   assert.equal(stdout, '');
   assert.match(stderr, /^etcdscope: found no etcd. This was tried, in this order:\n {2}--endpoints/u);
   assert.match(stderr, /kubeadm +nothing at \/etc\/kubernetes\/manifests\/etcd\.yaml/u);
-  assert.match(stderr, /127\.0\.0\.1:2379 +no etcd answers/u);
+  assert.match(stderr, /127\.0\.0\.1:2379 +no etcd responds/u);
   assert.match(stderr, /etcdscope local --demo\n$/u);
   assert.doesNotMatch(stderr, /\n\s+at |undefined/u);
   const misused = await runProgram(['get', 'a', '--limit', '-1'], { env: environment(host) });

@@ -43,9 +43,9 @@ async function editing<Opened extends Terminal>(
 
 async function confirm(shell: Shell, etcd: RunningEtcd): Promise<void> {
   const name = `m1:${new URL(etcd.endpoints[0] ?? '').port}`;
-  await shell.see(`Type ${name} to go on`);
+  await shell.see(`Type ${name} to confirm`);
   shell.type(name);
-  await shell.see(`to go on: ${name}`);
+  await shell.see(`to confirm: ${name}`);
   shell.type('\r');
   await shell.see('─ done');
   shell.type('\r');

@@ -199,7 +199,7 @@ for (const version of oldestAndNewest) {
   });
 }
 
-test('a command that is stopped before it has its answer says so, with the code of the signal', async () => {
+test('a command that is stopped before it has its response says so, with the code of the signal', async () => {
   for (const [signal, code] of [
     ['SIGINT', 130],
     ['SIGTERM', 143],

@@ -8,11 +8,11 @@ import { freePorts } from '../support/network/free-ports.js';
 import { openShell, type Shell } from '../support/program/shell.js';
 
 async function confirm(shell: Shell, title: RegExp): Promise<void> {
-  const plan = await shell.see(/Type \S+ to go on:/u);
+  const plan = await shell.see(/Type \S+ to confirm:/u);
   assert.match(plan, title);
   // The whole plan has to be read before return starts it.
   shell.type('\u001b[6~\u001b[6~');
-  shell.type(`${/Type (\S+) to go on:/u.exec(plan)?.[1] ?? ''}\r`);
+  shell.type(`${/Type (\S+) to confirm:/u.exec(plan)?.[1] ?? ''}\r`);
   await shell.see(/─ done/u);
   shell.type('\r');
   await shell.unsee(/─ done/u);
@@ -56,8 +56,8 @@ test('at 80×24, the keys of the Members pane lead, move and remove a member', a
 
   shell.type('\u001b[3~');
   await confirm(shell, new RegExp(`Remove ${follower}`, 'u'));
-  // etcdctl may ask the removed member while it stops, and would wait for its answer.
-  await shell.see(/2 of 2 members answering/u);
+  // etcdctl may ask the removed member while it stops, and would wait for its response.
+  await shell.see(/2 of 2 members responding/u);
 
   const log = await readFile(path.join(shell.directory, 'etcdscope', 'audit.log'), 'utf8');
   assert.deepEqual(

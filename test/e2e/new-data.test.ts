@@ -24,7 +24,7 @@ test('next to earlier data, an operator is asked before a new member is set up',
     return terminal;
   };
   const declined = start();
-  const screen = await declined.see('Go on? Type yes or no:');
+  const screen = await declined.see('Continue? Type yes or no:');
   assert.ok(screen.includes(`sets up a new member without any keys, in ${directory}.`), screen);
   assert.ok(screen.includes(`${earlier}: last written`), screen);
   assert.equal(existsSync(directory), false);
@@ -34,7 +34,7 @@ test('next to earlier data, an operator is asked before a new member is set up',
   assert.equal(existsSync(directory), false);
 
   const accepted = start();
-  await accepted.see('Go on? Type yes or no:');
+  await accepted.see('Continue? Type yes or no:');
   accepted.type('yes\r');
   await accepted.see(ready);
   accepted.kill('SIGTERM');
@@ -43,7 +43,7 @@ test('next to earlier data, an operator is asked before a new member is set up',
   // The data is there now, so there is nothing to ask.
   const again = start();
   await again.see(ready);
-  assert.doesNotMatch(again.written(), /Go on\?/u);
+  assert.doesNotMatch(again.written(), /Continue\?/u);
 });
 
 test('a job in the background is not asked, and neither is a member without earlier data', async (t) => {
@@ -53,7 +53,7 @@ test('a job in the background is not asked, and neither is a member without earl
   const other = openTerminal(['node', `--data-dir=${join(parent, 'm2')}`, ...anyPort], { columns: 200 });
   t.after(() => other.kill());
   await other.see(ready);
-  assert.doesNotMatch(other.written(), /Go on\?/u);
+  assert.doesNotMatch(other.written(), /Continue\?/u);
 
   const words = [process.execPath, bundle, 'node', `--data-dir=${join(parent, 'm1')}`, ...anyPort];
   const shell = openCommand('bash', ['-ic', `${words.map((word) => `'${word}'`).join(' ')} & wait`], {
@@ -61,6 +61,6 @@ test('a job in the background is not asked, and neither is a member without earl
   });
   t.after(() => shell.kill());
   await shell.see(ready);
-  assert.doesNotMatch(shell.written(), /Go on\?/u);
+  assert.doesNotMatch(shell.written(), /Continue\?/u);
   assert.match(shell.written(), /there is earlier data next to it/u);
 });

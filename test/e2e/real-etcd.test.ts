@@ -102,7 +102,7 @@ for (const version of oldestAndNewest) {
     shell.type('\x15');
     await shell.unsee('Compact: keep');
     shell.type('41\r');
-    const plan = await shell.see(`Type ${name} to go on:`);
+    const plan = await shell.see(`Type ${name} to confirm:`);
     assert.match(plan, /Compact at revision 41/u);
     assert.match(plan, /etcdctl --endpoints=https:\S+ .*--key=\S+ .*compact 41 .*--physical/su);
     shell.type(`${name}\r`);
@@ -114,7 +114,7 @@ for (const version of oldestAndNewest) {
     shell.type('j');
     await shell.see(/❯ ?Defragment/u);
     shell.type('\r');
-    await shell.see(`Type ${name} to go on:`);
+    await shell.see(`Type ${name} to confirm:`);
     const sizeBefore = await dbSize(etcd);
     shell.type(`${name}\r`);
     const done = await shell.see(/Defragment .*─ done/u);

@@ -7,7 +7,7 @@ import { CallEnd } from '../rpc/transport/call-end.js';
 import { joinMessage, type Message, sizeOfMessage } from '../rpc/transport/message.js';
 import { parseTimeoutMs, RpcError } from '../rpc/transport/status.js';
 
-/** Limit for answers that wait for a slow client. Above it, the service pauses. */
+/** Limit for responses that wait for a slow client. Above it, the service pauses. */
 const queueBytes = 1 << 20;
 const metadataPrefix = 'grpc-metadata-';
 const ended = Symbol('ended');

@@ -130,7 +130,7 @@ export class Connection implements StreamHost {
     this.#announceOutput();
   }
 
-  /** Sends a ping, to see whether the client still answers. */
+  /** Sends a ping, to see whether the client still responds. */
   ping(): void {
     this.#sender.frames.writePing(keepalivePing, false);
     this.#onOutput();
@@ -231,7 +231,7 @@ export class Connection implements StreamHost {
         this.#ping(flags, payload);
         break;
       case FrameType.GOAWAY:
-        // The client opens no more streams. It closes the connection after it has its answers.
+        // The client opens no more streams. It closes the connection after it has its responses.
         this.#countControlFrame();
         break;
       case FrameType.WINDOW_UPDATE:
@@ -290,7 +290,7 @@ export class Connection implements StreamHost {
     }
   }
 
-  /** Lets the client send more data on a stream, unless the client does not read the answers. */
+  /** Lets the client send more data on a stream, unless the client does not read the responses. */
   #giveBack(stream: ServerStream): void {
     const hasNoUse = stream.isClosed || stream.remoteEnded || stream.isBackedUp;
     const increment = hasNoUse ? 0 : stream.receiveWindow.takeIncrement();

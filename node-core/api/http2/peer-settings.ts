@@ -11,7 +11,7 @@ import {
 
 const settingBytes = 6;
 
-/** The settings in a SETTINGS frame that concern the sender of answers. An absent setting does not change. */
+/** The settings in a SETTINGS frame that concern the sender of responses. An absent setting does not change. */
 export interface PeerSettings {
   readonly headerTableBytes?: number;
   readonly initialWindowBytes?: number;

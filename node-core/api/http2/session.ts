@@ -20,7 +20,7 @@ const keepaliveTimeoutMs = 20_000;
 const lastBytesMs = 20_000;
 const lingerMs = 1_000;
 /**
- * Above this much unsent output, the session stops reading requests until the client has read its answers.
+ * Above this much unsent output, the session stops reading requests until the client has read its responses.
  */
 const unreadBytes = 1 << 20;
 

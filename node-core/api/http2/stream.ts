@@ -17,11 +17,11 @@ export interface StreamListener {
 export interface StreamHost {
   sendHeaders(stream: ServerStream, block: Uint8Array, endStream: boolean): void;
   addQueuedBytes(bytes: number): void;
-  /** The stream has queued data to send, or its answer has ended. */
+  /** The stream has queued data to send, or its response has ended. */
   schedule(stream: ServerStream): void;
   /** A slow client has read everything that was queued. */
   handleCaughtUp(stream: ServerStream): void;
-  /** The answer has ended. */
+  /** The response has ended. */
   handleLocalEnd(stream: ServerStream): void;
 }
 
@@ -33,7 +33,7 @@ export interface StreamWindows {
 }
 
 /**
- * A request and its answer. It is open until both sides have ended or one has reset it (RFC 9113 §5.1):
+ * A request and its response. It is open until both sides have ended or one has reset it (RFC 9113 §5.1):
  *
  *     open ── client ends ──▶ half-closed (remote) ── we end ──▶ closed
  *     open ── we end ──▶ half-closed (local) ── client ends ──▶ closed
@@ -93,7 +93,7 @@ export class ServerStream {
     return this.#remoteEnded;
   }
 
-  /** True if the answer ends as soon as the queue is empty. */
+  /** True if the response ends as soon as the queue is empty. */
   get isEnding(): boolean {
     return this.#isEnding;
   }
@@ -102,7 +102,7 @@ export class ServerStream {
     return this.#trailers;
   }
 
-  /** True if the client does not read its answers. It may then not send more requests on this stream. */
+  /** True if the client does not read its responses. It may then not send more requests on this stream. */
   get isBackedUp(): boolean {
     return this.queue.byteLength > this.#queueBytes;
   }
@@ -115,7 +115,7 @@ export class ServerStream {
     }
   }
 
-  /** Sends an answer that has headers and no body. */
+  /** Sends a response that has headers and no body. */
   respondAndEnd(block: Uint8Array): void {
     if (!this.isGone) {
       this.#headersSent = true;
@@ -140,7 +140,7 @@ export class ServerStream {
     return !this.#isSlow;
   }
 
-  /** Ends the answer after everything written so far, with the trailers if given. */
+  /** Ends the response after everything written so far, with the trailers if given. */
   end(trailers?: Uint8Array): void {
     if (!this.isGone) {
       this.#isEnding = true;
@@ -149,7 +149,7 @@ export class ServerStream {
     }
   }
 
-  /** Called by the connection when it has sent the last frame of the answer. */
+  /** Called by the connection when it has sent the last frame of the response. */
   endLocal(): void {
     this.#localEnded = true;
     if (!this.#closed) {

@@ -181,7 +181,7 @@ export function toStatus(error: unknown): RpcError {
 }
 
 /**
- * The answer to a call that needs more than one member, which this server never has.
+ * The response to a call that needs more than one member, which this server never has.
  * @param what names the operation in a sentence, such as `adding a member`
  */
 export function unimplemented(what: string): RpcError {

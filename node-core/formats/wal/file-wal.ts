@@ -239,7 +239,7 @@ export class FileWal implements Wal {
   }
 
   /**
-   * Begins the next segment. If the disk has no space for it, the log goes on in the current one, beyond its
+   * Begins the next segment. If the disk has no space for it, the log continues in the current one, beyond its
    * size, and tries again a little later. `save` reports a disk that is full.
    */
   async #cut(): Promise<void> {

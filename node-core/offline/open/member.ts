@@ -30,7 +30,7 @@ export interface OfflineMemberOptions {
 const noLimitBytes = -1;
 
 /**
- * Creates a member that answers from files. It leads for ever, nothing expires, and every change is refused.
+ * Creates a member that responds from files. It leads for ever, nothing expires, and every change is refused.
  * Everybody may read: who can read the files needs no password of the cluster.
  */
 export function createOfflineMember(options: OfflineMemberOptions): Member {

@@ -44,7 +44,7 @@ function requireMember({ voters, learners, identity }: EtcdLog, { member }: Etcd
   if (!voters.has(identity.memberId) && !learners.has(identity.memberId)) {
     const directory = dirname(member);
     throw new TakeOverError(
-      `the etcd of ${directory} was removed from its cluster, and cannot go on. To bring back what it has: ` +
+      `the etcd of ${directory} was removed from its cluster, and cannot continue. To bring back what it has: ` +
         `etcdscope snapshot save rescued.db --file ${shellWord(directory)}, then etcdscope snapshot restore rescued.db`,
     );
   }

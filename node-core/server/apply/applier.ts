@@ -125,7 +125,7 @@ export class Applier {
   }
 
   /**
-   * The answer for an entry without other results. Read it after the entry's changes, and before the next
+   * The response for an entry without other results. Read it after the entry's changes, and before the next
    * entry is applied.
    */
   get #acknowledgement(): Acknowledgement {

@@ -13,7 +13,7 @@ import { sortKeyValues } from './sort-key-values.js';
 
 /**
  * Reads a range with its filters, order and limit.
- * @param revision the revision for the answer's header
+ * @param revision the revision for the response's header
  * @throws CompactedError, FutureRevisionError
  */
 export function executeRange(
@@ -26,7 +26,7 @@ export function executeRange(
     : readPackedRange(reader, request, revision);
 }
 
-/** Returns whether the answer must be sorted. Ranges are always read in the order of their keys. */
+/** Returns whether the response must be sorted. Ranges are always read in the order of their keys. */
 function isReordered({ sortOrder, sortTarget }: RangeRequest): boolean {
   return sortTarget !== SortTarget.KEY || sortOrder === SortOrder.DESCEND;
 }

@@ -14,7 +14,7 @@ const failures = [
 ];
 
 /**
- * Returns whether an error is the answer to one request. Any other error means that the member itself is
+ * Returns whether an error is the response to one request. Any other error means that the member itself is
  * broken.
  */
 export function isRequestFailure(error: unknown): boolean {

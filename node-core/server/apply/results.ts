@@ -2,7 +2,7 @@ import type { Permission } from '../../../proto/generated/authpb.js';
 import type { AlarmMember } from '../../../proto/generated/etcdserverpb.js';
 import type { PackedKeyValues, StoredKeyValue } from '../../storage/mvcc/types.js';
 
-/** Answers to requests, before they are encoded. Stored key-values keep their bytes. */
+/** Results of requests, before they are encoded. Stored key-values keep their bytes. */
 
 export interface RangeAnswer {
   /** The store's revision, not the requested one. */
@@ -36,7 +36,7 @@ export type OperationAnswer =
   | { readonly kind: 'delete-range'; readonly deleteRange: DeleteRangeAnswer }
   | { readonly kind: 'txn'; readonly txn: TxnAnswer };
 
-/** An answer with the revision at which its entry was applied. Clients start to watch from there. */
+/** A response with the revision at which its entry was applied. Clients start to watch from there. */
 export interface Acknowledgement {
   readonly revision: number;
 }

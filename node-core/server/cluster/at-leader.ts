@@ -26,7 +26,7 @@ export interface AtLeaderParts {
 /** As in etcd. */
 const retryEveryMs = 50;
 
-/** Carries out requests that only the leader can answer: the time of leases and the state of learners. */
+/** Carries out requests that only the leader can serve: the time of leases and the state of learners. */
 export class AtLeader {
   readonly #parts: AtLeaderParts;
 
@@ -80,7 +80,7 @@ export class AtLeader {
     });
   }
 
-  /** Tries until a leader answers. The leader may change meanwhile, and may be this member. */
+  /** Tries until a leader responds. The leader may change meanwhile, and may be this member. */
   async #run<T>(here: () => Promise<T>, there: (leader: bigint) => Promise<T>): Promise<T> {
     const { clock, timeoutMs, leader, isLeading, transport } = this.#parts;
     const expiresAtMs = clock.monotonicMs() + timeoutMs;
@@ -94,7 +94,7 @@ export class AtLeader {
           return await there(id);
         }
       } catch (error) {
-        // Without a RequestError, the connection has failed. The next leader may answer.
+        // Without a RequestError, the connection has failed. The next leader may respond.
         if (error instanceof RequestError && error.failure !== 'not-leader') {
           throw error;
         }
@@ -107,6 +107,6 @@ export class AtLeader {
 
 function requireSuccess({ status }: Pick<PeerReply, 'status'>): void {
   if (status !== 200) {
-    throw new Error(`the leader answered ${status}`);
+    throw new Error(`the leader responded with ${status}`);
   }
 }

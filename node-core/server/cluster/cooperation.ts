@@ -51,7 +51,7 @@ export interface CooperationParts {
   readonly own: OwnProposals;
   /** Answers the questions of other members. */
   readonly member: Omit<RespondingMember, 'cluster' | 'store' | 'promoteMember' | 'findDatabaseFormat'>;
-  /** Called when this member was removed from the cluster, and must stop for good. */
+  /** Called when this member was removed from the cluster, and must stop permanently. */
   readonly onRemoved: (error: MemberRemovedError) => void;
   /** Called when this member cannot take part in its cluster, because the others have other data. */
   readonly onOutnumbered: (error: DataDirectoryError) => void;
@@ -256,7 +256,7 @@ export class Cooperation {
   }
 
   /**
-   * Stops this member for good, after a while. Until then, the others learn from it that its removal is committed. If
+   * Stops this member permanently, after a while. Until then, the others learn from it that its removal is committed. If
    * they have applied the removal first, this member still has to do so, and to answer the client that asked for it.
    */
   #stopAfterRemoval(): void {
@@ -266,7 +266,7 @@ export class Cooperation {
     );
   }
 
-  /** Stops a member whose start cannot succeed. One that has served before goes on, because its data can still be read. */
+  /** Stops a member whose start cannot succeed. One that has served before continues, because its data can still be read. */
   #stopAlone(others: readonly ClusterMember[]): void {
     const { dataDirectory, onOutnumbered } = this.#parts;
     if (!this.#hasHadLeader) {

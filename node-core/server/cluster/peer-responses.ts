@@ -109,7 +109,7 @@ async function findLease(
     return { status: 404, body: 'lease not found\n' };
   }
   const found = LeaseTimeToLiveResponse.create({
-    // etcd panics when an answer has no header.
+    // etcd panics when a response has no header.
     header: ResponseHeader.create(),
     id,
     ttl: lease.remainingTtlSeconds,

@@ -95,7 +95,7 @@ export class SnapshotExchange {
       .finally(() => this.#receivers.delete(to));
   }
 
-  /** Stores a database from the leader, while this member goes on answering. */
+  /** Stores a database from the leader, while this member continues responding. */
   async receive(message: Message, database: AsyncIterable<Uint8Array>, format?: string): Promise<void> {
     const { dataDirectory, disk, openEngine, clock, logger, snapshots, appliedIndex, receive } = this.#parts;
     const metadata = message.snapshot?.metadata ?? SnapshotMetadata.create();
@@ -137,7 +137,7 @@ export class SnapshotExchange {
   }
 
   /**
-   * Lets the log go on from a snapshot. The member's next start adopts the state that belongs to it.
+   * Lets the log continue from a snapshot. The member's next start adopts the state that belongs to it.
    * The hard state comes last, because a snapshot record counts only once its index is committed.
    */
   async adopt({ metadata }: Snapshot, hardState: HardState | undefined): Promise<void> {

@@ -32,7 +32,7 @@ export class Activity {
     this.compaction = new CompactionActivity(wallMs);
   }
 
-  /** Counts an applied entry of the log by its answer. */
+  /** Counts an applied entry of the log by its response. */
   countApplied({ put, deleteRange, txn, leaseGrant, leaseRevoke }: Partial<ProposalAnswers>): void {
     this.puts += put === undefined ? 0 : 1;
     this.deletes += deleteRange === undefined ? 0 : 1;

@@ -7,7 +7,7 @@ import { RequestError, type RequestFailure } from '../errors.js';
 import { encodeProposal } from './proposal-codec.js';
 import type { RequestIds } from './request-ids.js';
 
-/** The result of an applied entry: the answer under its kind, or the error for its client. */
+/** The result of an applied entry: the response under its kind, or the error for its client. */
 export type Outcome =
   | { readonly answers: Partial<ProposalAnswers>; readonly error?: undefined }
   | { readonly answers?: undefined; readonly error: unknown };
@@ -60,7 +60,7 @@ export class Proposals {
   }
 
   /**
-   * Proposes a request, and resolves with its answer when it is committed and applied.
+   * Proposes a request, and resolves with its response when it is committed and applied.
    * @param body the encoded request of that kind
    * @param caller the user who makes the request; the entry stores it
    * @throws RequestError, and the error of applying the request

@@ -23,7 +23,7 @@ export interface RaftDriverOptions {
   readonly node: RaftNode;
   readonly storage: MemoryStorage;
   readonly wal: Wal;
-  /** Generates an id for each read, so that its answer can be recognized among those of all members. */
+  /** Generates an id for each read, so that its response can be recognized among those of all members. */
   readonly ids: RequestIds;
   readonly clock: Clock;
   /**

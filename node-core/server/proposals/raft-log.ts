@@ -31,7 +31,7 @@ export interface OpenedLog {
   readonly snapshotIndex: number;
   /** File and offset of a record that a power cut left incomplete. */
   readonly torn: WalContents['torn'];
-  /** Members that leave the cluster because this member was told to go on without them. */
+  /** Members that leave the cluster because this member was told to continue without them. */
   readonly leaving: readonly bigint[];
 }
 

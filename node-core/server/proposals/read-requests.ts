@@ -15,11 +15,11 @@ interface ReadBatch {
   readonly readers: readonly Reader[];
   readonly expiresAtMs: number;
   readonly retryAtMs: number;
-  /** Set when Raft has answered. The reads resolve when this entry is applied. */
+  /** Set when Raft has responded. The reads resolve when this entry is applied. */
   readonly index: number | undefined;
 }
 
-/** Time after which a request without an answer is repeated, as in etcd. */
+/** Time after which a request without a response is repeated, as in etcd. */
 const retryAfterMs = 500;
 
 /** Linearizable reads (Raft thesis §6.4). All reads that arrive before the next request to Raft share it. */
@@ -66,7 +66,7 @@ export class ReadRequests {
     }
   }
 
-  /** Records Raft's answers. An answer for a batch that was given up is ignored. */
+  /** Records Raft's answers. A response for a batch that was given up is ignored. */
   confirm(states: readonly ReadState[]): void {
     for (const { index, context } of states) {
       const key = contextKey(context);
@@ -89,7 +89,7 @@ export class ReadRequests {
     }
   }
 
-  /** Repeats requests without an answer, and gives up those that have timed out. */
+  /** Repeats requests without a response, and gives up those that have timed out. */
   tick(node: RaftNode): void {
     const nowMs = this.#clock.monotonicMs();
     for (const [key, batch] of [...this.#batches]) {
@@ -104,7 +104,7 @@ export class ReadRequests {
     }
   }
 
-  /** Repeats the requests without an answer, because the leader that had them may be gone. */
+  /** Repeats the requests without a response, because the leader that had them may be gone. */
   repeat(node: RaftNode): void {
     for (const [key, { index, readers, expiresAtMs }] of [...this.#batches]) {
       if (index === undefined) {

@@ -13,7 +13,7 @@ const retryEveryMs = 500;
 
 /**
  * A log that waits while its disk is full. It repeats a write until the disk accepts it, and nothing that
- * depends on the write happens before. Serializable reads go on meanwhile; other requests wait. All other
+ * depends on the write happens before. Serializable reads continue meanwhile; other requests wait. All other
  * failures are passed on.
  */
 export class RetryingWal implements Wal {

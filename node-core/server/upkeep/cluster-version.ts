@@ -19,12 +19,12 @@ export interface ClusterVersionParts {
 
 /** As in etcd. */
 const checkEveryMs = 4_000;
-/** The first version of a cluster whose members have not all answered yet. */
+/** The first version of a cluster whose members have not all responded yet. */
 const leastVersion = '3.0.0';
 
 /**
  * Sets the cluster's version to that of its oldest member. This is a duty of the leader. The version does not rise
- * while a member does not answer. It only falls by a downgrade, which ends when all members have its version.
+ * while a member does not respond. It only falls by a downgrade, which ends when all members have its version.
  */
 export class ClusterVersion {
   readonly #parts: ClusterVersionParts;
@@ -63,7 +63,7 @@ export class ClusterVersion {
     }
   }
 
-  /** @returns major and minor version, such as `3.6.0`; undefined when the member does not answer */
+  /** @returns major and minor version, such as `3.6.0`; undefined when the member does not respond */
   async #versionOf(id: bigint): Promise<string | undefined> {
     const { transport } = this.#parts;
     if (id === transport.identity.memberId) {

@@ -88,7 +88,7 @@ export class DataComparison {
   }
 
   /**
-   * Compares before this member serves. Members that do not answer, or that have compacted at another revision,
+   * Compares before this member serves. Members that do not respond, or that have compacted at another revision,
    * prove nothing.
    * @throws DataDirectoryError if another member has different data at the same revision
    */

@@ -13,7 +13,7 @@ export interface KeyHash {
 
 export interface PeerHash {
   readonly id: bigint;
-  /** Undefined when the member did not answer, or does not have that revision. */
+  /** Undefined when the member did not respond, or does not have that revision. */
   readonly found: (KeyHash & { readonly currentRevision: number }) | undefined;
 }
 

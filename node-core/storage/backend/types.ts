@@ -116,7 +116,7 @@ export interface Backend extends BackendReader {
   /** The part of `sizeBytes` that holds data. Later writes use the rest again. */
   readonly sizeInUseBytes: number;
   /**
-   * Replaces the file by a new, compact one. Reads and writes go on; new writes stay in memory until it is
+   * Replaces the file by a new, compact one. Reads and writes continue; new writes stay in memory until it is
    * done.
    * @throws BackendWriteError; the old file stays in place then
    */

@@ -18,7 +18,7 @@ import { dropEtcdDatabase } from './import-database.js';
 /**
  * A state that the leader has sent waits next to the member's own, in a directory with the index of its last entry.
  * Raft may have no use for it, because the log has caught up meanwhile. If it has, the directory is renamed before the
- * log goes on from there. The next start adopts such a state if the log does so, and removes all others.
+ * log continues from there. The next start adopts such a state if the log does so, and removes all others.
  */
 const receivedName = 'backend.received-';
 const chosenPattern = /^backend\.chosen-(\d+)$/;
@@ -107,13 +107,13 @@ async function* stopAtSignal(
   }
 }
 
-/** Marks the received state as the one that the log will go on from. */
+/** Marks the received state as the one that the log will continue from. */
 export async function chooseReceived(disk: Disk, member: string, index: number): Promise<void> {
   await disk.rename(join(member, receivedName + index), join(member, `backend.chosen-${index}`));
   await disk.syncDirectory(member);
 }
 
-/** Replaces the member's state by the one that was chosen, if the log goes on from there. */
+/** Replaces the member's state by the one that was chosen, if the log continues from there. */
 export async function adoptReceived(disk: Disk, member: string, wal: string): Promise<void> {
   const name = await findChosen(disk, member, wal);
   if (name !== undefined) {
@@ -126,14 +126,14 @@ export async function adoptReceived(disk: Disk, member: string, wal: string): Pr
   await removeReceived(disk, member);
 }
 
-/** Returns the name of the directory with the state that was chosen, if the log goes on from there. */
+/** Returns the name of the directory with the state that was chosen, if the log continues from there. */
 export async function findChosen(disk: Disk, member: string, wal: string): Promise<string | undefined> {
   const [name, index] =
     (await disk.list(member)).map((entry) => chosenPattern.exec(entry)).find(Boolean) ?? [];
   return name !== undefined && (await isInLog(disk, wal, Number(index))) ? name : undefined;
 }
 
-/** Returns whether the log goes on from this snapshot. */
+/** Returns whether the log continues from this snapshot. */
 async function isInLog(disk: Disk, wal: string, index: number): Promise<boolean> {
   if (!(await hasWal(disk, wal))) {
     return false;

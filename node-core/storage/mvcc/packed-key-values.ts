@@ -1,4 +1,4 @@
-/** Collects the key-values of a range as the bytes of its answer. */
+/** Collects the key-values of a range as the bytes of its response. */
 
 import type { Steps } from '../../ports/turns.js';
 import { decodeKeyValue, findValue } from './key-value-decoding.js';
@@ -20,7 +20,7 @@ export const noKeyValues: PackedKeyValues = { length: 0, byteLength: 0, parts: [
 const kvsPerStep = 128;
 
 /**
- * Copies stored key-values into the form of the answer, without an object for each. Ten thousand objects
+ * Copies stored key-values into the form of the response, without an object for each. Ten thousand objects
  * would outlive a collection of young objects, and collecting old ones took a third of the time of such a
  * range.
  */

@@ -5,7 +5,7 @@ import type { CompactionHash } from './compaction-hashes.js';
 
 /** A key at one revision: the bytes that etcd stores, and the fields that the server needs. */
 export interface StoredKeyValue {
-  /** An encoded `mvccpb.KeyValue`. It is copied into answers and never encoded again. */
+  /** An encoded `mvccpb.KeyValue`. It is copied into responses and never encoded again. */
   readonly bytes: Uint8Array;
   readonly key: Uint8Array;
   readonly createRevision: number;
@@ -34,7 +34,7 @@ export interface RangeResult {
   readonly count: number;
 }
 
-/** Encoded key-values, ready for an answer. They need no object for each key. */
+/** Encoded key-values, ready for a response. They need no object for each key. */
 export interface PackedKeyValues {
   readonly length: number;
   /** Length of all parts together. */
@@ -68,7 +68,7 @@ export interface RangeReader {
   range(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): RangeResult;
   /** Does the same as `range` in steps, for ranges that may be large. */
   rangeInSteps(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): Steps<RangeResult>;
-  /** Does the same in steps, for answers that contain the stored bytes or only the keys. */
+  /** Does the same in steps, for responses that contain the stored bytes or only the keys. */
   packRange(key: Uint8Array, rangeEnd: Uint8Array, options: PackOptions): Steps<PackedRange>;
 }
 

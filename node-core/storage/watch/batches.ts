@@ -1,4 +1,4 @@
-/** Groups events into the answers of watches. */
+/** Groups events into the responses of watches. */
 
 import type { Steps } from '../../ports/turns.js';
 import { sizeOfVarint } from '../mvcc/varint.js';
@@ -25,7 +25,7 @@ interface Encoded {
 
 /**
  * Makes the batches of watches that receive the same revisions. Watches with the same events share the
- * encoded events, and watches with identical answers share the batches, so that each is encoded only once.
+ * encoded events, and watches with identical responses share the batches, so that each is encoded only once.
  */
 export class BatchMaker {
   readonly #revision: number;

@@ -13,7 +13,7 @@ import { WatcherIndex } from './watcher-index.js';
 
 export interface WatchHubOptions {
   readonly clock: Clock;
-  /** Maximum size of an answer to a watch that accepts fragments. A single event may exceed it. */
+  /** Maximum size of a response to a watch that accepts fragments. A single event may exceed it. */
   readonly maxFragmentBytes: number;
   /** Runs an action after the work that runs now. All revisions until then are delivered together. */
   readonly soon: (action: () => void) => void;
@@ -23,7 +23,7 @@ export interface WatchHubOptions {
   readonly onFailure: (error: unknown) => void;
 }
 
-/** Approximate size of the answers that deliver the events of one turn of the event loop. */
+/** Approximate size of the responses that deliver the events of one turn of the event loop. */
 const answerBytes = 256 << 10;
 /** Events to handle before other requests get their turn. */
 const eventsPerStep = 64;

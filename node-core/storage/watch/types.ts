@@ -13,7 +13,7 @@ export interface WatchSpec {
   readonly fragment: boolean;
 }
 
-/** Encoded events of one or more whole revisions for one watch, ready to be copied into an answer. */
+/** Encoded events of one or more whole revisions for one watch, ready to be copied into a response. */
 export interface WatchBatch {
   readonly watchId: bigint;
   /** The store's revision that the watch has reached after this batch. */
@@ -30,7 +30,7 @@ export interface WatchSink {
   /**
    * Accepts a batch in any case.
    * @returns false when the reader is slow. Then no more batches come until the stream's `resume`, except the
-   *   other fragments of the same answer
+   *   other fragments of the same response
    */
   deliver(batch: WatchBatch): boolean;
   compacted(watchId: bigint, compactRevision: number): void;
@@ -47,7 +47,7 @@ export interface WatchStream {
   /** @returns false when there is no such watch */
   cancel(watchId: bigint): boolean;
   /**
-   * Answers once, with watch id −1, if every watch of the stream has caught up. Otherwise it does not answer.
+   * Responds once, with watch id −1, if every watch of the stream has caught up. Otherwise it does not respond.
    */
   requestProgress(): void;
   resume(): void;

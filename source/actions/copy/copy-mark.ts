@@ -3,7 +3,7 @@ import { hexId } from '../../base/text/quantities.js';
 
 /**
  * The mark of a copy: a key below the target's prefix that says how far the copy is. Each transaction of the copy also
- * writes the mark. So the mark is exact after any end, from whichever host the copy goes on, and two copies cannot
+ * writes the mark. So the mark is exact after any end, from whichever host the copy continues, and two copies cannot
  * write at the same time. It is removed when both sides are equal.
  */
 

@@ -90,7 +90,7 @@ export class KeyCopy {
     this.#ports = ports;
     this.#stop = stop;
     this.#position = options.position;
-    const onWait = (reason: string): Promise<void> => ports.onPhase(`waiting for an answer: ${reason}`);
+    const onWait = (reason: string): Promise<void> => ports.onPhase(`waiting for a response: ${reason}`);
     this.#retrier = new Retrier({ ...ports, onWait, stop });
     this.#writer = this.#createWriter(0);
   }
@@ -291,7 +291,7 @@ export class KeyCopy {
 
   #createStop(before = 'all keys were copied'): CopyFailure {
     return new CopyFailure(
-      `stopped before ${before}: ${formatCount(this.#puts, 'key')} written; the same command goes on from there`,
+      `stopped before ${before}: ${formatCount(this.#puts, 'key')} written; the same command continues from there`,
     );
   }
 

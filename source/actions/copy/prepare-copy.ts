@@ -94,7 +94,7 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
         return {
           outcome: 'failed',
           mayBeApplied: error instanceof UnknownOutcomeError,
-          message: `${reason}; after that, the same command goes on from there`,
+          message: `${reason}; after that, the same command continues from there`,
         };
       }
       throw error;

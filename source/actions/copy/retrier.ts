@@ -19,7 +19,7 @@ const giveUpMs = 10 * 60_000;
 /** After control-C the operator waits. */
 const giveUpStoppedMs = 10_000;
 
-/** Repeats calls while a cluster does not answer. A copy runs for hours, and both clusters have elections. */
+/** Repeats calls while a cluster does not respond. A copy runs for hours, and both clusters have elections. */
 export class Retrier {
   readonly #ports: RetrierPorts;
 

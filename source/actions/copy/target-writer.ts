@@ -29,7 +29,7 @@ export interface KeyWrite {
   readonly found?: number | undefined;
 }
 
-/** The copy cannot go on. `message` is one sentence of safe text that says why, and what to do. */
+/** The copy cannot continue. `message` is one sentence of safe text that says why, and what to do. */
 export class CopyFailure extends Error {
   override readonly name = 'CopyFailure';
 }
@@ -116,7 +116,7 @@ export class TargetWriter {
     if (succeeded) {
       this.#markRevision = header?.revision ?? 0;
     } else if (found !== undefined && Buffer.compare(found.value, mark) === 0) {
-      // An earlier attempt was carried out, and only its answer was lost.
+      // An earlier attempt was carried out, and only its response was lost.
       this.#markRevision = found.modRevision;
     } else {
       throw new CopyFailure(this.#describeConflict(found?.modRevision ?? 0, writes));

@@ -87,7 +87,7 @@ function offerBackup({ backups = [], probedAtMs }: ClusterEvidence): Maintenance
   return { text: `${last}. To save one first:`, command: saveCommand(directory) };
 }
 
-/** The members that answer, in the form that a plan needs. */
+/** The members that respond, in the form that a plan needs. */
 export function listPlanMembers(evidence: ClusterEvidence): readonly PlanMember[] {
   return findRespondingMembers(evidence).flatMap(({ member, status }) =>
     member.endpoint === undefined

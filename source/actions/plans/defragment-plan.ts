@@ -36,7 +36,7 @@ const rewriteBytesPerSecond = 100 * 1000 ** 2;
 const pauseMinMs = 1_000;
 
 /**
- * Estimates how long a member answers no requests while it is defragmented, in milliseconds. It copies the
+ * Estimates how long a member serves no requests while it is defragmented, in milliseconds. It copies the
  * data in use into a new file.
  */
 export function defragmentPauseMs({ dbSize, dbSizeInUse }: MemberStatus): number {
@@ -66,7 +66,9 @@ export function planDefragment(facts: DefragmentFacts, members: 'all' | Readonly
   }
   const missing = members === 'all' ? 0 : members.size - chosen.length;
   if (missing > 0) {
-    return refusePlan(`${formatCount(missing, 'chosen member')} ${missing === 1 ? 'does' : 'do'} not answer`);
+    return refusePlan(
+      `${formatCount(missing, 'chosen member')} ${missing === 1 ? 'does' : 'do'} not respond`,
+    );
   }
   const steps = planSteps(evidence, chosen);
   const ids = new Set(chosen.map(({ status }) => status.memberId));
@@ -157,7 +159,7 @@ function describeEffects(
   });
   return [
     ...(steps.length > 1 ? [`${describeOrder(steps)}.`] : []),
-    `${who} answers no requests while it works: about ${duration(longestMs)} for ${byteSize(largest)} in use.`,
+    `${who} serves no requests while it works: about ${duration(longestMs)} for ${byteSize(largest)} in use.`,
     `${who} needs about ${byteSize(largest)} of free disk space for the new file.`,
     `Frees at least: ${freed.join(', ')}.`,
   ];
@@ -194,7 +196,7 @@ function etcdctlCommand(step: DefragmentStep): TypedCommand {
 }
 
 /**
- * The time to wait for the answer, in milliseconds. It is long, because a member continues to defragment,
+ * The time to wait for the response, in milliseconds. It is long, because a member continues to defragment,
  * unseen, after the client gives up.
  */
 export function defragmentTimeoutMs(pauseMs: number): number {

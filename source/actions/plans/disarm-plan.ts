@@ -127,7 +127,7 @@ function checkRoom(evidence: ClusterEvidence, advice: string): readonly PlanChec
 function checkMemberRoom(member: MemberEvidence, advice: string): PlanCheck {
   const name = memberLabel(member);
   if (!member.status.known) {
-    return cautionCheck(`${name} does not answer: it may still be full`);
+    return cautionCheck(`${name} does not respond: it may still be full`);
   }
   const use = measureQuotaUse({ member, status: member.status.value });
   if (use === undefined || use.assumed) {

@@ -69,13 +69,13 @@ function countSupporters(evidence: ClusterEvidence, members: readonly MemberEvid
   return members.filter((member) => isRunning(member) && !cutOff.includes(member)).length;
 }
 
-/** Says what a removal does to the quorum, as `2 of 3 voters answer; removing m3 leaves 2 of 2; …`. */
+/** Says what a removal does to the quorum, as `2 of 3 voters respond; removing m3 leaves 2 of 2; …`. */
 function describeRemoval({ id, name }: PlanMember, evidence: ClusterEvidence): string {
   const { voters, answer, left, leftAnswer, needed } = measureRemoval(evidence, id);
   const spare = leftAnswer - needed;
   const then =
     spare < 0 ? `${needed} are needed` : spare === 0 ? 'then none may fail' : `then ${spare} may fail`;
-  return `${answer} of ${voters} voters answer; removing ${name} leaves ${leftAnswer} of ${left}; ${then}`;
+  return `${answer} of ${voters} voters respond; removing ${name} leaves ${leftAnswer} of ${left}; ${then}`;
 }
 
 function checkRemoval(evidence: ClusterEvidence, planned: PlanMember): readonly PlanCheck[] {
@@ -100,7 +100,7 @@ function checkIsLost(evidence: ClusterEvidence, member: MemberEvidence): readonl
   const name = memberLabel(member);
   const { status } = member;
   if (status.known) {
-    return [cautionCheck(`${name} still answers: it is not lost`)];
+    return [cautionCheck(`${name} still responds: it is not lost`)];
   }
   const contact = describeContact(evidence, member);
   if (contact !== undefined) {
@@ -111,7 +111,7 @@ function checkIsLost(evidence: ClusterEvidence, member: MemberEvidence): readonl
     : [];
 }
 
-/** True when the member answers, or others hear from it. */
+/** True when the member responds, or others hear from it. */
 export function isBack(evidence: ClusterEvidence, { id }: PlanMember): boolean {
   const member = evidence.members.find((each) => each.id === id);
   return member !== undefined && (isRunning(member) || describeContact(evidence, member) !== undefined);
@@ -169,16 +169,16 @@ export function checkOtherNewMembers(evidence: ClusterEvidence, planned: NewMemb
 
 /**
  * etcd adds no member while a voting one is not connected to the others. That is a caution, because a member
- * that does not answer here may be connected.
+ * that does not respond here may be connected.
  */
 function checkSilentVoters(evidence: ClusterEvidence): readonly PlanCheck[] {
   const silent = findSilentVoter(evidence);
   return silent === undefined
     ? []
-    : [cautionCheck(`${memberLabel(silent)} does not answer: if it is down, etcd adds no member`)];
+    : [cautionCheck(`${memberLabel(silent)} does not respond: if it is down, etcd adds no member`)];
 }
 
-/** Returns the first voting member that does not answer for a reason that may be its own. */
+/** Returns the first voting member that does not respond for a reason that may be its own. */
 export function findSilentVoter(evidence: ClusterEvidence): MemberEvidence | undefined {
   return findVoters(evidence).find(({ status }) => !status.known && !mayBeHealthy(status.why));
 }
@@ -198,7 +198,7 @@ function checkUpdate(evidence: ClusterEvidence, { id, name }: PlanMember): PlanC
   if (member?.isLearner === true || member === undefined || !isRunning(member) || voters.length === 1) {
     return passCheck(`no quorum depends on ${name}`);
   }
-  const text = `${others} of ${voters.length} voters answer without ${name}, ${needed} are needed while it restarts`;
+  const text = `${others} of ${voters.length} voters respond without ${name}, ${needed} are needed while it restarts`;
   return others >= needed ? passCheck(text) : failCheck(text);
 }
 
@@ -207,7 +207,7 @@ export function checkLeaderMove(evidence: ClusterEvidence, to: PlanMember): read
   const member = evidence.members.find(({ id }) => id === to.id);
   const common = checkQuorum(evidence);
   if (member === undefined || !isRunning(member)) {
-    return [...common, failCheck(`${to.name} does not answer`)];
+    return [...common, failCheck(`${to.name} does not respond`)];
   }
   if (member.isLearner) {
     return [...common, failCheck(`${to.name} is a learner: promote it first`)];

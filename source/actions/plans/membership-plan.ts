@@ -51,7 +51,7 @@ export function planRemoval(facts: MembershipFacts, member: MemberEvidence): Pla
     title: `Remove ${memberLabel(member)}`,
     happens: [
       ...(move === undefined ? [] : [`Leadership moves from ${move.from.name} to ${move.to.name} first.`]),
-      `${memberLabel(member)} (${hexId(step.member.id)}) leaves the cluster for good. If it still runs, it stops.`,
+      `${memberLabel(member)} (${hexId(step.member.id)}) leaves the cluster permanently. If it still runs, it stops.`,
       `The cluster then has ${formatCount(left, 'voting member')} and survives ${formatCount(survived, 'failure')}.`,
     ],
     sameAs: [...(move === undefined ? [] : [moveCommand(move)]), removeCommand(step.member.id)],
@@ -159,7 +159,7 @@ export function planAddition(facts: MembershipFacts, member: NewMember, waits = 
   }
   if (taken !== undefined) {
     const isWaiting = taken.isLearner && taken.id !== undefined;
-    const next = isWaiting ? `go on with "etcdscope member promote ${hexId(taken.id)} --wait", or ` : '';
+    const next = isWaiting ? `continue with "etcdscope member promote ${hexId(taken.id)} --wait", or ` : '';
     return refusePlan(`${memberLabel(taken)} has the peer URL ${safeText(peerUrl)}: ${next}remove it first`);
   }
   const sameName = evidence.members.find((each) => each.name === name);
@@ -222,7 +222,7 @@ export function planLeaderMove(facts: MembershipFacts, member: MemberEvidence): 
   const { evidence } = facts;
   const leader = findRespondingLeader(evidence);
   if (leader === undefined) {
-    return refusePlan('no leader answers, so there is no leadership to move: see triage');
+    return refusePlan('no leader responds, so there is no leadership to move: see triage');
   }
   if (leader.member === member) {
     return { kind: 'needless', reason: `${memberLabel(member)} is the leader already` };

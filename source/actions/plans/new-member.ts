@@ -61,7 +61,7 @@ export function planJoining(
     ],
     happens: [
       ...(isListed ? [] : [describeAddition(member, isAdded)]),
-      'Shows what to start on its host, and waits until it has all data. You can stop the wait, and go on later.',
+      'Shows what to start on its host, and waits until it has all data. You can stop the wait, and continue later.',
       `Promotes ${name}: the cluster then has ${formatCount(voters, 'voting member')} and survives ${formatCount(voters - quorumSize(voters), 'failure')}.`,
     ],
     start: describeStart(evidence, member, clientUrls, without),
@@ -175,7 +175,7 @@ export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdd
   }
   if (!found.status.known) {
     return wait(
-      `${memberLabel(found)} has started, but does not answer: ${describeMissingResponse(found.status)}`,
+      `${memberLabel(found)} has started, but does not respond: ${describeMissingResponse(found.status)}`,
     );
   }
   if (!found.isLearner) {
@@ -183,7 +183,7 @@ export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdd
   }
   const progress = learnerProgress(evidence, found);
   if (progress === undefined) {
-    return wait('the leader does not answer');
+    return wait('the leader does not respond');
   }
   const text = `${memberLabel(found)} is ${formatNumber(progress.entries)} entries behind the leader`;
   return progress.isReady

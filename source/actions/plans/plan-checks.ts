@@ -142,13 +142,13 @@ export function checkAnswers(evidence: ClusterEvidence): PlanCheck {
   const silent = findVoters(evidence).filter(({ status }) => !status.known);
   return silent.length > 0
     ? failCheck(describeSilence(silent.map(memberLabel)))
-    : passCheck('all voting members answer');
+    : passCheck('all voting members respond');
 }
 
 const describeSilence = (names: readonly string[]): string =>
   names.length === 1
-    ? `${names[0]} does not answer: start it, or replace it first`
-    : `${formatList(names)} do not answer: start them first`;
+    ? `${names[0]} does not respond: start it, or replace it first`
+    : `${formatList(names)} do not respond: start them first`;
 
 /**
  * With one or two voters, the others cannot keep the quorum. That is a caution, because there is no other way

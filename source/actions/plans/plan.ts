@@ -50,7 +50,7 @@ export interface MaintenancePlan {
    * The lines to type next, to be copied as they stand: after the plan is done, or in its place if a check fails.
    */
   readonly next?: readonly string[];
-  /** The member that is replaced. The audit log keeps it, so that an interrupted replacement can go on. */
+  /** The member that is replaced. The audit log keeps it, so that an interrupted replacement can continue. */
   readonly replacement?: Replacement;
   /** The change of a value. Missing when no value changes. */
   readonly preview?: PlanPreview;
@@ -108,7 +108,7 @@ export type PlanStep =
   | {
       readonly kind: 'remove-member';
       readonly member: PlanMember;
-      /** The member to ask. One that removes itself may stop before it answers. */
+      /** The member to ask. One that removes itself may stop before it responds. */
       readonly through?: PlanMember | undefined;
     }
   /** A new member has no id before it is added. Its peer URL stands for it. */

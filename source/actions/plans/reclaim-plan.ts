@@ -258,7 +258,7 @@ function describeDefragment(evidence: ClusterEvidence, steps: readonly PlanStep[
   );
   return [
     `Defragments ${describeOrder(steps)}.`,
-    `Each answers no requests for up to about ${duration(Math.max(...pauses))}, and needs up to ${byteSize(largest)} of free disk space.`,
+    `Each serves no requests for up to about ${duration(Math.max(...pauses))}, and needs up to ${byteSize(largest)} of free disk space.`,
   ];
 }
 

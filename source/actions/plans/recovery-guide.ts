@@ -24,13 +24,13 @@ import { formatSteps } from './recovery-steps.js';
 import { describeWays, describeWaysBack, describeWayToRejoin, type RecoveryWay } from './recovery-ways.js';
 
 export interface RecoveryGuide {
-  /** `unknown` when members answer but do not agree, or when none answers. */
+  /** `unknown` when members respond but do not agree, or when none responds. */
   readonly quorum: 'held' | 'lost' | 'unknown';
-  /** One sentence, such as `the quorum is lost: 1 of 3 voting members answers, 2 are needed`. */
+  /** One sentence, such as `the quorum is lost: 1 of 3 voting members responds, 2 are needed`. */
   readonly title: string;
-  /** Each member with its data, or the reason why it does not answer. */
+  /** Each member with its data, or the reason why it does not respond. */
   readonly members: readonly string[];
-  /** The answering member with the newest data. Undefined when none answers. */
+  /** The responding member with the newest data. Undefined when none responds. */
   readonly best: string | undefined;
   /** Things to try before anything is given up, one sentence each. Empty when nothing is lost. */
   readonly first: readonly string[];
@@ -40,7 +40,7 @@ export interface RecoveryGuide {
 
 export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags): RecoveryGuide {
   const margin = measureMargin(evidence);
-  const answers = `${margin.answer} of ${formatCount(margin.voters, 'voting member')} ${margin.answer === 1 ? 'answers' : 'answer'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
+  const answers = `${margin.answer} of ${formatCount(margin.voters, 'voting member')} ${margin.answer === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
   const best = findNewestMember(evidence);
   const common = { members: describeMembers(evidence, best), best: best && memberLabel(best.member) };
   const without = findClusterWithoutHost(evidence);
@@ -67,7 +67,7 @@ export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags)
   return {
     ...common,
     quorum: best === undefined ? 'unknown' : 'lost',
-    title: best === undefined ? 'no member answers' : `the quorum is lost: ${answers}`,
+    title: best === undefined ? 'no member responds' : `the quorum is lost: ${answers}`,
     first: describeFirstSteps(evidence),
     ways: describeWays(evidence, best?.member, flags),
   };
@@ -115,7 +115,7 @@ function findDoubt(
   );
   if (led !== undefined) {
     return {
-      title: `${memberLabel(led.member)} has a leader, but no read was answered (${answers})`,
+      title: `${memberLabel(led.member)} has a leader, but no read was served (${answers})`,
       first: [
         `${wait} Run this again in a few seconds. If that stays so, the cluster works: run etcdscope triage on another host.`,
       ],
@@ -131,7 +131,7 @@ function findDoubt(
   }
   if (best !== undefined && !isQuorumLost(evidence)) {
     return {
-      title: `enough members answer (${answers}), but they do not agree on a leader`,
+      title: `enough members respond (${answers}), but they do not agree on a leader`,
       first: [
         `${wait} Read the log on their hosts: ${commandsOf(evidence).log}`,
         'Check that the members reach each other on the peer port, usually 2380.',
@@ -153,7 +153,7 @@ function describeUnknownMembers(evidence: ClusterEvidence): Pick<RecoveryGuide, 
       ? `restore a backup as the manual of ${installation.kind} says`
       : 'continue from a backup on one host: etcdscope rescue BACKUP';
   return {
-    title: 'no member answers, and this host has no data that names the members',
+    title: 'no member responds, and this host has no data that names the members',
     first: [
       ...(unreadable === undefined ? [] : [`On this host, ${unreadable}`]),
       'Other members may have a quorum. Run etcdscope triage as root on each other host of the cluster, or name them with --endpoints.',
@@ -169,7 +169,7 @@ function describeUnknownMembers(evidence: ClusterEvidence): Pick<RecoveryGuide, 
 function findNewestMember(evidence: ClusterEvidence): RespondingMember | undefined {
   return findRespondingMembers(evidence).toSorted(
     (a, b) =>
-      // A learner may be far behind, and cannot go on alone.
+      // A learner may be far behind, and cannot continue alone.
       Number(a.member.isLearner) - Number(b.member.isLearner) ||
       b.status.revision - a.status.revision ||
       b.status.raftIndex - a.status.raftIndex,
@@ -190,7 +190,7 @@ function describeMembers(evidence: ClusterEvidence, best: RespondingMember | und
     }
     const { revision, raftIndex, term } = status.value;
     const data = `revision ${formatNumber(revision)}, raft index ${formatNumber(raftIndex)}, term ${formatNumber(term)}`;
-    return `${name}: ${data}${member === best?.member ? ' (the newest data that answers)' : ''}`;
+    return `${name}: ${data}${member === best?.member ? ' (the newest data that responds)' : ''}`;
   });
 }
 

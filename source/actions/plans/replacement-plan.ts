@@ -67,9 +67,9 @@ export function planReplacement(
     return planFromStart(facts, lost, describeReplacement(facts.evidence, lost, member));
   }
   return member.peerUrl === peerUrl
-    ? { kind: 'needless', reason: `${name} answers and votes: it is not lost` }
+    ? { kind: 'needless', reason: `${name} responds and votes: it is not lost` }
     : refusePlan(
-        `${name} still answers. To move it to another host, add the new member first, promote it, and then remove ${name}`,
+        `${name} still responds. To move it to another host, add the new member first, promote it, and then remove ${name}`,
       );
 }
 
@@ -125,9 +125,9 @@ function planFromStart(facts: MembershipFacts, lost: MemberEvidence, replacement
   return buildPlan(facts, {
     action: 'replace-member',
     title: titleOf(replacement),
-    found: [`${name} does not answer: ${describeMissingResponse(lost.status)}`],
+    found: [`${name} does not respond: ${describeMissingResponse(lost.status)}`],
     happens: [
-      `Removes ${name} (${hexId(remove.member.id)}) for good. Make sure that it does not run any more.`,
+      `Removes ${name} (${hexId(remove.member.id)}) permanently. Make sure that it does not run any more.`,
       ...joining.happens,
     ],
     sameAs: [removeCommand(remove.member.id), ...sameAsAddition(joining.steps, member)],
@@ -151,9 +151,9 @@ function resumeReplacement(facts: MembershipFacts, replacement: Replacement): Pl
   const name = safeText(member.name);
   if (found !== undefined && !found.isLearner && !isUnstarted(found)) {
     return isRunning(found)
-      ? { kind: 'needless', reason: `${memberLabel(found)} answers and votes: the replacement is finished` }
+      ? { kind: 'needless', reason: `${memberLabel(found)} responds and votes: the replacement is finished` }
       : refusePlan(
-          `${memberLabel(found)} votes, but does not answer: ${describeMissingResponse(found.status)}`,
+          `${memberLabel(found)} votes, but does not respond: ${describeMissingResponse(found.status)}`,
         );
   }
   const joining = planJoining(evidence, member, clientUrls);
@@ -208,7 +208,7 @@ function checkOthers(
       ? []
       : [
           failCheck(
-            `${memberLabel(silent)} does not answer either, and etcd adds no member then: bring it back or remove it first`,
+            `${memberLabel(silent)} does not respond either, and etcd adds no member then: bring it back or remove it first`,
           ),
         ]),
   ];

@@ -181,7 +181,7 @@ export function canResume({ action, steps }: MaintenancePlan): boolean {
   );
 }
 
-export const restartAdvice = 'Start it again to go on: what is done stays done';
+export const restartAdvice = 'Run it again to resume: what is done stays done';
 
 /** Says how much smaller the files of all members are now. */
 function freedText(steps: readonly StepResult[]): string {
@@ -256,7 +256,7 @@ function findObstacle(plan: MaintenancePlan, step: PlanStep, evidence: ClusterEv
     return describeMissingMembers(evidence);
   }
   if (evidence.clusterId !== plan.clusterId) {
-    return 'another cluster answers, not the one that was planned for';
+    return 'another cluster responds, not the one that was planned for';
   }
   const [failed] = failedChecks(checkStep(plan, step, evidence));
   return failed?.text ?? findLeadershipObstacle(plan, step, evidence);

@@ -17,7 +17,7 @@ export type SnapshotSource =
       readonly kind: 'member';
       readonly answer: RespondingMember;
       readonly endpoint: string;
-      /** The reason why the newest changes may be missing, as a clause. Undefined when all is well. */
+      /** The reason why the newest changes may be missing, as a clause. Undefined when all is healthy. */
       readonly doubt: string | undefined;
     }
   | { readonly kind: 'none'; readonly reason: string };
@@ -55,7 +55,7 @@ export function chooseSnapshotSource(evidence: ClusterEvidence): SnapshotSource 
     kind: 'member',
     answer: chosen,
     endpoint: chosen.member.endpoint,
-    doubt: isSure ? undefined : 'no healthy majority answers, so the newest changes may be missing',
+    doubt: isSure ? undefined : 'no healthy majority responds, so the newest changes may be missing',
   };
 }
 

@@ -80,7 +80,7 @@ interface StepPorts {
 
 /**
  * @param stop ends a step in the middle if that leaves nothing half done
- * @throws EtcdError when the server refuses or does not answer, and ArchiveError when a file cannot be written
+ * @throws EtcdError when the server refuses or does not respond, and ArchiveError when a file cannot be written
  */
 export async function performStep(
   step: PlanStep,
@@ -254,7 +254,7 @@ function readStatus(
   return client.maintenance.status({ endpoint: member.endpoint });
 }
 
-/** Returns undefined when the member does not answer, because an unknown size must not fail the step. */
+/** Returns undefined when the member does not respond, because an unknown size must not fail the step. */
 async function readSizes(
   client: Pick<EtcdClient, 'maintenance'>,
   member: PlanMember,

@@ -190,7 +190,7 @@ export function collectPlanEvidence(ports: PlanningPorts): Promise<ClusterEviden
   return collectEvidence(ports.client, undefined, () => ports.nowMs(), ports.signal);
 }
 
-/** Searches up to a revision that every member has, because any of them may answer. */
+/** Searches up to a revision that every member has, because any of them may respond. */
 async function findOldestRevision(
   { client, signal }: PlanningPorts,
   evidence: ClusterEvidence,

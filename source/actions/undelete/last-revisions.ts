@@ -8,7 +8,7 @@ const isExact = ({ present, absent }: Deletion): boolean => absent - present <= 
 
 /**
  * Finds the last revision before each deletion. etcd has no index of deletions, so this is a binary search. It
- * goes on for all keys at once, which takes at most about twenty requests for a hundred keys.
+ * continues for all keys at once, which takes at most about twenty requests for a hundred keys.
  */
 export async function findLastRevisions(
   deletions: readonly Deletion[],

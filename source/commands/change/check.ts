@@ -19,7 +19,7 @@ const couldNotTest = 3;
 
 export const checkCommand: Command = {
   name: 'check',
-  summary: 'test how fast the cluster writes, and whether disk, network or processors are the limit',
+  summary: 'test how fast the cluster writes, and whether disk, network or CPU are the limit',
   operands: 'perf',
   minOperands: 1,
   maxOperands: 1,
@@ -49,7 +49,7 @@ export const checkCommand: Command = {
   examples: [
     {
       line: 'etcdscope check perf --dry-run',
-      does: 'show what it writes, and whether the cluster is well enough',
+      does: 'show what it writes, and whether the cluster is healthy enough',
     },
     {
       line: 'etcdscope check perf --duration 10s',

@@ -197,7 +197,7 @@ async function confirmPlan(plan: MaintenancePlan, io: CommandIo): Promise<void> 
     );
   }
   const declined = `not confirmed: the answer was not ${plan.confirmation}; nothing was done`;
-  const typed = await askLine(`Type ${plan.confirmation} to go on: `, declined, io);
+  const typed = await askLine(`Type ${plan.confirmation} to confirm: `, declined, io);
   if (typed.trim() !== plan.confirmation) {
     throw new Error(declined);
   }

@@ -169,7 +169,7 @@ async function openCluster(
   }
 }
 
-/** Reads one key. The read is serializable, so it needs no leader. "Permission denied" is an answer, too. */
+/** Reads one key. The read is serializable, so it needs no leader. "Permission denied" is a response, too. */
 async function probeCluster({ kv }: EtcdClient, signal: AbortSignal): Promise<void> {
   const request = { key: probeKey, countOnly: true, serializable: true };
   try {

@@ -19,7 +19,7 @@ export const membersCommand: Command = {
   maxOperands: 0,
   connects: true,
   flags: [formatFlag],
-  examples: [{ line: 'etcdscope members', does: 'the members, as the one that answers knows them' }],
+  examples: [{ line: 'etcdscope members', does: 'the members, as the one that responds knows them' }],
   run: (invocation) => withClient(invocation, (client) => showMembers(client, invocation)),
 };
 

@@ -35,7 +35,7 @@ export const statusCommand: Command = {
 };
 
 /**
- * @returns 1 when a member did not answer, when a given endpoint does not lead to a member, or when another cluster was
+ * @returns 1 when a member did not respond, when a given endpoint does not lead to a member, or when another cluster was
  * there before
  */
 export async function showStatus(

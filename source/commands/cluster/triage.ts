@@ -236,7 +236,7 @@ const holdsKubernetes = (
     () => false,
   );
 
-/** Compares the data of the members that answer. undefined when fewer than two do. */
+/** Compares the data of the members that respond. undefined when fewer than two do. */
 async function checkData(
   client: EtcdClient,
   look: ClusterEvidence,
@@ -245,7 +245,7 @@ async function checkData(
 ): Promise<DataCheck | undefined> {
   const answering = findRespondingMembers(look).length;
   if (answering < 2) {
-    const what = answering === 0 ? 'no member answers' : 'only one member answers';
+    const what = answering === 0 ? 'no member responds' : 'only one member responds';
     await write(io.stderr, `${what}, so there is no data to compare\n`);
     return undefined;
   }

@@ -108,7 +108,7 @@ export const kubeCommand: Command = {
     {
       name: 'all',
       type: 'boolean',
-      description: 'show what is well, too, one line each',
+      description: 'show what is healthy, too, one line each',
       actions: ['triage'],
     },
     fileFlag,

@@ -175,7 +175,7 @@ function groupByKind(objects: readonly ReadObject[]): readonly (readonly ReadObj
 const nameWithKind = (read: ReadObject, name: Cell): string =>
   `${fullName({ ...read, stored: { ...read.stored, name: '' } })}${String(name)}`;
 
-/** Text goes on until its first line end, as `kubectl` cuts it. */
+/** Text continues until its first line end, as `kubectl` cuts it. */
 function formatCell(cell: Cell): string {
   if (typeof cell !== 'string') {
     return cell === null ? '' : String(cell);

@@ -50,7 +50,7 @@ export async function* readPages(
   for await (const { objects, revision, total } of source.readPages(range, { signal })) {
     for (let at = 0; at === 0 || at < objects.length; at += objectsAtOnce) {
       if (at > 0) {
-        // The next answer arrives meanwhile.
+        // The next response arrives meanwhile.
         await setImmediate();
       }
       const part = objects.slice(at, at + objectsAtOnce);

@@ -7,7 +7,7 @@ import { write } from '../shared/output/write.js';
 const responseTimeoutMs = 60_000;
 
 /**
- * Returns a function that shows a text on the terminal, and asks whether to go on. Without an answer, it goes on after a
+ * Returns a function that shows a text on the terminal, and asks whether to continue. Without an answer, it continues after a
  * minute. Undefined for scripts, services and jobs in the background, which never wait for an answer.
  */
 export function createConfirm(io: CommandIo): ((text: string) => Promise<void>) | undefined {

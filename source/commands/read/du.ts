@@ -326,7 +326,7 @@ function usageJson(
   };
 }
 
-/** Bytes in use in the database of the member that answers. undefined when it does not report them. */
+/** Bytes in use in the database of the member that responds. undefined when it does not report them. */
 async function readBytesInUse(client: EtcdClient): Promise<number | undefined> {
   try {
     return (await client.maintenance.status()).dbSizeInUse;

@@ -17,7 +17,7 @@ import { parseOutputFormat } from '../shared/output/format.js';
 import { maskedHint, printValue, showsManagedFields, type ValueForm } from '../shared/output/stored-value.js';
 import { tableText } from '../shared/output/table.js';
 
-/** Formats the answer of `get`, page by page. */
+/** Formats the response of `get`, page by page. */
 export interface Printer {
   begin(): string;
   page(kvs: readonly KeyValue[], first: boolean): string | Uint8Array;
@@ -64,7 +64,7 @@ const isMasked = ({ key, value }: KeyValue, { showsSecrets }: PrintOptions): boo
 function jsonPrinter(how: PrintOptions): Printer {
   const remarks = new Set<string>();
   const formatKeyValue = (kv: KeyValue): Json => {
-    // Secrets are masked on a terminal, where others may see the screen. A program needs all of the answer.
+    // Secrets are masked on a terminal, where others may see the screen. A program needs all of the response.
     if (how.keysOnly || !how.isTerminal || !isMasked(kv, how)) {
       return keyValueJson(kv, how.keysOnly);
     }

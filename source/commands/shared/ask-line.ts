@@ -23,14 +23,14 @@ export async function askLine(question: string, declined: string, io: CommandIo)
 }
 
 /**
- * Asks whether to go on, until the answer is yes or no. Lines that were pasted after the command are no answer. Reading
+ * Asks whether to continue, until the answer is yes or no. Lines that were pasted after the command are no answer. Reading
  * them keeps the shell from running them.
  * @param declined the message for "no"
  * @throws Error with that message; the signal's reason when the command is stopped
  */
 export async function requireYes(declined: string, io: CommandIo): Promise<void> {
   for (;;) {
-    const answer = (await askLine('Go on? Type yes or no: ', declined, io)).trim();
+    const answer = (await askLine('Continue? Type yes or no: ', declined, io)).trim();
     if (/^(?:y|yes)$/iu.test(answer)) {
       return;
     }

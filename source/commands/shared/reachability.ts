@@ -7,7 +7,7 @@ import { probe } from '../../etcd/client/probe.js';
 import { createSecureConnection } from '../../etcd/client/secure-connection.js';
 import type { LoopbackAnswer } from '../../etcd/connect/resolve-connection.js';
 
-/** Longest wait for an answer. A server on loopback answers much faster. */
+/** Longest wait for a response. A server on loopback answers much faster. */
 const boundMs = 300;
 
 /**

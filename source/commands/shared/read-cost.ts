@@ -3,7 +3,7 @@ import { type CommandIo, UsageError } from './command.js';
 import { write } from './output/write.js';
 
 /**
- * Shows the cost of a large read and asks whether to go on. Without a terminal, `--yes` has to agree.
+ * Shows the cost of a large read and asks whether to continue. Without a terminal, `--yes` has to agree.
  * @throws UsageError without a terminal, Error when the answer is no
  */
 export async function confirmCost(cost: string, isAgreed: boolean, io: CommandIo): Promise<void> {
@@ -15,7 +15,7 @@ export async function confirmCost(cost: string, isAgreed: boolean, io: CommandIo
     throw new UsageError('cannot ask for confirmation without a terminal; add --yes to accept this cost');
   }
   const declined = 'not confirmed; nothing was read';
-  const typed = await askLine('Go on? [y/N] ', declined, io);
+  const typed = await askLine('Continue? [y/N] ', declined, io);
   if (!/^y(es)?$/iu.test(typed.trim())) {
     throw new Error(declined);
   }

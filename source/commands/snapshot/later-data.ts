@@ -12,9 +12,9 @@ import { write } from '../shared/output/write.js';
 
 /**
  * Says so when this host has data with later revisions than the snapshot, because the new cluster will lack them. On a
- * terminal, it asks whether to go on. Scripts go on.
+ * terminal, it asks whether to continue. Scripts continue.
  * @param revision that of the snapshot
- * @throws Error when the answer is no
+ * @throws Error when the response is no
  */
 export async function confirmOverLaterData(
   revision: number,

@@ -17,7 +17,7 @@ import { parseOutputFormat } from '../shared/output/format.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 
-/** `snapshot save FILE`: saves a snapshot of the first endpoint that answers. */
+/** `snapshot save FILE`: saves a snapshot of the first endpoint that responds. */
 export function runSave(invocation: Invocation, path: string): Promise<number> {
   return withClient(invocation, (client) => saveToFile(client, path, invocation));
 }

@@ -169,7 +169,7 @@ export interface ServedCertificate {
   readonly validToMs: number;
 }
 
-/** Sends calls with very little processor time, but says only whether they were answered. */
+/** Sends calls with very little CPU time, but says only whether they were answered. */
 export interface BulkConnection {
   /**
    * Sends a call of one message, which must be smaller than 16 kB. `end` is called once: with false when the server

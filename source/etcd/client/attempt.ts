@@ -60,7 +60,7 @@ export function attemptUnaryCall<Request, Response>(
   });
 }
 
-/** Sends one request on a bidirectional stream, and returns the first answer. */
+/** Sends one request on a bidirectional stream, and returns the first response. */
 export function attemptExchange<Request, Response>(
   definition: MethodDefinition<Request, Response>,
   request: Partial<Request>,

@@ -69,7 +69,7 @@ const grpcPrefixBytes = 5;
 
 /**
  * Writes the frames of calls itself, and those of one turn of the event loop at once. It does not decode answers or
- * headers. So it takes about a tenth of the processor time that grpc-js takes.
+ * headers. So it takes about a tenth of the CPU time that grpc-js takes.
  */
 class Http2Connection implements BulkConnection {
   readonly #socket: Socket;

@@ -5,7 +5,7 @@ import { sanitizeText } from './sanitize-text.js';
 
 /** The way in which a failed call may be repeated. */
 export type Remedy =
-  /** Not at all: the answer is final. */
+  /** Not at all: the response is final. */
   | 'none'
   /** At the same member after a new login: etcd refused the call before it did anything. */
   | 'renew-token'
@@ -79,23 +79,23 @@ const rulesByText: ReadonlyMap<string, Rule> = new Map([
     'etcdserver: request timed out',
     retryIfRepeatableRule(
       'timeout',
-      'got no answer from the quorum in time: check the members and their disks.',
+      'got no response from the quorum in time: check the members and their disks.',
     ),
   ],
   [
     'etcdserver: request timed out, possibly due to previous leader failure',
-    retryIfRepeatableRule('no-leader', 'got no answer: the leader failed.'),
+    retryIfRepeatableRule('no-leader', 'got no response: the leader failed.'),
   ],
   [
     'etcdserver: request timed out, possibly due to connection lost',
     retryIfRepeatableRule(
       'timeout',
-      'got no answer: the member lost its connection to the others, check the network between them.',
+      'got no response: the member lost its connection to the others, check the network between them.',
     ),
   ],
   [
     'etcdserver: request timed out, waiting for the applied index took too long',
-    retryIfRepeatableRule('timeout', 'got no answer: the member is far behind, check its disk.'),
+    retryIfRepeatableRule('timeout', 'got no response: the member is far behind, check its disk.'),
   ],
   [
     'etcdserver: too many requests',
@@ -154,7 +154,7 @@ export function isServiceError(error: unknown): error is ServiceError {
   return error instanceof Error && 'code' in error && 'details' in error && typeof error.details === 'string';
 }
 
-/** An error inside this client, such as an answer that cannot be decoded. */
+/** An error inside this client, such as a response that cannot be decoded. */
 export function internalError(error: unknown, policy: CallPolicy, endpoint: string): EtcdError {
   const detail = error instanceof Error ? error.message : String(error);
   const message = `${policy.verb} at ${endpoint} failed inside the client: ${sanitizeText(detail)}.`;
@@ -182,7 +182,7 @@ export function classifyCallFailure(
 }
 
 /**
- * Classifies a reason that etcd gives inside an answer: its own text, sometimes inside Go's text for a gRPC
+ * Classifies a reason that etcd gives inside a response: its own text, sometimes inside Go's text for a gRPC
  * error.
  */
 export function classifyRefusal(reason: string, policy: CallPolicy, endpoint: string): CallFailure {
@@ -201,7 +201,7 @@ function findRuleByCode(code: grpcStatus, detail: string, policy: CallPolicy): R
     case grpcStatus.DEADLINE_EXCEEDED:
       return retryIfRepeatableRule(
         'timeout',
-        'got no answer in time: try --command-timeout, and check the load of the member.',
+        'got no response in time: try --command-timeout, and check the load of the member.',
       );
     case grpcStatus.UNAVAILABLE:
       return detail.startsWith('etcdserver: ')
@@ -236,7 +236,7 @@ function findResourceRule(detail: string, said: string): Rule {
     return noRetryRule('internal', `was refused: ${said}.`);
   }
   const [, size, limit] = sizes.map((bytes) => `${(Number(bytes) / 1e6).toFixed(1)} MB`);
-  // Go's server begins its text with "grpc: ". Otherwise the answer was larger than this client's own limit.
+  // Go's server begins its text with "grpc: ". Otherwise the response was larger than this client's own limit.
   return detail.startsWith('grpc: ')
     ? noRetryRule(
         'too-large',
@@ -244,6 +244,6 @@ function findResourceRule(detail: string, said: string): Rule {
       )
     : noRetryRule(
         'too-large',
-        `failed: the answer has ${size}, and etcdscope accepts ${limit} at most; ask for less at once.`,
+        `failed: the response has ${size}, and etcdscope accepts ${limit} at most; ask for less at once.`,
       );
 }

@@ -11,14 +11,14 @@ export interface CallPolicy {
   readonly needsLeader: boolean;
   /** True when every etcd v3 has this call, so that a server without it is not etcd. */
   readonly inEveryEtcd?: boolean;
-  /** True when the answer does not name its cluster. */
+  /** True when the response does not name its cluster. */
   readonly isAnonymous?: boolean;
 }
 
 /** The policy of reads that need a quorum. */
 export const quorumReadPolicy = (verb: string): CallPolicy => ({ verb, repeatable: true, needsLeader: true });
 
-/** The policy of reads that one member answers alone. */
+/** The policy of reads that one member serves alone. */
 export const localReadPolicy = (verb: string): CallPolicy => ({ verb, repeatable: true, needsLeader: false });
 
 /** The policy of changes to the cluster, which go through the leader. */

@@ -248,7 +248,7 @@ export class Caller {
       return error.failure;
     }
     if (error instanceof EtcdError) {
-      // A member of the chosen cluster may have the answer.
+      // A member of the chosen cluster may have the response.
       return { error, remedy: error.kind === 'other-cluster' ? 'elsewhere-if-repeatable' : 'none' };
     }
     if (state.signal.aborted) {
@@ -306,7 +306,7 @@ export class Caller {
   }
 
   /**
-   * Sends the next calls to another member when this one did not answer.
+   * Sends the next calls to another member when this one did not respond.
    * @param hadTime false when the call spent most of its time waiting for a connection
    */
   #leaveIfSilent(at: ReadyEndpoint, failure: CallFailure, hadTime: boolean): void {
@@ -373,11 +373,11 @@ export class Caller {
       const message =
         options.endpoint === undefined
           ? `${policy.verb} found no connection to the cluster within ${bound}: check the endpoints.`
-          : `${policy.verb} at ${options.endpoint} found no connection within ${bound}: the server there does not answer.`;
+          : `${policy.verb} at ${options.endpoint} found no connection within ${bound}: the server there does not respond.`;
       return new EtcdError('unreachable', message, 'no connection', options.endpoint);
     }
     const advice = `give it more time with --command-timeout, or check the load of the member${describeUncertainty(policy)}`;
-    const message = `${policy.verb} at ${endpoint} got no answer within ${bound}: ${advice}.`;
+    const message = `${policy.verb} at ${endpoint} got no response within ${bound}: ${advice}.`;
     return new (policy.repeatable ? EtcdError : UnknownOutcomeError)(
       'timeout',
       message,
@@ -413,7 +413,7 @@ export class Caller {
 }
 
 /**
- * Stops waiting for a promise when `signal` aborts. The work goes on, because other calls may wait for it.
+ * Stops waiting for a promise when `signal` aborts. The work continues, because other calls may wait for it.
  */
 function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {

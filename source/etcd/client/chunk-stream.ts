@@ -38,8 +38,8 @@ export async function openChunks<Request, Chunk>(
 }
 
 /**
- * Yields the chunks of an answer, as fast as the caller takes them. `timeoutMs` limits the whole answer.
- * Without it only the first chunk is limited, by the command timeout, because a large answer takes its time.
+ * Yields the chunks of a response, as fast as the caller takes them. `timeoutMs` limits the whole response.
+ * Without it only the first chunk is limited, by the command timeout, because a large response takes its time.
  */
 export async function* streamChunks<Chunk>(
   caller: Caller,

@@ -29,13 +29,13 @@ import { streamSnapshot } from './snapshot.js';
 import { WatchHub } from './watch-hub.js';
 
 /**
- * Largest answer. A larger one fails with `too-large`, so that it cannot fill the memory of the operator's
+ * Largest response. A larger one fails with `too-large`, so that it cannot fill the memory of the operator's
  * machine. The default of grpc-js is 4 MB.
  */
 const answerBytesMax = 256 * 1024 * 1024;
 
 /**
- * Bytes that a server may send before the client has read those before them. With Node's 64 kB a large answer waits again
+ * Bytes that a server may send before the client has read those before them. With Node's 64 kB a large response waits again
  * and again, and takes twice the time.
  */
 const flowWindowBytes = 4_000_000;

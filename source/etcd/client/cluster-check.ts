@@ -24,7 +24,7 @@ export class ClusterCheck {
   }
 
   /**
-   * Refuses a member of another cluster before it is asked. Reads whose answer names its cluster are only checked
+   * Refuses a member of another cluster before it is asked. Reads whose response names its cluster are only checked
    * afterwards, which costs nothing.
    * @throws EtcdError `other-cluster`, or the reason why no cluster could be chosen
    */
@@ -63,7 +63,7 @@ export class ClusterCheck {
   }
 }
 
-/** The cluster id in the header of an answer. undefined for the few answers without one. */
+/** The cluster id in the header of a response. undefined for the few answers without one. */
 function clusterIdOf(response: unknown): bigint | undefined {
   if (typeof response !== 'object' || response === null || !('header' in response)) {
     return undefined;

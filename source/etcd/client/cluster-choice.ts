@@ -21,12 +21,12 @@ export interface ClusterChoiceParts {
   readonly patienceMs: number;
   /** Reads the member list that the member has; empty when it cannot be read. */
   listMembers(at: ReadyEndpoint): Promise<readonly ListedMember[]>;
-  /** Connects to a member outside the endpoints; undefined when it does not answer. */
+  /** Connects to a member outside the endpoints; undefined when it does not respond. */
   reach(endpoint: Endpoint): Promise<ReadyEndpoint | undefined>;
   onChange(): void;
 }
 
-/** A member that answers, and the connection to it. */
+/** A member that responds, and the connection to it. */
 interface Answer {
   readonly at: ReadyEndpoint;
   readonly identity: Identity;
@@ -44,8 +44,8 @@ const surveyAgainMs = 2_000;
 /**
  * Decides which cluster the client talks to, and keeps it from talking to any other.
  *
- * Calls that may go anywhere only go to members of the chosen cluster. Where the endpoints answer for one cluster it
- * is that one. Where they answer for several, `electCluster` decides, and where it cannot, `problem` says why and no
+ * Calls that may go anywhere only go to members of the chosen cluster. Where the endpoints respond for one cluster it
+ * is that one. Where they respond for several, `electCluster` decides, and where it cannot, `problem` says why and no
  * endpoint is asked. The choice stays for as long as the client lives: when the members start to run another cluster,
  * `problem` says so, and a new client has to be made.
  */
@@ -60,7 +60,7 @@ export class ClusterChoice {
   /** The members that this host knows. They are read once its own member is found not to serve. */
   #known: KnownMembers | undefined;
   #reading: Promise<void> | undefined;
-  /** Clusters that answer at guessed URLs, and have nothing to do with this host's member. */
+  /** Clusters that respond at guessed URLs, and have nothing to do with this host's member. */
   readonly #unrelated = new Set<bigint>();
   #problem: EtcdError | undefined;
   #isPatient = true;
@@ -110,7 +110,7 @@ export class ClusterChoice {
     return this.#clusterId;
   }
 
-  /** The reason that no cluster can be used although members answer. */
+  /** The reason that no cluster can be used although members respond. */
   get problem(): EtcdError | undefined {
     return this.#problem;
   }
@@ -170,11 +170,11 @@ export class ClusterChoice {
       return false;
     }
     const identity = identities.findKnownIdentity(client);
-    // A member that does not name its cluster is checked by its answers.
+    // A member that does not name its cluster is checked by its responses.
     return identity === undefined ? !this.#isUnverified(endpoint) : identity.clusterId === this.#clusterId;
   }
 
-  /** True for a URL that may be a wrong guess, as long as there is no cluster id to compare its answers with. */
+  /** True for a URL that may be a wrong guess, as long as there is no cluster id to compare its responses with. */
   #isUnverified(endpoint: Endpoint): boolean {
     const { endpoints, otherMembers } = this.#parts;
     return this.#clusterId === undefined && !endpoints.includes(endpoint) && !otherMembers.includes(endpoint);
@@ -191,7 +191,7 @@ export class ClusterChoice {
     const isUnrecognized =
       clusterId === undefined ? this.#parts.identities.isSettled(client) : this.#unrelated.has(clusterId);
     if (isUnrecognized && this.#isUnverified(endpoint)) {
-      const message = `${endpoint} does not answer as a member of this host's cluster, so it is not asked: name it with --endpoints if it is one.`;
+      const message = `${endpoint} does not respond as a member of this host's cluster, so it is not asked: name it with --endpoints if it is one.`;
       return new EtcdError('unreachable', message, 'not recognized', endpoint);
     }
     if (clusterId === undefined || this.#clusterId === undefined || clusterId === this.#clusterId) {
@@ -286,7 +286,7 @@ export class ClusterChoice {
     }
   }
 
-  /** One survey at a time. When an answer came in meanwhile, its result is dropped and everything is read again. */
+  /** One survey at a time. When a response came in meanwhile, its result is dropped and everything is read again. */
   async #survey(): Promise<void> {
     if (this.#isSurveying) {
       return;
@@ -319,7 +319,7 @@ export class ClusterChoice {
     this.#stopTimer = this.#parts.environment.after(surveyAgainMs, () => this.#consider());
   }
 
-  /** Reads the clusters that answer at the endpoints and, when these leave a doubt, at all known members. */
+  /** Reads the clusters that respond at the endpoints and, when these leave a doubt, at all known members. */
   async #readClusters(given: readonly Answer[]): Promise<readonly SurveyedCluster[]> {
     if (this.#needsOthers(given)) {
       await this.readKnownMembers();
@@ -369,7 +369,7 @@ export class ClusterChoice {
     this.#settle(chosen, isReplaced ? replacedError(chosen, elected) : undefined);
   }
 
-  /** The endpoints that do not answer and that the cluster does not list. */
+  /** The endpoints that do not respond and that the cluster does not list. */
   #unknownTo(cluster: RespondingCluster): readonly Endpoint[] {
     const answering = new Set(this.#answers().map(({ at }) => at.endpoint));
     const urls = new Set([...this.#parts.endpoints, ...(this.#known?.clientUrls ?? [])]);
@@ -377,7 +377,7 @@ export class ClusterChoice {
   }
 
   /**
-   * True when the only cluster that answers may be the wrong one: most endpoints are silent, and it does not
+   * True when the only cluster that responds may be the wrong one: most endpoints are silent, and it does not
    * list them. A member that was set up again as a cluster of its own looks like this while the others are
    * down.
    */
@@ -396,7 +396,7 @@ export class ClusterChoice {
     );
   }
 
-  /** Endpoints and members of the chosen cluster that do not answer. */
+  /** Endpoints and members of the chosen cluster that do not respond. */
   #silent(clusters: readonly RespondingCluster[]): readonly Endpoint[] {
     const answering = new Set(clusters.flatMap(({ answers }) => answers.map(({ endpoint }) => endpoint)));
     const members = this.#members.flatMap(({ isLearner, clientURLs: [url] }) =>
@@ -433,7 +433,7 @@ export class ClusterChoice {
     return at && identity && { at, identity };
   }
 
-  /** Compares a cluster with the members that this host knows, unless this host's member answers for it. */
+  /** Compares a cluster with the members that this host knows, unless this host's member responds for it. */
   #recognize({
     clusterId,
     answers,
@@ -462,7 +462,7 @@ export class ClusterChoice {
     return recognition === 'unrelated' && isNamed ? 'own' : recognition;
   }
 
-  /** Reads the member list of each cluster that answers, and leaves out the unrelated clusters. */
+  /** Reads the member list of each cluster that responds, and leaves out the unrelated clusters. */
   async #groupByCluster(answers: readonly Answer[]): Promise<readonly SurveyedCluster[]> {
     const ids = [...new Set(answers.map(({ identity }) => identity.clusterId))];
     const clusters = await Promise.all(
@@ -498,7 +498,7 @@ function undecidedError(clusters: readonly RespondingCluster[], unknown: readonl
   }));
   const message =
     second === undefined
-      ? `Only ${first?.at} answers, and its cluster (${first?.id}) does not know ${unknown.join(' and ')}: it may have been set up again on its own. Start the other members, or name ${first?.at} alone with --endpoints to inspect it anyway.`
+      ? `Only ${first?.at} responds, and its cluster (${first?.id}) does not know ${unknown.join(' and ')}: it may have been set up again on its own. Start the other members, or name ${first?.at} alone with --endpoints to inspect it anyway.`
       : `${first?.at} and ${second.at} belong to two clusters (${first?.id} and ${second.id}): name the endpoints of one cluster only.`;
   return new EtcdError('two-clusters', message, 'endpoints of two clusters', first?.at);
 }

@@ -1,11 +1,11 @@
 import type { Endpoint } from './api.js';
 
-/** A cluster that answers at one or more of the endpoints in question. */
+/** A cluster that responds at one or more of the endpoints in question. */
 export interface RespondingCluster {
   readonly clusterId: bigint;
   /** The cluster's own member list; empty when it could not be read. */
   readonly members: readonly ListedMember[];
-  /** The members that answered for this cluster, and where. */
+  /** The members that responded for this cluster, and where. */
   readonly answers: readonly { readonly endpoint: Endpoint; readonly memberId: bigint }[];
 }
 
@@ -17,12 +17,12 @@ export interface ListedMember {
 }
 
 /**
- * Decides which of several clusters is the real one, or returns undefined when the answers do not show it.
+ * Decides which of several clusters is the real one, or returns undefined when the responses do not show it.
  *
  * A member that lost its data can start as a new cluster of one, and then it has a quorum of its own. So a cluster
  * is not judged by its own list alone: every voter that any of the clusters lists has one vote, and so has every
  * silent endpoint that none of them lists. The real cluster needs more than half of these votes, and its list must
- * name the members that answer for the other clusters. Without such a link the clusters have nothing to do with each
+ * name the members that respond for the other clusters. Without such a link the clusters have nothing to do with each
  * other, and only the operator knows which one is meant.
  */
 export function electCluster(
@@ -79,7 +79,7 @@ function listIdentityMarks({ id, peerURLs, clientURLs }: ListedMember): readonly
   return [`id ${id}`, ...[...peerURLs, ...clientURLs].map(normalizeUrl)];
 }
 
-/** Returns true when `real` lists all members that answer for the other cluster. */
+/** Returns true when `real` lists all members that respond for the other cluster. */
 function isBreakaway({ answers, members }: RespondingCluster, real: RespondingCluster): boolean {
   const listed = new Set(real.members.flatMap(listIdentityMarks));
   return answers.every(({ endpoint, memberId }) => {

@@ -6,7 +6,7 @@ export type ConnectFailure =
   | { readonly reason: 'refused' }
   | { readonly reason: 'name-unknown' }
   | { readonly reason: 'no-route' }
-  /** No answer to the attempt to connect. */
+  /** No response to the attempt to connect. */
   | { readonly reason: 'connect-timeout'; readonly boundMs: number }
   /** Connected, but received nothing. */
   | { readonly reason: 'silent'; readonly boundMs: number }
@@ -55,7 +55,7 @@ function describeFailure(address: EndpointAddress, failure: ConnectFailure): Fai
       );
     case 'connect-timeout':
       return unreachableFailure(
-        `did not answer within ${formatSeconds(failure.boundMs)}: check the address, the network and firewalls.`,
+        `did not respond within ${formatSeconds(failure.boundMs)}: check the address, the network and firewalls.`,
       );
     case 'silent':
       return unreachableFailure(

@@ -27,7 +27,7 @@ const askedMs = 2_000;
 
 /**
  * Reads what a user's roles allow. Users may ask this about themselves (etcd: applierV3 UserGet, RoleGet).
- * undefined when the server does not answer. Each request is an entry in the Raft log, so ask only after a
+ * undefined when the server does not respond. Each request is an entry in the Raft log, so ask only after a
  * refusal that is shown.
  */
 export async function readGrants(ask: Ask, user: string): Promise<readonly Grant[] | undefined> {

@@ -6,7 +6,7 @@ import { findProbeKey } from './probe-key.js';
  * Finds the oldest revision that can still be read: the last compaction, or 1. etcd reports it only after
  * reading its whole history, so this is a binary search with about 25 reads of a single key. `known` is the
  * result of the last search: if it still holds, one read is enough.
- * @throws EtcdError when the server refuses or does not answer.
+ * @throws EtcdError when the server refuses or does not respond.
  */
 export async function findOldestReadableRevision(
   client: Pick<EtcdClient, 'kv'>,

@@ -11,12 +11,12 @@ export interface Identity {
   readonly isServing: boolean;
 }
 
-/** Asks a member for its identity. undefined when it does not answer in time, or refuses. */
+/** Asks a member for its identity. undefined when it does not respond in time, or refuses. */
 export type Identify = (at: ReadyEndpoint) => Promise<Identity | undefined>;
 
 /**
  * Remembers the member behind each connection. Each connection is asked once, because a member has to restart
- * to change its cluster, which ends the connection. A member that did not answer is asked again when its
+ * to change its cluster, which ends the connection. A member that did not respond is asked again when its
  * identity is needed.
  */
 export class Identities {
@@ -43,7 +43,7 @@ export class Identities {
     return this.#answers.get(client);
   }
 
-  /** Returns true once the member was asked, and has answered or failed to. */
+  /** Returns true once the member was asked, and has responded or failed to. */
   isSettled(client: GrpcClient): boolean {
     return this.#answers.has(client);
   }

@@ -17,7 +17,7 @@ type LazyClientOptions = Pick<
   'endpoints' | 'commandTimeoutMs' | 'socketPath' | 'readKnownMembers'
 >;
 
-/** The names of an API's methods that answer with a stream. */
+/** The names of an API's methods that respond with a stream. */
 type StreamNames<Api> = {
   [Name in keyof Api]: Api[Name] extends (...parameters: never[]) => AsyncIterable<unknown> ? Name : never;
 }[keyof Api];

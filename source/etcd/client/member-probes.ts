@@ -34,7 +34,7 @@ export class MemberProbes {
   }
 
   /**
-   * Reads the ids of the cluster and the member. undefined when the member refuses, or does not answer in
+   * Reads the ids of the cluster and the member. undefined when the member refuses, or does not respond in
    * time.
    */
   async identify(at: ReadyEndpoint): Promise<Identity | undefined> {
@@ -48,7 +48,7 @@ export class MemberProbes {
     return { clusterId, memberId, revision, isServing: response.leader !== 0n && !response.isLearner };
   }
 
-  /** Reads the member list that this member has. Empty when it refuses, or does not answer in time. */
+  /** Reads the member list that this member has. Empty when it refuses, or does not respond in time. */
   async listMembers(at: ReadyEndpoint): Promise<readonly ListedMember[]> {
     const response = await this.#ask(at, (attempt) =>
       attemptUnaryCall(ClusterService.memberList, {}, attempt),
@@ -57,7 +57,7 @@ export class MemberProbes {
   }
 
   /**
-   * Logs in if the member asks for it: etcd 3.6.16 answers neither request without a login while
+   * Logs in if the member asks for it: etcd 3.6.16 serves neither request without a login while
    * authentication is on.
    */
   async #ask<Response>(

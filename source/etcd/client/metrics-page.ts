@@ -39,7 +39,7 @@ export async function readMetricsPage(
     createConnection: () => openSocket(address, secure),
     signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
   });
-  // An error after the answer says nothing new.
+  // An error after the response says nothing new.
   request.on('error', () => {});
   request.end();
   try {
@@ -47,7 +47,7 @@ export async function readMetricsPage(
     return await readText(response);
   } catch (error) {
     const { kind, message } = timeout.aborted
-      ? new PageFailure('timeout', `did not answer within ${timeoutMs / 1000} s`)
+      ? new PageFailure('timeout', `did not respond within ${timeoutMs / 1000} s`)
       : describeError(error);
     throw new EtcdError(kind, `${url} ${message}`, message, address.endpoint);
   } finally {
@@ -77,7 +77,7 @@ async function readText(response: IncomingMessage): Promise<string> {
       ? new PageFailure('unimplemented', 'redirects to another page, which is not followed')
       : new PageFailure(
           statusCode === 404 ? 'unimplemented' : 'internal',
-          `answers with HTTP status ${statusCode}`,
+          `responds with HTTP status ${statusCode}`,
         );
   }
   const isPacked = response.headers['content-encoding'] === 'gzip';

@@ -93,7 +93,7 @@ export class Pool {
   }
 
   /**
-   * Calls `listener` when an endpoint gives no answer, but others may. Its connection can still look healthy.
+   * Calls `listener` when an endpoint gives no response, but others may. Its connection can still look healthy.
    */
   onSilence(listener: (endpoint: Endpoint) => void): void {
     this.#silenceListeners.add(listener);
@@ -171,7 +171,7 @@ export class Pool {
     }
   }
 
-  /** Does the same for an endpoint that did not answer in time, and tells the watches to leave it, too. */
+  /** Does the same for an endpoint that did not respond in time, and tells the watches to leave it, too. */
   leaveSilent(endpoint: Endpoint): void {
     this.demote(endpoint);
     if (!this.hasOtherReady(new Set([endpoint]))) {
@@ -389,7 +389,7 @@ function summarizeErrors(first: EtcdError, errors: readonly EtcdError[]): EtcdEr
   const ranked = reportOrder.flatMap((kind) => errors.filter((error) => error.kind === kind));
   const { kind: firstKind, message, detail, endpoint } = ranked[0] ?? first;
   const kind = errors.some((error) => error.kind === 'unreachable') ? 'unreachable' : firstKind;
-  return new EtcdError(kind, `None of ${errors.length} endpoints answers; ${message}`, detail, endpoint);
+  return new EtcdError(kind, `None of ${errors.length} endpoints responds; ${message}`, detail, endpoint);
 }
 
 function isSameState(a: ConnectionState, b: ConnectionState): boolean {

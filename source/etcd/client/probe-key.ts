@@ -12,14 +12,14 @@ const usual = new TextEncoder().encode('health');
 export interface Probe {
   /** A key that this user may read. */
   readonly key: Uint8Array;
-  /** The newest revision of the member that answered. */
+  /** The newest revision of the member that responded. */
   readonly revision: number;
 }
 
 /**
  * Finds a key that this user may read. Others are useless for a probe, because etcd checks permissions before
  * revisions.
- * @throws EtcdError when there is none, or the server does not answer.
+ * @throws EtcdError when there is none, or the server does not respond.
  */
 export async function findProbeKey(
   { kv }: Pick<EtcdClient, 'kv'>,

@@ -1,5 +1,5 @@
 /**
- * Returns true when the answer to a progress request can be trusted. Before 3.5.8 etcd could send it ahead of
+ * Returns true when the response to a progress request can be trusted. Before 3.5.8 etcd could send it ahead of
  * events up to its revision (etcd issue 15220). In 3.4 this is fixed by 3.4.26 at the latest.
  */
 export function answersProgressInOrder(version: string): boolean {

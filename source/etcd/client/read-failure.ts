@@ -7,7 +7,7 @@ export function isCompacted(error: unknown): boolean {
   return kindOf(error) === 'compacted';
 }
 
-/** Returns true when the revision is compacted, or does not exist yet on the member that answers now. */
+/** Returns true when the revision is compacted, or does not exist yet on the member that responds now. */
 export function isRevisionGone(error: unknown): boolean {
   const kind = kindOf(error);
   return kind === 'compacted' || kind === 'future-revision';
@@ -21,7 +21,7 @@ export function isUnimplemented(error: unknown): boolean {
   return kind === 'unimplemented' || kind === 'learner';
 }
 
-/** Returns true when the answer was larger than the client accepts. */
+/** Returns true when the response was larger than the client accepts. */
 export function isTooLarge(error: unknown): boolean {
   return kindOf(error) === 'too-large';
 }

@@ -1,6 +1,6 @@
-/** Wanted size of an answer, in bytes. The member writes it in one piece while other requests wait. */
+/** Wanted size of a response, in bytes. The member writes it in one piece while other requests wait. */
 const wantedBytes = 1_000_000;
-/** Larger answers are only wanted if they arrive within this time, in milliseconds. */
+/** Larger responses are only wanted if they arrive within this time, in milliseconds. */
 const wantedMs = 1_000;
 
 /** Bytes of values whose sending costs a member about as much as visiting a key. */
@@ -8,7 +8,7 @@ export const bytesOfVisit = 500;
 
 /**
  * Chooses how many values to request at once. Their size is not known, so it starts low and follows the
- * answers.
+ * responses.
  */
 export class ResponseSize {
   readonly #most: number;
@@ -19,7 +19,7 @@ export class ResponseSize {
   /**
    * @param first values in the first request
    * @param most values in any request
-   * @param haste larger answers, and sooner, for a reader who wants all values
+   * @param haste larger responses, and sooner, for a reader who wants all values
    */
   constructor(first: number, most: number, haste?: { readonly bytes: number; readonly growth: number }) {
     this.#next = first;
@@ -32,7 +32,7 @@ export class ResponseSize {
     return this.#next;
   }
 
-  /** Adjusts the number to the size of an answer, and to the time that it took. */
+  /** Adjusts the number to the size of a response, and to the time that it took. */
   recordAnswer(values: number, bytes: number, ms = 0): void {
     if (values === 0) {
       return;
@@ -42,7 +42,7 @@ export class ResponseSize {
     this.#next = Math.max(1, Math.min(this.#most, fitting, this.#growth * this.#next));
   }
 
-  /** Lowers the number after an answer would have been too large. */
+  /** Lowers the number after a response would have been too large. */
   shrink(): void {
     this.#next = Math.max(1, Math.floor(this.#next / 4));
   }

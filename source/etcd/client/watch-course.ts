@@ -10,7 +10,7 @@ import type { EtcdError } from './errors.js';
  */
 export class WatchCourse {
   readonly #options: WatchOptions;
-  /** 0: start with the next change. The server's answer then gives the revision. */
+  /** 0: start with the next change. The server's response then gives the revision. */
   #nextRevision: number;
   /** The start revision of the latest request. */
   #askedFrom = 0;
@@ -53,7 +53,7 @@ export class WatchCourse {
     return [{ kind: 'created', revision: this.#nextRevision - 1, endpoint }];
   }
 
-  /** Takes an answer without `created` and `canceled`: events, a part of them, or progress. */
+  /** Takes a response without `created` and `canceled`: events, a part of them, or progress. */
   receiveResponse(response: WatchResponse, receivedMs: number): readonly WatchMessage[] {
     if (response.events.length === 0 && this.#fragments.length === 0) {
       return this.receiveProgress(revisionOf(response));

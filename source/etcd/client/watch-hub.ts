@@ -54,7 +54,7 @@ export class WatchHub {
   readonly #refused = new Set<Watch>();
   #stream: WatchStream | undefined;
   #opening = false;
-  /** True once a batch was larger than an answer may be. */
+  /** True once a batch was larger than a response may be. */
   #inFragments = false;
   #pauseMs = 0;
   #stopTimer: () => void = () => {};
@@ -204,7 +204,7 @@ export class WatchHub {
   }
 
   /**
-   * Leaves a member that does not answer. The connection to a frozen member stays open until keepalives fail.
+   * Leaves a member that does not respond. The connection to a frozen member stays open until keepalives fail.
    */
   #leaveSilent(endpoint: string): void {
     const stream = this.#stream;
@@ -213,7 +213,7 @@ export class WatchHub {
     }
     stream.close();
     this.#stream = undefined;
-    const message = `watch left ${endpoint}: the member does not answer.`;
+    const message = `watch left ${endpoint}: the member does not respond.`;
     this.#reportInterruption(new EtcdError('timeout', message, 'silent', endpoint));
     this.#openAfter(0);
   }

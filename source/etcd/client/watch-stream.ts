@@ -40,9 +40,9 @@ export interface WatchStreamParts {
   readonly at: ReadyEndpoint;
   readonly token: string | undefined;
   readonly environment: ClientEnvironment;
-  /** Requests batches in fragments, because a whole one was larger than an answer may be. */
+  /** Requests batches in fragments, because a whole one was larger than a response may be. */
   readonly inFragments: boolean;
-  /** Returns an id that this client has never used, so that a late answer cannot reach another watch. */
+  /** Returns an id that this client has never used, so that a late response cannot reach another watch. */
   nextId(): bigint;
   /** Called when the server refuses a watch. `reason` is the server's text. */
   onRefused(watch: Watch, reason: string): void;
@@ -234,7 +234,7 @@ export class WatchStream {
   }
 
   /**
-   * Answers come in the order of the requests, but a request is not always answered. So the n-th answer
+   * Responses come in the order of the requests, but not every request gets one. So the n-th response
    * belongs to the n-th request or a later one, and holds for the watches that were created before that.
    */
   #receiveProgressForAll(response: WatchResponse): void {

@@ -90,7 +90,7 @@ export const connectionFlags = [
     name: 'command-timeout',
     type: 'string',
     placeholder: 'DURATION',
-    description: 'how long to wait for an answer (default 5s)',
+    description: 'how long to wait for a response (default 5s)',
     environment: 'ETCDCTL_COMMAND_TIMEOUT',
   },
   {

@@ -73,7 +73,7 @@ export interface Resolved {
 
 /**
  * Finds the cluster to connect to. Uses the first of these that is set: --context, --endpoints,
- * ETCDCTL_ENDPOINTS, the current context, the files of this host, 127.0.0.1:2379 if it answers. `--endpoints`
+ * ETCDCTL_ENDPOINTS, the current context, the files of this host, 127.0.0.1:2379 if it responds. `--endpoints`
  * overrides those of a `--context`.
  * @throws ConnectionError that lists everything that was tried, when nothing was found.
  */
@@ -178,7 +178,7 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   }
   const endpoint = `${wantsTls ? 'https' : 'http'}://${loopback}`;
   const ground: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };
-  const notes = [...listObstacles(discovery), `found an etcd that answers at ${endpoint}`];
+  const notes = [...listObstacles(discovery), `found an etcd that responds at ${endpoint}`];
   return { ...found, ground, source: 'loopback', notes, otherMembers: [] };
 }
 
@@ -246,7 +246,7 @@ function describeLoopbackProblem(answer: LoopbackAnswer): string {
     case 'tls':
       return 'it speaks TLS: give --cacert, --cert and --key.';
     case 'silence':
-      return 'no etcd answers.';
+      return 'no etcd responds.';
   }
 }
 

@@ -200,7 +200,7 @@ function systemdService(unit: string): Pick<EtcdCommands, 'status' | 'log' | 're
 
 /**
  * The commands for a static pod. The log is read as a file, because that works when the container runtime
- * does not answer. A restart stops the container, which the kubelet starts again. Moving the manifest away
+ * does not respond. A restart stops the container, which the kubelet starts again. Moving the manifest away
  * and back would leave no etcd if it were interrupted.
  */
 function staticPod(namespace: string, crictl: string): Pick<EtcdCommands, 'status' | 'log' | 'restart'> {

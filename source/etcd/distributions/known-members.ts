@@ -37,7 +37,7 @@ export interface KnownMembers {
   readonly sources: readonly MemberSource[];
   /** Client URLs of other members from all sources, also from those that the data directory overrules. */
   readonly clientUrls: readonly string[];
-  /** Decides whether a cluster that answers at one of `clientUrls` is the one of this host. */
+  /** Decides whether a cluster that responds at one of `clientUrls` is the one of this host. */
   recognize(cluster: RespondingCluster): Recognition;
 }
 

@@ -8,7 +8,7 @@ import type { MetricsReading } from './reading.js';
 export interface MemberMetrics {
   /** The URL at which they were read. */
   readonly url: string;
-  /** Wall time of the answer, in milliseconds. Metrics are read less often than the status. */
+  /** Wall time of the response, in milliseconds. Metrics are read less often than the status. */
   readonly readAtMs: number;
   /** The age of the member's process. Figures `sinceStart` cover this time. */
   readonly uptimeMs: number | undefined;

@@ -1,5 +1,5 @@
 /**
- * Decides which backups a new one replaces. After an accident the older ones are all that is left, and cron goes on
+ * Decides which backups a new one replaces. After an accident the older ones are all that is left, and cron continues
  * saving. So the signs of an accident are read from the directory at every run, and hold back all backups from before it.
  */
 

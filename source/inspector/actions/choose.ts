@@ -32,7 +32,7 @@ const suggestTarget = (evidence: ClusterEvidence | undefined): ActionsDialog => 
 
 const usualLoad = `${defaultLoadOptions.load} ${defaultLoadOptions.durationMs / 1_000}s`;
 
-/** The answer of an operator who wants no snapshot. */
+/** The response of an operator who wants no snapshot. */
 export const noSnapshot = 'none';
 
 /** Returns the name of the cluster and the day, for the name of a file. */
@@ -99,7 +99,7 @@ export function chooseAction(state: ActionsState): ActionsStep {
   }
 }
 
-/** The member that does not answer is most often the one to change. */
+/** The member that does not respond is most often the one to change. */
 function selectLostMember({ evidence }: ActionsState): readonly Intent[] {
   const lost = evidence?.members.find(({ status }) => !status.known && !mayBeHealthy(status.why));
   return lost?.id === undefined ? [] : [{ type: 'select-member', id: lost.id }];

@@ -65,7 +65,7 @@ export const actionItems: readonly ActionItem[] = [
   {
     id: 'recover',
     name: 'Lost quorum',
-    purpose: 'how to go on when most members are lost',
+    purpose: 'how to recover when most members are lost',
     commands: ['recover'],
     isChange: false,
   },
@@ -79,7 +79,7 @@ export const actionItems: readonly ActionItem[] = [
   {
     id: 'check-perf',
     name: 'Load test',
-    purpose: 'is the cluster fast enough: disk, network or processors',
+    purpose: 'is the cluster fast enough: disk, network or CPU',
     commands: ['check'],
     isChange: true,
   },

@@ -110,7 +110,7 @@ export class Runtime {
     this.#waitForSecond();
   }
 
-  /** Switches to another cluster. The state of the old one is dropped, and so are its late answers. */
+  /** Switches to another cluster. The state of the old one is dropped, and so are its late responses. */
   switchTo(services: Services, facts: SessionFacts): void {
     this.#stopFollowingConnection();
     this.#services = services;

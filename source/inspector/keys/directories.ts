@@ -1,4 +1,4 @@
-// Opening, closing and reading the directories of the tree, and putting the answers into it.
+// Opening, closing and reading the directories of the tree, and putting the responses into it.
 
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatNumber } from '../../base/text/quantities.js';
@@ -204,7 +204,7 @@ export function applyListing(state: KeysState, event: ListingEvent): KeysStep {
   });
 }
 
-/** Reads a directory again from its start. The old children stay visible until the first answer. */
+/** Reads a directory again from its start. The old children stay visible until the first response. */
 function restartListing(state: KeysState, directory: Directory): UnsettledStep {
   const { path, parent, isOpen, children, leaves, listing } = directory;
   const fresh = newDirectory(path, parent, state.nextListing);

@@ -7,7 +7,7 @@ import { ChildrenDraft, withChildren } from './children-draft.js';
 import type { RowName } from './rows.js';
 import type { Directory, KeyTree } from './tree.js';
 
-/** Gives a directory the children that these keys show. The first answer of a listing replaces them. */
+/** Gives a directory the children that these keys show. The first response of a listing replaces them. */
 export function withEarlyChildren(
   directory: Directory,
   keys: readonly FoundKey[],

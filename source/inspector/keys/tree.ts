@@ -44,17 +44,17 @@ export interface Directory {
   /** Number of children that are keys. */
   readonly leaves: number;
   readonly reading: Reading;
-  /** Number of the listing that reads this directory. Answers that carry another number are dropped. */
+  /** Number of the listing that reads this directory. Responses that carry another number are dropped. */
   readonly listing: number;
   /**
-   * True while the children are still those of an earlier listing, because this one has not answered yet.
+   * True while the children are still those of an earlier listing, because this one has not responded yet.
    */
   readonly isOutdated: boolean;
   /** The listing has read all children whose path sorts before this one. */
   readonly frontier: ByteString;
   /**
    * Revision of the first children that were read. Later changes come from the feed. Undefined before the
-   * first answer.
+   * first response.
    */
   readonly revision: number | undefined;
   /** Revision of the children that were read last; it can be later than `revision`. */

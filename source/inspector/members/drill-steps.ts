@@ -70,7 +70,7 @@ function killLeader(evidence: ClusterEvidence, members: readonly OwnMember[]): D
         isSeen: (now) => isSilent(now, leader),
       },
       {
-        text: `One of them asks for votes and becomes the leader, in a term after ${term}.`,
+        text: `One of them starts an election and becomes the leader, in a term after ${term}.`,
         isSeen: hasNewLeader,
       },
       {
@@ -90,7 +90,7 @@ function startMissing(_: ClusterEvidence, members: readonly OwnMember[]): DrillS
     action: `start ${names}`,
     orders: missing.map((name) => ({ type: 'start', name })),
     signs: [
-      { text: `${names} ${missing.length === 1 ? 'answers' : 'answer'} again.`, isSeen: isBack },
+      { text: `${names} ${missing.length === 1 ? 'responds' : 'respond'} again.`, isSeen: isBack },
       {
         text: 'The leader stays the leader: a member that comes back follows it.',
         isSeen: (now) =>
@@ -135,7 +135,7 @@ function killMost(evidence: ClusterEvidence, members: readonly OwnMember[]): Dri
         isSeen: (now) => areGone(now) && !now.quorumRead.known,
       },
       { text: 'Keys (1) still shows everything: reading from one member needs no quorum.' },
-      { text: 'Triage (5) says what to do when the others are gone for good.' },
+      { text: 'Triage (5) says what to do when the others are permanently lost.' },
     ],
   };
 }
@@ -149,7 +149,7 @@ function startOne(_: ClusterEvidence, members: readonly OwnMember[]): DrillStep 
     action: `start ${first}`,
     orders: [{ type: 'start', name: first }],
     signs: [
-      { text: `${first} answers, and a leader is elected.`, isSeen: hasLeader },
+      { text: `${first} responds, and a leader is elected.`, isSeen: hasLeader },
       {
         text: 'Writes work again, although not every member is back.',
         isSeen: (now) => hasLeader(now) && now.quorumRead.known,
@@ -183,7 +183,7 @@ function cutOffFollower(evidence: ClusterEvidence, members: readonly OwnMember[]
         text: 'It loses its leader. Alone it has no quorum, so it can elect no other.',
         isSeen: (now) => findStatus(now, follower)?.leader === undefined && !isSilent(now, follower),
       },
-      { text: 'A client that asks only this member gets old data, or an error.' },
+      { text: 'A client that uses only this member gets stale data, or an error.' },
     ],
   };
 }

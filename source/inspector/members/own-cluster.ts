@@ -5,7 +5,7 @@ import type { OwnCluster } from '../state/session.js';
 import { type Step, step } from '../state/step.js';
 import { type Drill, type DrillId, drills } from './drills.js';
 
-/** Members that this program has started: what their processes do, and the drill that goes on. */
+/** Members that this program has started: what their processes do, and the drill that continues. */
 
 export interface OwnState extends OwnCluster {
   readonly dialog: OwnDialog | undefined;
@@ -183,7 +183,7 @@ function beginStep(own: OwnState, evidence: ClusterEvidence | undefined, id: Dri
   );
 }
 
-/** Does what the step says, or goes on to the next one. */
+/** Does what the step says, or continues to the next one. */
 function advance(own: OwnState, drill: RunningDrill, evidence: ClusterEvidence | undefined): OwnStep {
   const { id, at, phase } = drill;
   if (phase === 'ready' && drill.step !== undefined) {
@@ -217,7 +217,7 @@ export const isDisturbed = (own: OwnState | undefined, atMs: number): boolean =>
 /** Returns why a drill cannot begin. */
 export function explainNoDrill(own: OwnState, { needsSeveral, id }: Drill): string | undefined {
   if (own.drill !== undefined) {
-    return 'A drill goes on. Press D in Members to end it.';
+    return 'A drill is running. Press D in Members to end it.';
   }
   if (needsSeveral && own.members.length < 3) {
     return 'This takes several members: start etcdscope local --members 3.';

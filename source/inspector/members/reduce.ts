@@ -31,7 +31,7 @@ export interface MembersState {
   readonly isLooking: boolean;
   /** Wall time at which the next look is due. */
   readonly nextLookMs: number;
-  /** Number of looks in a row that no member answered. */
+  /** Number of looks in a row that no member responded. */
   readonly unansweredLooks: number;
   /** Wall time of the last look that found a change. */
   readonly lastChangeMs: number;
@@ -237,7 +237,7 @@ function keepDataCheck(evidence: ClusterEvidence, dataCheck: DataCheck | undefin
 }
 
 /**
- * True if all members answer as before and nothing was written. While a member is silent this is false, so
+ * True if all members respond as before and nothing was written. While a member is silent this is false, so
  * that its return is noticed soon.
  */
 function isUnchanged(evidence: ClusterEvidence, before: ClusterEvidence | undefined): boolean {
@@ -251,8 +251,8 @@ function isShutOut({ members }: ClusterEvidence): boolean {
 }
 
 /**
- * Summarizes each member's leader, term and revision, or its refusal to answer; undefined unless every member
- * answers.
+ * Summarizes each member's leader, term and revision, or its refusal to respond; undefined unless every member
+ * responds.
  */
 function summarizeAnswers({ members }: ClusterEvidence): string | undefined {
   const signs = members.map(({ status }) => {
@@ -300,11 +300,11 @@ function describeNewLeader(
 }
 
 export const changeTexts = {
-  lost: 'no longer answers',
+  lost: 'no longer responds',
   strayed: 'now belongs to another cluster',
-  back: 'answers again',
+  back: 'responds again',
   added: 'joined the cluster',
-  started: 'answers for the first time',
+  started: 'responds for the first time',
   removed: 'left the cluster',
 } as const;
 
@@ -319,7 +319,7 @@ export function summarizeMembers({ evidence, findings }: MembersState): ClusterS
   const shutOut = isShutOut(evidence);
   return {
     health,
-    ...(shutOut ? { reason: 'no permission to ask, see Triage' } : reasonOf(findings, health)),
+    ...(shutOut ? { reason: 'permission denied, see Triage' } : reasonOf(findings, health)),
     membersResponding: shutOut ? undefined : statuses.length,
     membersAll: evidence.members.length,
     leaderName: leader === undefined ? undefined : labelOf(evidence, leader.id),

@@ -58,7 +58,7 @@ export type KubernetesCheck =
       readonly probedAtMs: number;
       readonly objectsRead: number;
       readonly bytesRead: number;
-      /** True while the next look goes on. */
+      /** True while the next look continues. */
       readonly isReading: boolean;
     };
 

@@ -32,7 +32,7 @@ export type OwnerEffect =
   /** Reads the owners, and stops the previous search. */
   | {
       readonly type: 'find-owners';
-      /** The key of the owned object. The answer repeats it. */
+      /** The key of the owned object. The response repeats it. */
       readonly key: ByteString;
       readonly place: OwnedPlace;
       readonly references: readonly OwnerReference[];

@@ -28,7 +28,7 @@ import { documentStart, type Place, type Viewport } from './viewport.js';
 /** The time that a lease had left at `atMs`, in wall milliseconds. */
 export interface LeaseLife {
   readonly id: bigint;
-  /** Negative if the lease expired or was revoked; undefined if the server did not answer. */
+  /** Negative if the lease expired or was revoked; undefined if the server did not respond. */
   readonly ttlSeconds: number | undefined;
   readonly grantedSeconds: number;
   readonly atMs: number;

@@ -89,7 +89,7 @@ const rootsOf = ({ registryRoots = usualRoots }: MomentPorts): readonly ByteStri
 const optionsOf = ({ signal }: Pick<MomentPorts, 'signal'>): CallOptions =>
   signal === undefined ? {} : { signal };
 
-/** Reads the newest revision of the member that answers. */
+/** Reads the newest revision of the member that responds. */
 export async function readNewestRevision(ports: Pick<MomentPorts, 'client' | 'signal'>): Promise<number> {
   return (await findProbeKey(ports.client, ports.signal)).revision;
 }

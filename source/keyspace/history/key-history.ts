@@ -29,7 +29,7 @@ export interface HistoryCost {
   readonly requests: number;
   /** The size of the values that were read. */
   readonly bytes: number;
-  /** Time spent waiting for answers. */
+  /** Time spent waiting for responses. */
   readonly ms: number;
 }
 
@@ -41,7 +41,7 @@ export interface HistoryStart {
   readonly requestsMax: number;
 }
 
-/** The server's answers contradict each other. Without this error the history would be read forever. */
+/** The server's responses contradict each other. Without this error the history would be read forever. */
 export class UnreadableHistoryError extends Error {
   override readonly name = 'UnreadableHistoryError';
 }

@@ -26,7 +26,7 @@ export interface SortedKeys {
   readonly keysRead: number;
   /** The next key. Undefined when there is none. */
   peek(signal: AbortSignal | undefined): Promise<KeyVersion | undefined>;
-  /** Goes on to the key after the next one. */
+  /** Continues to the key after the next one. */
   advance(): void;
 }
 

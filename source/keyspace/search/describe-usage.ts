@@ -45,7 +45,7 @@ export function describeReadingCost(keys: number, bytes: number, { isPaced }: Bu
   return `${size} in ${formatNumber(requests)} requests or more, ${duration(seconds * 1_000)} or more at a pace that does not load the member`;
 }
 
-/** Keys in an answer without values, approximately. */
+/** Keys in a response without values, approximately. */
 const keysOfAnswer = 350;
 const bytesOfAnswer = 1_000_000;
 /** Visits that the server makes for each key of a paged range: 5 for some thousand keys, 10 for a million. */

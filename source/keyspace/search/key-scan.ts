@@ -44,7 +44,7 @@ const valuesMost = 500;
  * Reads every key below a prefix in byte order, page by page, at one revision as long as the server keeps it.
  * A server that streams ranges gets a single request, and sends as fast as the scan reads. For others, the
  * scan lists keys in bounded pages, and reads values in a second request between known keys, so that no
- * answer is large. After a failure the same page can be read again.
+ * response is large. After a failure the same page can be read again.
  */
 export class KeyScan {
   readonly #start: ScanStart;
@@ -90,7 +90,7 @@ export class KeyScan {
     return this.#position;
   }
 
-  /** The revision that is read now; undefined before the first answer. */
+  /** The revision that is read now; undefined before the first response. */
   get revision(): number | undefined {
     return this.#revision;
   }

@@ -43,7 +43,7 @@ export interface SearchExtent {
   readonly keys: number;
   /** The revision of the count. */
   readonly revision: number;
-  /** Bytes of the answers, approximately. */
+  /** Bytes of the responses, approximately. */
   readonly bytes: number;
 }
 
@@ -54,7 +54,7 @@ export interface SearchReport {
   readonly of: number;
   readonly matchCount: number;
   readonly cost: ScanCost;
-  /** undefined before the first answer, and after a compaction before the next one. */
+  /** undefined before the first response, and after a compaction before the next one. */
   readonly revision: number | undefined;
   readonly shifts: readonly ScanShift[];
   /** The first key that was not searched yet. */
@@ -62,7 +62,7 @@ export interface SearchReport {
   readonly isDone: boolean;
 }
 
-/** Bytes of a key without its value in an answer, approximately. */
+/** Bytes of a key without its value in a response, approximately. */
 const keyBytes = 60;
 
 /**

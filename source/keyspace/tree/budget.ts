@@ -1,7 +1,7 @@
 /** The load that reads may put on a member: a steady rate, and a burst after a pause. */
 export interface BudgetRates {
   readonly requestsPerSecond: number;
-  /** Keys that the server visits for its answers, whether it sends them or not. */
+  /** Keys that the server visits for its responses, whether it sends them or not. */
   readonly keysPerSecond: number;
   /** Largest burst, as seconds of the steady rate. */
   readonly savedSeconds: number;
@@ -14,7 +14,7 @@ export const cautiousRates: BudgetRates = {
   savedSeconds: 20,
 };
 
-/** More than a server can answer. */
+/** More than a server can send. */
 const fullRates: BudgetRates = { requestsPerSecond: 1e9, keysPerSecond: 1e12, savedSeconds: 1 };
 
 /** Reads of a file disturb no other client, so they never wait. */
@@ -28,7 +28,7 @@ export interface BudgetClock {
 }
 
 /**
- * Paces requests. The cost of a request is known only after its answer, so a request may exceed the budget.
+ * Paces requests. The cost of a request is known only after its response, so a request may exceed the budget.
  * The next one then waits longer.
  */
 export class Budget {
@@ -80,7 +80,7 @@ export class Budget {
     this.#onUse();
   }
 
-  /** Counts the keys that the server visited for an answer. */
+  /** Counts the keys that the server visited for a response. */
   countKeysVisited(keysVisited: number): void {
     this.#save();
     this.#keys -= keysVisited;

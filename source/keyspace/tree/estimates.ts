@@ -5,7 +5,7 @@
 const readMax = 48;
 /** Keys in the first pages, while it is not certain that keys are better read than counted. */
 export const pageMin = 32;
-/** Number of keys in an answer that makes this certain. */
+/** Number of keys in a response that makes this certain. */
 const pageSure = 8;
 /** Keys in later pages. */
 export const pageMax = 500;
@@ -26,7 +26,7 @@ const wholeChild = 40;
 const unevenShare = 0.4;
 /** Most parts of one stretch. */
 const partsMax = 1_000;
-/** Assumed cost of a question before the first answer, in key visits. */
+/** Assumed cost of a question before the first response, in key visits. */
 const firstVisits = 4_000;
 
 /** Estimates the size of a directory's children from those that were counted, and the cost of questions. */

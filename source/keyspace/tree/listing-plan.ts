@@ -75,11 +75,11 @@ const restShare = 0.1;
 
 /**
  * Plans the requests that find the children of a directory. It does no I/O: `takeQuestions` returns the next
- * questions, `applyAnswer` takes an answer, and `takeDiscoveries` returns the children that are known by
+ * questions, `applyAnswer` takes a response, and `takeDiscoveries` returns the children that are known by
  * then.
  *
  * Each question is about one stretch of the directory. Questions can be asked at the same time and answered
- * in any order; children are still reported in byte order. An answer has the first child of its stretch, and
+ * in any order; children are still reported in byte order. A response has the first child of its stretch, and
  * the count of all keys in it. The plan then divides the rest of the stretch where siblings may begin. So the
  * server visits each level of names about once, and the counts of directories follow from totals. All answers
  * must be from one revision. When the revision changes, call `forgetTotals` first.
@@ -130,7 +130,7 @@ export class ListingPlan {
   }
 
   /**
-   * Yields the next questions. Each one counts as asked when it is taken. Ends when an answer is needed
+   * Yields the next questions. Each one counts as asked when it is taken. Ends when a response is needed
    * first.
    */
   *takeQuestions(): Generator<RangeQuery, void, void> {
@@ -157,7 +157,7 @@ export class ListingPlan {
     }
   }
 
-  /** Takes the answer to a question. Then call `takeDiscoveries`. */
+  /** Takes the response to a question. Then call `takeDiscoveries`. */
   applyAnswer({ part }: RangeQuery, answer: RangeAnswer): void {
     if (part === undefined) {
       this.#sign = undefined;
@@ -227,7 +227,7 @@ export class ListingPlan {
         yield part;
       }
     }
-    // Answers that are still to come may show that a gap is empty.
+    // Responses that are still to come may show that a gap is empty.
     for (const part of gaps) {
       if (ahead > aheadMax || (part.account?.inFlight ?? 0) === 0) {
         yield part;
@@ -255,7 +255,7 @@ export class ListingPlan {
     return { ask: { from, to, limit }, part, visits, keys: isRest ? limit * restShare : limit };
   }
 
-  /** Takes the children in an answer, and divides the rest of the part. */
+  /** Takes the children in a response, and divides the rest of the part. */
   #take(part: Part, { keys, count }: RangeAnswer): void {
     if (part.known !== undefined) {
       if (count > 0) {
@@ -275,7 +275,7 @@ export class ListingPlan {
   }
 
   /**
-   * Finds the children of the keys in an answer. @returns the path of the last one, the last one itself if it
+   * Finds the children of the keys in a response. @returns the path of the last one, the last one itself if it
    * may have more keys (`open`), and the number of keys in all others (`closed`)
    */
   #takeKeys(
@@ -324,7 +324,7 @@ export class ListingPlan {
     this.#estimates.addChildCount(count);
   }
 
-  /** Divides the rest of a part, after the last child of an answer. */
+  /** Divides the rest of a part, after the last child of a response. */
   #leave(part: Part, { path, open, count, seen, page }: Leftover): void {
     const from = open === undefined ? keyAfter(path) : prefixEnd(path);
     if (from >= part.to) {
@@ -407,7 +407,7 @@ export class ListingPlan {
   }
 }
 
-/** The rest of a part after an answer: unsent keys of the last child, and everything after it. */
+/** The rest of a part after a response: unsent keys of the last child, and everything after it. */
 interface Leftover {
   /** The path of the last child. */
   readonly path: ByteString;

@@ -43,11 +43,11 @@ export interface ListingPorts {
 /** The cost of reading so far. */
 export interface ListingCost {
   readonly requests: number;
-  /** Keys that the server visited for its answers. */
+  /** Keys that the server visited for its responses. */
   readonly keysVisited: number;
   /** Keys that were sent. */
   readonly keysRead: number;
-  /** Time spent waiting for answers. Parallel requests count once. */
+  /** Time spent waiting for responses. Parallel requests count once. */
   readonly ms: number;
 }
 
@@ -67,7 +67,7 @@ export class UnreadableRangeError extends Error {
   override readonly name = 'UnreadableRangeError';
 }
 
-/** Most requests at the same time. A member answers about as many in parallel as it has cores. */
+/** Most requests at the same time. A member serves about as many in parallel as it has cores. */
 const requestsOut = 3;
 /**
  * Most keys that the server visits and sends for one request, approximately. This takes it 20 to 40 ms. A put
@@ -121,7 +121,7 @@ export class DirectoryListing {
     return this.#cost;
   }
 
-  /** The revision that is read; undefined before the first answer. */
+  /** The revision that is read; undefined before the first response. */
   get revision(): number | undefined {
     return this.#revision;
   }
@@ -163,12 +163,12 @@ export class DirectoryListing {
     return this.#giveUp(flight, outcome?.error, signal);
   }
 
-  /** Sends as many requests as possible before the next answer. */
+  /** Sends as many requests as possible before the next response. */
   async #ask(signal: AbortSignal | undefined): Promise<void> {
     const most = this.#revision === undefined ? 1 : requestsOut;
     const requests = this.#gather(most - this.#flights.size);
     for (const [index, questions] of requests.entries()) {
-      // An answer that arrives now must not wait for the budget.
+      // A response that arrives now must not wait for the budget.
       const isPaced = this.#flights.size > 0 && this.#ports.budget.waitMs > 0;
       if (isPaced || this.#flights.size === most) {
         this.#withdraw(requests.slice(index).flat());
@@ -302,7 +302,7 @@ export class DirectoryListing {
     }
   }
 
-  /** Takes back all questions, and ignores the answers that are still to come. */
+  /** Takes back all questions, and ignores the responses that are still to come. */
   #withdrawAll(): void {
     for (const { questions } of this.#flights) {
       this.#withdraw(questions);

@@ -41,7 +41,7 @@ export class RangeBatch {
   }
 
   /**
-   * Reads ranges, and returns the answers in the same order. More than `most` ranges take several requests.
+   * Reads ranges, and returns the responses in the same order. More than `most` ranges take several requests.
    */
   async readRanges(
     requests: readonly Partial<RangeRequest>[],

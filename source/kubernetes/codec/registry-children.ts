@@ -75,7 +75,7 @@ export function registryLayout(directory: string, roots: readonly string[] = usu
 
 /**
  * Returns the layout for a listing at a revision. Undefined for a directory inside a registry, which is not a
- * root itself. Without a revision it returns the layout there, too, because the answer to that request also
+ * root itself. Without a revision it returns the layout there, too, because the response to that request also
  * shows the revision.
  */
 export function layoutAt(

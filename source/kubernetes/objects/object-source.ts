@@ -31,7 +31,7 @@ export interface ObjectPage {
 
 export interface ReadObjectsOptions {
   readonly signal?: AbortSignal;
-  /** Objects at and before this key are left out: a reading goes on where another one stopped. */
+  /** Objects at and before this key are left out: a reading continues where another one stopped. */
   readonly after?: ByteString;
   /** At this revision instead of the source's. */
   readonly revision?: number;
@@ -48,7 +48,7 @@ export type ObjectWatchMessage =
   | { readonly kind: 'changes'; readonly changes: readonly ObjectChange[]; readonly revision: number }
   /** Nothing at or below `revision` is missing. */
   | { readonly kind: 'progress'; readonly revision: number }
-  /** No member answers; the watch goes on by itself. */
+  /** No member answers; the watch continues by itself. */
   | { readonly kind: 'interrupted'; readonly error: EtcdError }
   /** Changes were compacted before they could be read: read all objects again. */
   | { readonly kind: 'lost' }

@@ -13,7 +13,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { isTooLarge } from '../../etcd/client/read-failure.js';
 import { ResponseSize } from '../../etcd/client/response-size.js';
 
-/** A first screen of rows comes with the first answer. Later answers grow to a few megabytes, unless etcd is far away. */
+/** A first screen of rows comes with the first response. Later responses grow to a few megabytes, unless etcd is far away. */
 const firstPageValues = 100;
 const pageValuesMax = 5_000;
 const pageHaste = { bytes: 4_000_000, growth: 4 };
@@ -51,7 +51,7 @@ export class ValuePages {
   #next: ByteString;
   #revision: number;
   #read = 0;
-  /** How many keys follow; not known before the first answer. */
+  /** How many keys follow; not known before the first response. */
   #left: number | undefined;
   /** Keys that follow, as far as they were listed. */
   #listed: readonly ByteString[] = [];

@@ -20,7 +20,7 @@ export function chooseDiscoveryForm(accept: string): DiscoveryForm {
   return 'plain';
 }
 
-/** Names the form: kubectl sees no kinds in an answer that is merely JSON. */
+/** Names the form: kubectl sees no kinds in a response that is merely JSON. */
 export function discoveryContentType(form: DiscoveryForm): string {
   return form === 'plain'
     ? 'application/json'

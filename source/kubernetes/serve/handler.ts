@@ -54,13 +54,13 @@ const refusals: Readonly<Record<string, string>> = {
 /** An empty body is a whole message of protobuf, without any fields. */
 const emptyProtobuf = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
 const bodyBytesMax = 100_000;
-/** More text that a watching client has not taken ends its answer; it connects again with its last version. */
+/** More text that a watching client has not taken ends its response; it connects again with its last version. */
 const unsentBytesMax = 16_000_000;
 const watchSeconds = 1_800;
 /** New kinds are rare, and a client that finds one missing asks again. */
 const catalogMs = 5_000;
 
-/** Answers as a Kubernetes API server does, from the objects of a source. It only reads. */
+/** Responds as a Kubernetes API server does, from the objects of a source. It only reads. */
 export class ApiHandler {
   readonly #options: ApiOptions;
   readonly #live: LiveObjects;
@@ -380,4 +380,4 @@ function describeVersion(version: string): unknown {
 }
 
 const describeSilence = (sinceMs: number): string =>
-  `no member of etcd answers: objects are as of ${new Date(sinceMs).toISOString()}`;
+  `no member of etcd responds: objects are as of ${new Date(sinceMs).toISOString()}`;

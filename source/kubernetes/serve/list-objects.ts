@@ -26,7 +26,7 @@ export type ListText = AsyncGenerator<string, void>;
 
 export interface OpenedList {
   readonly text: ListText;
-  /** Since when no member of etcd answers. */
+  /** Since when no member of etcd responds. */
   readonly silentSinceMs: number | undefined;
 }
 

@@ -13,7 +13,7 @@ export interface ObjectsNow {
   /** In the order of their keys. */
   readonly objects: readonly LiveObject[];
   readonly revision: number;
-  /** Since when no member answers, in wall milliseconds; undefined while they do. */
+  /** Since when no member responds, in wall milliseconds; undefined while they do. */
   readonly silentSinceMs: number | undefined;
 }
 

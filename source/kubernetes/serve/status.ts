@@ -1,4 +1,4 @@
-/** An answer that says why there is no other: clients of Kubernetes print its message. */
+/** A response that says why there is no other: clients of Kubernetes print its message. */
 export class ApiError extends Error {
   override readonly name = 'ApiError';
   readonly code: number;

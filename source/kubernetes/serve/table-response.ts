@@ -39,7 +39,7 @@ export function tableRow(
   ]);
 }
 
-/** The columns as a client reads them; an answer of a watch has them in its first event only. */
+/** The columns as a client reads them; a response of a watch has them in its first event only. */
 export function tableHead(
   table: ObjectTable,
   resourceVersion: string,

@@ -14,7 +14,7 @@ export interface ObjectWatch {
   readonly revision: number;
   /** Writes one event; false when the client does not keep up. */
   readonly send: (event: string) => boolean;
-  /** Ends the answer: the client connects again with its last version. */
+  /** Ends the response: the client connects again with its last version. */
   readonly end: () => void;
   readonly signal: AbortSignal;
 }
@@ -52,7 +52,7 @@ function readMatching(
   return matches(object) ? object : undefined;
 }
 
-/** A deletion has the revision at which it happened, so that a client goes on from there. */
+/** A deletion has the revision at which it happened, so that a client continues from there. */
 function withVersion(object: KubeMap, revision: number): KubeMap {
   const metadata = object.get('metadata');
   return new Map<string, KubeTree>([

@@ -17,7 +17,7 @@ export interface MemberProcess {
   stop(): Promise<void>;
   kill(): Promise<void>;
   /**
-   * Stops the member for good, as the end of this program would. So its temporary data is deleted even if this program is
+   * Stops the member permanently, as the end of this program would. So its temporary data is deleted even if this program is
    * killed before it can do that.
    */
   leave(): Promise<void>;

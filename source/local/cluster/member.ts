@@ -79,7 +79,7 @@ export class LocalMember {
     await this.start();
   }
 
-  /** Stops the member for good. */
+  /** Stops the member permanently. */
   async close(): Promise<void> {
     this.#isClosed = true;
     if (this.#process !== undefined) {

@@ -12,7 +12,7 @@ export interface OwnMember {
 
 /**
  * `stop` lets a member close its files, and `kill` is like a power cut. `pause` freezes the process: it keeps its
- * connections, and answers nothing.
+ * connections, and serves nothing.
  */
 export type ProcessOrder = 'start' | 'stop' | 'restart' | 'kill' | 'pause' | 'resume';
 

@@ -31,7 +31,7 @@ export function callOptions({ client, signal }: ProbeContext): CallOptions {
   return { timeoutMs: responseTimeoutMs(client), ...(signal === undefined ? {} : { signal }) };
 }
 
-/** Reasons that concern only the member that was asked, so that another member may still answer. */
+/** Reasons that concern only the member that was asked, so that another member may still respond. */
 const reasonsToAskOthers: ReadonlySet<ProbeFailureReason> = new Set([
   'unreachable',
   'timeout',
@@ -42,7 +42,7 @@ const reasonsToAskOthers: ReadonlySet<ProbeFailureReason> = new Set([
 ]);
 
 /**
- * Returns the first answer, unless the member that was asked is down, cannot serve or belongs to another cluster. Then it
+ * Returns the first response, unless the member that was asked is down, cannot serve or belongs to another cluster. Then it
  * asks all `others` in parallel.
  */
 export async function askOthersIfNeeded<T>(

@@ -12,13 +12,13 @@ export function askList(look: ProbeContext, at: CallOptions = {}): Promise<etcd.
   return look.client.cluster.memberList({ linearizable: false }, { ...callOptions(look), ...at });
 }
 
-/** The cluster of the first member that answered. It is used when there is no member list. */
+/** The cluster of the first member that responded. It is used when there is no member list. */
 export function findFirstCluster(asked: readonly { readonly member: MemberEvidence }[]): bigint | undefined {
   return asked.flatMap(({ member: { status } }) => (status.known ? [status.value.clusterId] : []))[0];
 }
 
 export function buildOtherClusterAnswer(endpoint: string, clusterId: bigint): ProbeResult<never> {
-  return buildProbeFailure('other-cluster', `${endpoint} answers for another cluster, ${hexId(clusterId)}`);
+  return buildProbeFailure('other-cluster', `${endpoint} responds for another cluster, ${hexId(clusterId)}`);
 }
 
 /** Returns the member, without a status that it gave for another cluster. */
@@ -29,7 +29,7 @@ export function keepToCluster(member: MemberEvidence, clusterId: bigint | undefi
     : member;
 }
 
-/** Finds the other clusters among the answers, with the names of their members. */
+/** Finds the other clusters among the responses, with the names of their members. */
 export function findOtherClusters(
   look: ProbeContext,
   answers: readonly EndpointResult[],

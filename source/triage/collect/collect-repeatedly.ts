@@ -31,7 +31,7 @@ const pauseMs = 200;
 const diskWatchMs = 10_000;
 
 /**
- * Looks at the cluster several times, because one slow answer proves nothing. Stops after a look that had to
+ * Looks at the cluster several times, because one slow response proves nothing. Stops after a look that had to
  * wait for a timeout.
  *
  * Metrics are read before and after. Those since the start of a member hide a disk that became slow today, so that

@@ -122,7 +122,7 @@ function ignoreRefusal(error: unknown): undefined {
   }
 }
 
-/** A member, and the answers at the URLs that it advertises. */
+/** A member, and the responses at the URLs that it advertises. */
 interface Asked {
   readonly member: MemberEvidence;
   readonly answers: readonly EndpointResult[];
@@ -147,7 +147,7 @@ async function askEveryone(
 /**
  * True when a look must ask the configured endpoints that no member advertises. The first look does. Later
  * looks do while such an endpoint is the only way to a member, belongs to another cluster or a removed
- * member, or does not answer.
+ * member, or does not respond.
  */
 function needsEndpoints({ previous }: ProbeContext): boolean {
   if (previous === undefined || previous.otherClusters.length > 0) {
@@ -216,7 +216,7 @@ function isReached(status: ProbeResult<MemberStatus>): boolean {
 }
 
 /**
- * True when the answer is from this member. Ids are compared because a loopback URL that a member on another
+ * True when the response is from this member. Ids are compared because a loopback URL that a member on another
  * host advertises leads to our own host.
  */
 function isMember({ status }: EndpointResult, { id }: Listed, clusterId: bigint | undefined): boolean {
@@ -305,7 +305,7 @@ async function readCertificate(
   }
   if (!answers || endpoint === undefined) {
     return {
-      certificate: buildProbeFailure('not-asked', 'the member does not answer'),
+      certificate: buildProbeFailure('not-asked', 'the member does not respond'),
       certificateAtMs: undefined,
     };
   }

@@ -1,4 +1,4 @@
-/** Finds out who the members are: from any member that answers, else from what this host knows. */
+/** Finds out who the members are: from any member that responds, else from what this host knows. */
 
 import type * as etcd from '../../../proto/generated/etcdserverpb.js';
 import { compareNaturally } from '../../base/text/natural-order.js';
@@ -10,7 +10,7 @@ import { askStatus, buildProbeFailure, captureResult } from './status.js';
 
 /** `etcd grpc-proxy` lists the proxies, which have no ids, instead of the members. */
 const proxyMessage =
-  'a gRPC proxy answers, which does not list the members: name their own URLs with --endpoints';
+  'a gRPC proxy responds, which does not list the members: name their own URLs with --endpoints';
 
 /** Reads the member list of any member. That needs no leader, so it works when it is needed most. */
 export async function listMembers(look: ProbeContext): Promise<ProbeResult<Listing>> {
@@ -111,7 +111,7 @@ export async function recallMembers({
     return { members: previous.members, sources: previous.knownFrom };
   }
   const known = await client.readKnownMembers?.();
-  // Behind a proxy each answer at an endpoint may come from another member, so earlier ids are not kept.
+  // Behind a proxy each response at an endpoint may come from another member, so earlier ids are not kept.
   return known === undefined || known.members.every(({ peerUrls }) => peerUrls.length === 0)
     ? { members: client.endpoints.map(toEndpointMember), sources: [] }
     : { members: known.members.toSorted(compareByName), sources: known.sources };

@@ -41,7 +41,7 @@ export class MetricsReader {
   }
 
   /**
-   * Adds the metrics of the members that answer. Those read less than ten seconds ago are not read again, unless
+   * Adds the metrics of the members that respond. Those read less than ten seconds ago are not read again, unless
    * `isNow` is set. Those that could not be read are left alone for a minute in any case. `patience` ends the
    * waiting: a page that arrives later is in the next evidence.
    */
@@ -73,7 +73,7 @@ export class MetricsReader {
     return reading;
   }
 
-  /** Asks the URL that answered last time first. */
+  /** Asks the URL that responded last time first. */
   async #read(id: bigint, urls: readonly string[]): Promise<void> {
     const before = this.#known.get(id);
     const last = before?.answer.known === true ? before.answer.value.url : undefined;
@@ -116,7 +116,7 @@ export class MetricsReader {
   #attach(member: MemberEvidence): MemberEvidence {
     const { id, status } = member;
     if (!status.known) {
-      return { ...member, metrics: buildProbeFailure('not-asked', 'the member does not answer') };
+      return { ...member, metrics: buildProbeFailure('not-asked', 'the member does not respond') };
     }
     const answer = id === undefined ? undefined : this.#known.get(id)?.answer;
     if (answer === undefined) {

@@ -11,9 +11,9 @@ export interface ClusterEvidence {
   /** Wall time at which the look began, in milliseconds. */
   readonly probedAtMs: number;
   readonly durationMs: number;
-  /** The cluster that this evidence describes. Undefined when no member answered. */
+  /** The cluster that this evidence describes. Undefined when no member responded. */
   readonly clusterId: bigint | undefined;
-  /** Other clusters that answered at a member's URL or at a configured endpoint. */
+  /** Other clusters that responded at a member's URL or at a configured endpoint. */
   readonly otherClusters: readonly OtherCluster[];
   /** True when etcdscope cannot decide whether `clusterId` or one of the others is the real cluster. */
   readonly isUndecided: boolean;
@@ -28,12 +28,12 @@ export interface ClusterEvidence {
   /** Endpoints of this cluster that belong to a member that is not in the member list. */
   readonly strangers: readonly Stranger[];
   /**
-   * Configured endpoints that no member advertises and that do not answer, although every member answers at
+   * Configured endpoints that no member advertises and that do not respond, although every member responds at
    * another URL.
    */
   readonly deadEndpoints: readonly DeadEndpoint[];
   /**
-   * The reason, in one sentence, why no configured endpoint answers although members answer at other URLs.
+   * The reason, in one sentence, why no configured endpoint responds although members respond at other URLs.
    */
   readonly cutOff?: string | undefined;
   /** The result of a linearizable read. Only a leader with a quorum can serve one. */
@@ -133,7 +133,7 @@ export interface HostEvidence {
   readonly readAtMs: number;
 }
 
-/** An answer, or the reason why it is missing. */
+/** A response, or the reason why it is missing. */
 export type ProbeResult<T> =
   { readonly known: true; readonly value: T } | { readonly known: false; readonly why: ProbeFailure };
 
@@ -146,7 +146,7 @@ export interface ProbeFailure {
 export type ProbeFailureReason =
   /** Nothing listens there, or the network does not lead there. */
   | 'unreachable'
-  /** No answer came within the time limit. */
+  /** No response came within the time limit. */
   | 'timeout'
   | 'tls'
   /** The server that answers belongs to another cluster. */
@@ -163,14 +163,14 @@ export type ProbeFailureReason =
   | 'failed';
 
 export interface MemberEvidence {
-  /** Undefined only when there is no member list and the endpoint did not answer. */
+  /** Undefined only when there is no member list and the endpoint did not respond. */
   readonly id: bigint | undefined;
   /** Empty for a member that was added and has not started. */
   readonly name: string;
   readonly clientUrls: readonly string[];
   readonly peerUrls: readonly string[];
   readonly isLearner: boolean;
-  /** The URL at which the member was last asked, even if it did not answer. */
+  /** The URL at which the member was last asked, even if it did not respond. */
   readonly endpoint: string | undefined;
   /**
    * `configured` means that its advertised URLs cannot be reached from here, but a configured endpoint can.
@@ -195,7 +195,7 @@ export interface MemberStatus {
   readonly clusterId: bigint;
   readonly memberId: bigint;
   /**
-   * Wall time of the answer, in milliseconds. It differs between members, which are not read at the same
+   * Wall time of the response, in milliseconds. It differs between members, which are not read at the same
    * instant.
    */
   readonly respondedAtMs: number;
@@ -275,7 +275,7 @@ export interface DiskCertificateEvidence {
   readonly renewal?: string | undefined;
 }
 
-/** A member that answers for this cluster and is not in its member list. */
+/** A member that responds for this cluster and is not in its member list. */
 export interface Stranger {
   readonly endpoint: string;
   readonly memberId: bigint;
@@ -287,9 +287,9 @@ export interface Stranger {
  */
 export interface OtherCluster {
   readonly clusterId: bigint;
-  /** The names in its member list, or the ids of the members that answered when it returned no list. */
+  /** The names in its member list, or the ids of the members that responded when it returned no list. */
   readonly memberNames: readonly string[];
-  /** The endpoints that answered for it. */
+  /** The endpoints that responded for it. */
   readonly answers: readonly OtherClusterAnswer[];
 }
 
@@ -320,7 +320,7 @@ export interface OtherClusterAnswer {
   readonly endpoint: string;
   readonly revision: number;
   /**
-   * The member of the described cluster that should answer there. Undefined when no member advertises the
+   * The member of the described cluster that should respond there. Undefined when no member advertises the
    * URL.
    */
   readonly insteadOf: bigint | undefined;
@@ -328,7 +328,7 @@ export interface OtherClusterAnswer {
 
 export interface DeadEndpoint {
   readonly endpoint: string;
-  /** The reason for the missing answer, in one sentence. */
+  /** The reason for the missing response, in one sentence. */
   readonly message: string;
 }
 
@@ -341,7 +341,7 @@ export interface ClusterHistory {
   readonly leader: LeaderSeen | undefined;
   readonly leaderChanges: readonly LeaderChange[];
   readonly memberChanges: readonly MemberChange[];
-  /** Members that answered over a new connection in place of the one before. */
+  /** Members that responded over a new connection in place of the one before. */
   readonly reconnections: readonly Reconnection[];
   readonly samples: readonly Sample[];
   /** The sizes of the database files, about once a minute for the last hours. */
@@ -380,7 +380,7 @@ export interface MemberChange {
   readonly atMs: number;
   readonly id: bigint;
   readonly name: string;
-  /** `strayed` means that it now answers for another cluster. */
+  /** `strayed` means that it now responds for another cluster. */
   readonly what: 'lost' | 'strayed' | 'back' | 'added' | 'started' | 'removed';
 }
 

@@ -89,7 +89,7 @@ function findLeaderChange(
 }
 
 /**
- * True when the missing answer says nothing about the member's health, because it refused this user or was
+ * True when the missing response says nothing about the member's health, because it refused this user or was
  * never asked. Such a member is neither lost nor, later, back.
  */
 function isInconclusiveMember({ status }: MemberEvidence): boolean {
@@ -153,7 +153,7 @@ function findReconnections(earlier: readonly MemberEvidence[], look: MembersProb
     .map(([id]) => ({ atMs: look.atMs, id }));
 }
 
-/** Returns no sample when no member answered, so that the gap is not mistaken for zeros. */
+/** Returns no sample when no member responded, so that the gap is not mistaken for zeros. */
 function sampleOf(look: MembersProbe, statuses: readonly MemberStatus[]): readonly Sample[] {
   if (statuses.length === 0) {
     return [];

@@ -14,7 +14,7 @@ export interface DownMember {
   /** Undefined when the cluster does not list it. */
   readonly member: MemberEvidence | undefined;
   /**
-   * The content of its data directory. `other-cluster` and `unlisted` are data that the cluster which answers does
+   * The content of its data directory. `other-cluster` and `unlisted` are data that the cluster which responds does
    * not accept. `ahead` has revisions that the cluster never had.
    */
   readonly data: 'intact' | 'empty' | 'unreadable' | 'other-cluster' | 'unlisted' | 'ahead';
@@ -22,7 +22,7 @@ export interface DownMember {
   readonly isRunning: boolean;
 }
 
-/** Returns undefined when this host's member answers or may be healthy, and when its data directory is not known. */
+/** Returns undefined when this host's member responds or may be healthy, and when its data directory is not known. */
 export function findDownMember(evidence: ClusterEvidence): DownMember | undefined {
   const [etcd, member] = [findHostEtcd(evidence), findMemberOnHost(evidence)];
   const { stored, isListening = false } = evidence.host ?? {};

@@ -24,7 +24,7 @@ export function findMemberOnHost({
   const sharesUrl = (urls: readonly string[], others: readonly string[]): boolean =>
     urls.some((url) => others.map(plainUrl).includes(plainUrl(url)));
   const stored = host?.stored?.known === true ? host.stored.value : undefined;
-  // The only member of a cluster is on another host if it answers while this host's endpoint does not.
+  // The only member of a cluster is on another host if it responds while this host's endpoint does not.
   const isOwnDead = deadEndpoints.some(({ endpoint }) => sharesUrl([endpoint], etcd.clientUrls));
   const mayBeOwn = ({ route, clientUrls }: MemberEvidence): boolean =>
     route === 'configured' ||
@@ -33,7 +33,7 @@ export function findMemberOnHost({
   const candidates = [
     members.filter(({ peerUrls }) => sharesUrl(peerUrls, etcd.peerUrls)),
     members.filter(({ id }) => id !== undefined && id === stored?.memberId && host?.isSource === true),
-    // Without an answer there is no member list. The evidence then has only the endpoints that were asked.
+    // Without a response there is no member list. The evidence then has only the endpoints that were asked.
     members.filter(({ id, clientUrls }) => id === undefined && sharesUrl(clientUrls, etcd.clientUrls)),
     members.filter(({ name }) => name !== '' && name === etcd.name),
     host?.isSource === true && etcd.peerUrls.length === 0

@@ -79,7 +79,7 @@ export function judgeCluster(evidence: ClusterEvidence): readonly Finding[] {
   return findings.toSorted((a, b) => severityOrder.indexOf(a.severity) - severityOrder.indexOf(b.severity));
 }
 
-/** Without a status, one finding says why nobody answers, and the others need not repeat it. */
+/** Without a status, one finding says why nobody responds, and the others need not repeat it. */
 const shortenUnknown = (verdict: Verdict): Verdict =>
   verdict.severity === 'unknown' && verdict.next === ''
     ? { ...verdict, evidence: 'no member returned its status' }

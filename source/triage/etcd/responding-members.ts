@@ -2,7 +2,7 @@ import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus, ProbeFailure, ProbeResult } from './evidence.js';
 
-/** Functions that several triage rules share: which members answer, who leads, and how to name them. */
+/** Functions that several triage rules share: which members respond, who leads, and how to name them. */
 
 /** A member that returned its status. */
 export interface RespondingMember {
@@ -81,7 +81,7 @@ export function findCutOffVoters(evidence: ClusterEvidence): readonly MemberEvid
     : voters.filter((member) => member.status.known && !isFollowing(member));
 }
 
-/** The leader with its own status. Undefined when there is no leader, or it does not answer. */
+/** The leader with its own status. Undefined when there is no leader, or it does not respond. */
 export function findRespondingLeader(evidence: ClusterEvidence): RespondingMember | undefined {
   const all = findRespondingMembers(evidence);
   const leader = findLeader(all.map(({ status }) => status));
@@ -89,7 +89,7 @@ export function findRespondingLeader(evidence: ClusterEvidence): RespondingMembe
 }
 
 /**
- * True when a missing answer says nothing about the member's health: it refused this user, or it was never
+ * True when a missing response says nothing about the member's health: it refused this user, or it was never
  * asked.
  */
 export function isInconclusive({ reason }: ProbeFailure): boolean {
@@ -129,19 +129,19 @@ export function isUnstarted({ status }: MemberEvidence): boolean {
   return !status.known && status.why.reason === 'not-started';
 }
 
-/** The reason for a missing answer, as one safe sentence. Undefined when there is an answer. */
+/** The reason for a missing response, as one safe sentence. Undefined when there is a response. */
 export function describeMissingResponse(answer: ProbeResult<unknown>): string | undefined {
   return answer.known ? undefined : safeText(answer.why.message);
 }
 
 /**
- * The reason why nothing can be done to any member: none answers, or they refuse this user. Safe text without
+ * The reason why nothing can be done to any member: none responds, or they refuse this user. Safe text without
  * a full stop.
  */
 export function describeMissingMembers({ members }: ClusterEvidence): string {
   const refused = members.find(({ status }) => !status.known && status.why.reason === 'not-permitted');
   const why = refused === undefined ? undefined : describeMissingResponse(refused.status);
-  return why?.replace(/\.$/u, '') ?? 'no member answers';
+  return why?.replace(/\.$/u, '') ?? 'no member responds';
 }
 
 /** New log entries a second over the last ten looks. 0 when there was only one look. */

@@ -97,7 +97,7 @@ export class LocalEvidence {
       path,
       newest: undefined,
       usualGapMs: undefined,
-      problem: `${path} does not answer: check the disk or server behind it.`,
+      problem: `${path} does not respond: check the disk or server behind it.`,
     }));
     if (this.#reading !== undefined) {
       return silent;
@@ -173,7 +173,7 @@ export class LocalEvidence {
     return machineHostFiles(this.#options.environment['ETCDSCOPE_ROOT'] || '/');
   }
 
-  /** undefined when no member answers, or when peer URLs are loopback ones, which many clusters have. */
+  /** undefined when no member responds, or when peer URLs are loopback ones, which many clusters have. */
   #describe(evidence: ClusterEvidence): KnownCluster | undefined {
     const { clusterId, isUndecided, membership, members, probedAtMs, durationMs } = evidence;
     // A restored member may be listed with localhost. The peer URL in its host's files still identifies it.

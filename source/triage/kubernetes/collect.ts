@@ -229,7 +229,7 @@ async function readPods(
     await Promise.all(
       namespaces.map((namespace) =>
         reader.read(rangeOf('pods', fields, podsMax, namespace), (object, stored) =>
-          // A pod that failed for good was replaced, and only its record is left.
+          // A pod that failed permanently was replaced, and only its record is left.
           textAt(object, 'status', 'phase') === 'Failed' || table.isHealthy(object, nowMs)
             ? []
             : [readPod(object, stored)],

@@ -25,12 +25,12 @@ export interface KubernetesEvidence {
    * those.
    */
   readonly nodes: Reading<NodeEvidence>;
-  /** Pods of `kube-system` and of the namespaces of network plugins that are not well. */
+  /** Pods of `kube-system` and of the namespaces of network plugins that are unhealthy. */
   readonly pods: Reading<PodEvidence>;
   readonly webhooks: Reading<WebhookEvidence>;
   /** Custom kinds whose objects a webhook converts. */
   readonly conversions: Reading<ConversionEvidence>;
-  /** APIServices that another server than the API server answers. */
+  /** APIServices that another server than the API server responds. */
   readonly apiServices: Reading<ApiServiceEvidence>;
   readonly namespaces: Reading<NamespaceEvidence>;
   /** Certificate requests without a certificate. */
@@ -91,7 +91,7 @@ export interface NodeEvidence {
   readonly conditions: readonly ConditionEvidence[];
 }
 
-/** A pod that is not well. */
+/** A pod that is unhealthy. */
 export interface PodEvidence {
   readonly namespace: string;
   readonly name: string;
@@ -126,7 +126,7 @@ export interface WebhookRule {
   readonly scope: string;
 }
 
-/** An admission webhook with `failurePolicy: Fail` that a service of the cluster answers. */
+/** An admission webhook with `failurePolicy: Fail` that a service of the cluster responds. */
 export interface WebhookEvidence {
   readonly kind: 'ValidatingWebhookConfiguration' | 'MutatingWebhookConfiguration';
   readonly configuration: string;

@@ -25,7 +25,7 @@ export function showProgram(host: HostEvidence | undefined, program: string): re
       const crictl = host?.kind === 'rke2' ? rke2Crictl : ['crictl'];
       return [
         hostCommand(...crictl, 'ps', '-a', '--name', program),
-        // The file can be read when the container runtime does not answer, too.
+        // The file can be read when the container runtime does not respond, too.
         shellCommand('tail', '-n', '50', `/var/log/pods/*_${program}-*/${program}/*.log`),
       ];
     }

@@ -67,7 +67,7 @@ export function readNode(object: KubeMap, { name }: StoredObject): NodeEvidence 
   };
 }
 
-/** Describes a pod that is not well. */
+/** Describes a pod that is unhealthy. */
 export function readPod(object: KubeMap, { namespace, name }: StoredObject): PodEvidence {
   const { status, restarts } = summarizePod(object);
   const container = findTroubledContainer(object);

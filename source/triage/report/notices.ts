@@ -34,9 +34,9 @@ const keepNewest = (notices: readonly Notice[], nowMs: number): readonly Notice[
     .slice(-noticesMax);
 
 const memberChanges: Readonly<Record<MemberChange['what'], string>> = {
-  lost: 'stopped answering',
-  strayed: 'answers for another cluster',
-  back: 'answers again',
+  lost: 'stopped responding',
+  strayed: 'responds for another cluster',
+  back: 'responds again',
   added: 'was added',
   started: 'has started',
   removed: 'was removed',

@@ -96,7 +96,7 @@ function findLeader({ members }: NodeCluster): Promise<NodeClusterMember> {
   });
 }
 
-/** Counts the keys in a directory that one member holds by itself. Returns undefined while it does not answer. */
+/** Counts the keys in a directory that one member holds by itself. Returns undefined while it does not respond. */
 export async function countKeysAt(
   { address }: NodeClusterMember,
   directory: string,

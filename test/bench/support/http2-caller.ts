@@ -11,9 +11,9 @@ import {
 
 /** Gets the frames of a call. */
 export interface CallListener {
-  /** Gets a piece of the answer. The piece is only valid during this call. */
+  /** Gets a piece of the response. The piece is only valid during this call. */
   data(piece: Buffer): void;
-  /** @param ok true if the answer had a message and was not reset */
+  /** @param ok true if the response had a message and was not reset */
   end(ok: boolean): void;
 }
 
@@ -63,7 +63,7 @@ export class Http2Caller {
    * Starts a call. It ignores the server's flow control, so less than 64 KiB may be under way on a
    * connection.
    * @param body a gRPC frame (`grpcFrame`), which is copied
-   * @param open true for a stream whose answer may never end
+   * @param open true for a stream whose response may never end
    */
   call(path: string, body: Buffer, listener: CallListener, open = false): void {
     if (this.#isClosed) {

@@ -14,7 +14,7 @@ export interface Run {
   readonly command: string;
   readonly args: readonly string[];
   readonly env?: NodeJS.ProcessEnv;
-  /** Resolves when the work is done, for a program that goes on. Otherwise the run ends with the program. */
+  /** Resolves when the work is done, for a program that continues. Otherwise the run ends with the program. */
   readonly untilDone?: (child: ChildProcess) => Promise<unknown>;
 }
 

@@ -20,7 +20,7 @@ export function threadSeconds(pid: number): number {
 
 /**
  * Number of bytes that a process has written to files and sockets (Linux). For an otherwise idle server,
- * these are its answers.
+ * these are its responses.
  */
 export function bytesWritten(pid: number): number {
   return Number(/^wchar: (\d+)/mu.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1]);

@@ -10,7 +10,7 @@ const leases = [0, 0, 1, 2] as const;
 
 /**
  * Generates changes to users and roles, logins, and access to keys with and without a login. Each range ends
- * after its begin: for other ranges, etcd's answer depends on the shape of an internal tree.
+ * after its begin: for other ranges, etcd's response depends on the shape of an internal tree.
  */
 export function usersProgram(dice: Dice): Program {
   const steps = Array.from({ length: 30 + dice.below(31) }, () => anything(dice));

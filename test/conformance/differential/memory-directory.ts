@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 const memoryDirectory = '/dev/shm';
 
 /**
- * Keeps the servers' data in memory. Their answers do not depend on the disk, and waiting for it would take
+ * Keeps the servers' data in memory. Their responses do not depend on the disk, and waiting for it would take
  * most of the time.
  */
 export function keepDataInMemory(): void {

@@ -2,7 +2,7 @@ import type { Fields } from '../../support/wire/random-program.js';
 import type { Answer } from '../../support/wire/wire-client.js';
 
 /**
- * Returns the parts of an answer that must be equal. It leaves out times, sizes and random ids, and sorts
+ * Returns the parts of a response that must be equal. It leaves out times, sizes and random ids, and sorts
  * lists that have no order.
  */
 export function normalise(method: string, request: Fields, answer: Answer<unknown>): unknown {
@@ -14,7 +14,7 @@ export function normalise(method: string, request: Fields, answer: Answer<unknow
   return rule === undefined ? response : { ...response, ...rule(response, request) };
 }
 
-/** The size of an answer that is too large for the client depends on the ids in its headers. */
+/** The size of a response that is too large for the client depends on the ids in its headers. */
 const sizeBeyondClient = /(?<=^Received message larger than max) \(\d+ vs \d+\)$/;
 
 /** Random ids of servers are far above the ids in programs. */

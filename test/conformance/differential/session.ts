@@ -11,7 +11,7 @@ import type { Answer, Metadata, WireClient, WireStream } from '../../support/wir
 import { normalise } from './normalise.js';
 import { type Settlement, WatchSession } from './watch-session.js';
 
-/** The results of a program on one server: an answer for each step, and the events of each watch. */
+/** The results of a program on one server: a response for each step, and the events of each watch. */
 export interface Recording {
   readonly answers: readonly unknown[];
   readonly watches: Readonly<Record<string, unknown>>;

@@ -6,15 +6,15 @@ import type { SubjectName } from '../../support/wire/subjects.js';
 interface Difference {
   readonly version: SubjectName;
   readonly reason: string;
-  /** Returns true if it explains these two different answers. */
+  /** Returns true if it explains these two different responses. */
   applies(step: Step, ours: unknown, theirs: unknown): boolean;
   /** True if the servers are in different states afterwards, so that nothing more can be compared. */
   readonly lasts?: boolean;
 }
 
 /**
- * Known differences between other versions of etcd and 3.6.16. node-core answers like 3.6.16. All other
- * answers must be equal.
+ * Known differences between other versions of etcd and 3.6.16. node-core responds like 3.6.16. All other
+ * responses must be equal.
  */
 const differences: readonly Difference[] = [
   {
@@ -178,7 +178,7 @@ function isCompacted(answer: unknown): boolean {
   return fieldOf(answer, 'code') === outOfRange;
 }
 
-/** True if the answer reports a missing permission or an invalid token. */
+/** True if the response reports a missing permission or an invalid token. */
 function isRefused(answer: unknown): boolean {
   return (
     [permissionDenied, unauthenticated].includes(fieldOf(answer, 'code')) ||
@@ -205,8 +205,8 @@ function isError(answer: unknown): boolean {
 }
 
 /**
- * @returns `here` if a known difference explains these answers, `from here on` if it affects all later
- * answers, too, and undefined if the answers must be equal
+ * @returns `here` if a known difference explains these responses, `from here on` if it affects all later
+ * responses, too, and undefined if the responses must be equal
  */
 export function knownDifference(
   version: SubjectName,

@@ -14,7 +14,7 @@ import { Tally } from './tally.js';
 type WatchCall = WireStream<WatchRequest, WatchResponse>;
 
 /**
- * The way to find out whether the watches have caught up: by a progress request, or, on 3.4, whose answer comes
+ * The way to find out whether the watches have caught up: by a progress request, or, on 3.4, whose response comes
  * too early, by waiting for as many events as another server had at the same point.
  */
 export type Settlement =
@@ -34,7 +34,7 @@ export interface WatchSessionOptions {
   readonly client: WireClient;
   readonly baseRevision: number;
   readonly settlement: Settlement;
-  /** The highest revision in the server's answers so far. */
+  /** The highest revision in the server's responses so far. */
   readonly revision: () => number;
 }
 
@@ -65,7 +65,7 @@ export class WatchSession {
   }
 
   /**
-   * Returns the answer to a progress request. If `settle` uses such requests, the answer has already arrived.
+   * Returns the response to a progress request. If `settle` uses such requests, the response has already arrived.
    */
   async #progress(stream: WatchCall): Promise<WatchResponse | undefined> {
     if (this.#options.settlement.by === 'tally') {
@@ -230,7 +230,7 @@ const isSentinel = ({ kv }: WatchResponse['events'][number]) =>
 
 /**
  * Returns the events of each watch on a stream, and the reason for its end. Events are joined, because
- * servers may split them into answers differently.
+ * servers may split them into responses differently.
  */
 function summary(name: string, stream: WatchCall): [string, unknown][] {
   const ids = new Set(stream.received.map(({ watchId }) => watchId));

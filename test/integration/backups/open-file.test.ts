@@ -47,7 +47,7 @@ test('the newest keys of a large file of etcd can be browsed before the file is 
   for (let count = 0; count < 55; count += 1) {
     await etcd.etcdctlWithInput('x'.repeat(1e6), 'put', `/archive/${count}`);
   }
-  await etcd.etcdctl('put', '/shop/closed', 'for good');
+  await etcd.etcdctl('put', '/shop/closed', 'permanently');
   await etcd.etcdctl('put', '/shop/open', 'until six');
   await etcd.etcdctl('del', '/shop/closed');
   const directory = temporaryDirectory(t);

@@ -151,7 +151,7 @@ test('a restore says which later data the host has, and asks on a terminal', asy
   assert.deepEqual([quiet.code, quiet.stderr], [0, '']);
 
   const script = await runProgram(words(first), { env });
-  assert.equal(script.code, 0, 'a script goes on');
+  assert.equal(script.code, 0, 'a script continues');
   assert.match(
     script.stderr,
     new RegExp(
@@ -161,15 +161,15 @@ test('a restore says which later data the host has, and asks on a terminal', asy
   );
 
   const refused = await openShell(t, words(second), { env });
-  await refused.see(/Go on\? Type yes or no:/u);
+  await refused.see(/Continue\? Type yes or no:/u);
   refused.type('systemctl start etcd\r');
-  await refused.see(/Go on\?.*Go on\? Type yes or no:/su);
+  await refused.see(/Continue\?.*Continue\? Type yes or no:/su);
   refused.type('no\r');
   assert.equal(await refused.backInShell(), 1);
   await assert.rejects(access(second.dataDirectory), { code: 'ENOENT' });
 
   const accepted = await openShell(t, words(second), { env });
-  await accepted.see(/Go on\? Type yes or no:/u);
+  await accepted.see(/Continue\? Type yes or no:/u);
   accepted.type('yes\r');
   assert.equal(await accepted.backInShell(), 0);
 

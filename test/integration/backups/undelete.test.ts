@@ -102,7 +102,7 @@ test('u in the past writes a deleted key back, after a confirmation, and returns
   await screen.see('Restore 2 deleted keys');
   const name = `m1:${new URL(etcd.endpoints[0] ?? '').port}`;
   screen.type(name);
-  await screen.see(`to go on: ${name}`);
+  await screen.see(`to confirm: ${name}`);
   screen.type('\r');
   await screen.see('─ done');
   screen.type('\r');

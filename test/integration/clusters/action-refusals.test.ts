@@ -56,7 +56,7 @@ async function makeDirectory(t: TestContext): Promise<string> {
   return directory;
 }
 
-test('all members are well, but the request is wrong', async (t) => {
+test('all members are healthy, but the request is wrong', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -141,7 +141,7 @@ test('a CORRUPT alarm is raised', async (t) => {
   });
   await expectPlans(etcd.endpoints, ['disarm CORRUPT']);
   await etcd.kill(2);
-  await expectRefusals(etcd.endpoints, { 'disarm CORRUPT': /m3 does not answer/u });
+  await expectRefusals(etcd.endpoints, { 'disarm CORRUPT': /m3 does not respond/u });
 });
 
 test('one of three members is lost, then two', async (t) => {
@@ -156,7 +156,7 @@ test('one of three members is lost, then two', async (t) => {
     const { code } = await runAction(etcd.endpoints, 'get /app/k');
     return code === 0;
   });
-  const why = /m3 does not answer/u;
+  const why = /m3 does not respond/u;
   await expectRefusals(etcd.endpoints, { defrag: why, [reclaim]: why, [loadTest]: why });
   await expectPlans(etcd.endpoints, ['compact 2', 'put /app/k x', 'del /app/k']);
 

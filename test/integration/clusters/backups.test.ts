@@ -99,7 +99,7 @@ test('backups of a cluster: saved, checked, and older ones removed', async (t) =
   const alone = await save('--keep', '1');
   assert.equal(alone.code, 2);
   assert.deepEqual([alone.saved.member, alone.saved.removed], [`m${leader + 1}`, []]);
-  assert.match(alone.saved.problems.join(), /no healthy majority answers/u);
+  assert.match(alone.saved.problems.join(), /no healthy majority responds/u);
 });
 
 test('a backup of a cluster that lost its keys pushes out no good one', async (t) => {

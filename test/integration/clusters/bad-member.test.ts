@@ -1,4 +1,4 @@
-/** One of three node-core members has wrong data. It is refused or repaired, and the others go on. */
+/** One of three node-core members has wrong data. It is refused or repaired, and the others continue. */
 import assert from 'node:assert/strict';
 import { cp, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -44,7 +44,7 @@ test('a member on an old copy of its data says how to replace it, or catches up'
   await waitForSameData(members.filter((member) => member !== follower));
 });
 
-test('a member with a damaged log is refused, and the others go on', async (t) => {
+test('a member with a damaged log is refused, and the others continue', async (t) => {
   const { leader, follower } = await start(t);
   for (const key of ['in the middle', 'at the end']) {
     await put(follower, key);
@@ -68,5 +68,5 @@ test('a member on a copy of the data of another one is refused', async (t) => {
     new RegExp(`has the data of ${leader.name} at ${leader.peerUrl}, not of ${follower.name}`, 'u'),
   );
   await follower.start('--force-new-cluster');
-  await put(follower, 'a copy may go on alone');
+  await put(follower, 'a copy may continue alone');
 });

@@ -42,7 +42,7 @@ test('check perf plans, tests, judges, and leaves a line in the audit log', asyn
   await etcd.kill(2);
   const refused = await check('--yes');
   assert.equal(refused.code, 3);
-  assert.match(refused.stderr, /m3 does not answer/u);
+  assert.match(refused.stderr, /m3 does not respond/u);
   assert.equal((await check('--load', 'xxl')).code, 64);
 });
 
@@ -62,9 +62,9 @@ test('the inspector tests a load, and removes the keys also when it is stopped',
     shell.type(`:check-perf ${load}`);
     await shell.see(`check-perf ${load}▏`);
     shell.type('\r');
-    const plan = await shell.see(/Type \S+ to go on:/u);
+    const plan = await shell.see(/Type \S+ to confirm:/u);
     assert.equal(await countKeys(), '', 'something was written');
-    shell.type(`${/Type (\S+) to go on:/u.exec(plan)?.[1]}\r`);
+    shell.type(`${/Type (\S+) to confirm:/u.exec(plan)?.[1]}\r`);
   };
   await confirmLoad('s 1s');
   const done = await shell.see(/─ done/u);

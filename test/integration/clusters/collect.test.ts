@@ -84,7 +84,7 @@ for (const version of etcdVersions) {
     assert.equal(triageExitCode(third, worse), 2);
 
     await etcd.restart();
-    await eventually('all is well again', async () => {
+    await eventually('all is healthy again', async () => {
       const evidence = await look(client);
       return (
         problems(judgeCluster(evidence)).length === 0 && evidence.members.every(({ status }) => status.known)
@@ -232,7 +232,7 @@ test('etcd 3.6 with auth: what an unknown user may not ask is unknown, never wel
   assert.equal(triageExitCode(allowed, judgeCluster(allowed)), 0);
   assert.equal(
     summarizeMembers({ ...initialMembers, evidence, findings }).reason,
-    'no permission to ask, see Triage',
+    'permission denied, see Triage',
   );
   // Port 9 (discard) refuses here: nothing listens on it.
   const nowhere = 'http://127.0.0.1:9';

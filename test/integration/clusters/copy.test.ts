@@ -113,7 +113,7 @@ test('copies 3.4 to 3.7 with other certificates, follows writes, and proves at S
   );
 });
 
-test('after SIGKILL it goes on, with what was deleted meanwhile, into the bundled server', async (t) => {
+test('after SIGKILL it continues, with what was deleted meanwhile, into the bundled server', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -143,7 +143,7 @@ test('after SIGKILL it goes on, with what was deleted meanwhile, into the bundle
   };
   const interrupted = await cutOff('SIGINT', '000200');
   assert.equal(interrupted.code, 130);
-  assert.match(interrupted.stderr, /stopped before all keys were copied.*the same command goes on/u);
+  assert.match(interrupted.stderr, /stopped before all keys were copied.*the same command continues/u);
   await cutOff('SIGKILL', '002000');
   assert.equal(await isCopied('007999'), false);
   await writer.kv.deleteRange({ key: Buffer.from('/app/000100') });

@@ -58,7 +58,7 @@ async function restoreEach(etcd: RunningEtcd, peerUrls: readonly string[], snaps
 
 async function settled(t: TestContext, { endpoints }: RunningEtcd): Promise<ClusterEvidence> {
   const client = connect(t, { endpoints });
-  return eventually('all members answer, and have applied the same', async () => {
+  return eventually('all members respond, and have applied the same', async () => {
     const evidence = await collectEvidence(client, undefined, Date.now);
     const indexes = evidence.members.map(({ status }) => (status.known ? status.value.appliedIndex : 0));
     const isPublished = evidence.members.every(({ clientUrls }) => clientUrls.length > 0);

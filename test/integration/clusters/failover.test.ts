@@ -116,7 +116,7 @@ test('a read is not repeated when a member worked on it for long before it died'
   );
 });
 
-test('after a call without an answer the next goes to another member', async (t) => {
+test('after a call without a response the next goes to another member', async (t) => {
   if (!haveEtcd(t, '3.4')) {
     return;
   }
@@ -208,7 +208,7 @@ for (const version of etcdVersions) {
     const pinned = await failure(client.maintenance.status({ endpoint: leaderEndpoint }));
     assert.equal(pinned.kind, 'unreachable');
     assert.equal(pinned.endpoint, leaderEndpoint);
-    await eventually('the watch goes on', () => told().length === 2);
+    await eventually('the watch continues', () => told().length === 2);
 
     const [other = 0, last = 0] = [0, 1, 2].filter((index) => index !== leader);
     const lastEndpoint = endpoints[last] ?? '';
@@ -225,7 +225,7 @@ for (const version of etcdVersions) {
     await etcd.restart();
     const third = await client.kv.put({ key: bytes('a') });
     assert.equal(third.header?.revision, 4);
-    await eventually('the watch goes on', () => told().length === 3);
+    await eventually('the watch continues', () => told().length === 3);
     assert.deepEqual(told(), [2, 3, 4]);
     assert.ok(states.every((state) => state.kind !== 'down'));
   });

@@ -93,7 +93,7 @@ async function judgesOneCluster(t: TestContext, endpoints: readonly string[]): P
   assert.equal(first?.title, 'm3 runs as a cluster of its own');
   assert.match(
     first?.evidence ?? '',
-    /of m1, m2 and m3 \(.*\), answered by m1 and m2; cluster \w+ of m3 \(/u,
+    /of m1, m2 and m3 \(.*\), reported by m1 and m2; cluster \w+ of m3 \(/u,
   );
   assert.equal(findings.find(({ rule }) => rule === 'quorum')?.title, 'quorum 2/3, survives 0 failures');
   assert.match(first?.why ?? '', /stops at the next failure$/u);
@@ -127,7 +127,7 @@ async function followAdvice(t: TestContext, etcd: RunningEtcd): Promise<void> {
   assert.deepEqual(others, []);
   await replaceMember(etcd, () => type(replace, etcd));
   const client = connect(t, { endpoints: etcd.endpoints.slice(0, 2) });
-  await eventually('all is well again', async () => {
+  await eventually('all is healthy again', async () => {
     const healed = await look(client);
     return healed.members.length === 3 && triageExitCode(healed, judgeCluster(healed)) === 0;
   });
@@ -155,7 +155,7 @@ for (const version of etcdVersions) {
     assert.equal((await failure(read(undecided))).kind, 'two-clusters');
     const evidence = await look(undecided);
     const findings = judgeCluster(evidence);
-    assert.ok(findings.some(({ title }) => title === 'two clusters answer, and none has a majority'));
+    assert.ok(findings.some(({ title }) => title === 'two clusters respond, and none has a majority'));
     assert.ok(findings.some(({ rule, severity }) => rule === 'quorum' && severity === 'critical'));
     assert.equal(triageExitCode(evidence, findings), 2);
     assert.ok(failedChecks(checkCompact(evidence)).length > 0);
@@ -166,7 +166,7 @@ for (const version of etcdVersions) {
     assert.equal((await failure(read(lonely))).kind, 'two-clusters');
     const alone = judgeCluster(await look(lonely));
     assert.ok(
-      alone.some(({ title }) => title.startsWith('only m3 answers, and its cluster does not include')),
+      alone.some(({ title }) => title.startsWith('only m3 responds, and its cluster does not include')),
     );
     assert.equal(await read(connect(t, { endpoints: [m3] })), 'foreign');
 

@@ -106,7 +106,7 @@ test('a cluster that only a hint leads to is not used, and a new one of the know
   await etcd.kill();
   await host.copyData(etcd);
   assert.notEqual((await host.run('put', 'a', '1', '--yes')).code, 0);
-  assert.match((await host.run('get', 'a')).stderr, /None of \d endpoints answers/u);
+  assert.match((await host.run('get', 'a')).stderr, /None of \d endpoints responds/u);
   assert.equal(await unrelated.etcdctl('get', 'a'), '');
   assert.equal((await host.triage()).code, 3);
 

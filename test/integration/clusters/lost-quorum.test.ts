@@ -39,7 +39,7 @@ async function fill({ etcd, certificates }: MemberHosts): Promise<void> {
   });
 }
 
-/** Two of three hosts are gone for good. */
+/** Two of three hosts are permanently lost. */
 async function startLostCluster(t: TestContext, version: EtcdVersion): Promise<MemberHosts> {
   const hosts = await startMemberHosts(t, version);
   await fill(hosts);
@@ -93,13 +93,13 @@ async function addNewHosts(hosts: MemberHosts, { ways }: Guide): Promise<void> {
 }
 
 for (const version of ['3.4', '3.7'] as const) {
-  test(`etcd ${version}: two of three members are lost, and the last one goes on with all data`, async (t) => {
+  test(`etcd ${version}: two of three members are lost, and the last one continues with all data`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }
     const hosts = await startLostCluster(t, version);
     const guide = await recoverOnceLost(hosts);
-    assert.equal(guide.title, 'the quorum is lost: 1 of 3 voting members answers, 2 are needed');
+    assert.equal(guide.title, 'the quorum is lost: 1 of 3 voting members responds, 2 are needed');
     assert.equal(guide.best, 'm1');
     await typeOwnSteps(hosts, guide);
     await addNewHosts(hosts, guide);
@@ -120,7 +120,7 @@ const recoverOnceLost = (hosts: MemberHosts): Promise<Guide> =>
     return guide.quorum === 'lost' && guide;
   });
 
-test('the last member goes on alone although its cluster was out of space', async (t) => {
+test('the last member continues alone although its cluster was out of space', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -136,14 +136,14 @@ test('the last member goes on alone although its cluster was out of space', asyn
   await eventually('it answers alone, and still has the alarm', hasAlarm);
 });
 
-test('no member answers, and only the files of one are left', async (t) => {
+test('no member responds, and only the files of one are left', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
   const hosts = await startLostCluster(t, '3.6');
   await hosts.etcd.kill(0);
   const guide = await recover(hosts);
-  assert.equal(guide.title, 'no member answers');
+  assert.equal(guide.title, 'no member responds');
   await typeOwnSteps(hosts, guide);
   await addNewHosts(hosts, guide);
   await assertRecovered(hosts);
@@ -158,9 +158,9 @@ test('the inspector leads from the finding to the guide, also without --write', 
   const { environment: env } = hosts;
   const shell = await openShell(t, [], { columns: 80, rows: 24, env });
   shell.type('5');
-  await shell.see(/quorum is lost: m2 and m3 do not answer/u);
+  await shell.see(/quorum is lost: m2 and m3 do not respond/u);
   shell.type('a');
-  await shell.see(/the quorum is lost: 1 of 3 voting members answers, 2 are needed/u);
+  await shell.see(/the quorum is lost: 1 of 3 voting members responds, 2 are needed/u);
   await shell.see(/c copy step 1/u);
   shell.type('c');
   await shell.see(/c copy step 2/u);

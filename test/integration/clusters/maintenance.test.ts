@@ -125,7 +125,7 @@ for (const version of etcdVersions) {
     t.after(etcd.stop);
     const client = connect(t, { endpoints: etcd.endpoints });
     await writeHistory(client, 100);
-    const plan = await eventually('all members are well', async () => {
+    const plan = await eventually('all members are healthy', async () => {
       const planned = await prepareDefragment(planning(client), 'test');
       return planned.kind === 'plan' && canRun(planned.plan) && planned.plan.steps.length === 4
         ? planned.plan

@@ -47,7 +47,7 @@ async function findLeader(etcd: RunningEtcd): Promise<string> {
   return members.find(({ role }) => role === 'leader')?.name ?? '';
 }
 
-test('all members are well', async (t) => {
+test('all members are healthy', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -55,12 +55,12 @@ test('all members are well', async (t) => {
   const before = await list(etcd);
   const url = await readPeerUrl(etcd, 'm2');
   const leader = await findLeader(etcd);
-  await expectNeedless(etcd, 'member replace m3', /m3 answers and votes: it is not lost/u);
+  await expectNeedless(etcd, 'member replace m3', /m3 responds and votes: it is not lost/u);
   await expectNeedless(etcd, 'member promote m3', /m3 is a voting member already/u);
   await expectNeedless(etcd, `member update m2 ${url}`, /m2 has the peer URL \S+ already/u);
   await expectNeedless(etcd, `move-leader ${leader}`, new RegExp(`${leader} is the leader already`, 'u'));
   await expectRefusals(etcd, [
-    { command: `member replace m3 m4 ${free}`, why: /m3 still answers/u },
+    { command: `member replace m3 m4 ${free}`, why: /m3 still responds/u },
     { command: `member add m4 ${url}`, why: /m2 has the peer URL/u },
     { command: `member add m2 ${free}`, why: /a member is called m2 already/u },
     { command: `member update m3 ${url}`, why: /m2 has the peer URL/u },
@@ -84,8 +84,8 @@ test('one of three members is lost, then two', async (t) => {
   await eventually('the others have a leader', async () => ['m1', 'm2'].includes(await findLeader(etcd)));
   await expectRefusals(etcd, [
     { command: 'member remove m1', why: /removing m1 leaves 1 of 2; 2 are needed/u },
-    { command: `member update m1 ${free}`, why: /1 of 3 voters answer without m1, 2 are needed/u },
-    { command: 'move-leader m3', why: /m3 does not answer/u },
+    { command: `member update m1 ${free}`, why: /1 of 3 voters respond without m1, 2 are needed/u },
+    { command: 'move-leader m3', why: /m3 does not respond/u },
     { command: `member add m4 ${free}`, why: /unhealthy cluster: a voting member is not connected/u },
   ]);
   await etcd.kill(1);
@@ -125,7 +125,7 @@ test('a learner waits, and the only voting member stays', async (t) => {
   await expectRefusals(etcd, [
     { command: 'member add m3 http://127.0.0.1:2', why: /is being added: start or remove it first/u },
     { command: `member promote ${id}`, why: /the progress of \S+ is not known/u },
-    { command: `move-leader ${id}`, why: /does not answer/u },
+    { command: `move-leader ${id}`, why: /does not respond/u },
     { command: `member add m2 ${free}`, why: new RegExp(`member promote ${id} --wait`, 'u') },
   ]);
   assert.equal(await list(etcd), before);

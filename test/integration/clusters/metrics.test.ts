@@ -77,7 +77,7 @@ for (const version of [...etcdVersions, '3.7'] as const) {
   });
 }
 
-test('followers without a connection to each other are found, although all is well for everybody else', async (t) => {
+test('followers without a connection to each other are found, although all is healthy for everybody else', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -109,7 +109,7 @@ test('followers without a connection to each other are found, although all is we
   assert.deepEqual(others, []);
   assert.equal(found?.title, `no connection between ${followers.map(({ name }) => name).join(' and ')}`);
   etcd.heal();
-  await eventually('all is well again', async () => (await problems()).length === 0);
+  await eventually('all is healthy again', async () => (await problems()).length === 0);
 });
 
 test('the bundled server', async (t) => {
@@ -255,13 +255,13 @@ async function serve(t: TestContext, listener: RequestListener): Promise<string>
 }
 
 const faults: Readonly<Record<string, readonly [answer: RequestListener, message: RegExp]>> = {
-  'hangs before it answers': [() => {}, /did not answer within 0\.3 s$/u],
-  'hangs in the middle': [(_, response) => response.write('etcd_'), /did not answer within 0\.3 s$/u],
+  'hangs before it responds': [() => {}, /did not respond within 0\.3 s$/u],
+  'hangs in the middle': [(_, response) => response.write('etcd_'), /did not respond within 0\.3 s$/u],
   redirects: [
     (_, response) => response.writeHead(302, { location: '/elsewhere' }).end(),
     /redirects to another page, which is not followed$/u,
   ],
-  'has no metrics': [(_, response) => response.writeHead(404).end('no'), /answers with HTTP status 404$/u],
+  'has no metrics': [(_, response) => response.writeHead(404).end('no'), /responds with HTTP status 404$/u],
   'sends without end': [
     (_, response) => {
       const more = (): void => {

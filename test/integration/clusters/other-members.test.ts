@@ -30,7 +30,7 @@ for (const version of etcdVersions) {
       return connection.kind === 'ready' && connection.endpoint !== own;
     });
     await eventuallySucceeds('writes work', () => client.kv.put({ key: bytes('a') }));
-    await eventually('the watch goes on', () => changes() > 0);
+    await eventually('the watch continues', () => changes() > 0);
     assert.equal(
       (await failure(bound.kv.range({ key: bytes('a'), serializable: true }))).kind,
       'unreachable',

@@ -82,7 +82,7 @@ test('of the members of a dead cluster, one that stopped earlier is older', asyn
   await write(first, 'early');
   await early.end('SIGTERM');
   const second = connect(t, `http://${late.address}`);
-  await eventually('the others go on', () => write(second, 'late').catch(() => undefined));
+  await eventually('the others continue', () => write(second, 'late').catch(() => undefined));
   await late.end('SIGTERM');
   const older = await surveyDirectory(early.dataDirectory);
   assert.ok(compareAge(await surveyDirectory(late.dataDirectory), older) > 0);

@@ -59,8 +59,8 @@ test('the inspector frees the space of a full cluster', async (t) => {
   shell.type(path.join(directory, 'before.db'));
   await shell.see('before.db▏');
   shell.type('\r');
-  const plan = await shell.see(/Type \S+ to go on:/u);
-  const name = /Type (\S+) to go on:/u.exec(plan)?.[1] ?? '';
+  const plan = await shell.see(/Type \S+ to confirm:/u);
+  const name = /Type (\S+) to confirm:/u.exec(plan)?.[1] ?? '';
   shell.type(`${name}\r`);
   const done = await shell.see(/Free space ─ done/u);
   assert.match(done, /done: freed (3[7-9]|4\d)\.\d MB on 3 members/u);

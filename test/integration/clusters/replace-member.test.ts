@@ -33,7 +33,7 @@ for (const version of ['3.4', '3.6', '3.7'] as const) {
     await loseHost(hosts, 2);
     const replacing = hosts.type('etcdscope member replace m3 --yes');
     await startNewHost(hosts, replacing);
-    assert.match(replacing.output(), /2 of 3 voters answer; removing m3 leaves 2 of 2; then none may fail/u);
+    assert.match(replacing.output(), /2 of 3 voters respond; removing m3 leaves 2 of 2; then none may fail/u);
     await assertWell(hosts);
     const steps = ['confirm', 'remove-member', 'add-member', 'await-member', 'promote-member'];
     assert.deepEqual(await hosts.readActions(), steps);
@@ -63,7 +63,7 @@ for (const version of ['3.4', '3.6'] as const) {
 }
 
 for (const action of ['confirm', 'remove-member', 'add-member'] as const) {
-  test(`killed after ${action}, the same command goes on`, async (t) => {
+  test(`killed after ${action}, the same command continues`, async (t) => {
     if (!haveEtcd(t, '3.6')) {
       return;
     }
@@ -87,7 +87,7 @@ for (const action of ['confirm', 'remove-member', 'add-member'] as const) {
   });
 }
 
-test('a wait that is stopped says how to go on, and triage names the learner', async (t) => {
+test('a wait that is stopped says how to continue, and triage names the learner', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -99,7 +99,7 @@ test('a wait that is stopped says how to go on, and triage names the learner', a
   waiting.signal('SIGINT');
   const stopped = await waiting.finished;
   assert.notEqual(stopped.code, 0);
-  assert.match(stopped.stdout, /stopped as asked, after 2 of 4 steps\. Start it again to go on/u);
+  assert.match(stopped.stdout, /stopped as asked, after 2 of 4 steps\. Run it again to resume/u);
 
   const { findings } = await triageOnHost(hosts.environment['ETCDSCOPE_ROOT'] ?? '');
   const learner = findings.find(({ title }) => title.startsWith('never started'));
@@ -120,17 +120,17 @@ test('the inspector replaces a lost member', async (t) => {
   await loseHost(hosts, 2);
   const { environment: env } = hosts;
   const shell = await openShell(t, ['--write'], { columns: 120, rows: 40, env });
-  await shell.see(/m3 does not answer/u);
+  await shell.see(/m3 does not respond/u);
   shell.type('4');
-  await shell.see(/2 of 3 members answering/u);
+  await shell.see(/2 of 3 members responding/u);
   shell.type('jj');
   await shell.see(/R replace/u);
   shell.type('R');
   await shell.see(/New member: m3 http\S+▏/u);
   shell.type('\r');
   await shell.see(/removing m3 leaves 2 of 2/u);
-  const plan = await shell.see(/Type \S+ to go on:/u);
-  shell.type(`${/Type (\S+) to go on:/u.exec(plan)?.[1] ?? ''}\r`);
+  const plan = await shell.see(/Type \S+ to confirm:/u);
+  shell.type(`${/Type (\S+) to confirm:/u.exec(plan)?.[1] ?? ''}\r`);
   await shell.see(/m3 has not started yet.*--initial-cluster-state=existing/su);
   shell.type('c');
   const copied = await eventually(

@@ -59,7 +59,7 @@ for (const version of oldestAndNewest) {
 
     for (const round of ['first', 'second']) {
       await etcd.kill();
-      await shell.see(/✖ no answer for/u);
+      await shell.see(/✖ no response for/u);
       await shell.see(/▲ cut, reconnecting/u);
       await keyboardLives(shell);
 

@@ -83,7 +83,7 @@ for (const version of allVersions) {
     if (isOneWay) {
       return;
     }
-    assert.deepEqual(await readFromEtcd(version, directory), expected, 'etcd can go on there');
+    assert.deepEqual(await readFromEtcd(version, directory), expected, 'etcd can continue there');
     await assert.rejects(readTakenOver(directory), /has the data of an etcd/u);
     assert.deepEqual(await readTakenOver(directory, '--take-over'), expected, 'and back again');
   });
@@ -119,7 +119,7 @@ async function look(
 }
 
 for (const version of allVersions) {
-  test(`one of three members of etcd ${version} goes on alone only when told, without what the others lack`, async (t) => {
+  test(`one of three members of etcd ${version} continues alone only when told, without what the others lack`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }
@@ -140,7 +140,7 @@ for (const version of allVersions) {
     const directory = join(etcd.directory, `m${leader + 1}`);
     await assert.rejects(
       startNodeCore([`--data-dir=${directory}`, '--take-over']),
-      /of a cluster of 3, .*stopped for good, and the other members, too, .* --take-over --force-new-cluster\./u,
+      /of a cluster of 3, .*stopped permanently, and the other members, too, .* --take-over --force-new-cluster\./u,
     );
     const member = await startNodeCore([`--data-dir=${directory}`, '--take-over', '--force-new-cluster']);
     t.after(() => member.stop());
@@ -188,5 +188,5 @@ test('an etcd that is started on data that was taken over waits until the member
     new RegExp(`data directory ${directory} is in use by process ${member.pid}`, 'u'),
   );
   await member.terminate();
-  await eventually('it goes on', () => log.includes('ready to serve client requests'));
+  await eventually('it continues', () => log.includes('ready to serve client requests'));
 });

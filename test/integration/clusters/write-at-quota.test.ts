@@ -1,4 +1,4 @@
-/** etcd applies some of the writes that it answers with NOSPACE. */
+/** etcd applies some of the writes that it responds with NOSPACE. */
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

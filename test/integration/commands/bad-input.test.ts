@@ -84,7 +84,7 @@ test('an endpoint without a server is reported', async () => {
   refusedWith(finished, 1, new RegExp(`127\\.0\\.0\\.1:${port}`, 'u'), /refuses connections/u);
 });
 
-test('an endpoint that is not etcd, or that never answers, is reported', async () => {
+test('an endpoint that is not etcd, or that never responds, is reported', async () => {
   const talker = createServer((socket) =>
     socket.on('error', () => undefined).end('220 smtp.example ready\r\n'),
   );

@@ -122,7 +122,7 @@ test('connecting by a context: TLS, a password from a file, its name in the insp
 
   const confirming = openTerminal(['compact', '2', '--context', 'prod'], { env });
   t.after(() => confirming.kill());
-  await confirming.see('Type prod to go on');
+  await confirming.see('Type prod to confirm');
   confirming.type('127.0.0.1\r');
   assert.equal(await confirming.exited, 1);
 });

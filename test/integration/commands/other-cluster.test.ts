@@ -31,7 +31,7 @@ test('a password asked for at the start is typed blind, and then the keys are re
   named.type('hunter2\r');
   await named.see('/second/');
   named.type('4');
-  await named.see('1 of 1 member answering');
+  await named.see('1 of 1 member responding');
   assert.doesNotMatch(named.written(), /hunter2/u);
   named.type('q');
   assert.equal(await named.backInShell(), 0);
@@ -97,7 +97,7 @@ test('from one etcd to another and back: password typed blind, nothing of the fi
   await eventually('the first connection is closed', () => connectionsTo(firstUrl) <= own || undefined);
 
   shell.type('6jj\r');
-  await shell.see(/Type locked to go on:/u);
+  await shell.see(/Type locked to confirm:/u);
   shell.type('\x1b');
   await shell.unsee('Type locked');
 

@@ -97,7 +97,7 @@ test('a report holds what helps, and no secret from any place', async (t) => {
   }
 });
 
-test('a report never replaces a file without being asked, and is written while no member answers', async (t) => {
+test('a report never replaces a file without being asked, and is written while no member responds', async (t) => {
   const directory = await makeDirectory(t);
   const file = path.join(directory, 'help.md');
   const line = ['triage', '--endpoints', 'http://127.0.0.1:1', '--dial-timeout', '500ms', '--report', file];
@@ -109,7 +109,7 @@ test('a report never replaces a file without being asked, and is written while n
 
   const replaced = await runProgram([...line, '--yes']);
   assert.equal(replaced.code, 3);
-  assert.match(await readFile(file, 'utf8'), /critical: no member answers/u);
+  assert.match(await readFile(file, 'utf8'), /critical: no member responds/u);
 
   const nowhere = await runProgram([...line.slice(0, -1), path.join(directory, 'none', 'x.json')]);
   assert.equal(nowhere.code, 3);

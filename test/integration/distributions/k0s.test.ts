@@ -56,7 +56,7 @@ test('k0s: triage, defrag and member replace work on a controller that can ask o
 
   await members[2]?.kill();
   await eventually('triage reports c3', async () =>
-    /▲ c3 does not answer/u.test((await type('etcdscope triage')).output),
+    /▲ c3 does not respond/u.test((await type('etcdscope triage')).output),
   );
   assert.equal((await type('etcdscope defrag --yes')).code, 1);
   const replacing = here.start('exec etcdscope member replace c3 --yes');

@@ -95,7 +95,7 @@ for (const version of etcdVersions) {
     }
   });
 
-  test(`a real etcd ${version} starts on a log written here, replays it all and goes on in it`, async (t) => {
+  test(`a real etcd ${version} starts on a log written here, replays it all and continues in it`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }

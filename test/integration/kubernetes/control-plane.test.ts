@@ -229,7 +229,7 @@ test('each fault of a control plane is found, also when no API server runs any m
   const conditionsOf = (namespace: string) =>
     api.kubectl(['get', 'ns', namespace, '-o', 'jsonpath={.status.conditions[?(@.status=="True")].type}']);
 
-  await t.test('a silent node and a scheduler that stopped are found while others go on', async () => {
+  await t.test('a silent node and a scheduler that stopped are found while others continue', async () => {
     await stopScheduler();
     await apply(node('worker-1', 'zone: a'));
     await apply(lease('worker-1', Date.now() - 12 * minuteMs));

@@ -28,7 +28,7 @@ const fullName = ({ plural, version, group }: ObjectKind): string =>
   group === '' ? plural : `${plural}.${version}.${group}`;
 
 /**
- * Rows as cells, by where the titles stand. Ages go on between two readings, and API servers sort flow schemas by their
+ * Rows as cells, by where the titles stand. Ages continue between two readings, and API servers sort flow schemas by their
  * precedence, not by name.
  */
 function readCells(table: string): readonly (readonly string[])[] {

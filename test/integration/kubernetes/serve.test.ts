@@ -122,7 +122,7 @@ const commands = [
 const withoutAges = (text: string): string =>
   text.replaceAll(/\b(?:\d+[ydhms]){1,2}\b/gu, 'AGE').replaceAll(/ +/gu, ' ');
 
-test('kubectl prints the same from etcd as from the API server, and goes on when that is dead', async (t) => {
+test('kubectl prints the same from etcd as from the API server, and continues when that is dead', async (t) => {
   if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
     return;
   }

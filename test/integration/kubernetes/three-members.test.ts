@@ -63,7 +63,7 @@ test('an API server on three members loses no object and no event while each mem
   })();
   const waitForBatches = (more: number) => {
     const wanted = acknowledged.length + more;
-    return eventually('the API server goes on', async () => acknowledged.length >= wanted);
+    return eventually('the API server continues', async () => acknowledged.length >= wanted);
   };
   for (const member of cluster.members) {
     await waitForBatches(2);

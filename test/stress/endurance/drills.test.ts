@@ -9,12 +9,12 @@ test('the leader is lost and comes back in a drill', async (t) => {
   shell.type('\r');
   await shell.see(/⏎ kill local\d/u);
   shell.type('\r');
-  await shell.see(/✔ One of them asks for votes/u);
+  await shell.see(/✔ One of them starts an election/u);
   await shell.see(/✔ Writes work again/u);
   shell.type('\r');
   await shell.see(/⏎ start local\d/u);
   shell.type('\r');
-  await shell.see(/✔ local\d answers again/u);
+  await shell.see(/✔ local\d responds again/u);
   await shell.see(/✔ LAG is 0/u);
   shell.type('\r');
   await shell.see('The drill is over');
@@ -35,7 +35,7 @@ test('most members are lost in a drill, then a follower is cut off in another on
   await shell.see(/✔ Writes work again/u);
   shell.type('D');
   await shell.see('The drill is over');
-  await shell.see('3 of 3 members answering');
+  await shell.see('3 of 3 members responding');
 
   shell.type(':drill-cut-off\r');
   await shell.see(/⏎ cut off local\d/u);

@@ -118,7 +118,7 @@ test('a member with a full disk keeps running, continues when there is space, lo
   assert.equal(signal, null, 'it ends by itself while the disk is full again');
 });
 
-test('the others go on while the disk of the leader is full, and it catches up when there is space', async (t) => {
+test('the others continue while the disk of the leader is full, and it catches up when there is space', async (t) => {
   if (!(await canMount(t))) {
     return;
   }
@@ -161,7 +161,7 @@ test('a compressed backup is not unpacked into more than half of the free space,
   }
 });
 
-/** Skips the test if the answer is no. */
+/** Skips the test if the response is no. */
 function canMount(t: TestContext): Promise<boolean> {
   return run('unshare', ['-rm', 'mount', '-t', 'tmpfs', 'none', '/mnt']).then(
     () => true,

@@ -37,7 +37,7 @@ async function triage(etcd: RunningEtcd, code: number): Promise<TriageJson> {
   const asked = await runProgram(['triage', '-w', 'json', ...at(etcd)]);
   assert.equal(asked.code, code, asked.stdout);
   const judged = JSON.parse(asked.stdout) as TriageJson;
-  // Some checks begin a while after the start of a member, so what is well may differ between two runs.
+  // Some checks begin a while after the start of a member, so what is healthy may differ between two runs.
   const problems = judged.findings.filter(({ severity }) => severity !== 'ok');
   assert.equal(table.stdout.match(/^[✖▲○]/gmu)?.length ?? 0, problems.length, table.stdout);
   return judged;

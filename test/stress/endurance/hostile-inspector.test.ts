@@ -44,7 +44,7 @@ async function press(shell: Shell, ...keys: readonly string[]): Promise<void> {
     }
     const before = shell.written().length;
     const isDrawn = (): boolean => shell.written().length > before;
-    await eventually(`an answer to ${JSON.stringify(key)}`, async () => {
+    await eventually(`a response to ${JSON.stringify(key)}`, async () => {
       shell.type(redraw);
       for (let waitedMs = 0; waitedMs < redrawAgainMs && !isDrawn(); waitedMs += pollMs) {
         await pause(pollMs);

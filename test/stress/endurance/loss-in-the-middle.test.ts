@@ -68,7 +68,7 @@ async function open(t: TestContext): Promise<Setting> {
   return { etcd, proxy, shell };
 }
 
-/** Presses keys, and cuts the connection after the given number of bytes in answers. */
+/** Presses keys, and cuts the connection after the given number of bytes in responses. */
 async function loseAfter({ proxy, shell }: Setting, bytes: number, keys: string): Promise<void> {
   const lost = proxy.breakAfter(bytes).then(proxy.cut);
   shell.type(keys);
@@ -155,7 +155,7 @@ test('the member goes in the middle of a search, a listing, a history and a surv
   assert.equal(await shell.backInShell(), 0);
 });
 
-test('esc cancels long work at once, even if the member does not answer', async (t) => {
+test('esc cancels long work at once, even if the member does not respond', async (t) => {
   if (!haveEtcd(t, version)) {
     return;
   }
@@ -170,7 +170,7 @@ test('esc cancels long work at once, even if the member does not answer', async 
       process.kill(pid, 'SIGCONT');
     }
     await shell.see('● healthy');
-    await shell.unsee('no answer for');
+    await shell.unsee('no response for');
   };
   await command(setting, 'search item-039999');
   await shell.see('⏎ search');

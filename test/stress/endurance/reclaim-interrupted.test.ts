@@ -72,11 +72,11 @@ test('a member dies in the middle: the run waits for it, and a stopped run is fi
   stopped.signal('SIGINT');
   const first = await stopped.finished;
   assert.notEqual(first.code, 0);
-  assert.match(resultIn(first).message, /stopped as asked, after \d of \d steps\. Start it again to go on/u);
+  assert.match(resultIn(first).message, /stopped as asked, after \d of \d steps\. Run it again to resume/u);
 
   const refused = await reclaim(cluster, '--no-snapshot', '--yes');
   assert.equal(refused.code, 1);
-  assert.match(refused.stderr, /nothing was done: m3 does not answer/u);
+  assert.match(refused.stderr, /nothing was done: m3 does not respond/u);
 
   await etcd.restart();
   const waiting = start();
@@ -88,7 +88,7 @@ test('a member dies in the middle: the run waits for it, and a stopped run is fi
   const second = await waiting.finished;
   if (second.code !== 0) {
     // The member died while it was at work, or it was the new leader. The next run finishes in any case.
-    assert.match(second.stderr, /Start it again to go on/u);
+    assert.match(second.stderr, /Run it again to resume/u);
     const third = await reclaim(cluster, '--no-snapshot', '--yes');
     assert.equal(third.code, 0, third.stderr);
   }
@@ -133,7 +133,7 @@ test('nothing is begun while a gate is closed', async (t) => {
   await client.maintenance.alarm({ action: AlarmAction.DEACTIVATE, ...corrupt });
 
   await etcd.kill(0);
-  await refusedFor(/m1 does not answer/u, '--no-snapshot');
+  await refusedFor(/m1 does not respond/u, '--no-snapshot');
   await etcd.kill(1);
   await refusedFor(/no leader|linearizable/u, '--no-snapshot');
   assert.deepEqual(await readActions(cluster), []);

@@ -134,7 +134,7 @@ test('clients that pause while they read a huge range get all of it, and do not 
   const held = (await anonymousBytes(member.pid)) - before;
   const answerBytes = hugeKeys * valueBytes;
   t.diagnostic(
-    `${Math.round(held / mebibyte)} MiB for ${2 * slowReaders} answers of ${answerBytes / mebibyte} MiB`,
+    `${Math.round(held / mebibyte)} MiB for ${2 * slowReaders} responds of ${answerBytes / mebibyte} MiB`,
   );
   assert.ok(held < 2 * slowReaders * answerBytes * 1.5, `${held} bytes more`);
   for (const reader of vanishing) {

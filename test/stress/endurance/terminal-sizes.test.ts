@@ -136,12 +136,12 @@ test('a paste into a field types, and enters nothing', async (t) => {
   shell.type('6');
   await shell.see('Defragment');
   shell.type('jj\r');
-  await shell.see('Type local to go on:');
+  await shell.see('Type local to confirm:');
   shell.type('\x1b[200~local\r\x1b[201~');
   await shell.see('local ▏');
-  assert.match(shell.screen(), /Type local to go on:/u);
+  assert.match(shell.screen(), /Type local to confirm:/u);
   shell.type('\x1b');
-  await shell.unsee('Type local to go on:');
+  await shell.unsee('Type local to confirm:');
   shell.type('1');
   shell.type('/');
   await shell.see('keys go to the text field');

@@ -5,7 +5,7 @@ import { WireClient } from '../../support/wire/wire-client.js';
 import type { Operation } from '../simulation/history/registers.js';
 import type { Random } from '../simulation/host/random.js';
 
-/** Writes and reads registers through all members, and records each request with its answer. */
+/** Writes and reads registers through all members, and records each request with its response. */
 export class Clients {
   readonly operations: Operation[] = [];
   /** Acknowledged writes, with their events as `readHistory` words them. */
@@ -20,7 +20,7 @@ export class Clients {
     this.#random = random;
   }
 
-  /** Starts clients at a member. Some only read, so that they go on while it cannot write. */
+  /** Starts clients at a member. Some only read, so that they continue while it cannot write. */
   add(address: string): void {
     this.#addresses.add(address);
     this.#loops.push(...[0, 0, 0.5, 1].map((writeShare) => this.#run(address, writeShare)));

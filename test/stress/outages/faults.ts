@@ -58,7 +58,7 @@ async function pauseMinority(scene: Scene): Promise<void> {
 }
 
 const readId = (member: NodeClusterMember) =>
-  eventually(`${member.name} answers`, async () => (await readStatus(member))?.header?.memberId);
+  eventually(`${member.name} responds`, async () => (await readStatus(member))?.header?.memberId);
 
 /** Now and then the minority can still open connections to the others. */
 async function cutOffMinority(scene: Scene): Promise<void> {

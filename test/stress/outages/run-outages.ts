@@ -23,7 +23,7 @@ export interface OutageOptions {
 /** The log is short, so that a member that was away often needs the leader's database. */
 const flags = ['--snapshot-count=200', '--snapshot-catchup-entries=100'];
 
-/** Breaks a cluster of processes under load again and again. Rejects if an answer was wrong or a write is lost. */
+/** Breaks a cluster of processes under load again and again. Rejects if a response was wrong or a write is lost. */
 export async function runOutages({ members, rounds, seed, report }: OutageOptions): Promise<void> {
   await using cleanUp = new AsyncDisposableStack();
   const proxies = new Map<string, PeerProxy>();
@@ -64,10 +64,10 @@ async function runRound(scene: Scene): Promise<void> {
   for (const [name, fault] of Object.entries(faults)) {
     await fault(scene);
     const wanted = writes.length + 100;
-    await eventually(`writes go on after "${name}"`, () => writes.length >= wanted);
+    await eventually(`writes continue after "${name}"`, () => writes.length >= wanted);
     // A later restart would hide a member that has stopped by itself.
     for (const member of listRunning(scene)) {
-      await eventually(`${member.name} answers after "${name}"`, () => readStatus(member));
+      await eventually(`${member.name} responds after "${name}"`, () => readStatus(member));
     }
   }
 }

@@ -25,7 +25,7 @@ export class Violation extends Error {
   }
 }
 
-/** Returns the violation that caused an error. Any other error means that the product refused to go on. */
+/** Returns the violation that caused an error. Any other error means that the product refused to continue. */
 export function toViolation(error: unknown): Violation {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if (cause instanceof Violation) {

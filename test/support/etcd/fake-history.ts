@@ -12,7 +12,7 @@ export class FakeHistory {
   readonly #snapshots: Snapshot[] = [new Map(), new Map()];
   compacted = 0;
   readonly requests: Partial<etcd.RangeRequest>[] = [];
-  /** Called before each answer. */
+  /** Called before each response. */
   beforeAnswer: () => void = () => {};
 
   get revision(): number {

@@ -89,7 +89,7 @@ export const reclaimWords = ({ connection }: FullCluster, words: readonly string
 export const reclaim = (cluster: FullCluster, ...words: readonly string[]): Promise<Finished> =>
   runProgram(reclaimWords(cluster, words), { env: { XDG_STATE_HOME: cluster.directory } });
 
-/** The actions in the audit log, which is written before the program goes on. */
+/** The actions in the audit log, which is written before the program continues. */
 export async function readActions({ directory }: FullCluster): Promise<readonly string[]> {
   const log = await readFile(path.join(directory, 'etcdscope', 'audit.log'), 'utf8').catch(() => '');
   return [...log.matchAll(/"action":"([^"]+)"/gu)].map(([, action = '']) => action);

@@ -27,9 +27,9 @@ export interface MemberHosts {
   readonly certificates: readonly string[];
   /** An empty directory, in which lines are typed. */
   readonly directory: string;
-  /** Types lines in a shell, exactly as they are. They go on until they end or the test does. */
+  /** Types lines in a shell, exactly as they are. They continue until they end or the test does. */
   type(lines: string): TypedLines;
-  /** The actions in the audit log, which is written before the program goes on. */
+  /** The actions in the audit log, which is written before the program continues. */
   readActions(): Promise<readonly string[]>;
 }
 
@@ -202,7 +202,7 @@ export function seeStart({ output }: TypedLines): Promise<string> {
   );
 }
 
-/** Fails when lines end that should go on. */
+/** Fails when lines end that should continue. */
 function failAfter({ ended, output }: TypedLines): Promise<never> {
   const failing = ended.then((code) => assert.fail(`ended with ${code}:\n${output()}`));
   // The lines also end with the test, when nobody waits for this any more.

@@ -144,10 +144,10 @@ export class FakeClient implements EtcdClient {
     return this;
   }
 
-  /** Loses the connection: no member answers. */
+  /** Loses the connection: no member responds. */
   down(sinceMs: number): void {
     const [endpoint = ''] = this.endpoints;
-    const sentence = `No member answers at ${endpoint} (connection refused); is etcd running there?`;
+    const sentence = `No member responds at ${endpoint} (connection refused); is etcd running there?`;
     const error = new EtcdError('unreachable', sentence, 'ECONNREFUSED', endpoint);
     this.connect({ kind: 'down', error, sinceMs });
     this.tell({ kind: 'interrupted', error, nextRevision: this.store.revision + 1 });

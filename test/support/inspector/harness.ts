@@ -65,7 +65,7 @@ function bytesOf(key: string): string {
   return sequences[key] ?? key;
 }
 
-/** Turns of the event loop after which everything that answers at once has answered. */
+/** Turns of the event loop after which everything that responds at once has responded. */
 const settleTurns = 12;
 
 /**

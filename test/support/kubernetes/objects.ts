@@ -168,7 +168,7 @@ export function certificateRequest(name: string, signerName: string, status: obj
 
 const masterLabels = { 'node-role.kubernetes.io/control-plane': '' };
 
-/** Two nodes and what kubeadm sets up. All is well. */
+/** Two nodes and what kubeadm sets up. All is healthy. */
 export const healthyObjects: readonly FakeObject[] = [
   ...['default', 'kube-system', 'kube-node-lease', 'kube-public'].map((name) =>
     namespace(name, { 'kubernetes.io/metadata.name': name }),

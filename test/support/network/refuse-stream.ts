@@ -1,6 +1,6 @@
 import { EtcdError } from '../../../source/etcd/client/errors.js';
 
-/** Answers like a member that is too old to stream ranges. */
+/** Responds like a member that is too old to stream ranges. */
 export function refuseStream(): AsyncIterable<never> {
   return {
     [Symbol.asyncIterator]: () => ({

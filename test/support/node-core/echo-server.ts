@@ -11,7 +11,7 @@ import { realClock } from '../../../node-core/ports/real-clock.js';
 
 export const maxReceiveBytes = 1_000;
 
-/** Calls that are only answered when the test says so. */
+/** Calls that are only responded when the test says so. */
 export interface HeldCalls {
   /** Answers the waiting calls of `/test.Echo/Held`. */
   answer(): void;

@@ -11,7 +11,7 @@ import { FrameReader, frameMessage } from '../../../node-core/api/rpc/transport/
 export interface CallEnd {
   readonly httpStatus: number;
   readonly messages: readonly string[];
-  /** From the trailers, or from the headers if the answer had nothing else. */
+  /** From the trailers, or from the headers if the response had nothing else. */
   readonly grpcStatus: number | undefined;
   readonly grpcMessage: string;
   readonly reset: number;

@@ -9,6 +9,6 @@ export async function openMembers(
   const shell = await openShell(t, ['local', '--members', '3', ...flags], { env });
   await shell.see(/3\/3 members/u);
   shell.type('4');
-  await shell.see('3 of 3 members answering');
+  await shell.see('3 of 3 members responding');
   return shell;
 }

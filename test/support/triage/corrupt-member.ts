@@ -30,7 +30,7 @@ const find = ({ findings }: TriageResult, title: RegExp): TriageFinding => {
 
 /**
  * One member holds another value, and etcd stops all writes. Only commands that triage recommends are typed,
- * until the cluster is well.
+ * until the cluster is healthy.
  * @param isFull the cluster is out of space, too: that has to wait
  */
 export async function replaceCorruptMember(

@@ -55,5 +55,5 @@ export async function findCutOffMember(t: TestContext, version: EtcdVersion): Pr
   for (const proxy of proxies) {
     proxy.unblock();
   }
-  await eventually('all is well again', async () => (await triage(etcd.endpoints)).code === 0);
+  await eventually('all is healthy again', async () => (await triage(etcd.endpoints)).code === 0);
 }

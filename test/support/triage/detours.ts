@@ -23,7 +23,7 @@ export async function lookThroughTunnel(t: TestContext, version: EtcdVersion): P
   const { leaderIndex } = await readEndpointStatus(etcd);
   const expect = async (index: number, reason: string): Promise<void> => {
     const others = ['m1', 'm2', 'm3'].filter((_, at) => at !== index).join(' and ');
-    const title = `${others} do not answer here, but ${reason}`;
+    const title = `${others} do not respond here, but ${reason}`;
     const result = await eventually(title, async () => {
       const now = await triage([etcd.endpoints[index] ?? '']);
       return problemsIn(now).includes(title) && now;
@@ -51,11 +51,11 @@ export async function lookThroughProxy(t: TestContext, version: EtcdVersion): Pr
     { stdio: 'ignore' },
   );
   t.after(() => proxy.kill('SIGKILL'));
-  const result = await eventually('the proxy answers', async () => {
+  const result = await eventually('the proxy responds', async () => {
     const now = await triage([`http://${address}`]);
     return now.findings.some(({ rule, severity }) => rule === 'leader' && severity === 'ok') && now;
   });
   assert.deepEqual([problemsIn(result), result.code], [[], 3]);
   const margin = result.findings.find(({ rule }) => rule === 'quorum');
-  assert.match(margin?.evidence ?? '', /a gRPC proxy answers, .* name their own URLs with --endpoints/u);
+  assert.match(margin?.evidence ?? '', /a gRPC proxy responds, .* name their own URLs with --endpoints/u);
 }

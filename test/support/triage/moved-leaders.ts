@@ -53,7 +53,7 @@ async function moveEachLeader(
     }
   })();
   const seeCalm = (looks: number) =>
-    eventually('all members answer, and one leads', () => {
+    eventually('all members respond, and one leads', () => {
       const isCalm = evidence?.members.every(
         ({ status }) => status.known && status.value.leader !== undefined,
       );

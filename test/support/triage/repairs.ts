@@ -90,13 +90,13 @@ export async function replaceMember(
   await replacing;
 }
 
-/** Replaces a member that is gone for good, as triage says. */
+/** Replaces a member that is gone permanently, as triage says. */
 export async function replaceLostMember(t: TestContext, version: EtcdVersion): Promise<void> {
   const etcd = await start(t, version, 3);
   await etcd.kill(2);
   await etcd.removeData(2);
   const lost = await findingOf(etcd.endpoints.slice(0, 2), 'member-answers');
-  assert.equal(lost?.title, 'm3 does not answer: the next failure stops the cluster');
+  assert.equal(lost?.title, 'm3 does not respond: the next failure stops the cluster');
   const [replace = '', ...others] = lost?.commands ?? [];
   assert.deepEqual(others, []);
   const directory = await makeDirectory(t);
@@ -105,7 +105,7 @@ export async function replaceLostMember(t: TestContext, version: EtcdVersion): P
   assert.deepEqual(problemsIn(await triage(etcd.endpoints)), []);
 }
 
-/** A member is gone for good, and its replacement has joined as a fourth: only the old one has to go. */
+/** A member is gone permanently, and its replacement has joined as a fourth: only the old one has to go. */
 export async function removeReplacedMember(t: TestContext, version: EtcdVersion): Promise<void> {
   const etcd = await start(t, version, 3);
   const added = await joinMember(t, etcd, 'm4');
@@ -115,7 +115,7 @@ export async function removeReplacedMember(t: TestContext, version: EtcdVersion)
     const result = await triage(others);
     return problemsIn(result).length === 1 && result;
   });
-  assert.deepEqual(problemsIn(found), ['m1 does not answer: the next failure stops the cluster']);
+  assert.deepEqual(problemsIn(found), ['m1 does not respond: the next failure stops the cluster']);
   const [remove = '', ...more] = found.findings[0]?.commands ?? [];
   assert.deepEqual(more, []);
   await typeAdvice(remove, version, await makeDirectory(t));
@@ -136,7 +136,7 @@ export async function loseThreeOfFive(t: TestContext, version: EtcdVersion): Pro
   };
   await etcd.kill(3);
   await etcd.kill(4);
-  await expectOne('m4 and m5 do not answer: the next failure stops the cluster', 1);
+  await expectOne('m4 and m5 do not respond: the next failure stops the cluster', 1);
   await etcd.kill(2);
-  await expectOne('quorum is lost: m3, m4 and m5 do not answer', 2);
+  await expectOne('quorum is lost: m3, m4 and m5 do not respond', 2);
 }

@@ -39,7 +39,7 @@ export async function findSlowMember(
   const etcd = await start(t, version, 3);
   const { leaderIndex } = await readEndpointStatus(etcd);
   const index = who === 'leader' ? leaderIndex : (leaderIndex + 1) % 3;
-  const expected = `m${index + 1} answers much more slowly than the others`;
+  const expected = `m${index + 1} responds much more slowly than the others`;
   // A triage that asks only while the member runs gets quick answers, and has no reason to look again.
   await whileSlow(etcd.pids()[index], async () => {
     const titles: string[] = [];
@@ -69,7 +69,7 @@ export async function waitBeforeDefragmenting(t: TestContext): Promise<void> {
     process.kill(pid, 'SIGSTOP');
     await Promise.all(Array.from({ length: 2_000 }, write));
     const planning = prepareDefragment({ client, nowMs: Date.now }, 'test');
-    // The member answers at once, and receives the entries a little later.
+    // The member responds at once, and receives the entries a little later.
     await pause(200);
     process.kill(pid, 'SIGCONT');
     const planned = await planning;

@@ -18,7 +18,7 @@ export interface RawCall {
 }
 
 /**
- * The answer to a call. It leaves out what each server may decide itself: compression of the answer, the
+ * The response to a call. It leaves out what each server may decide itself: compression of the response, the
  * length of its header, and a reset without an error after an early answer.
  */
 export interface RawAnswer {
@@ -39,7 +39,7 @@ const usual: Readonly<Record<string, string>> = {
 };
 const answerBoundMs = 5_000;
 const dataFrameBytes = 16 * 1024;
-/** Large enough for a request of a few MiB, so that the server need not answer before it has everything. */
+/** Large enough for a request of a few MiB, so that the server need not respond before it has everything. */
 const fields32KiB = 32 * 1024;
 
 /** Sends a call on a new connection, and reads until the call has ended. */

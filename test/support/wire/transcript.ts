@@ -1,7 +1,7 @@
 import type { MethodDefinition } from '../../../proto/wire.js';
 import type { Answer, Metadata, WireClient } from './wire-client.js';
 
-/** The answers of one server by step, without the parts that always differ. */
+/** The responses of one server by step, without the parts that always differ. */
 export type Transcript = ReadonlyMap<string, unknown>;
 
 /** A series of requests for all servers. */
@@ -12,7 +12,7 @@ export interface Scenario {
   readonly only36?: boolean;
   /** Steps that 3.4 does not support, or answers wrongly. */
   readonly notIn34?: readonly string[];
-  /** Steps with other answers in 3.7 than in 3.6. node-core answers like 3.6. */
+  /** Steps with other responses in 3.7 than in 3.6. node-core responds like 3.6. */
   readonly notIn37?: readonly string[];
   run(script: Script): Promise<void>;
 }
@@ -29,7 +29,7 @@ export class Script {
     return this.#steps;
   }
 
-  /** Sends a request, and records the answer under `step`. */
+  /** Sends a request, and records the response under `step`. */
   async call<Request, Response>(
     step: string,
     method: MethodDefinition<Request, Response>,

@@ -35,7 +35,7 @@ const messageBoundBytes = 64 * 1024 * 1024;
 const reconnectMs = 100;
 
 /**
- * A client that only consists of grpc-js and the generated codecs, so that tests see the server's answers
+ * A client that only consists of grpc-js and the generated codecs, so that tests see the server's responses
  * unchanged.
  */
 export class WireClient {
@@ -132,7 +132,7 @@ export class WireClient {
     };
   }
 
-  /** Makes a call whose answer is a stream. Returns all messages, or the error. */
+  /** Makes a call whose response is a stream. Returns all messages, or the error. */
   collect<Request, Response>(
     method: MethodDefinition<Request, Response>,
     request: Partial<Request>,

@@ -8,7 +8,7 @@ import { responseHeader } from './response-header.js';
 /** etcd's auth service: logins, users, roles and permissions. */
 export function authService(member: Member): ServiceEntry[] {
   /**
-   * Turns the answer of a log entry into a response with a header. The answer's fields have the response's
+   * Turns the response of a log entry into a response with a header. The response's fields have the response's
    * names.
    */
   const addHeader = <T extends Acknowledgement>({ revision, ...fields }: T) => ({

@@ -29,7 +29,7 @@ export function encodeRangeAnswer(answer: RangeAnswer, header: HeaderEncoder): M
   return encodeRange(answer, encodeHeader(header(answer.revision)));
 }
 
-/** A RangeStreamResponse, which holds a part of an answer. Only the last part has a header. */
+/** A RangeStreamResponse, which holds a part of a response. Only the last part has a header. */
 export function encodeRangeChunk(answer: RangeAnswer, header: Uint8Array | undefined): Uint8Array {
   return encodeField(1, encodeRange(answer, header === undefined ? emptyBytes : encodeHeader(header)));
 }
@@ -46,7 +46,7 @@ export function encodeTxnAnswer(answer: TxnAnswer, header: HeaderEncoder): Steps
   return encodeTxn(answer, header(answer.revision ?? 0));
 }
 
-/** The header's field, with which every answer begins. */
+/** The header's field, with which every response begins. */
 function encodeHeader(header: Uint8Array): Uint8Array {
   return newWriter().uint32(bytesTag(headerField)).bytes(header).finish();
 }
@@ -151,7 +151,7 @@ function rangeHeads(): HeaderEncoder {
 }
 
 /**
- * The header of an answer inside a transaction. It has a revision only, and is empty for a nested
+ * The header of a response inside a transaction. It has a revision only, and is empty for a nested
  * transaction.
  */
 function revisionHeader(revision: number): Uint8Array {

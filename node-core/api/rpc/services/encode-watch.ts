@@ -1,4 +1,4 @@
-/** Writes the answers of the watch service as protobuf. */
+/** Writes the responses of the watch service as protobuf. */
 
 import { emptyBytes, newWriter, write64 } from '../../../../proto/wire.js';
 import { runToEnd, type Steps } from '../../../ports/turns.js';

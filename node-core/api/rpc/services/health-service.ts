@@ -10,7 +10,7 @@ import { type ServiceEntry, unary } from '../transport/service-entry.js';
 import { RpcError, StatusCode } from '../transport/status.js';
 
 /**
- * The empty name stands for the whole server. No other service has a health status. A server that answers is
+ * The empty name stands for the whole server. No other service has a health status. A server that responds is
  * healthy.
  */
 const wholeServer = '';

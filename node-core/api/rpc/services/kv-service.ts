@@ -29,7 +29,7 @@ export interface KvOptions {
   readonly maxRequestBytes: number;
 }
 
-/** etcd's KV service. It checks each request, passes it to the member, and encodes the answer. */
+/** etcd's KV service. It checks each request, passes it to the member, and encodes the response. */
 export function kvService(member: Member, options: KvOptions): ServiceEntry[] {
   const header = headerEncoder(member);
   return [

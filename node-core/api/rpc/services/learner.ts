@@ -5,7 +5,7 @@ import { HealthService } from '../../../../proto/generated/grpc.health.v1.js';
 import type { Member } from '../../../server/member.js';
 import { rpcError } from '../errors.js';
 
-/** Calls that a learner always answers, as in etcd. */
+/** Calls that a learner always serves, as in etcd. */
 const answered: ReadonlySet<string> = new Set(
   [
     MaintenanceService.status,
@@ -17,7 +17,7 @@ const answered: ReadonlySet<string> = new Set(
 );
 
 /**
- * Refuses what a learner may not answer, because it may be far behind. It answers serializable reads.
+ * Refuses what a learner may not serve, because it may be far behind. It serves serializable reads.
  * @param request absent for a stream of requests
  */
 export function refuseAsLearner(member: Member, path: string, request: Uint8Array | undefined): void {

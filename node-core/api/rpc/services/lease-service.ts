@@ -53,7 +53,7 @@ export function leaseService(member: Member): ServiceEntry[] {
   ];
 }
 
-/** Renews leases. The answers of one stream come in the order of its requests. */
+/** Renews leases. The responses of one stream come in the order of its requests. */
 function keepAlive(member: Member, context: StreamContext): StreamReceiver {
   let previous: Promise<void> = Promise.resolve();
   const renew = async (id: bigint) => {

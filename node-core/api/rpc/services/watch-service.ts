@@ -17,7 +17,7 @@ import { WatchEncoder } from './encode-watch.js';
 import { headerEncoder, responseHeader } from './response-header.js';
 
 /**
- * The watch id in answers that concern no watch: the watch was not created, or the answer is about all
+ * The watch id in responses that concern no watch: the watch was not created, or the response is about all
  * watches of a stream.
  */
 const noWatchId = -1n;
@@ -121,7 +121,7 @@ class WatchCall implements StreamReceiver {
     this.#send({ watchId: noWatchId, created: true, canceled: true, cancelReason });
   }
 
-  /** As in etcd, cancelling an unknown watch gets no answer. */
+  /** As in etcd, cancelling an unknown watch gets no response. */
   #cancel(watchId: bigint): void {
     if (this.#stream.cancel(watchId)) {
       this.#send({ watchId, canceled: true });

@@ -55,7 +55,7 @@ export class CallHeaders {
     this.#flaw = flaw;
   }
 
-  /** @throws RpcError with the HTTP status of the answer */
+  /** @throws RpcError with the HTTP status of the response */
   check(): void {
     if (this.#hosts > 1) {
       const authorities = this.#hasAuthority ? 1 : 0;
@@ -98,7 +98,7 @@ function contentSubtype(contentType: string): string | undefined {
   return isGrpc ? contentType.slice(grpcContentType.length + 1) : undefined;
 }
 
-/** The content type of the answer to a call with that subtype. */
+/** The content type of the response to a call with that subtype. */
 export function contentTypeOf(subtype: string): string {
   return subtype === '' ? grpcContentType : `${grpcContentType}+${subtype}`;
 }

@@ -4,12 +4,12 @@ import type { Message } from './message.js';
 /** A call as services see it: metadata and the caller's identity, without HTTP/2. */
 export interface CallContext extends Credentials {
   /**
-   * Calls the listener once when the call has ended: answered, cancelled, disconnected or past its deadline.
+   * Calls the listener once when the call has ended: responded, cancelled, disconnected or past its deadline.
    */
   onClose(listener: () => void): void;
 }
 
-/** A call whose answer is a stream. */
+/** A call whose response is a stream. */
 export interface StreamContext extends CallContext {
   /** @returns false if the client is slow: wait for `onWritable` before sending more */
   send(message: Message): boolean;

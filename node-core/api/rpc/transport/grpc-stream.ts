@@ -62,7 +62,7 @@ export class GrpcStream implements StreamContext, StreamListener {
     this.#frames = new FrameReader(options.maxReceiveBytes, this.metadata('grpc-encoding') ?? '');
   }
 
-  /** True if the answer is a stream, which may never end by itself. */
+  /** True if the response is a stream, which may never end by itself. */
   get isStreaming(): boolean {
     const handler = this.#options.services.get(this.#stream.headers.path);
     return handler !== undefined && handler.kind !== 'unary';

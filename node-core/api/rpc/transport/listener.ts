@@ -40,7 +40,7 @@ export interface Listener {
   readonly port: number;
   /**
    * Accepts no new connections and calls, ends the open streams with `reason`, and waits at most `graceMs`
-   * for the answers to other calls.
+   * for the responses to other calls.
    */
   drain(reason: Error, graceMs: number): Promise<void>;
   /** Closes all connections, including those with open calls. */

@@ -2,7 +2,7 @@ import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../server/logger.js';
 import type { SlowCalls } from './call-statistics.js';
 
-/** An overloaded server answers thousands of calls late. Its log must not slow it down even more. */
+/** An overloaded server serves thousands of calls late. Its log must not slow it down even more. */
 const longestSilenceMs = 1_000;
 
 /** Logs slow calls as etcd does, but only one in a second, with the number of those before it that it left out. */

@@ -25,7 +25,7 @@ export type StatusCode = (typeof StatusCode)[keyof typeof StatusCode];
 export class RpcError extends Error {
   override readonly name = 'RpcError';
   readonly code: StatusCode;
-  /** The HTTP status of the answer: 200, unless the request is not a valid gRPC request. */
+  /** The HTTP status of the response: 200, unless the request is not a valid gRPC request. */
   readonly httpStatus: number;
 
   constructor(code: StatusCode, message: string, httpStatus = 200) {

@@ -2,7 +2,7 @@ import { lstat, unlink } from 'node:fs/promises';
 import { connect } from 'node:net';
 
 /**
- * Removes the file of a Unix socket whose program was killed. A socket that still answers stays, and so does
+ * Removes the file of a Unix socket whose program was killed. A socket that still responds stays, and so does
  * any other file of that name. Listening on that path fails then.
  */
 export async function removeUnusedSocket(path: string): Promise<void> {

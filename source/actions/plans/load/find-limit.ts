@@ -22,7 +22,7 @@ export interface MemberSpeed {
   readonly processors: number | undefined;
   /** Changes of leader that the member saw during the test. */
   readonly elections: number;
-  /** The answer time before the test: mostly the way from here to the member and back. */
+  /** The response time before the test: mostly the way from here to the member and back. */
   readonly idleMs: number;
 }
 
@@ -174,7 +174,7 @@ function findSlowWay({ medianMs }: LoadFigures, members: readonly MemberSpeed[])
     ? undefined
     : {
         part: 'way',
-        text: `the way from this host to the members: they answer after ${shortDuration(idleMs)} even without load`,
+        text: `the way from this host to the members: they respond after ${shortDuration(idleMs)} even without load`,
         help: ['run the test on the host of a member'],
       };
 }

@@ -60,7 +60,7 @@ export class TestLeases {
     return this.#left.length === 0 ? 0 : Math.max(0, this.#endsAtMs - performance.now());
   }
 
-  /** Removes the keys, one lease after the other. Gives up when no member answers: etcd removes the rest itself. */
+  /** Removes the keys, one lease after the other. Gives up when no member responds: etcd removes the rest itself. */
   async revoke({
     client,
     pause,

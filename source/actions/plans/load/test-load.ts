@@ -32,7 +32,7 @@ export async function testLoad(
   const removed =
     leftForMs === 0
       ? 'all are removed again'
-      : `no member answered to remove them, so etcd does it itself within ${duration(leftForMs)}`;
+      : `no member responded to remove them, so etcd does it itself within ${duration(leftForMs)}`;
   return {
     outcome: stop.aborted ? 'failed' : 'done',
     message: `${stop.aborted ? 'stopped: ' : ''}wrote ${formatCount(figures.writes, 'key')}, ${formatNumber(figures.perSecond)} a second; ${removed}`,

@@ -31,7 +31,7 @@ export interface LoadOutcome {
 
 /**
  * Writes keys at the rate of the load, measures each write, and removes the keys. Every key belongs to a lease, so
- * that etcd removes it also when this program is killed or cut off. A failed write, or a cluster that answers none,
+ * that etcd removes it also when this program is killed or cut off. A failed write, or a cluster that acknowledges none,
  * ends the test early, because it must not make things worse.
  * @throws EtcdError when it cannot begin
  */
@@ -99,7 +99,7 @@ function closeAll(connections: readonly BulkConnection[]): void {
 }
 
 const tickMs = 1;
-/** After this time without any answer, the cluster is in trouble, and the test must not add to that. */
+/** After this time without any response, the cluster is in trouble, and the test must not add to that. */
 const silenceMaxMs = 5_000;
 const value = Buffer.alloc(valueBytes, 'x');
 
@@ -196,7 +196,7 @@ class LoadRun {
   /** Writes once more with the usual client, which says why a write fails. */
   async #explainFailure(): Promise<string | undefined> {
     if (this.#isSilent()) {
-      return `no write was answered for ${silenceMaxMs / 1_000} s`;
+      return `no write was acknowledged for ${silenceMaxMs / 1_000} s`;
     }
     if (!this.#hasFailed) {
       return undefined;

@@ -63,7 +63,7 @@ function formatSummary(durationMs: number, findings: readonly Finding<string>[])
     counts.unknown > 0 ? `${counts.unknown} unknown` : '',
   ].filter((part) => part !== '');
   const took = `${formatCount(findings.length, 'check')} in ${duration(durationMs)}`;
-  return `${took}: ${parts.length === 0 ? 'all well' : parts.join(', ')}`;
+  return `${took}: ${parts.length === 0 ? 'healthy' : parts.join(', ')}`;
 }
 
 const labelWidth = 14;

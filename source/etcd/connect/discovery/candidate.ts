@@ -28,7 +28,7 @@ export interface Candidate {
    */
   readonly members: 'here' | 'elsewhere';
   readonly endpoints: readonly string[];
-  /** URLs of other members, to ask when this host's member does not answer. */
+  /** URLs of other members, to ask when this host's member does not respond. */
   readonly otherEndpoints: readonly string[];
   /** The certificate that the member shows to clients; undefined when it is not known. */
   readonly servingCertificate: string | undefined;

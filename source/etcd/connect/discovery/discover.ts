@@ -29,7 +29,7 @@ export interface FoundEtcd {
   /** Sentences that say why less privileged certificates were not used. */
   readonly passedOver: readonly string[];
   readonly endpoints: readonly string[];
-  /** Other members, to ask when the one on this host does not answer. */
+  /** Other members, to ask when the one on this host does not respond. */
   readonly otherEndpoints: readonly string[];
   /** Values for other connection flags. Paths are as this process sees them. */
   readonly settings: ReadonlyMap<ConnectionFlagName, string>;

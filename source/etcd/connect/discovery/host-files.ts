@@ -53,7 +53,7 @@ export function machineHostFiles(root: string): HostFiles {
   };
 }
 
-/** Remembers each answer, and each failure. */
+/** Remembers each response, and each failure. */
 function cacheAnswers<T>(ask: (path: string) => Promise<T>): (path: string) => Promise<T> {
   const answers = new Map<string, Promise<T>>();
   return (path) => {

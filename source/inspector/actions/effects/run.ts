@@ -34,7 +34,7 @@ import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { ActionId } from '../list.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
 
-/** Stops the run of a plan. Each run has an entry while it goes on. */
+/** Stops the run of a plan. Each run has an entry while it continues. */
 const stops = new WeakMap<MaintenancePlan, AbortController>();
 
 type Dispatch = (event: ActionsEvent) => void;

@@ -80,7 +80,7 @@ function planningView(action: ActionId): ActionsDialogView {
   return {
     title: [span(nameOf(action))],
     tone: 'plain',
-    lines: [[span('Asking every member, checking what is safe now…')]],
+    lines: [[span('Querying every member, checking what is safe now…')]],
     bindings: [cancel],
   };
 }
@@ -123,7 +123,7 @@ function confirmView(
 ): ActionsDialogView {
   const may = canRun(plan);
   const name = safeText(plan.confirmation);
-  const label = isMistyped === true ? `Not started: this is not ${name}:` : `Type ${name} to go on:`;
+  const label = isMistyped === true ? `Not started: this is not ${name}:` : `Type ${name} to confirm:`;
   const refusal = may ? [] : [...obstacleRows(plan, width), [], ...nextRows(plan, width)];
   return {
     title: [span(plan.title, 'plain', true)],

@@ -13,7 +13,7 @@ import { cancel, createEnterBinding } from './bindings.js';
 
 type FieldView = DialogModel<ActionsState, ActionsEvent>;
 
-const plan = createEnterBinding('plan', 'look at the cluster and show the plan');
+const plan = createEnterBinding('plan', 'check the cluster and show the plan');
 
 /**
  * Returns examples of what to type. The newest revision is not one of them: an operator who copied it would
@@ -60,7 +60,7 @@ export function snapshotView(
     tone: problem === undefined ? 'plain' : 'warning',
     lines: [
       ...paragraph(
-        'Saves a snapshot, drops old history, defragments the members one by one, and disarms NOSPACE. Steps that are not needed are left out, so this also goes on after an interruption.',
+        'Saves a snapshot, drops old history, defragments the members one by one, and disarms NOSPACE. Steps that are not needed are left out, so this also resumes after an interruption.',
         width,
       ),
       [],

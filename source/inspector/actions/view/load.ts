@@ -4,7 +4,7 @@ import type { Row } from '../../../base/text/row.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import { labelledRows, paragraph } from '../../components/plan-rows.js';
 
-/** Draws the result of a load test: the answer and the advice first, then the figures behind them. */
+/** Draws the result of a load test: the response and the advice first, then the figures behind them. */
 export function loadRows(load: JudgedLoad, width: number): readonly Row[] {
   const { figures, isPassed, limit, checks, speeds } = load;
   const { text, tone } = severitySign(

@@ -152,7 +152,7 @@ function factsOf(action: ActionId, evidence: ClusterEvidence): readonly string[]
 
 function describeLostMembers({ members }: ClusterEvidence): readonly string[] {
   const lost = members.filter(({ status }) => !status.known && !mayBeHealthy(status.why)).map(memberLabel);
-  return lost.length === 0 ? [] : [`${formatList(lost)} ${lost.length === 1 ? 'does' : 'do'} not answer`];
+  return lost.length === 0 ? [] : [`${formatList(lost)} ${lost.length === 1 ? 'does' : 'do'} not respond`];
 }
 
 const alarmText =

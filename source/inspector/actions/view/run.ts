@@ -144,7 +144,7 @@ const outcomes = {
  */
 const freedLater = 'Members count freed pages only at their next write, so the size in use may drop soon.';
 
-/** Says what was freed, or how to go on. */
+/** Says what was freed, or how to continue. */
 function resumeRows({ action }: MaintenancePlan, result: RunResult, width: number): readonly Row[] {
   if (result.outcome !== 'done') {
     // Otherwise the reason for the end, which is above, says it.

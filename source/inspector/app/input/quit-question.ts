@@ -53,7 +53,7 @@ function findCurrentStep({ dialog }: ActionsState): PlanStep | undefined {
     : undefined;
 }
 
-/** Returns who goes on with the current step: a member's name or `the cluster`. Undefined when nobody does. */
+/** Returns who continues with the current step: a member's name or `the cluster`. Undefined when nobody does. */
 function findCurrentWorker(actions: ActionsState): string | undefined {
   const step = findCurrentStep(actions);
   return step === undefined ? undefined : stepWorker(step);

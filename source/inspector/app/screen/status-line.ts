@@ -27,7 +27,7 @@ const words: Readonly<Record<Health, string>> = {
   ok: 'healthy',
   warning: 'warning',
   critical: 'critical',
-  unknown: 'asking members',
+  unknown: 'querying members',
 };
 const tones: Readonly<Record<Health, Tone>> = {
   ok: 'ok',
@@ -51,7 +51,7 @@ const describeHealth = (health: Health, text: string): Row => [
 ];
 
 /**
- * Returns the worst health among members and findings. It is critical if no member answers, and unknown while
+ * Returns the worst health among members and findings. It is critical if no member responds, and unknown while
  * connecting.
  */
 export function clusterHealth(state: AppState): Health {
@@ -83,7 +83,7 @@ function fitReason({ reason = '', otherReasons = 0 }: ClusterSummary, width: num
 function healthRow(state: AppState, summary: ClusterSummary, width = Number.POSITIVE_INFINITY): Row {
   const { connection, nowMs } = state.ui;
   if (connection.kind === 'down') {
-    return describeHealth('critical', `no answer for ${duration(Math.max(0, nowMs - connection.sinceMs))}`);
+    return describeHealth('critical', `no response for ${duration(Math.max(0, nowMs - connection.sinceMs))}`);
   }
   if (connection.kind === 'connecting') {
     const [first, ...others] = state.ui.facts?.endpoints ?? [];

@@ -16,7 +16,7 @@ export interface TerminalUser {
  */
 const lateInterruptMs = 2_000;
 
-/** Lends the terminal to another program, such as an editor, while the inspector's other work goes on. */
+/** Lends the terminal to another program, such as an editor, while the inspector's other work continues. */
 export class TerminalLender {
   #suspend: SuspendTerminal | undefined;
   #lent: TerminalUser | undefined;

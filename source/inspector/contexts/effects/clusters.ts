@@ -7,7 +7,7 @@ import type { CommandFlags } from '../../../triage/etcd/typed-command.js';
 import type { FollowedFile } from '../../effects/followed-file.js';
 import type { ClusterChoices } from '../reduce.js';
 
-/** A connection to a cluster that has answered. */
+/** A connection to a cluster that has responded. */
 export interface OpenedCluster {
   readonly client: EtcdClient;
   readonly contextName: string;
@@ -29,7 +29,7 @@ export interface OpenedCluster {
 export interface Clusters {
   list(): Promise<ClusterChoices>;
   /**
-   * Connects, and waits for a first answer. Rejects with a sentence, or if `signal` is aborted. Nothing stays
+   * Connects, and waits for a first response. Rejects with a sentence, or if `signal` is aborted. Nothing stays
    * open in either case.
    */
   open(

@@ -61,7 +61,7 @@ export function contextsDialog(state: ContextsState, size: PaneSize): ContextsDi
         lines: [
           ...detailRows(dialog.choice, size.columns),
           [],
-          [span('Connecting … The current session continues until that cluster answers.')],
+          [span('Connecting … The current session continues until that cluster responds.')],
         ],
         bindings: [createLeaveBinding('stop')],
       };

@@ -62,7 +62,7 @@ const beforeWords: Readonly<Record<WidePhase['kind'], string>> = {
   planning: 'counting …',
   offered: 'nothing is read yet',
   running: 'searching, esc stops …',
-  stopped: 'stopped before the first answer',
+  stopped: 'stopped before the first response',
   done: '',
   failed: '✖ not searched',
 };
@@ -189,7 +189,7 @@ export function searchDialog({ search }: KeysState, { columns }: PaneSize): Keys
       ...paragraph(what, columns, 'plain'),
       ...paragraph(`${phase.cost}.`, columns, 'plain'),
       [],
-      ...paragraph('One member answers, at one revision. esc stops and keeps the matches.', columns, 'dim'),
+      ...paragraph('One member responds, at one revision. esc stops and keeps the matches.', columns, 'dim'),
     ],
     bindings: [agree, decline],
   };

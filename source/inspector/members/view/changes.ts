@@ -43,7 +43,7 @@ const always: Explain = () => undefined;
 
 const explainNoReplacement: Explain = (member) =>
   member.status.known && !member.isLearner
-    ? `${memberLabel(member)} answers. Only a lost member is replaced.`
+    ? `${memberLabel(member)} responds. Only a lost member is replaced.`
     : undefined;
 
 const explainNoPromotion: Explain = (member) =>

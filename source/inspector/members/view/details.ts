@@ -37,7 +37,7 @@ function detailsOf(evidence: ClusterEvidence, member: MemberEvidence, nowMs: num
   const { status } = member;
   return [
     ['id', member.id === undefined ? 'not known' : hexId(member.id)],
-    ['asked at', endpointText(member)],
+    ['endpoint', endpointText(member)],
     ['peers', member.peerUrls.map((url) => safeText(url)).join(' ') || 'not known'],
     ...(status.known
       ? statusDetails(status.value)
@@ -59,7 +59,7 @@ function endpointText({ endpoint, route, status }: MemberEvidence): string {
     return 'it advertises no client URL';
   }
   const note = route === 'configured' ? ' (its advertised URL cannot be reached from here)' : '';
-  const answered = status.known ? `, answered in ${duration(status.value.latencyMs)}` : '';
+  const answered = status.known ? `, responded in ${duration(status.value.latencyMs)}` : '';
   return safeText(endpoint) + note + answered;
 }
 

@@ -156,5 +156,5 @@ function changeRows(evidence: ClusterEvidence): readonly Row[] {
 /** Returns text such as `3 of 3 members answering`. */
 export function answeringText(evidence: ClusterEvidence): string {
   const answering = evidence.members.filter(({ status }) => status.known).length;
-  return `${answering} of ${formatCount(evidence.members.length, 'member')} answering`;
+  return `${answering} of ${formatCount(evidence.members.length, 'member')} responding`;
 }

@@ -36,8 +36,8 @@ const bindings: readonly Binding<MembersState, MembersEvent>[] = [
   {
     keys: ['r'],
     action: 'members.refresh',
-    description: 'ask all members again now',
-    hint: 'ask again',
+    description: 'refresh the status of all members',
+    hint: 'refresh',
     run: () => [{ type: 'refresh-members' }],
   },
   ...changeBindings,
@@ -58,7 +58,7 @@ function view(state: MembersState, size: PaneSize, context: ViewContext): PaneCo
     return { title: [span('a file', 'dim')], lines: fileLines(file) };
   }
   if (evidence === undefined) {
-    return { title: [span('asking', 'dim')], lines: [] };
+    return { title: [span('loading', 'dim')], lines: [] };
   }
   return {
     title: [span(answeringText(evidence), 'dim')],
@@ -74,14 +74,16 @@ function fileLines({ members }: ShownFile): readonly PaneLine[] {
     span(safeText(peerUrls.join(', ')), 'dim'),
   ]);
   const text =
-    members.length === 0 ? 'A file has no members to ask.' : 'A file has no members to ask. Its data is of:';
+    members.length === 0
+      ? 'A file has no members to query.'
+      : 'A file has no members to query. Its data is of:';
   return [[span(text)], ...names].map((row, at) => ({ key: `file ${at}`, row }));
 }
 
 function noteRow({ durationMs, probedAtMs }: ClusterEvidence, nowMs: number): Row {
   const ageMs = Math.max(0, nowMs - probedAtMs - durationMs);
   const age = ageMs < 5_000 ? 'just now' : `${duration(ageMs)} ago`;
-  return [span(`asked ${age}, answered in ${duration(durationMs)}`, 'dim')];
+  return [span(`probed ${age}, responded in ${duration(durationMs)}`, 'dim')];
 }
 
 const headingRows = 1;

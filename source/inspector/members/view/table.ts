@@ -185,7 +185,7 @@ function nameCell(member: MemberEvidence, findings: readonly Finding[]): Span {
 }
 
 /**
- * Returns the worst severity among the findings about a member. A member that does not answer is never `ok`.
+ * Returns the worst severity among the findings about a member. A member that does not respond is never `ok`.
  */
 export function memberSeverity(member: MemberEvidence, findings: readonly Finding[]): Severity {
   if (!member.status.known) {

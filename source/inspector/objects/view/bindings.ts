@@ -123,14 +123,14 @@ export const objectsBindings: readonly ObjectsBinding[] = [
   {
     keys: ['p'],
     action: 'objects.problems',
-    description: 'show only what is not well, or everything again',
+    description: 'show only what is unhealthy, or everything again',
     hint: 'problems',
     run: () => [{ type: 'unwell-toggled' }],
   },
   {
     keys: ['d'],
     action: 'objects.describe',
-    description: 'describe the object in words, with its events',
+    description: 'describe the object, with its events',
     hint: 'describe',
     disabled: explainNoObject,
     run: () => [{ type: 'description-wanted' }],

@@ -59,7 +59,7 @@ function titleRow(state: ObjectsState, open: OpenTable, columns: number): Row {
   const { filter, onlyUnhealthy } = open.arrangement;
   const status = [separator, ...freshnessSpans(state, open)];
   const filters: Row = [
-    ...(onlyUnhealthy ? [separator, span('only what is not well', 'accent')] : []),
+    ...(onlyUnhealthy ? [separator, span('only what is unhealthy', 'accent')] : []),
     ...(filter === '' || open.isTyping ? [] : [separator, span(`/${safeText(filter)}`, 'accent')]),
   ];
   const room = titleRoom('Objects', columns) - rowWidth(status);
@@ -102,7 +102,7 @@ function noteRow(open: OpenTable, columns: number): Row {
   const dot = span(' · ', 'dim');
   const unhealthy = rows.reduce((sum, { isHealthy }) => sum + (isHealthy ? 0 : 1), 0);
   const counts =
-    unhealthy === 0 ? [count] : [span(`▲ ${formatNumber(unhealthy)} not well`, 'warning'), dot, count];
+    unhealthy === 0 ? [count] : [span(`▲ ${formatNumber(unhealthy)} unhealthy`, 'warning'), dot, count];
   const rest = restText(open);
   if (rest !== undefined) {
     const end = span(rest, 'warning');
@@ -138,7 +138,10 @@ function emptyLines(open: OpenTable, columns: number): readonly PaneLine[] {
         return say(`There are no ${kindText(open)}${placeText(open)}.`, 'dim');
       }
       return arrangement.onlyUnhealthy && arrangement.filter === ''
-        ? say(`All ${formatCount(rows.length, 'object')} are well.${unreadText(open)} esc shows them.`, 'ok')
+        ? say(
+            `All ${formatCount(rows.length, 'object')} are healthy.${unreadText(open)} esc shows them.`,
+            'ok',
+          )
         : say(`No row has these words.${unreadText(open)} esc shows all rows.`, 'dim');
   }
 }

@@ -48,7 +48,7 @@ async function runFindMoment(
   }
 }
 
-/** Undefined if the user lacks permission, or no member answers. */
+/** Undefined if the user lacks permission, or no member responds. */
 async function findOldest(
   known: number | undefined,
   { client, signal }: Services,

@@ -46,7 +46,7 @@ function explainNoComparison({ comparison, evidence }: TriageState): string | un
     return 'The data is already being compared. Press esc to stop it.';
   }
   const answering = evidence === undefined ? 0 : findRespondingMembers(evidence).length;
-  return answering < 2 ? 'Fewer than two members answer: there is no data to compare.' : undefined;
+  return answering < 2 ? 'Fewer than two members respond: there is no data to compare.' : undefined;
 }
 
 const bindings: readonly Binding<TriageState, TriageEvent>[] = [
@@ -109,7 +109,7 @@ export const triagePane: PaneModel<TriageState, TriageEvent> = {
 function view(state: TriageState, size: PaneSize, { nowMs }: ViewContext): PaneContent {
   const { evidence, isFile } = state;
   if (evidence === undefined) {
-    return { title: [span('looking', 'dim')], lines: [] };
+    return { title: [span('checking', 'dim')], lines: [] };
   }
   if (isFile) {
     return { title: [span('a file', 'dim')], lines: fileLines(state, size) };
@@ -151,11 +151,11 @@ function comparisonText(comparison: Comparison, evidence: ClusterEvidence): stri
     case 'offered':
       return `Comparing ${comparisonCost(evidence)}. Press d to start, or esc to leave it.`;
     case 'running':
-      return `Comparing the data: ${comparison.at || 'asking the first member'}. Press esc to stop.`;
+      return `Comparing the data: ${comparison.at || 'querying the first member'}. Press esc to stop.`;
   }
 }
 
-/** Names etcd where Kubernetes is judged below, so that `all well` is not taken for both. */
+/** Names etcd where Kubernetes is judged below, so that `healthy` is not taken for both. */
 function titleRow({ durationMs }: ClusterEvidence, { findings, kubernetes }: TriageState): Row {
   const about = kubernetes?.kind === 'judged' ? [span('etcd: ', 'dim')] : [];
   const checks = `${formatCount(findings.length, 'check')} in ${duration(durationMs)}`;
@@ -169,7 +169,7 @@ function verdictRow(findings: readonly Pick<Finding, 'severity'>[]): Row {
     ...(warning > 0 ? [[span(formatCount(warning, 'warning'), 'warning')]] : []),
     ...(unknown > 0 ? [[span(`${unknown} unknown`)]] : []),
   ];
-  const verdict = parts.length === 0 ? [[span('all well', 'ok')]] : parts;
+  const verdict = parts.length === 0 ? [[span('healthy', 'ok')]] : parts;
   return verdict.flatMap((part, index) => (index === 0 ? part : [span(', ', 'dim'), ...part]));
 }
 

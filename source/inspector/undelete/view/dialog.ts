@@ -132,10 +132,10 @@ export function undeleteDialog(
         title,
         tone: 'warning',
         lines: paragraph(
-          `${formatNumber(dialog.keys)} keys have to be compared: etcd lists their names at two revisions, in pages. Other requests go on meanwhile.`,
+          `${formatNumber(dialog.keys)} keys have to be compared: etcd lists their names at two revisions, in pages. Other requests continue meanwhile.`,
           columns,
         ),
-        bindings: [createSearchBinding('go on'), createLeaveBinding('cancel')],
+        bindings: [createSearchBinding('continue'), createLeaveBinding('cancel')],
       };
     case 'refused':
       return {
@@ -160,7 +160,7 @@ export function undeleteDialog(
       return {
         title,
         tone: 'plain',
-        lines: [[span('Asking every member, checking what is safe now…')]],
+        lines: [[span('Querying every member, checking what is safe now…')]],
         bindings: [createLeaveBinding('cancel')],
       };
   }

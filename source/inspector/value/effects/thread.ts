@@ -1,4 +1,4 @@
-// Starts the thread that analyses or compares large values, and collects its answer piece by piece.
+// Starts the thread that analyses or compares large values, and collects its response piece by piece.
 
 import { setImmediate as turn } from 'node:timers/promises';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
@@ -130,7 +130,7 @@ export async function prepareValue(
   const copy = new Uint8Array(value);
   const { documents, last } = await runOnThread({ kind: 'nature', key, value: copy }, [copy], signal);
   if (last.kind !== 'nature') {
-    throw new Error('the thread sent an unexpected answer');
+    throw new Error('the thread sent an unexpected response');
   }
   return { ...last.nature, documents: groupByFormat(documents) };
 }
@@ -158,7 +158,7 @@ export async function compareValues(
   const copies = [before, after].filter((value) => value !== undefined);
   const { documents, last } = await runOnThread({ kind: 'comparison', key, before, after }, copies, signal);
   if (last.kind !== 'compared') {
-    throw new Error('the thread sent an unexpected answer');
+    throw new Error('the thread sent an unexpected response');
   }
   return { document: documents[0], isSecret: last.isSecret };
 }

@@ -120,7 +120,7 @@ function ownersRow(state: ValueState, columns: number): Row {
   const isOne = total === 1;
   const names = references.map(ownerName).join(', ');
   const isLooking = state.owners !== undefined && state.owners.fates === undefined;
-  const way = isLooking ? 'looking …' : isOne ? 'o goes there' : 'o lists them';
+  const way = isLooking ? 'searching …' : isOne ? 'o goes there' : 'o lists them';
   const label = isOne ? 'owner ' : `${formatNumber(total)} owners: `;
   const room = columns - cellWidth(label) - cellWidth(way) - 3;
   return [span(label, 'dim'), span(cutEnd(names, Math.max(8, room)), 'accent'), span(` · ${way}`, 'dim')];

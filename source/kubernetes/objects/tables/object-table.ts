@@ -39,7 +39,7 @@ export interface TableDefinition {
   /** Fields that are only read of few objects. */
   readonly readsMore?: { readonly fields: readonly string[]; isNeeded(object: KubeMap): boolean };
   readonly cells: ObjectTable['cells'];
-  /** False for what an operator should look at. Objects whose deletion hangs never are well. */
+  /** False for what an operator should look at. Objects whose deletion hangs never are healthy. */
   readonly isHealthy?: ObjectTable['isHealthy'];
 }
 

@@ -37,7 +37,7 @@ export const podTable: ObjectTable = defineTable({
     'spec.initContainers.restartPolicy',
     'status.phase',
     'status.reason',
-    // These say which of the init containers go on running.
+    // These say which of the init containers continue running.
     'status.initContainerStatuses.name',
     'status.initContainerStatuses.started',
     ...['containerStatuses', 'initContainerStatuses'].flatMap((list) =>
@@ -139,7 +139,7 @@ export function summarizePod(pod: KubeMap): PodSummary {
 /** Most pods have no init containers. */
 const noNames: ReadonlySet<string> = new Set();
 
-/** The names of the init containers that go on running. */
+/** The names of the init containers that continue running. */
 function findSidecars(initContainers: readonly KubeTree[]): ReadonlySet<string> {
   return new Set(
     initContainers.flatMap((each) =>

@@ -146,7 +146,7 @@ function describeQuotaUse(evidence: ClusterEvidence): readonly string[] {
 }
 
 /**
- * Reads still work, and each member answers with its own data. etcd's periodic check compares the other
+ * Reads still work, and each member responds with its own data. etcd's periodic check compares the other
  * members with the leader, and blames them. Its check after a compaction blames a minority, or no member if
  * there is no majority (etcd: server/etcdserver/corrupt.go).
  */

@@ -25,7 +25,7 @@ export function judgeCertificates(evidence: ClusterEvidence): readonly Verdict[]
   return notable.length > 0 ? notable : [summariseCertificates(evidence)];
 }
 
-/** Returns nothing for a member that does not answer, because another rule reports it. */
+/** Returns nothing for a member that does not respond, because another rule reports it. */
 function judgeUnknown(member: MemberEvidence): readonly Verdict[] {
   const { certificate, status } = member;
   if (certificate.known || !status.known) {
@@ -73,7 +73,7 @@ function summariseCertificates({ members, probedAtMs }: ClusterEvidence): Verdic
   if (ends.length === 0) {
     return members.some(({ certificate }) => certificate.known)
       ? reportOk('no TLS on the client port')
-      : reportUnknown('certificates', 'no member answers');
+      : reportUnknown('certificates', 'no member responds');
   }
   return reportOk(
     `${formatCount(ends.length, 'certificate')} for ${duration(Math.min(...ends) - probedAtMs)} or longer`,

@@ -8,7 +8,7 @@ import { etcdscopeCommand, type TypedCommand } from '../typed-command.js';
 import { measureMargin } from './quorum.js';
 import { suggestReplacement } from './replace-member.js';
 
-/** Reports when more than one cluster answers. Empty when all is well. */
+/** Reports when more than one cluster responds. Empty when all is healthy. */
 export function judgeClusters(evidence: ClusterEvidence): readonly Verdict[] {
   const { otherClusters, isUndecided } = evidence;
   if (isUndecided) {
@@ -23,7 +23,7 @@ export function judgeClusters(evidence: ClusterEvidence): readonly Verdict[] {
 }
 
 const suggestDecision: Pick<Verdict, 'next' | 'commands'> = {
-  next: 'if nobody has recovered the cluster on another host, start the members that are down. Otherwise this shows how to go on with the member of this host',
+  next: 'if nobody has recovered the cluster on another host, start the members that are down. Otherwise this shows how to continue with the member of this host',
   commands: [etcdscopeCommand('recover')],
 };
 
@@ -83,7 +83,7 @@ function judgeUndecided(evidence: ClusterEvidence): Verdict {
   return {
     severity: 'critical',
     subject: wholeCluster,
-    title: `${others.length === 1 ? 'two' : others.length + 1} clusters answer, and none has a majority`,
+    title: `${others.length === 1 ? 'two' : others.length + 1} clusters respond, and none has a majority`,
     why: 'they hold different data, and etcdscope cannot decide which one is yours: it reads and changes nothing',
     evidence: [describeThisCluster(evidence), ...others.map(describeOtherCluster)].join('; '),
     next: `${start}look at each of them alone, and continue with the one that has your data`,
@@ -92,7 +92,7 @@ function judgeUndecided(evidence: ClusterEvidence): Verdict {
 }
 
 /**
- * Only one member answers. The other configured endpoints are silent, and its member list does not have them.
+ * Only one member responds. The other configured endpoints are silent, and its member list does not have them.
  */
 function judgeLonely(evidence: ClusterEvidence): Verdict {
   const all = findRespondingMembers(evidence);
@@ -101,7 +101,7 @@ function judgeLonely(evidence: ClusterEvidence): Verdict {
   return {
     severity: 'critical',
     subject: wholeCluster,
-    title: `only ${names || 'one member'} answers, and its cluster does not include the others`,
+    title: `only ${names || 'one member'} responds, and its cluster does not include the others`,
     why: 'it may have been set up again on its own, with a different database than the members that are down',
     evidence: `${describeThisCluster(evidence)}; silent and not listed: ${formatList(silent) || 'the other endpoints'}`,
     next: 'start the other members. To look at this one anyway',
@@ -114,13 +114,13 @@ const commandForEndpoint = (endpoint: string): TypedCommand => ({
   endpoints: [endpoint],
 });
 
-/** `cluster 1f2e of m1, m2 and m3 (revision 812), answered by m1 and m2` */
+/** `cluster 1f2e of m1, m2 and m3 (revision 812), reported by m1 and m2` */
 function describeThisCluster(evidence: ClusterEvidence): string {
   const all = findRespondingMembers(evidence);
   const members = evidence.members.map(memberLabel);
   const by = all.map(({ member }) => memberLabel(member));
   const revision = Math.max(0, ...all.map(({ status }) => status.revision));
-  const answeredBy = by.length === members.length ? '' : `, answered by ${formatList(by)}`;
+  const answeredBy = by.length === members.length ? '' : `, reported by ${formatList(by)}`;
   return `cluster ${hexId(evidence.clusterId ?? 0n)} of ${formatList(members)} (revision ${formatNumber(revision)})${answeredBy}`;
 }
 

@@ -39,7 +39,7 @@ export function comparisonCost(evidence: ClusterEvidence): string {
   const sizes = findRespondingMembers(evidence).map(
     ({ member, status }) => `${memberLabel(member)} ${byteSize(status.dbSizeInUse ?? status.dbSize)}`,
   );
-  return `makes each member read its whole database, one member after the other (${sizes.join(', ')}); a member may answer more slowly meanwhile`;
+  return `makes each member read its whole database, one member after the other (${sizes.join(', ')}); a member may respond more slowly meanwhile`;
 }
 
 const byRevision = 'although they applied the same log';
@@ -82,7 +82,7 @@ function reportNotCompared(evidence: ClusterEvidence, failed: readonly HashedMem
   return reportUnknown(
     `data of ${names}`,
     why,
-    'compare again when the member answers and this user has the permission',
+    'compare again when the member responds and this user has the permission',
   );
 }
 

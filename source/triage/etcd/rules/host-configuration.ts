@@ -73,7 +73,7 @@ function judgeForcedCluster(evidence: ClusterEvidence): readonly Verdict[] {
       severity: isAlone ? 'warning' : 'critical',
       subject: member === undefined ? wholeCluster : memberLabel(member),
       title: 'force-new-cluster is set for the etcd of this host',
-      why: `each start with it removes all other members from this member’s cluster${isAlone ? ', also those that are added later' : ': they stop, or go on as a second cluster'}`,
+      why: `each start with it removes all other members from this member’s cluster${isAlone ? ', also those that are added later' : ': they stop, or continue as a second cluster'}`,
       evidence: `it is set in ${files}`,
       next: `remove it from ${files} before etcd starts again${isInUnit ? ', then reload the units: systemctl daemon-reload' : ''}`,
     },

@@ -31,7 +31,7 @@ const nameOf = ({ member, etcd }: DownMember): string =>
 const directoryOf = ({ etcd }: DownMember): string => safeText(etcd.dataDirectory ?? '');
 
 /**
- * Reports this host's member while the other members answer.
+ * Reports this host's member while the other members respond.
  * @param margin `hasQuorum` is false when that is not known; `isLast` when one more failure stops the cluster
  */
 export function judgeDownMember(
@@ -70,7 +70,7 @@ function describeState({ data }: DownMember): string {
   switch (data) {
     case 'intact':
     case 'unreadable':
-      return 'does not answer';
+      return 'does not respond';
     case 'empty':
       return 'has no data';
     case 'other-cluster':
@@ -95,7 +95,7 @@ function describeData({ host, clusterId = 0n }: ClusterEvidence, down: DownMembe
     case 'empty':
       return `${directory} on this host is empty or missing`;
     case 'other-cluster':
-      return `${directory} on this host is of cluster ${hexId(stored?.clusterId ?? 0n)}, and cluster ${hexId(clusterId)} answers`;
+      return `${directory} on this host is of cluster ${hexId(stored?.clusterId ?? 0n)}, and cluster ${hexId(clusterId)} responds`;
     case 'unlisted':
       return `${directory} on this host is of ${stored?.memberId === undefined ? 'a member' : `member ${hexId(stored.memberId)}`}, which the cluster does not list`;
   }
@@ -169,14 +169,14 @@ function describeStart(evidence: ClusterEvidence, down: DownMember): string {
 }
 
 /**
- * Says what to do when no quorum answers: start this host's member if that is safe and can help, then `recover`.
+ * Says what to do when no quorum responds: start this host's member if that is safe and can help, then `recover`.
  * @param forOthers the advice about the members on other hosts
  */
 export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: string): Advice {
   // If that cluster is the result of a recovery, a quorum of the old members would be a second one that takes writes.
   if (evidence.host?.isSource === true && evidence.otherClusters.length > 0) {
     return {
-      next: 'another cluster answers in place of a member: start no member before you know which cluster goes on. This shows both',
+      next: 'another cluster responds in place of a member: start no member before you know which cluster continues. This shows both',
       commands: [etcdscopeCommand('recover')],
     };
   }

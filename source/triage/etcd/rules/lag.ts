@@ -32,7 +32,7 @@ const applyLagCritical = 5_000;
 
 /**
  * The number of entries that this member is certainly behind the leader. Undefined when the leader does not
- * answer. Members are read a few milliseconds apart, so entries that the leader may have committed in that
+ * respond. Members are read a few milliseconds apart, so entries that the leader may have committed in that
  * time are subtracted.
  */
 export function raftLag(evidence: ClusterEvidence, status: MemberStatus): number | undefined {

@@ -32,7 +32,7 @@ export function judgeLeader(evidence: ClusterEvidence): readonly Verdict[] {
   if (others.length === 0) {
     return [
       hasFailed(evidence, leader.id)
-        ? reportUnknown('leader', `${name} was the leader, and does not answer`)
+        ? reportUnknown('leader', `${name} was the leader, and does not respond`)
         : reportOk(`leader ${name}, term ${formatNumber(leader.term)}`),
     ];
   }

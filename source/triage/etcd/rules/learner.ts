@@ -31,7 +31,7 @@ export function judgeLearner(evidence: ClusterEvidence): readonly Verdict[] {
   if (learners.length === 0) {
     return [reportOk('no learners')];
   }
-  // Another rule reports learners that do not answer.
+  // Another rule reports learners that do not respond.
   return learners.filter(({ status }) => status.known).map((member) => judgeLearnerMember(evidence, member));
 }
 
@@ -67,7 +67,7 @@ interface LearnerProgress {
   readonly isReady: boolean;
 }
 
-/** Undefined when the learner or the leader does not answer. */
+/** Undefined when the learner or the leader does not respond. */
 export function learnerProgress(
   evidence: ClusterEvidence,
   { status }: MemberEvidence,
@@ -86,7 +86,7 @@ function judgeLearnerMember(evidence: ClusterEvidence, member: MemberEvidence): 
   const leader = findRespondingLeader(evidence)?.status;
   const progress = learnerProgress(evidence, member);
   if (!member.status.known) {
-    return reportUnknown(`learner ${name}`, 'it does not answer', '', name);
+    return reportUnknown(`learner ${name}`, 'it does not respond', '', name);
   }
   if (leader === undefined || progress === undefined) {
     return reportUnknown(`learner ${name}`, 'the leader did not return its status', '', name);

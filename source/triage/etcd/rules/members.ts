@@ -1,4 +1,4 @@
-/** Findings about the answers and errors of members, and about endpoints. */
+/** Findings about the responses and errors of members, and about endpoints. */
 
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -34,10 +34,10 @@ export function judgeMembersAnswer(evidence: ClusterEvidence): readonly Verdict[
         ...(down === undefined || isReported ? [] : [judgeDownMember(evidence, down, margin)]),
         ...judgeSilentMembers(evidence, silent),
       ]
-    : [reportOk(`${formatCount(findRespondingMembers(evidence).length, 'member')} answering`)];
+    : [reportOk(`${formatCount(findRespondingMembers(evidence).length, 'member')} responding`)];
 }
 
-/** True for a member that answers for another cluster, which `judgeClusters` reports. */
+/** True for a member that responds for another cluster, which `judgeClusters` reports. */
 const isOfOtherCluster = ({ reason }: ProbeFailure): boolean => reason === 'other-cluster';
 
 function isUnreached({ status }: MemberEvidence): boolean {
@@ -57,7 +57,7 @@ function reportNoAnswers(evidence: ClusterEvidence): readonly Verdict[] {
   const verdict: Verdict = {
     severity: 'critical',
     subject: wholeCluster,
-    title: 'no member answers',
+    title: 'no member responds',
     why: 'nothing can be read or written from here',
     evidence: messagesOf(members) || 'no member is known',
     ...(findHostEtcd(evidence) === undefined
@@ -124,7 +124,7 @@ export function judgeEndpoints(evidence: ClusterEvidence): readonly Verdict[] {
 }
 
 /**
- * Reports that no configured endpoint answers while members do at other URLs. Keys and watches use only the
+ * Reports that no configured endpoint responds while members do at other URLs. Keys and watches use only the
  * configured endpoints.
  */
 function judgeCutOff(evidence: ClusterEvidence, message: string): Verdict {
@@ -133,10 +133,10 @@ function judgeCutOff(evidence: ClusterEvidence, message: string): Verdict {
   return {
     severity: 'warning',
     subject: wholeCluster,
-    title: `no configured endpoint answers, but ${formatList(others.map(memberLabel))} ${others.length === 1 ? 'does' : 'do'}`,
+    title: `no configured endpoint responds, but ${formatList(others.map(memberLabel))} ${others.length === 1 ? 'does' : 'do'}`,
     why: 'keys and watches use only the configured endpoints: they stand still, although the cluster may be well',
     evidence: safeText(message),
-    next: 'start etcdscope again with the endpoints that answer',
+    next: 'start etcdscope again with the endpoints that respond',
     commands: [{ program: 'etcdscope', words: [], endpoints: urls }],
   };
 }

@@ -27,7 +27,7 @@ interface Margin {
   /** Those that answer, and are not cut off from the others. */
   readonly answer: number;
   readonly needed: number;
-  /** The number of voters that may still fail. Negative when fewer answer than a quorum needs. */
+  /** The number of voters that may still fail. Negative when fewer response than a quorum needs. */
   readonly spare: number;
   /** Voters that could not be asked and may be well. */
   readonly unasked: number;
@@ -85,7 +85,7 @@ export function isQuorumLost(evidence: ClusterEvidence): boolean {
   );
 }
 
-/** True when a linearizable read was answered, or when enough members answer and this user may not read. */
+/** True when a linearizable read was answered, or when enough members respond and this user may not read. */
 export function hasQuorum(evidence: ClusterEvidence): boolean {
   const { quorumRead, membership } = evidence;
   return (
@@ -110,8 +110,8 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
     severity: 'critical',
     subject: wholeCluster,
     title: isLost
-      ? `quorum is lost: ${names} ${silent.length === 1 ? 'does' : 'do'} not answer`
-      : 'linearizable reads are not answered',
+      ? `quorum is lost: ${names} ${silent.length === 1 ? 'does' : 'do'} not respond`
+      : 'linearizable reads are not served',
     why: 'every write and every linearizable read needs a quorum, and fails',
     evidence: `${describeAnswers(margin)}; ${message}`,
     ...(isLost
@@ -147,7 +147,7 @@ function judgeSpare({ voters: all, answer, spare, unasked }: Margin): Verdict {
 }
 
 function describeAnswers(margin: Margin): string {
-  return `${margin.answer} of ${formatCount(margin.voters, 'voting member')} answer, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
+  return `${margin.answer} of ${formatCount(margin.voters, 'voting member')} respond, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
 }
 
 export function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict[] {

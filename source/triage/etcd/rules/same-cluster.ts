@@ -44,7 +44,7 @@ export function findReplacement(
   return isBehind ? 'older' : undefined;
 }
 
-/** The newest revision that a member reports; 0 when none answers. */
+/** The newest revision that a member reports; 0 when none responds. */
 export const newestRevision = (evidence: ClusterEvidence): number =>
   Math.max(0, ...findRespondingMembers(evidence).map(({ status }) => status.revision));
 

@@ -1,4 +1,4 @@
-/** Findings about members that do not answer. */
+/** Findings about members that do not respond. */
 
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -48,7 +48,7 @@ const reasonOf = ({ status }: MemberEvidence): ProbeFailureReason | undefined =>
 
 export const namesOf = (members: readonly MemberEvidence[]): string => formatList(members.map(memberLabel));
 
-/** The reasons why these members gave no answer. Reasons that differ only in the endpoint appear once. */
+/** The reasons why these members gave no response. Reasons that differ only in the endpoint appear once. */
 export function messagesOf(members: readonly MemberEvidence[]): string {
   const answers = members.map((member) => ({
     member,
@@ -73,7 +73,7 @@ function judgeDownVoters(evidence: ClusterEvidence, down: readonly MemberEvidenc
   return {
     severity: 'warning',
     ...buildSubject(down.map(memberLabel)),
-    title: `${names} ${verb} not answer${isLast ? ': the next failure stops the cluster' : ''}`,
+    title: `${names} ${verb} not respond${isLast ? ': the next failure stops the cluster' : ''}`,
     why: 'a member counts for the quorum even when it is down. Until it is back, do not restart, defragment or upgrade another one',
     evidence: messagesOf(down),
     next: `on ${host}, check etcd: ${status}; read its log: ${log}. ${replacementText(evidence, down)}`,
@@ -82,7 +82,7 @@ function judgeDownVoters(evidence: ClusterEvidence, down: readonly MemberEvidenc
 }
 
 /**
- * True for a member that does not answer here, but runs: others hear from it. Also true when the cluster has a
+ * True for a member that does not respond here, but runs: others hear from it. Also true when the cluster has a
  * quorum that those that answer cannot form, as seen through an SSH tunnel to one member: some of the silent ones
  * run then.
  */
@@ -109,7 +109,7 @@ function judgeHiddenVoters(evidence: ClusterEvidence, hidden: readonly MemberEvi
   return {
     severity: 'warning',
     ...buildSubject(hidden.map(memberLabel)),
-    title: `${namesOf(hidden)} ${verb} not answer here, but ${reason}`,
+    title: `${namesOf(hidden)} ${verb} not respond here, but ${reason}`,
     why: `this host does not reach ${object}, which is usual behind a tunnel. So etcdscope cannot judge ${object}`,
     evidence: messagesOf(hidden),
     next: `run etcdscope on a host that reaches ${urls}, or name more endpoints with --endpoints. If that does not help, check etcd on ${host}: ${status}; read its log: ${log}`,
@@ -125,7 +125,7 @@ function replacementText(evidence: ClusterEvidence, down: readonly MemberEvidenc
     return '';
   }
   const name = memberLabel(first);
-  const isGone = `If the host or the disk of ${name} is gone for good`;
+  const isGone = `If the host or the disk of ${name} is gone permanently`;
   return isProbablyReplaced(evidence)
     ? `${isGone}, remove the member: the others are enough`
     : `${isGone}, replace the member while the others have a quorum. This shows what to do on the new host`;
@@ -171,7 +171,7 @@ function judgeDownLearners(down: readonly MemberEvidence[], { status, log }: Etc
   return {
     severity: 'warning',
     ...buildSubject(down.map(memberLabel)),
-    title: `learner ${names} does not answer`,
+    title: `learner ${names} does not respond`,
     why: 'it cannot catch up, and etcd accepts no other learner while it is there',
     evidence: messagesOf(down),
     next: `on its host, check etcd: ${status}; read its log: ${log}. If the learner is not needed any more, remove it`,

@@ -1,4 +1,4 @@
-/** Findings about members that answer slowly. */
+/** Findings about members that respond slowly. */
 
 import { duration, formatCount } from '../../../base/text/quantities.js';
 import type { ClusterEvidence, MemberSample, Sample } from '../evidence.js';
@@ -44,7 +44,7 @@ export function mayBeSlow({ history }: ClusterEvidence): boolean {
 }
 
 /**
- * Compares members with each other and with the heartbeat. It takes several looks, because one slow answer
+ * Compares members with each other and with the heartbeat. It takes several looks, because one slow response
  * proves nothing.
  */
 export function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict[] {
@@ -76,7 +76,7 @@ export function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict[] 
     {
       severity: 'warning',
       ...buildSubject(names),
-      title: `${formatList(names)} ${names.length === 1 ? 'answers' : 'answer'} much more slowly than the others`,
+      title: `${formatList(names)} ${names.length === 1 ? 'responds' : 'respond'} much more slowly than the others`,
       why: isLeader
         ? 'every write waits for the leader. If it takes longer than the election timeout, the others elect a new one'
         : 'clients of this member wait. When another member is down, every write waits for this one',

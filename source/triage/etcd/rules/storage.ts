@@ -246,7 +246,7 @@ export function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict[
       title: `the database is fragmented: ${byteSize(total)} can be freed`,
       why: 'the quota counts the whole file, with its free pages. A member with a smaller file also starts faster',
       evidence: figures.join(', '),
-      next: 'defragment when all members are well, one after the other, the leader last',
+      next: 'defragment when all members are healthy, one after the other, the leader last',
       commands: [etcdscopeCommand('defrag')],
     },
   ];

@@ -51,7 +51,7 @@ function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdi
     severity: 'critical',
     subject: wholeCluster,
     title: `no API server has run for ${duration(probedAtMs - stoppedAtMs)}`,
-    why: 'kubectl does not answer, and nothing is started, repaired or moved; containers that run go on. All other findings are of the time when it stopped',
+    why: 'kubectl does not respond, and nothing is started, repaired or moved; containers that run continue. All other findings are of the time when it stopped',
     evidence: [
       `the last lease was renewed at ${clockTime(stoppedAtMs)}`,
       ...sign,
@@ -95,7 +95,7 @@ function judgeSilentServers(evidence: KubernetesEvidence): readonly Verdict[] {
           subject: wholeCluster,
           title: `the API server on ${formatNames(hosts)} does not run`,
           why: 'clients that are sent to it fail, and the next failure may stop the control plane',
-          evidence: 'it stopped renewing its lease within the last hour, while others go on',
+          evidence: 'it stopped renewing its lease within the last hour, while others continue',
           next: 'on that host, see why; if it was removed on purpose, this goes away within an hour',
           commands: showProgram(evidence.host, program),
         },

@@ -10,10 +10,10 @@ import type { ApiServiceEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
 import { describeBackend, describeNeed, findDeadBackend, showPods } from './webhooks.js';
 
-/** A server that was just installed needs a while until it answers. */
+/** A server that was just installed needs a while until it responds. */
 const startMs = 180_000;
 
-/** Reports groups of the API that no server answers for. */
+/** Reports groups of the API that no server responds for. */
 export function judgeApiServices(evidence: KubernetesEvidence): readonly Verdict[] {
   const { items } = evidence.apiServices;
   const away = items.filter((item) => isAway(item, evidence));
@@ -31,7 +31,7 @@ export function judgeApiServices(evidence: KubernetesEvidence): readonly Verdict
     reportOk(
       away.length === 0
         ? `${formatCount(items.length, 'aggregated API')} can be asked`
-        : `${formatCount(away.length, 'new aggregated API')} ${away.length === 1 ? 'does' : 'do'} not answer yet`,
+        : `${formatCount(away.length, 'new aggregated API')} ${away.length === 1 ? 'does' : 'do'} not respond yet`,
     ),
   ];
 }
@@ -51,7 +51,7 @@ function report(group: readonly ApiServiceEvidence[], evidence: KubernetesEviden
     {
       severity: 'warning',
       subject: safeText(serviceText(first.service)),
-      title: `${group.length === 1 ? 'aggregated API' : `${group.length} aggregated APIs`} ${formatNames(names)} ${group.length === 1 ? 'does' : 'do'} not answer`,
+      title: `${group.length === 1 ? 'aggregated API' : `${group.length} aggregated APIs`} ${formatNames(names)} ${group.length === 1 ? 'does' : 'do'} not respond`,
       why: 'its kinds cannot be used, no namespace can be deleted, and kubectl is slow or complains',
       evidence:
         backend === undefined

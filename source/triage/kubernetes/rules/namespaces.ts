@@ -50,7 +50,7 @@ function report(
     severity: 'warning',
     subject: formatNames(names),
     title: `${count} been Terminating for ${duration(longest)}`,
-    why: 'its name cannot be used again, and what is left in it may go on to run and cost',
+    why: 'its name cannot be used again, and what is left in it may continue to run and cost',
     ...cause,
   };
 }
@@ -85,7 +85,7 @@ function findCause(namespace: NamespaceEvidence, isManagerAway: boolean): Cause 
   if (finalizers !== undefined) {
     return {
       evidence,
-      next: 'start the program that removes the finalizer of these objects. Only if it is gone for good, remove the finalizer from each of them, because what it cleans up outside of the cluster stays',
+      next: 'start the program that removes the finalizer of these objects. Only if it is gone permanently, remove the finalizer from each of them, because what it cleans up outside of the cluster stays',
       commands: showResources(namespace.name, remaining ?? ''),
     };
   }

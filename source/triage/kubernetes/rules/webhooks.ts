@@ -80,7 +80,7 @@ function judgeService(group: readonly WebhookEvidence[], evidence: KubernetesEvi
       severity: effects.length > 0 ? 'critical' : 'warning',
       subject: safeText(serviceText(first.service)),
       title: `${isOne ? 'webhook' : `${names.length} webhooks`} ${formatNames(names)} cannot be asked: changes are refused`,
-      why: [`the API server refuses ${describeResources(group)} until the webhook answers`, ...effects].join(
+      why: [`the API server refuses ${describeResources(group)} until the webhook responds`, ...effects].join(
         '; ',
       ),
       evidence: `${describeBackend(backend)}; failurePolicy is Fail`,

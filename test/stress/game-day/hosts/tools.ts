@@ -13,7 +13,7 @@ export async function installTools(
   tools: readonly string[],
 ): Promise<void> {
   const server = createServer((socket) => {
-    // The operator may kill the script. As with systemd, the job goes on.
+    // The operator may kill the script. As with systemd, the job continues.
     const lines = createInterface({ input: socket }).on('error', () => undefined);
     lines.once('line', async (line) => {
       const [tool = '', ...args] = line.split('\t');

@@ -8,7 +8,7 @@ const alternateScreen = '\u001B[?1049h';
 
 /** Returns the confirmation for a prompt at the end of the output. */
 function findConfirmation(output: string): string | undefined {
-  const word = /Type (.+) to go on: $/u.exec(output)?.[1];
+  const word = /Type (.+) to confirm: $/u.exec(output)?.[1];
   return word ?? (/(?:Type yes or no:|\[y\/N\]) $/u.test(output) ? 'yes' : undefined);
 }
 

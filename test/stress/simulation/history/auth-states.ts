@@ -26,7 +26,7 @@ interface Followed {
 
 /**
  * The users and roles of a cluster after each change, as the first member that applied it reported them. All members must
- * report the same. Each state has a place in their order. Answers are judged by the states that the cluster had
+ * report the same. Each state has a place in their order. Responses are judged by the states that the cluster had
  * between request and answer.
  */
 export class AuthStates {

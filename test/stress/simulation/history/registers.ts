@@ -5,7 +5,7 @@ export interface Operation {
   /** No two writes have the same value. A register is 0 before its first write. */
   value: number;
   readonly start: number;
-  /** Undefined if there was no answer: a write may then take effect at any time, or never. */
+  /** Undefined if there was no response: a write may then take effect at any time, or never. */
   end: number | undefined;
 }
 
@@ -18,7 +18,7 @@ interface Cluster {
 }
 
 /**
- * Checks that the answers are possible if each request took effect at one moment between its start and its
+ * Checks that the responses are possible if each request took effect at one moment between its start and its
  * end. For registers whose writes all differ, that can be decided from the times alone (Gibbons and Korach,
  * "Testing Shared Memories", 1997): a value must be in the register from the first end to the last start of its
  * cluster, so two such times may not overlap, and no other cluster may lie in one.
@@ -89,5 +89,5 @@ function contradict(one: Cluster, other: Cluster): string {
 }
 
 function describe({ kind, register, value, start, end }: Operation): string {
-  return `a ${kind} of ${value} in register ${register} took from ${start} to ${end ?? 'no answer'}`;
+  return `a ${kind} of ${value} in register ${register} took from ${start} to ${end ?? 'no response'}`;
 }

@@ -27,7 +27,7 @@ export interface Keys {
 
 /**
  * The revisions of a cluster, as the first member that applied each of them reported it. All members must report the
- * same. Answers to clients are compared with it.
+ * same. Responses to clients are compared with it.
  */
 export class Revisions {
   readonly #reported = new Map<number, readonly StoredEvent[]>();

@@ -3,7 +3,7 @@ import type { Agenda } from './agenda.js';
 /** 2023-11-14. Ids that are made from the time must not begin at zero. */
 const startMs = 1_700_000_000_000;
 
-/** The clock of a host, which may run too fast or too slow. It goes on when a process ends. */
+/** The clock of a host, which may run too fast or too slow. It continues when a process ends. */
 export class HostClock {
   readonly #agenda: Agenda;
   #rate = 1;

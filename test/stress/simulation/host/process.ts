@@ -47,7 +47,7 @@ export class Process {
   }
 
   /**
-   * Returns the time, which goes on while the process works. Long work is cut into slices by it, and other work then
+   * Returns the time, which continues while the process works. Long work is cut into slices by it, and other work then
    * runs in between.
    */
   #workOn(): number {
@@ -59,7 +59,7 @@ export class Process {
     return this.#shownMs;
   }
 
-  /** Runs an action of the process: now, when it goes on, or never. */
+  /** Runs an action of the process: now, when it continues, or never. */
   run(action: () => void): void {
     if (this.#state === 'running') {
       action();

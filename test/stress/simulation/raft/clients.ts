@@ -35,7 +35,7 @@ export class Clients {
     }
   }
 
-  /** @throws Violation if the answers contradict each other, or if a state lacks an acknowledged write */
+  /** @throws Violation if the responses contradict each other, or if a state lacks an acknowledged write */
   check(has: (write: number) => boolean): void {
     const contradiction = findContradiction(this.#history);
     require(contradiction === undefined, 'linearizability', () => contradiction ?? '');
@@ -53,7 +53,7 @@ export class Clients {
     });
   }
 
-  /** Sends a request to any member. A client that gets no answer goes on with the next request. */
+  /** Sends a request to any member. A client that gets no response continues with the next request. */
   #ask(onDone: () => void): void {
     const member = this.#findMember();
     if (member === undefined) {

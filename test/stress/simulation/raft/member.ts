@@ -224,7 +224,7 @@ export class Member {
     });
   }
 
-  /** The record in the log decides: a start before it goes on from the old state, and one after it from the new. */
+  /** The record in the log decides: a start before it continues from the old state, and one after it from the new. */
   async #replaceState({ data, metadata }: Snapshot, hardState: HardState | undefined): Promise<void> {
     const { index, term, confState } = metadata ?? SnapshotMetadata.create();
     this.#isReplaced = true;

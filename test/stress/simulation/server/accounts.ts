@@ -17,7 +17,7 @@ interface Token {
   readonly authRevision: number | undefined;
   /** The log entry of the login. */
   readonly index: number;
-  /** The newest auth state before the login, and the one of the member that answered. */
+  /** The newest auth state before the login, and the one of the member that responded. */
   readonly before: number;
   readonly after: number;
   readonly hash: string | undefined;
@@ -78,7 +78,7 @@ export class Accounts {
 
   /**
    * Call it right before a request is sent.
-   * @returns a function that takes the answer, or why the user got none
+   * @returns a function that takes the response, or why the user got none
    */
   expectAnswer(
     name: string,

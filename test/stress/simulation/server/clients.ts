@@ -58,7 +58,7 @@ export class Clients {
   }
 
   /**
-   * Compares all answers with the revisions. Each answer names the revision at which it is true, so the requests
+   * Compares all answers with the revisions. Each response names the revision at which it is true, so the requests
    * are linearizable if these revisions never go back from one request to a later one.
    * @throws Violation
    */
@@ -66,7 +66,7 @@ export class Clients {
     for (const { request, answer, floor, member } of this.#answers) {
       const { revision, isWrite } = answer;
       const complain = (fault: string) =>
-        `${member} answered "${request.text}" at revision ${revision}, but ${fault}`;
+        `${member} responded "${request.text}" at revision ${revision}, but ${fault}`;
       require(!isWrite || revision <= revisions.last, 'no acknowledged write lost', () =>
         complain('it is gone'));
       const isLate = request.isSerializable || (isWrite ? revision > floor : revision >= floor);
@@ -90,7 +90,7 @@ export class Clients {
     });
   }
 
-  /** Sends a request to any member. A client that gets no answer goes on with the next request. */
+  /** Sends a request to any member. A client that gets no response continues with the next request. */
   #ask(onDone: () => void): void {
     const found = this.#findMember();
     if (found === undefined) {

@@ -120,7 +120,7 @@ export class LeaseHolder {
     }
   }
 
-  /** @returns undefined if there is no answer */
+  /** @returns undefined if there is no response */
   async #ask<T>(send: (member: Member) => Promise<T>): Promise<T | undefined> {
     const member = this.#findMember();
     try {

@@ -19,7 +19,7 @@ export interface OperatorOptions {
   readonly newName: () => string;
 }
 
-/** A member that stops does not answer. A replacement consists of two requests. */
+/** A member that stops does not respond. A replacement consists of two requests. */
 const patienceMs = 20_000;
 
 /** Does what operators do to a running cluster: changes members, hands leadership over, compacts and defragments. */

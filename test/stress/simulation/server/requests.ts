@@ -16,12 +16,12 @@ import type { Need } from '../history/auth-states.js';
 import { type KeyState, type Keys, type Revisions, textOf } from '../history/revisions.js';
 import type { Random } from '../host/random.js';
 
-/** An answer, which is judged once all revisions are known. */
+/** A response, which is judged once all revisions are known. */
 export interface Answer {
   /** The store's revision after the request. */
   readonly revision: number;
   readonly isWrite: boolean;
-  /** Returns what is wrong with the answer. */
+  /** Returns what is wrong with the response. */
   judge(revisions: Revisions): string | undefined;
 }
 
@@ -31,7 +31,7 @@ export interface Request {
   readonly value: string | undefined;
   /** A serializable read may be old. */
   readonly isSerializable: boolean;
-  /** The member answers from its own state, without a log entry. */
+  /** The member responds from its own state, without a log entry. */
   readonly isRead: boolean;
   /** The permissions that the user must have. */
   readonly needs: readonly Need[];
@@ -202,7 +202,7 @@ function drawTransaction(random: Random, value: string, present: number): Reques
         }
         const range = rangeOf(responses[0]);
         return range === undefined
-          ? 'it lacks the answer to the read'
+          ? 'it lacks the response to the read'
           : judgeRange(revisions, range, read, seen);
       };
       return { revision, isWrite: succeeded, judge };

@@ -135,7 +135,7 @@ export class SimulatedTransport implements PeerTransport {
     if (url === undefined) {
       this.#requirePeer(id);
     }
-    // Half of the members answer as an etcd does, so that databases travel in both formats.
+    // Half of the members respond as an etcd does, so that databases travel in both formats.
     if (path === databaseFormatPath && id % 2n === 0n) {
       return { status: 404, body: Buffer.alloc(0) };
     }
@@ -223,7 +223,7 @@ export class SimulatedTransport implements PeerTransport {
     }
   }
 
-  /** Sends a request, and returns the answer. @throws Error if either is lost, or comes too late */
+  /** Sends a request, and returns the response. @throws Error if either is lost, or comes too late */
   #request<T>(
     to: bigint,
     withinMs: number,

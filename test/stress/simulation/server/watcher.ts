@@ -16,7 +16,7 @@ const bytes = (text: string) => Buffer.from(text, 'latin1');
 const anyId = -1n;
 
 /**
- * A client that watches keys for the whole run. It loses its connection again and again, and goes on at any member
+ * A client that watches keys for the whole run. It loses its connection again and again, and continues at any member
  * from the revision after the last one that it has.
  */
 export class Watcher {

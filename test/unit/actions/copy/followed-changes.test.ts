@@ -79,7 +79,7 @@ test('a value above the limit of bytes goes alone', () => {
   assert.equal(followed.take(9, 10)?.revision, 3);
 });
 
-test('the watch ends while too much waits, and goes on after the last revision that came', () => {
+test('the watch ends while too much waits, and continues after the last revision that came', () => {
   const { followed, watches, receive, isWatching } = startWatch(1);
   followed.take(100_000, 1e9);
   receive(eventsOf(...Array.from({ length: 50_001 }, (_, at) => change(`k${at}`, at + 2, '1'))));

@@ -65,19 +65,19 @@ test('a replacement says what is left of the quorum, and ends with a member that
   assert.deepEqual(kindsIn(planned), ['remove-member', 'add-member', 'await-member', 'promote-member']);
   assert.ok(
     plan.checks.some(
-      ({ text }) => text === '2 of 3 voters answer; removing m3 leaves 2 of 2; then none may fail',
+      ({ text }) => text === '2 of 3 voters respond; removing m3 leaves 2 of 2; then none may fail',
     ),
   );
   assert.match(plan.start?.join('\n') ?? '', /--name=m3/u);
 });
 
-test('a member that answers, but has no contact with the leader, does not count for the quorum', () => {
+test('a member that responds, but has no contact with the leader, does not count for the quorum', () => {
   const cutOff = withStatus(4, { leader: undefined, term: 37 });
   const lost = silentMember(5);
   const facts = factsOf([...membersOf(3), cutOff, lost]);
   const texts = planIn(planReplacement(facts, lost, undefined)).checks.map(({ text }) => text);
   assert.ok(
-    texts.includes('3 of 5 voters answer; removing m5 leaves 3 of 4; then none may fail'),
+    texts.includes('3 of 5 voters respond; removing m5 leaves 3 of 4; then none may fail'),
     texts.join(),
   );
   assert.deepEqual(failuresIn(planLeaderMove(facts, cutOff)), ['m4 has no contact with the leader']);
@@ -88,7 +88,7 @@ test('with another member down, a lost one is not replaced: etcd would not accep
   const [, , , , lost] = members;
   assert.ok(lost);
   assert.deepEqual(failuresIn(planReplacement(factsOf(members), lost, undefined)), [
-    'm4 does not answer either, and etcd adds no member then: bring it back or remove it first',
+    'm4 does not respond either, and etcd adds no member then: bring it back or remove it first',
   ]);
   assert.deepEqual(failuresIn(planRemoval(factsOf(members), lost)), []);
 });
@@ -108,7 +108,7 @@ test('kubeadm, k3s and RKE2 add the member themselves when the host joins', () =
   }
 });
 
-test('an interrupted replacement goes on from what the cluster shows', () => {
+test('an interrupted replacement continues from what the cluster shows', () => {
   const [peerUrl = ''] = memberOf(3).peerUrls;
   const member = { name: 'm3', peerUrl };
   const remembered = [{ member, old: { id: memberId(3), name: 'm3' }, clientUrls: [] }];
@@ -129,7 +129,7 @@ test('an interrupted replacement goes on from what the cluster shows', () => {
   assert.equal(kindsIn(planInterrupted(factsOf(two), 'm3', member))[0], 'add-member');
 });
 
-test('an addition that waits goes on with the learner that an earlier run has added', () => {
+test('an addition that waits continues with the learner that an earlier run has added', () => {
   const added = { ...unstartedMember(4), isLearner: true };
   const member = { name: 'm4', peerUrl: added.peerUrls[0] ?? '' };
   const facts = factsOf([...membersOf(3), added]);
@@ -161,7 +161,7 @@ test('the leader hands over before it is removed', () => {
   assert.deepEqual(kindsIn(planRemoval(factsOf(others), lost)), ['remove-member']);
 });
 
-test('a member is not asked to remove itself, because it would stop before it answers', async () => {
+test('a member is not asked to remove itself, because it would stop before it responds', async () => {
   const members = membersOf(3);
   for (const member of members) {
     const planned = planRemoval(factsOf(members), member);
@@ -182,13 +182,13 @@ test('a member is not asked to remove itself, because it would stop before it an
   }
 });
 
-test('leadership moves only to a voting member that answers and has the whole log', () => {
+test('leadership moves only to a voting member that responds and has the whole log', () => {
   const late = withStatus(3, { raftIndex: 31_204_118 - 2_000 });
   const move = (target: MemberEvidence) =>
     failuresIn(planLeaderMove(factsOf([memberOf(1), memberOf(2), target]), target));
   assert.deepEqual(move(memberOf(3)), []);
   assert.match(move(late)[0] ?? '', /m3 is 2,000 entries behind the leader/u);
-  assert.match(move(silentMember(3))[0] ?? '', /m3 does not answer/u);
+  assert.match(move(silentMember(3))[0] ?? '', /m3 does not respond/u);
   assert.match(move({ ...memberOf(3), isLearner: true })[0] ?? '', /m3 is a learner/u);
 });
 

@@ -62,9 +62,9 @@ test('compaction is refused for revisions outside the history, or if its beginni
 });
 
 test('compaction does not run without a quorum, nor under a CORRUPT alarm', () => {
-  const timeout = { known: false, why: { reason: 'timeout', message: 'no answer' } } as const;
+  const timeout = { known: false, why: { reason: 'timeout', message: 'no response' } } as const;
   const noQuorum = planIn(compactAt(clusterOf(membersOf(3), { quorumRead: timeout }), 29_243_467));
-  assert.deepEqual(failedIn(noQuorum), ['no linearizable read: no answer']);
+  assert.deepEqual(failedIn(noQuorum), ['no linearizable read: no response']);
   assert.ok(!canRun(noQuorum));
   const alarms = [{ memberId: memberId(2), alarm: 'CORRUPT' }];
   const corrupt = planIn(compactAt(clusterOf([withStatus(1, { alarms }), memberOf(2)]), 29_243_467));
@@ -105,7 +105,7 @@ test('leadership goes to the follower with the most complete log; a learner neit
   assert.ok(learner.kind === 'refused' && /m4 is a learner/.test(learner.reason));
 });
 
-test('one member of three can be chosen; a member that does not answer cannot', () => {
+test('one member of three can be chosen; a member that does not respond cannot', () => {
   const members = [1, 2, 3].map((ordinal) => withStatus(ordinal, fragmented));
   const plan = planIn(defragment(clusterOf(members), new Set([memberId(3)])));
   assert.equal(plan.title, 'Defragment m3');
@@ -118,7 +118,7 @@ test('one member of three can be chosen; a member that does not answer cannot', 
 test('defragmentation does not run while a member is silent, lags, or holds different data', () => {
   const refusals = (evidence: ClusterEvidence) => failedIn(planIn(defragment(evidence)));
   assert.deepEqual(refusals(clusterOf([memberOf(1), memberOf(2), silentMember(3)])), [
-    'm3 does not answer: start it, or replace it first',
+    'm3 does not respond: start it, or replace it first',
     'no member can be spared now',
   ]);
   const late = withStatus(3, { raftIndex: 31_204_118 - 2_000 });

@@ -106,7 +106,7 @@ test('learners are left out; a silent voter, CORRUPT and a full disk keep the pl
       .checks.filter(({ result }) => result === 'failed')
       .map(({ text }) => text)
       .join();
-  assert.match(obstacles(clusterOf([one, two, silentMember(3)])), /m3 does not answer/);
+  assert.match(obstacles(clusterOf([one, two, silentMember(3)])), /m3 does not respond/);
   const corrupt = { ...full, alarms: [...alarms, { memberId: 0n, alarm: 'CORRUPT' }] };
   assert.match(obstacles(three(corrupt)), /CORRUPT/);
   assert.match(
@@ -137,6 +137,6 @@ test('a member that stays full ends the run at once and keeps the alarm', async 
   const ports = fakePorts({ looks: [three(full)] });
   const result = await runPlan(planned, ports, new AbortController().signal, () => {});
   assert.equal(result.outcome, 'failed');
-  assert.match(result.message, /m1 uses 100 % of its quota: delete keys .*\. Start it again to go on/);
+  assert.match(result.message, /m1 uses 100 % of its quota: delete keys .*\. Run it again to resume/);
   assert.deepEqual(ports.calls, ['audit'], 'it neither waits nor disarms');
 });

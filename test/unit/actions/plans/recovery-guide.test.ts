@@ -14,7 +14,7 @@ import {
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
 
-const quorumRead = { known: false, why: { reason: 'timeout', message: 'no answer in 1,500 ms' } } as const;
+const quorumRead = { known: false, why: { reason: 'timeout', message: 'no response in 1,500 ms' } } as const;
 const leaderless = { leader: undefined };
 const guideFor = (evidence: ClusterEvidence) => describeRecovery(evidence, noCommandFlags);
 const commandsOf = (evidence: ClusterEvidence) =>
@@ -46,7 +46,7 @@ test('two of five are left: the newer one is rescued, and all others join it', (
     clusterOf([older, withStatus(2, leaderless), ...lost], { quorumRead, host: hostOf(service) }),
   );
   assert.equal(guide.quorum, 'lost');
-  assert.equal(guide.title, 'the quorum is lost: 2 of 5 voting members answer, 3 are needed');
+  assert.equal(guide.title, 'the quorum is lost: 2 of 5 voting members respond, 3 are needed');
   assert.equal(guide.best, 'm2', 'a higher term is no newer data');
   assert.deepEqual(
     guide.ways[0]?.steps.map(({ text, lines }) => `${/m\d/u.exec(text)}: ${lines[0]}`),
@@ -69,7 +69,7 @@ test('a member is stopped only after a dry run, and started only after the rescu
   ]);
 });
 
-test('nothing is recovered while a quorum works, or while enough members answer', () => {
+test('nothing is recovered while a quorum works, or while enough members respond', () => {
   const works = guideFor(clusterOf(membersOf(3)));
   assert.deepEqual([works.quorum, works.ways], ['held', []]);
   const disagree = guideFor(

@@ -127,7 +127,7 @@ test('a member that comes back within 15 s of the confirmation is not replaced',
     assert.equal(outcome, 'failed');
     // The script refuses the removal, so a step in the result is an attempt at it.
     assert.equal(steps.length, seconds <= 15 ? 0 : 1, `back after ${seconds} s`);
-    assert.match(message, seconds <= 15 ? /m3 runs again, .* stays a member$/u : /this\. Start it again/u);
+    assert.match(message, seconds <= 15 ? /m3 runs again, .* stays a member$/u : /this\. Run it again/u);
   }
 });
 
@@ -140,7 +140,7 @@ test('only a plain removal takes out a member that runs again', async () => {
   assert.deepEqual([await countAttempts('rejoin'), await countAttempts('remove-member')], [0, 1]);
 });
 
-test('the next member waits until the last one is well again, and no longer than a minute', async () => {
+test('the next member waits until the last one is healthy again, and no longer than a minute', async () => {
   const sick = clusterOf([withStatus(1, fragmented), silentMember(2), withStatus(3, fragmented)]);
   const recovers = fakePorts({ looks: [three(1), sick, sick, three(1), three(1), three(2)] });
   assert.equal((await runPlan(defragmentPlan(three(1)), recovers, never, ignore)).outcome, 'done');
@@ -160,9 +160,9 @@ test('the next member waits until the last one is well again, and no longer than
       obstacles.add(event.obstacle);
     }
   });
-  assert.deepEqual([...obstacles], [undefined, 'm2 does not answer: start it, or replace it first']);
+  assert.deepEqual([...obstacles], [undefined, 'm2 does not respond: start it, or replace it first']);
   assert.equal(result.outcome, 'failed');
-  assert.equal(result.message, 'stopped before step 2: m2 does not answer: start it, or replace it first');
+  assert.equal(result.message, 'stopped before step 2: m2 does not respond: start it, or replace it first');
   assert.equal(stays.calls.filter((call) => call.startsWith('defragment')).length, 1);
   assert.equal(stays.calls.filter((call) => call.startsWith('pause')).length, 60);
 });
@@ -190,12 +190,12 @@ test('a step that fails ends the run, and the failure is audited', async () => {
   const ports = fakePorts({
     looks: [three(1)],
     onDefragment: (endpoint) => {
-      throw new EtcdError('timeout', `defragment at ${endpoint} got no answer`, '', endpoint);
+      throw new EtcdError('timeout', `defragment at ${endpoint} got no response`, '', endpoint);
     },
   });
   const result = await runPlan(defragmentPlan(three(1)), ports, never, ignore);
   assert.equal(result.outcome, 'failed');
-  assert.match(result.message, /10\.0\.0\.242:2379 got no answer/);
+  assert.match(result.message, /10\.0\.0\.242:2379 got no response/);
   assert.equal(result.steps.length, 1);
   const last: unknown = JSON.parse(ports.auditLines.at(-1) ?? '');
   assert.ok(typeof last === 'object' && last !== null && 'outcome' in last && last.outcome === 'failed');
@@ -229,12 +229,12 @@ test('nothing is done to another cluster, nor to a member that has become leader
   const plan = defragmentPlan(three(1));
   const other = fakePorts({ looks: [{ ...three(1), clusterId: clusterId + 1n }] });
   const elsewhere = await runPlan(plan, other, never, ignore);
-  assert.match(elsewhere.message, /another cluster answers/);
+  assert.match(elsewhere.message, /another cluster responds/);
   assert.ok(!other.calls.some((call) => call.startsWith('defragment')));
 
   const silent = fakePorts({ looks: [{ ...three(1), clusterId: undefined }] });
   const unheard = await runPlan(plan, silent, never, ignore);
-  assert.match(unheard.message, /no member answers/);
+  assert.match(unheard.message, /no member responds/);
   assert.ok(!silent.calls.some((call) => call.startsWith('defragment')));
 
   const moved = fakePorts({ looks: [three(2)] });

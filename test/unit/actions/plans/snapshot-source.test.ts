@@ -20,7 +20,9 @@ function choose(evidence: ClusterEvidence): string {
     : `${source.answer.member.name}${source.doubt === undefined ? '' : '?'}`;
 }
 
-const noQuorum = { quorumRead: { known: false, why: { reason: 'timeout', message: 'no answer' } } } as const;
+const noQuorum = {
+  quorumRead: { known: false, why: { reason: 'timeout', message: 'no response' } },
+} as const;
 
 test('the fastest follower is asked, and the leader only when no follower is up to date', () => {
   assert.equal(choose(clusterOf([memberOf(1), withStatus(2, { latencyMs: 9 }), memberOf(3)])), 'm3');
@@ -50,7 +52,7 @@ test('without a quorum the newest data is saved, with a warning', () => {
   assert.equal(choose(clusterOf(members, noQuorum)), 'm2?');
 });
 
-test('nothing is saved when it is not clear which cluster is meant, or nobody answers', () => {
+test('nothing is saved when it is not clear which cluster is meant, or nobody responds', () => {
   assert.match(choose(clusterOf(membersOf(3), { isUndecided: true })), /several clusters/u);
-  assert.match(choose(clusterOf([silentMember(1)], noQuorum)), /no member answers/u);
+  assert.match(choose(clusterOf([silentMember(1)], noQuorum)), /no member responds/u);
 });

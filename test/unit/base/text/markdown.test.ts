@@ -10,8 +10,8 @@ import { isPlainName, maskUrls } from '../../../../source/base/text/mask-secrets
 
 test('sentences stay readable, and everything else is code', () => {
   assert.equal(
-    markdownText('m3 does not answer: the next failure stops the cluster (see 2,379.5).'),
-    '`m3` does not answer: the next failure stops the cluster (see 2,379.5).',
+    markdownText('m3 does not respond: the next failure stops the cluster (see 2,379.5).'),
+    '`m3` does not respond: the next failure stops the cluster (see 2,379.5).',
   );
   const hostile = ['<img src=x>', '[a][b]', 'www.x.io', '@root', 'a@x.io', '#12', '*b*', '&lt;b'];
   for (const text of hostile) {

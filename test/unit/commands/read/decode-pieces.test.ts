@@ -38,7 +38,7 @@ describe('the values of an input', () => {
     ]);
   });
 
-  test('go on after a damaged one', () => {
+  test('continue after a damaged one', () => {
     const cut = tricky.subarray(0, 25);
     assert.deepEqual(pieces('/registry/a', cut, '/registry/b', widget), [
       ['/registry/a', text(cut)],

@@ -74,7 +74,7 @@ describe('decode', () => {
     assert.equal((JSON.parse(stdout) as { kind: string }).kind, 'Pod');
   });
 
-  test('prints several files, and goes on after one that it cannot read', async (t) => {
+  test('prints several files, and continues after one that it cannot read', async (t) => {
     const directory = await saved(t, { a: map, b: Buffer.from([0, 1]), c: Buffer.from('29253440') });
     const names = ['a', 'b', 'missing', 'c'].map((name) => path.join(directory, name));
     const { code, stdout, stderr } = await decode(names);

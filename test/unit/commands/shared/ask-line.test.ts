@@ -13,7 +13,7 @@ function ask(typed: string): { readonly answer: Promise<string>; readonly screen
   });
   const signal = new AbortController().signal;
   const io = { stdin, stdout: new PassThrough(), stderr, env: {}, signal, now: () => 0 };
-  const answer = askLine('Go on? ', 'nothing was done', io);
+  const answer = askLine('Continue? ', 'nothing was done', io);
   stdin.write(typed);
   return { answer, screen: () => screen };
 }
@@ -30,6 +30,6 @@ for (const [name, key] of [
   test(`${name} ends the question with the message of the command, on a line of its own`, async () => {
     const { answer, screen } = ask(key);
     await assert.rejects(answer, { message: 'nothing was done' });
-    assert.match(screen(), /Go on\? .*\n$/su);
+    assert.match(screen(), /Continue\? .*\n$/su);
   });
 }

@@ -137,7 +137,7 @@ for (const version of etcdVersions) {
       );
     });
 
-    await t.test('a refused watch begins once a role allows it, and goes on where it was cut', async () => {
+    await t.test('a refused watch begins once a role allows it, and continues where it was cut', async () => {
       const proxy = await startProxy(endpoint);
       t.after(proxy.stop);
       const options = { endpoints: [proxy.endpoint], dialTimeoutMs: 20_000 };

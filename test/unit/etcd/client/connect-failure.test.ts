@@ -163,7 +163,7 @@ test('several endpoints fail: the message has the most useful reason', async (t)
   const client = connect(t, { endpoints, tls: trusting });
   const error = await failure(client.maintenance.status());
   assert.equal(error.kind, 'unreachable', 'the other one may only be down');
-  assert.match(error.message, /^None of 2 endpoints answers; https:.*not for 127\.0\.0\.1/u);
+  assert.match(error.message, /^None of 2 endpoints responds; https:.*not for 127\.0\.0\.1/u);
   const state = client.connection;
   assert.ok(state.kind === 'down' && state.error.message === error.message && state.sinceMs <= Date.now());
 });

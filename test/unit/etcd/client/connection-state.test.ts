@@ -64,7 +64,7 @@ test('a stopped process that keeps its connections is noticed, and its return to
   );
   assert.ok(timeout instanceof EtcdError);
   assert.equal(timeout.kind, 'timeout');
-  assert.match(timeout.message, /no answer within 0\.3 s/u);
+  assert.match(timeout.message, /no response within 0\.3 s/u);
   await eventually('the watch is cut', () => messages.at(-1)?.kind === 'interrupted');
   const down = await eventually('down', () => client.connection.kind === 'down' && client.connection);
   assert.match(down.error.message, /stays silent/u);

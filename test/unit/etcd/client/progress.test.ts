@@ -58,7 +58,7 @@ test('the server tells progress by itself when it is set up so', async (t) => {
   await eventually('told', () => messages.some((each) => each.kind === 'progress' && each.revision === 2));
 });
 
-test('only versions that answer in order are asked for progress', () => {
+test('only versions that respond in order are asked for progress', () => {
   const inOrder = (version: string) => answersProgressInOrder(version);
   assert.deepEqual(
     ['3.4.23', '3.4.24', '3.4.25', '3.5.0', '3.5.7', '3.3.99', '2.9.9', '', 'x'].filter(inOrder),

@@ -230,7 +230,7 @@ for (const version of etcdVersions) {
     assert.deepEqual(fromThePast.revisions(), [7, 8]);
   });
 
-  test(`etcd ${version}: an impossible range is refused, the others go on`, async (t) => {
+  test(`etcd ${version}: an impossible range is refused, the others continue`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }

@@ -192,12 +192,12 @@ test('TLS on loopback is taken when there is something to show, and named when t
   await assert.rejects(resolve({ loopback: 'plain', flags }), /without TLS/u);
 });
 
-test('what was in the way before loopback answered is said', async (t) => {
+test('what was in the way before loopback responded is said', async (t) => {
   const host = await createHostTree();
   t.after(host.remove);
   await host.write({ '/etc/kubernetes/manifests/etcd.yaml': 'a: [' });
   const { notes } = await resolve({ host, loopback: 'plain' });
-  assert.match(notes.join('\n'), /etcd\.yaml.*flow sequence.*\n.*answers at http:\/\/127\.0\.0\.1:2379/u);
+  assert.match(notes.join('\n'), /etcd\.yaml.*flow sequence.*\n.*responds at http:\/\/127\.0\.0\.1:2379/u);
 });
 
 test('when there is nothing, everything that was tried is told, and what to do', async () => {

@@ -53,7 +53,7 @@ test('a run shows a bar per member: what is over, elapsed and left, what waits',
   assert.match(lines[2] ?? '', /^leadership to m2 +░{24} {2}waiting$/);
 });
 
-test('a bar is never full before the member has answered', () => {
+test('a bar is never full before the member has responded', () => {
   const waiting: StepProgress = { kind: 'waiting' };
   const [, line = ''] = running([{ kind: 'working', sinceMs: -90_000 }, waiting, waiting, waiting]);
   assert.match(line, /░ +1 m 40 s, longer than estimated$/);
@@ -67,7 +67,7 @@ test('what is stopped is the step under way, where one is', () => {
     return view?.bindings.map(({ hint }) => hint);
   };
   assert.deepEqual(hintsAt({ kind: 'working', sinceMs: 9_000 }), ['stop after this step']);
-  assert.deepEqual(hintsAt({ kind: 'checking', obstacle: 'm2 does not answer' }), ['stop']);
+  assert.deepEqual(hintsAt({ kind: 'checking', obstacle: 'm2 does not respond' }), ['stop']);
 });
 
 test('stopping says what it waits for, and offers no second stop', () => {

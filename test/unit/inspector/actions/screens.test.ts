@@ -96,7 +96,7 @@ for (const size of sizes) {
       await screen.press('ctrl+u');
       await screen.type(join(directory, 'before.db'));
       await screen.press('return');
-      await settleUntil(screen, 'Type prod-a to go on');
+      await settleUntil(screen, 'Type prod-a to confirm');
       assert.match(screen.frame, /Free space/);
     });
   });

@@ -124,10 +124,10 @@ test('a refusal is shown with its reason', () => {
   const refused: ActionsEvent = {
     type: 'planned',
     action: 'defragment',
-    planned: { kind: 'refused', reason: 'no member answers' },
+    planned: { kind: 'refused', reason: 'no member responds' },
   };
   const { state } = after([...chooseDefragment, refused]);
-  assert.deepEqual(state.dialog, { kind: 'refused', action: 'defragment', reason: 'no member answers' });
+  assert.deepEqual(state.dialog, { kind: 'refused', action: 'defragment', reason: 'no member responds' });
 });
 
 test('a run tells its steps; escape stops it once, and the dialog stays until it has ended', () => {

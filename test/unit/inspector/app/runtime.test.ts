@@ -89,7 +89,7 @@ describe('the runtime', () => {
     assert.equal(runtime.getState().ui.focus, 'keys');
   });
 
-  test('drops the late answer of an effect that another one has replaced', async () => {
+  test('drops the late response of an effect that another one has replaced', async () => {
     const lists: PromiseWithResolvers<ClusterChoices>[] = [];
     const { runtime } = open(
       switchingBy(() => {
@@ -115,9 +115,9 @@ describe('the runtime', () => {
     runtime.stop();
   });
 
-  test('drops an answer that waits in the queue while its effect is replaced', () => {
+  test('drops a response that waits in the queue while its effect is replaced', () => {
     // The list is read while an event is applied, so that these texts wait together in the queue. The search
-    // for the first one answers at once, behind the second one.
+    // for the first one responds at once, behind the second one.
     const typeTexts = (...texts: readonly string[]) => {
       const { runtime } = open(
         switchingBy(() => {

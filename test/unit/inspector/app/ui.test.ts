@@ -57,7 +57,7 @@ describe('the state of the screen', () => {
   });
 
   test('keeps when the connection broke and when it was back, once each', () => {
-    const error = new EtcdError('unreachable', 'nobody answers', 'https://a:2379');
+    const error = new EtcdError('unreachable', 'nobody responds', 'https://a:2379');
     const down = (nowMs: number): SessionEvent => ({
       type: 'connection-changed',
       state: { kind: 'down', error, sinceMs: 3_000 },

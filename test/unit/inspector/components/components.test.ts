@@ -100,8 +100,8 @@ describe('dialog', () => {
   const dialog = {
     title: [span('Defragment 3 members')],
     tone: 'warning',
-    lines: [[span('Each member answers nothing while it works.')]],
-    prompt: { label: "Type the cluster's name to go on:", text: 'prod' },
+    lines: [[span('Each member serves nothing while it works.')]],
+    prompt: { label: "Type the cluster's name to confirm:", text: 'prod' },
     hints: [{ key: 'esc', text: 'cancel' }],
   } as const;
 
@@ -109,9 +109,9 @@ describe('dialog', () => {
     const rows = dialogRows(dialog, 0, { columns: 60, rows: 24 }).map(rowText);
     assert.deepEqual(rows, [
       '╭ Defragment 3 members ──────────────────────────────────╮',
-      '│ Each member answers nothing while it works.            │',
+      '│ Each member serves nothing while it works.             │',
       '│                                                        │',
-      "│ Type the cluster's name to go on: prod▏                │",
+      "│ Type the cluster's name to confirm: prod▏              │",
       '╰─────────────────────────────────────────── esc cancel ─╯',
     ]);
   });

@@ -82,7 +82,7 @@ function randomKey(random: () => number): string {
   return names.join('/');
 }
 
-/** One random event: a write, an answer, a lost change or a key press. */
+/** One random event: a write, a response, a lost change or a key press. */
 function happen(random: () => number, session: KeysSession): void {
   const { cluster } = session;
   const pick = <Item>(items: readonly Item[]): Item => items[Math.floor(random() * items.length)] as Item;
@@ -152,7 +152,7 @@ async function liveThrough(random: () => number): Promise<void> {
 }
 
 describe('a live tree', () => {
-  test('shows the keys of the cluster, whatever the order of answers and changes', async () => {
+  test('shows the keys of the cluster, whatever the order of responses and changes', async () => {
     const firstSeed = testSeed();
     for (let seed = firstSeed; seed < firstSeed + 25; seed += 1) {
       try {

@@ -96,12 +96,12 @@ describe('the tree', () => {
     const session = new KeysSession(cluster, 10);
     await session.turns();
     while (cluster.askedCount > 0) {
-      cluster.fail(new EtcdError('unreachable', 'No member answers at m1.', 'ECONNREFUSED'));
+      cluster.fail(new EtcdError('unreachable', 'No member responds at m1.', 'ECONNREFUSED'));
       await session.turns();
     }
     assert.deepEqual(session.lines(25), [
       '   ✖ not read: No member',
-      '   answers at m1.',
+      '   responds at m1.',
       '❯  ⏎ tries again',
     ]);
     assert.equal(cluster.askedCount, 0, 'nothing is asked again by itself');
@@ -161,7 +161,7 @@ describe('the tree', () => {
 
   test('says when the live feed is interrupted or refused', async () => {
     const session = await browse(['/a/1']);
-    const error = new EtcdError('unreachable', 'No member answers.', 'ECONNREFUSED');
+    const error = new EtcdError('unreachable', 'No member responds.', 'ECONNREFUSED');
     session.cluster.tell({ kind: 'interrupted', error, nextRevision: 5 });
     assert.match(session.title(), /not live/);
     session.cluster.tell({ kind: 'created', revision: 4, endpoint: 'm2' });

@@ -47,7 +47,7 @@ export class KeysSession {
     }
   };
 
-  /** Runs everything that can go on without further answers. */
+  /** Runs everything that can continue without further answers. */
   async turns(count = 2): Promise<void> {
     for (let left = count; left > 0; left -= 1) {
       await turn();

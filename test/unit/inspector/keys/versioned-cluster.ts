@@ -25,7 +25,7 @@ interface Asked {
 const refuse = () => Promise.reject(new Error('not part of this test'));
 
 /**
- * A simulated cluster that keeps all revisions. The test decides when it answers and when it sends watch
+ * A simulated cluster that keeps all revisions. The test decides when it responds and when it sends watch
  * messages. A read sees the revision of the time at which it is answered, as from a slow member.
  */
 export class VersionedCluster extends FakeClient {

@@ -149,11 +149,11 @@ describe('the table of keys and bytes', () => {
     await withScreen({ client, columns: 80, rows: 24 }, async (screen) => {
       const { range, txn } = client.kv;
       const failing = () =>
-        Promise.reject(new EtcdError('unreachable', 'Nobody answers.', '', 'https://a:2379'));
+        Promise.reject(new EtcdError('unreachable', 'Nobody responds.', '', 'https://a:2379'));
       Object.assign(client.kv, { range: failing, txn: failing });
       await command(screen, 'kinds');
       await waits(screen);
-      assert.match(screen.frame, /✖ Nobody answers\..*r try again/su);
+      assert.match(screen.frame, /✖ Nobody responds\..*r try again/su);
       Object.assign(client.kv, { range, txn });
       await screen.press('r');
       await waits(screen);

@@ -73,7 +73,7 @@ test('esc stops a search and keeps its matches; esc again closes it', () => {
   );
   const stopped = after(running.state, { type: 'search-left' });
   assert.deepEqual(stopped.effects, [{ type: 'pause-search' }]);
-  // A late answer is still shown, but does not start the search again.
+  // A late response is still shown, but does not start the search again.
   const late = after(stopped.state, {
     type: 'search-progressed',
 

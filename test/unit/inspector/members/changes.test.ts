@@ -47,7 +47,7 @@ for (const size of sizes) {
       await screen.press('R');
       assertGolden(screen, `members-replace-${name}`);
       await screen.press('return');
-      await see('Type prod-a to go on');
+      await see('Type prod-a to confirm');
       assertGolden(screen, `members-replace-plan-${name}`);
       await screen.press('pagedown', 'pagedown');
       await screen.type('prod-a');
@@ -78,7 +78,7 @@ for (const size of sizes) {
     Object.assign(client.kv, {
       range: (request: etcd.RangeRequest, options?: Parameters<typeof range>[1]) =>
         request.countOnly && !request.serializable
-          ? Promise.reject(new EtcdError('timeout', 'No answer came within 5 s.', '', ''))
+          ? Promise.reject(new EtcdError('timeout', 'No response came within 5 s.', '', ''))
           : range(request, options),
     });
     await withScreen({ client, ...size }, async (screen) => {

@@ -49,7 +49,7 @@ for (const size of sizes) {
         { type: 'resume', name: 'm3' },
         { type: 'start', name: 'm1' },
       ]);
-      assert.match(screen.frame, /3 of 3 members answering/u);
+      assert.match(screen.frame, /3 of 3 members responding/u);
     });
   });
 
@@ -66,7 +66,7 @@ for (const size of sizes) {
       assert.deepEqual(cluster.orders, [{ type: 'kill', name: 'm2' }]);
       await screen.press('return', 'return');
       await screen.advance(3_000);
-      assert.match(screen.frame, /✔ m2 answers again/u);
+      assert.match(screen.frame, /✔ m2 responds again/u);
       await screen.press('return');
       assert.match(screen.frame, /The drill is over/u);
       assert.deepEqual(cluster.orders.slice(1), [{ type: 'start', name: 'm2' }, { type: 'bring-back' }]);

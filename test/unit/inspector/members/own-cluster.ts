@@ -37,7 +37,7 @@ export class OwnCluster implements OwnMembers {
     Object.assign(this.client.kv, {
       range: async (...[request, options]: Parameters<typeof range>) => {
         if (request.serializable !== true && !this.#hasQuorum()) {
-          throw new EtcdError('timeout', 'No answer came within 5 s.', '', '');
+          throw new EtcdError('timeout', 'No response came within 5 s.', '', '');
         }
         return range(request, options);
       },

@@ -13,7 +13,7 @@ const sizes = [
 for (const size of sizes) {
   const name = `${size.columns}x${size.rows}`;
 
-  test(`members at ${name}: three that are well, and all about one of them`, async () => {
+  test(`members at ${name}: three that are healthy, and all about one of them`, async () => {
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, ...size }, async (screen) => {
       await showPane(screen, '4');

@@ -90,7 +90,7 @@ test('a look that is asked for, and one after a reconnect, read the certificates
   assert.deepEqual(rereads(second(60_000)), [false]);
 });
 
-test('while nobody answers the looks grow rarer, up to half a minute; a connection ends the wait', () => {
+test('while nobody responds the looks grow rarer, up to half a minute; a connection ends the wait', () => {
   const nobody = clusterOf([silentMember(1), silentMember(2), silentMember(3)]);
   let state = after([started]).state;
   const gaps: number[] = [];
@@ -130,8 +130,8 @@ test('a member that is lost or back, and a new leader, are told wherever the ope
     looked(four, 11_000),
   ]);
   assert.deepEqual(notices, [
-    'critical: m3 no longer answers',
-    'ok: m3 answers again',
+    'critical: m3 no longer responds',
+    'ok: m3 responds again',
     'warning: m2 was elected leader',
   ]);
 });
@@ -158,7 +158,7 @@ test('the top line: members, leader, newest revision, and the worst finding', ()
   assert.ok(evidence);
   const summary = summarizeMembers(after([started, looked(evidence, 5_000)]).state);
   assert.equal(summary.health, 'warning');
-  assert.equal(summary.reason, 'm3 does not answer: the next failure stops the cluster');
+  assert.equal(summary.reason, 'm3 does not respond: the next failure stops the cluster');
   assert.equal(summary.membersResponding, 2);
   assert.equal(summary.membersAll, 3);
   assert.equal(summary.leaderName, 'm1');
@@ -195,7 +195,7 @@ test('a cluster where nothing happens is looked at less often, until something d
   assert.equal(waits(busy.state, 30_000), 1_500);
 });
 
-test('while a member does not answer, the others are looked at as often as ever', () => {
+test('while a member does not respond, the others are looked at as often as ever', () => {
   const [lost] = series([...membersOf(3).slice(1), silentMember(3)]);
   assert.ok(lost !== undefined);
   const { state } = after([started, looked(lost, 0), looked(lost, 60_000)]);

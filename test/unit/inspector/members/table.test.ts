@@ -65,7 +65,7 @@ test('long names are cut, and leave room for role and size', () => {
   assert.match(row, /412 MB/);
 });
 
-test('a member that does not answer is critical, one that was not asked is unknown', () => {
+test('a member that does not respond is critical, one that was not asked is unknown', () => {
   const [, silent = ''] = table(clusterOf([silentMember(1), memberOf(2)]), 56);
   assert.match(silent, /^✖ m1 +silent +– +– +– +–$/);
   const [, unknown = ''] = table(clusterOf([silentMember(1, 'not-permitted'), memberOf(2)]), 56);

@@ -54,7 +54,7 @@ describe('tables of objects', () => {
       await screen.advance(1_000);
     }));
 
-  test('show only what is not well on one key, and all again on the next', () =>
+  test('show only what is unhealthy on one key, and all again on the next', () =>
     onScreens('problems', async (screen) => {
       await run(screen, 'pods');
       await screen.press('p');
@@ -71,7 +71,7 @@ describe('tables of objects', () => {
       assert.match(screen.frame, /main +running for 80m, ready/);
     }));
 
-  test('say that they are not live while no member answers', () =>
+  test('say that they are not live while no member responds', () =>
     onScreens('cut', async (screen, client) => {
       await run(screen, 'nodes');
       client.down(screen.clock.nowMs());
@@ -278,7 +278,7 @@ describe('tables of objects', () => {
     });
   });
 
-  test('name what is encrypted or damaged, and only the damaged values are not well', async () => {
+  test('name what is encrypted or damaged, and only the damaged values are unhealthy', async () => {
     const keys = {
       ...objectsCluster.keys,
       '/registry/secrets/shop/locked': 'k8s:enc:aescbc:v1:key1:abcdef',

@@ -73,7 +73,7 @@ describe('while something is waited for', () => {
   test('an action cannot be planned', () =>
     atEachSize('actions-not-planned', { writable: true }, async (screen, client) => {
       await screen.press('6');
-      const silent = () => Promise.reject(new EtcdError('unreachable', 'nobody answers', 'https://a:2379'));
+      const silent = () => Promise.reject(new EtcdError('unreachable', 'nobody responds', 'https://a:2379'));
       Object.assign(client.maintenance, { status: silent });
       Object.assign(client.cluster, { memberList: silent });
       await screen.press('down', 'down', 'return');
@@ -134,7 +134,7 @@ describe('while something is waited for', () => {
     atEachSize('search-failed', {}, async (screen, client) => {
       await command(screen, 'search web');
       await screen.advance(1_000);
-      const failing = () => Promise.reject(new EtcdError('unreachable', 'nobody answers', 'https://a:2379'));
+      const failing = () => Promise.reject(new EtcdError('unreachable', 'nobody responds', 'https://a:2379'));
       Object.assign(client.kv, { range: failing, txn: failing });
       await screen.press('return');
       await screen.advance(60_000);

@@ -88,7 +88,7 @@ describe('the clipboard beyond tmux', () => {
 });
 
 describe('the title of the window', () => {
-  test('says which cluster and whether it is well, and is given back', async () => {
+  test('says which cluster and whether it is healthy, and is given back', async () => {
     const stop = () => {};
     const client = new FakeClient(demoCluster).up();
     let terminal: Screen['terminal'] | undefined;

@@ -28,7 +28,7 @@ class CountedClient extends FakeClient {
 
 const other = { ...demoCluster, revision: 77, keys: { '/other/one': '1', '/other/two': '2' } };
 
-/** Three saved clusters: one opens, one asks for a password, and one does not answer. */
+/** Three saved clusters: one opens, one asks for a password, and one does not respond. */
 function fakeClusters(opened: FakeClient): Clusters {
   const target: Omit<OpenedCluster, 'client'> = {
     contextName: 'prod-b',
@@ -148,7 +148,7 @@ describe('another cluster', () => {
     });
   });
 
-  test('that does not answer leaves everything as it was, and says why', async () => {
+  test('that does not respond leaves everything as it was, and says why', async () => {
     await onScreen(async ({ screen, first }) => {
       await choose(screen, 3);
       assert.match(screen.frame, /refuses connections: check that etcd runs there/);

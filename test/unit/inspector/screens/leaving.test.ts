@@ -46,7 +46,7 @@ describe('the shell behind the inspector', () => {
     });
   });
 
-  test('may have had it without our knowing: the screen is drawn again when the process goes on', async () => {
+  test('may have had it without our knowing: the screen is drawn again when the process continues', async () => {
     const host = new EventEmitter();
     await withScreen({ client: new FakeClient(demoCluster).up(), host }, async (screen) => {
       const before = screen.frame;

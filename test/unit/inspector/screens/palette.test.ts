@@ -125,7 +125,7 @@ describe('the command palette', () => {
       await screen.type('defrag');
       await screen.press('return');
       assert.match(screen.frame, /Defragment 3 members/);
-      assert.match(screen.frame, /Type prod-a to go on/);
+      assert.match(screen.frame, /Type prod-a to confirm/);
     });
   });
 

@@ -135,20 +135,20 @@ describe('the screen', () => {
     }
   });
 
-  test('says since when nobody answers, keeps what it knew, and lives', async () => {
+  test('says since when nobody responds, keeps what it knew, and lives', async () => {
     for (const [columns, rows] of sizes) {
       const client = new FakeClient(demoCluster).up();
       await withScreen({ client, columns, rows }, async (screen) => {
         client.down(startMs);
         await screen.advance(12_000);
-        assert.match(screen.frame, /✖ no answer for 12 s/);
+        assert.match(screen.frame, /✖ no response for 12 s/);
         assert.match(screen.frame, /connection refused/);
         assertGolden(screen, `down-${columns}x${rows}`);
         await screen.press('4');
         assert.match(screen.frame, /╭ Members/);
         client.up();
         await screen.settle();
-        assert.doesNotMatch(screen.frame, /no answer for/);
+        assert.doesNotMatch(screen.frame, /no response for/);
       });
     }
   });

@@ -68,7 +68,7 @@ describe('the value pane', () => {
     assert.equal(pane.title(), '/a ─ JSON');
   });
 
-  test('drops an answer about another key', () => {
+  test('drops a response about another key', () => {
     const pane = session();
     pane.send(show('/a'), show('/b'), read('/a', stored('old')));
     assert.equal(pane.state().live.content.kind, 'reading');

@@ -38,7 +38,7 @@ describe('searching in a value on the screen', () => {
     [80, 24],
     [120, 40],
   ] as const) {
-    test(`counts, goes on with n and back with N: ${size[0]}x${size[1]}`, async () => {
+    test(`counts, continues with n and back with N: ${size[0]}x${size[1]}`, async () => {
       await withValue(size, poem, async (screen) => {
         await screen.press('/');
         await screen.type('NEEDLE');

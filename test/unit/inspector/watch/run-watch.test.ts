@@ -10,7 +10,7 @@ import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { FakeClock } from '../../../support/inspector/fake-clock.js';
 
-const cut = new EtcdError('unreachable', 'No member answers.', 'ECONNREFUSED');
+const cut = new EtcdError('unreachable', 'No member responds.', 'ECONNREFUSED');
 
 function session() {
   const client = new FakeClient(demoCluster);

@@ -16,7 +16,7 @@ const sizes = [
   [120, 40],
 ] as const;
 
-const cut = new EtcdError('unreachable', 'No member answers at https://10.0.0.241:2379.', 'ECONNREFUSED');
+const cut = new EtcdError('unreachable', 'No member responds at https://10.0.0.241:2379.', 'ECONNREFUSED');
 
 async function onScreens(
   name: string,

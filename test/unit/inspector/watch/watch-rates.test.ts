@@ -72,7 +72,7 @@ describe('rates of changes', () => {
     assert.deepEqual(
       rowsOf(counted, 'kind', 20),
       [['/a/', 0, 0]],
-      'the second that goes on does not count yet',
+      'the second that continues does not count yet',
     );
     assert.deepEqual(rowsOf(counted, 'kind', 21), [['/a/', 1, 10]]);
     assert.deepEqual(rowsOf(counted, 'kind', 30), [['/a/', 1, 10]]);

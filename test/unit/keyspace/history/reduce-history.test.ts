@@ -71,7 +71,7 @@ describe('the history of the value that is shown', () => {
       { type: 'value-changed', key: '/a', stored: stored('new', 21), revision: 21, changes: 1, atMs: 5 },
       { type: 'value-changed', key: '/a', stored: undefined, revision: 22, changes: 1, atMs: 6 },
       { type: 'value-reload' },
-      { type: 'value-failed', key: '/a', reason: 'no answer' },
+      { type: 'value-failed', key: '/a', reason: 'no response' },
       { type: 'connection-changed', state: { kind: 'ready', endpoint: 'x' }, nowMs: 7 },
       { type: 'value-read', key: '/a', stored: stored('newest', 30), revision: 30 },
       { type: 'second-passed', nowMs: 8 },
@@ -98,12 +98,12 @@ describe('the history of the value that is shown', () => {
 
   test('says why it broke off, and keeps what was read', () => {
     const pane = session();
-    const { message } = new EtcdError('timeout', 'No answer\x1b[2J.', 'deadline');
+    const { message } = new EtcdError('timeout', 'No response\x1b[2J.', 'deadline');
     pane.send(...opened, { type: 'history-failed', reason: message });
-    assert.equal(pane.lines()[0], 'No answer\\x1b[2J.');
+    assert.equal(pane.lines()[0], 'No response\\x1b[2J.');
     pane.send(read('now', 9));
     assert.equal(pane.lines()[0], 'now');
-    assert.match(pane.lines()[9] ?? '', /^1 of 1 revision · reading failed: No answer\\x1b\[2J\.$/);
+    assert.match(pane.lines()[9] ?? '', /^1 of 1 revision · reading failed: No response\\x1b\[2J\.$/);
   });
 
   test('does not go past its ends', () => {

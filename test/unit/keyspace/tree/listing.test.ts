@@ -211,7 +211,7 @@ describe('what a listing costs', () => {
 });
 
 describe('a listing and time', () => {
-  test('reads everything at the revision of the first answer', async () => {
+  test('reads everything at the revision of the first response', async () => {
     const fake = new FakeRange(Array.from({ length: 2_000 }, (_, index) => `/d/${index}/x`));
     const listing = new DirectoryListing({ prefix: '/d/', separator: '/' }, portsOf(fake.range));
     assert.equal(listing.revision, undefined);
@@ -224,7 +224,7 @@ describe('a listing and time', () => {
     assert.deepEqual([...new Set(fake.requests.map(({ revision }) => revision))], [0, 100]);
   });
 
-  test('goes on at the current revision when its own is compacted, and then trusts no total', async () => {
+  test('continues at the current revision when its own is compacted, and then trusts no total', async () => {
     const before = Array.from({ length: 3_000 }, (_, index) => `/d/${String(index).padStart(4, '0')}/x`);
     const fake = new FakeRange(before);
     const compacted = new EtcdError('compacted', 'The revision is compacted.', 'etcdserver: mvcc: …');

@@ -51,7 +51,7 @@ async function askedKeys(batch: RangeBatch): Promise<readonly string[]> {
 }
 
 describe('several ranges in one request', () => {
-  test('are answered in their order, with the revision of the transaction', async () => {
+  test('are responded in their order, with the revision of the transaction', async () => {
     const server = new Server(128, tooMany);
     const answers = await new RangeBatch(server).readRanges(asks, {});
     assert.deepEqual(

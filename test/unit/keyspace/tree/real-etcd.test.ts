@@ -168,7 +168,7 @@ for (const version of etcdVersions) {
     );
   });
 
-  test(`etcd ${version}: a listing goes on after its revision is compacted`, async (t) => {
+  test(`etcd ${version}: a listing continues after its revision is compacted`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }

@@ -35,7 +35,7 @@ function collect(into: Map<string, number | undefined>, told: readonly Discovery
   }
 }
 
-/** Delays the answers of another range, so that they come in random order. */
+/** Delays the responses of another range, so that they come in random order. */
 class Shuffled {
   readonly #range: RangeFunction;
   readonly #random: () => number;
@@ -136,7 +136,7 @@ async function listedWhileChanging(fake: FakeRange, random: () => number): Promi
 }
 
 describe('a directory whose parts are asked side by side', () => {
-  test('is reported in order with exact counts, whatever the order of the answers', async () => {
+  test('is reported in order with exact counts, whatever the order of the responses', async () => {
     const firstSeed = testSeed();
     for (let seed = firstSeed; seed < firstSeed + 12; seed += 1) {
       const random = randomFrom(seed);

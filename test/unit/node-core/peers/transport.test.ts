@@ -158,7 +158,7 @@ test('members on one host reach each other over Unix sockets', async (t) => {
   await eventually('the streams are open', () => a.transport.activeSinceMs(2n));
 });
 
-test('a peer that does not answer is reported, and does not hold up the others', async (t) => {
+test('a peer that does not respond is reported, and does not hold up the others', async (t) => {
   const [a, b] = [await startParty(t, 1n), await startParty(t, 2n)];
   const [closedPort] = await freePorts(1);
   introduce(a, b);

@@ -171,7 +171,7 @@ describe('a leader whose process has ended', () => {
     assert.equal(group.peer(3n).role, 'leader');
   });
 
-  test('gets no more campaigns than usual in the long run, if nobody answers', () => {
+  test('gets no more campaigns than usual in the long run, if nobody responds', () => {
     const group = Group.led(3, rules);
     for (const id of [1n, 2n, 3n]) {
       group.isolate(id);

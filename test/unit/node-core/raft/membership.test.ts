@@ -163,7 +163,7 @@ describe('simple changes', () => {
     group.tick(1n);
     assert.equal(group.peer(1n).role, 'leader');
     group.tick(1n, electionTicks);
-    assert.equal(group.peer(1n).role, 'follower', 'but it must answer in time');
+    assert.equal(group.peer(1n).role, 'follower', 'but it must respond in time');
   });
 
   test('a leader that is removed tells the others, takes no more proposals, and has no vote', () => {

@@ -57,7 +57,7 @@ describe('Progress', () => {
     assert.deepEqual([progress.isPaused, progress.next], [true, 5]);
   });
 
-  test('replicates ahead of the answers until its window is full', () => {
+  test('replicates ahead of the responses until its window is full', () => {
     const progress = progressOf(4, 5, 'replicate');
     progress.recordSentEntries(entriesOf([1, 1]));
     assert.deepEqual([progress.isPaused, progress.next], [false, 7]);

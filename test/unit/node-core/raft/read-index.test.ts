@@ -15,7 +15,7 @@ import { bytesOf, electionTicks, Group, message, Peer, storageOf } from './group
 
 const { MsgHeartbeat, MsgHeartbeatResp, MsgReadIndex, MsgReadIndexResp, MsgVoteResp } = MessageType;
 
-/** Returns the answers that a member has received, as index and context. */
+/** Returns the responses that a member has received, as index and context. */
 function answers(peer: Peer): [number, string][] {
   return peer.readStates.map(({ index, context }) => [index, new TextDecoder().decode(context)]);
 }
@@ -61,7 +61,7 @@ describe('ReadQueue', () => {
 });
 
 describe('reads', () => {
-  test('a group of one answers at once', () => {
+  test('a group of one responds at once', () => {
     const group = Group.led(1);
     read(group, 1n, 'r');
     const ready = group.node(1n).ready();
@@ -91,7 +91,7 @@ describe('reads', () => {
     assert.deepEqual(answers(peer), [[4, 'r']]);
   });
 
-  test('a leader answers when a quorum confirms that it leads', () => {
+  test('a leader responds when a quorum confirms that it leads', () => {
     const group = Group.led(3);
     read(group, 1n, 'r');
     assert.deepEqual(answers(group.peer(1n)), []);
@@ -123,7 +123,7 @@ describe('reads', () => {
     );
   });
 
-  test('a leader that is cut off does not answer', () => {
+  test('a leader that is cut off does not respond', () => {
     const group = Group.led(3);
     group.isolate(1n);
     read(group, 1n, 'r');

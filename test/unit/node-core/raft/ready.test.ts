@@ -76,7 +76,7 @@ describe('Ready', () => {
     assert.equal(commitNext(), false);
   });
 
-  test('answers an append without entries only if the leader may lack the answer', () => {
+  test('answers an append without entries only if the leader may lack the response', () => {
     const peer = new Peer(1n, storageOf([1], trio));
     const answers = () => peer.work().filter(({ type }) => type === MsgAppResp).length;
     append(peer, 1, 1, 1, [1, 1]);
@@ -114,7 +114,7 @@ describe('Ready', () => {
     assert.deepEqual(peer.texts(), ['a', 'b']);
   });
 
-  test('does not change when the node goes on', () => {
+  test('does not change when the node continues', () => {
     const peer = Group.led(1).peer(1n);
     peer.node.propose(bytesOf('a'));
     const ready = peer.node.ready();

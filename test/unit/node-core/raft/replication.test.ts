@@ -247,7 +247,7 @@ describe('flow control', () => {
     assert.equal(group.peer(3n).texts().length, 10);
   });
 
-  test('a window of messages is on the way, and each answer lets the next go', () => {
+  test('a window of messages is on the way, and each response lets the next go', () => {
     const group = Group.led(2, { maxInflightMessages: 3 });
     group.loses = ({ type }) => type === MsgAppResp;
     const before = group.sentOf(MsgApp).length;
@@ -260,7 +260,7 @@ describe('flow control', () => {
     assert.equal(group.peer(2n).texts().length, 6);
   });
 
-  test('a probe goes out alone until an answer or a heartbeat', () => {
+  test('a probe goes out alone until a response or a heartbeat', () => {
     const group = Group.led(2);
     group.node(1n).reportUnreachable(2n);
     assert.equal(group.node(1n).status().progress.get(2n)?.state, 'probe');

@@ -42,7 +42,7 @@ describe('snapshots', () => {
     assert.deepEqual(group.peer(3n).texts(), ['d'], 'the rest is in the snapshot');
   });
 
-  test('a member that does not answer gets none', () => {
+  test('a member that does not respond gets none', () => {
     const group = Group.led(3, { checkQuorum: true });
     group.isolate(3n);
     group.tick(1n, electionTicks);
@@ -93,7 +93,7 @@ describe('snapshots', () => {
     assert.deepEqual([stateOf(group), group.sentOf(MsgSnap).length], ['replicate', 2]);
   });
 
-  test('when the answer of the member was lost, the report of the transport moves it on', () => {
+  test('when the response of the member was lost, the report of the transport moves it on', () => {
     const group = groupWithLaggard();
     const snapshotSent = () => group.sentOf(MsgSnap).length > 0;
     group.loses = ({ type, from }) => type === MsgAppResp && from === 3n && snapshotSent();
@@ -115,7 +115,7 @@ describe('snapshots', () => {
     const snapshot = group.peer(1n).storage.snapshot();
     const { term } = group.node(1n).status();
     group.node(3n).step(message(MsgSnap, { from: 1n, to: 3n, term, snapshot }));
-    // The member starts again on its new state, and answers nothing.
+    // The member starts again on its new state, and serves nothing.
     group.peer(3n).work();
     group.node(1n).reportSnapshot(3n, snapshot.metadata?.index);
     group.tick(1n);

@@ -50,7 +50,7 @@ describe('leadership transfer', () => {
     assert.deepEqual([request?.from, request?.to, request?.term], [3n, 1n, term]);
   });
 
-  test('meanwhile proposals are refused; after a timeout the leader goes on', () => {
+  test('meanwhile proposals are refused; after a timeout the leader continues', () => {
     const group = Group.led(3);
     group.isolate(3n);
     group.tick(1n, electionTicks / 2);

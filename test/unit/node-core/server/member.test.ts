@@ -205,7 +205,7 @@ test('a snapshot leaves no file behind, also of a process that was killed', asyn
   assert.deepEqual(await readdir(snapshots), ['mine']);
 });
 
-test('data that a member cannot go on with stops the start with a sentence', async (t) => {
+test('data that a member cannot continue with stops the start with a sentence', async (t) => {
   const ofEtcd = temporaryDirectory(t);
   await mkdir(join(ofEtcd, 'member', 'snap'), { recursive: true });
   await writeFile(join(ofEtcd, 'member', 'snap', 'db'), '');
@@ -242,7 +242,7 @@ test('a log with a request of a later version stops the start', async (t) => {
   });
 });
 
-test('on a full disk writes are refused and serializable reads answered; with space it goes on, and has lost nothing', async (t) => {
+test('on a full disk writes are refused and serializable reads responded; with space it continues, and has lost nothing', async (t) => {
   let isFull = false;
   const lines: string[] = [];
   const failures: Error[] = [];

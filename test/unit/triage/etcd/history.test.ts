@@ -70,7 +70,7 @@ test('members that fall silent, come back, join or leave are reported', () => {
   );
 });
 
-test('a look without any answer leaves a gap in the samples, not a zero', () => {
+test('a look without any response leaves a gap in the samples, not a zero', () => {
   const silent = [silentMember(1), silentMember(2), silentMember(3)];
   const history = afterLooks([membersOf(3), silent, membersOf(3)]);
   assert.deepEqual(
@@ -79,7 +79,7 @@ test('a look without any answer leaves a gap in the samples, not a zero', () => 
   );
 });
 
-test('a member that answers over a new connection was restarted, though it was never seen to be down', () => {
+test('a member that responds over a new connection was restarted, though it was never seen to be down', () => {
   const connected = (sinceMs: number) => [memberOf(1), withStatus(2, { connectedSinceMs: sinceMs })];
   const history = afterLooks([connected(0), connected(0), connected(3_000), connected(3_000)]);
   assert.deepEqual(history.reconnections, [{ atMs: 4_000, id: memberId(2) }]);

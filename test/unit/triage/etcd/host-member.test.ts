@@ -84,7 +84,7 @@ test('in no state of this host’s member does triage print a command that can l
     const lines = listCommands(evidence);
     const about = `${JSON.stringify(state)}: ${lines.join('; ')}`;
     const isRefused = data === 'foreign' || data === 'removed';
-    // While no member answers, nothing shows that the data is refused, and the member that runs waits for a quorum.
+    // While no member responds, nothing shows that the data is refused, and the member that runs waits for a quorum.
     const canStart =
       cluster === 'silent' ? (data === 'intact' || isRefused) && !isListening : data === 'intact';
     assert.equal(lines.some(isStart), canStart && host !== 'forced' && cluster !== 'split', about);

@@ -81,7 +81,7 @@ test('findings are sorted worst first, and each problem has a reason, evidence a
 const unreachable = { known: false, why: { reason: 'unreachable', message: 'refused' } } as const;
 const unanswered = { quorumRead: unreachable, membership: unreachable };
 
-test('exit codes: 1 for warnings, 2 for critical, 3 when no member answers or the quorum is not known', () => {
+test('exit codes: 1 for warnings, 2 for critical, 3 when no member responds or the quorum is not known', () => {
   const code = (evidence: ClusterEvidence) => triageExitCode(evidence, judgeCluster(evidence));
   assert.equal(code(clusterOf(membersOf(2))), 1);
   assert.equal(code(clusterOf([withStatus(1, { leader: undefined })])), 2);
@@ -91,7 +91,7 @@ test('exit codes: 1 for warnings, 2 for critical, 3 when no member answers or th
   assert.equal(code(clusterOf(membersOf(3), { membership: refused, quorumRead: refused })), 3);
 });
 
-test('when nobody answers, one line names all that is not known, and why', () => {
+test('when nobody responds, one line names all that is not known, and why', () => {
   const joined = joinUnknown(judgeCluster(clusterOf([silentMember(1), silentMember(2)], unanswered)));
   const unknown = joined.filter(({ severity }) => severity === 'unknown');
   assert.deepEqual(
@@ -110,7 +110,7 @@ test('members are not called down when only their certificates are refused', () 
   assert.doesNotMatch(finding.next ?? '', /systemctl/u);
 });
 
-test('where the dates of all certificates are why nobody answers, that is said once', () => {
+test('where the dates of all certificates are why nobody responds, that is said once', () => {
   const expired = { subject: 'CN=etcd', validFromMs: 0, validToMs: probedAtMs - 1 };
   const members = [1, 2].map((ordinal) => ({
     ...silentMember(ordinal, 'tls'),
@@ -146,7 +146,7 @@ test('one cause at several endpoints is one sentence', () => {
   );
 });
 
-test('a cluster without any answer is critical, and rules that could not be judged are unknown', () => {
+test('a cluster without any response is critical, and rules that could not be judged are unknown', () => {
   const members = [silentMember(1), silentMember(2), silentMember(3)];
   const unreachable = { known: false, why: { reason: 'unreachable', message: 'refused' } } as const;
   const findings = judgeCluster(
@@ -304,10 +304,10 @@ test('quorum: three members survive one failure, then none; a failed linearizabl
     'quorum 2/3, survives 0 failures',
   );
   assert.equal(spareOf(clusterOf([...membersOf(4), silentMember(5)])), 'quorum 4/5, survives 1 failure');
-  const timeout = { known: false, why: { reason: 'timeout', message: 'no answer in 1,500 ms' } } as const;
+  const timeout = { known: false, why: { reason: 'timeout', message: 'no response in 1,500 ms' } } as const;
   assert.equal(severity(clusterOf(membersOf(3), { quorumRead: timeout })), 'critical');
   const oneLeft = clusterOf([memberOf(1), silentMember(2), silentMember(3)], { quorumRead: timeout });
-  assert.equal(findingsOf(oneLeft, 'quorum')[0]?.title, 'quorum is lost: m2 and m3 do not answer');
+  assert.equal(findingsOf(oneLeft, 'quorum')[0]?.title, 'quorum is lost: m2 and m3 do not respond');
   // One cause gives one finding, and it does not recommend to remove a member now.
   assert.deepEqual(findingsOf(oneLeft, 'member-answers'), []);
   assert.deepEqual(typed(findingsOf(oneLeft, 'quorum')[0]), ['etcdscope recover']);
@@ -324,12 +324,12 @@ test('a member that was added and has not started counts for the quorum', () => 
   assert.deepEqual(typed(finding), ['etcdscope member remove 8e9e05c521646951']);
 });
 
-test('a member that is gone for good is replaced by its id', () => {
+test('a member that is gone permanently is replaced by its id', () => {
   const [finding, ...others] = judgeCluster(clusterOf([memberOf(1), memberOf(2), silentMember(3)])).filter(
     ({ severity }) => severity !== 'ok',
   );
   assert.deepEqual(others, []);
-  assert.equal(finding?.title, 'm3 does not answer: the next failure stops the cluster');
+  assert.equal(finding?.title, 'm3 does not respond: the next failure stops the cluster');
   assert.deepEqual(typed(finding), ['etcdscope member replace 8e9e05c521646950']);
 });
 
@@ -339,7 +339,7 @@ test('a member whose replacement is there already is only removed', () => {
   );
   assert.deepEqual(
     bad.map(({ title }) => title),
-    ['m1 does not answer: the next failure stops the cluster'],
+    ['m1 does not respond: the next failure stops the cluster'],
   );
   assert.deepEqual(typed(bad[0]), ['etcdscope member remove 8e9e05c52164694e']);
 });
@@ -349,7 +349,7 @@ test('three members with one cause are one finding that names them', () => {
   const silent = findingsOf(clusterOf(members), 'member-answers');
   assert.deepEqual(
     silent.map(({ title }) => title),
-    ['m5, m6 and m7 do not answer: the next failure stops the cluster'],
+    ['m5, m6 and m7 do not respond: the next failure stops the cluster'],
   );
   const alarms = [1, 2, 3].map((ordinal) => ({ memberId: memberId(ordinal), alarm: 'NOSPACE' }));
   const full = { alarms, dbSize: 990, dbSizeInUse: 900, quota: { kind: 'reported', bytes: 1000 } } as const;
@@ -572,7 +572,7 @@ test('advice names the commands of the installation that was found', () => {
   );
 });
 
-test("without any answer, an endpoint shows whether this host's files are about the cluster", () => {
+test("without any response, an endpoint shows whether this host's files are about the cluster", () => {
   const next = (url: string) => {
     const unlisted = { ...silentMember(1), id: undefined, name: '', peerUrls: [], clientUrls: [url] };
     const etcd = {
@@ -611,7 +611,7 @@ test('raft lag: 1,000 entries warn, more than 5,000 are critical, and no leader 
   assert.deepEqual(severitiesOf(clusterOf(leaderless), 'raft-lag'), ['unknown']);
 });
 
-test('raft lag: entries that the leader committed between two answers do not count as lag', () => {
+test('raft lag: entries that the leader committed between two responses do not count as lag', () => {
   const late = { respondedAtMs: probedAtMs + 1_004 };
   const members = [withStatus(1, late), memberOf(2), withStatus(3, { raftIndex: 31_204_118 - 1_200 })];
   const calm = calmHistory(members);

@@ -93,7 +93,7 @@ test('disks: the limits of etcd’s own alerts, once enough writes are slow for 
   assert.equal(sinceStart([[0.7, 50]], minuteMs), 'ok', 'a start on a busy host');
 });
 
-test('a disk that is well again is called well, whatever was before', () => {
+test('a disk that is healthy again is called well, whatever was before', () => {
   const walFsync: Durations = [[0.7, 5_000]];
   const member = withMetrics(
     3,
@@ -116,7 +116,7 @@ test('network: both ends measure a path, which is reported once; removed members
   assert.equal(severityWith(withMetrics(3, { roundTrips: to(9, 2) }), 'peer-speed'), 'ok');
 });
 
-test('connections: two readings have to lack one, and only voters that answer count', () => {
+test('connections: two readings have to lack one, and only voters that respond count', () => {
   const without = (...ordinals: readonly number[]) => ({
     cutOff: ordinals.map((ordinal) => memberId(ordinal).toString(16)),
   });

@@ -14,7 +14,7 @@ const sizes = [
 for (const size of sizes) {
   const name = `${size.columns}x${size.rows}`;
 
-  test(`triage at ${name}: all well`, async () => {
+  test(`triage at ${name}: healthy`, async () => {
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, ...size }, async (screen) => {
       await showPane(screen, '5');
@@ -49,7 +49,7 @@ test('every line of a finding that is longer than the pane can be read', async (
         seen.add(line);
       }
     }
-    assert.match(screen.frame, /❯●/, 'the cursor came to what is well');
+    assert.match(screen.frame, /❯●/, 'the cursor came to what is healthy');
     const text = [...seen].map((line) => line.replace(/[│❯]/gu, '').trim()).join(' ');
     for (const part of ['why it matters', 'evidence', 'next', 'etcdscope member replace']) {
       assert.ok(text.includes(part), `${part} is shown`);
@@ -74,8 +74,8 @@ test('the top line shows the worst finding whole, or as much as says what is wro
   const client = new FakeClient(demoCluster).up();
   silence(client, 'm3');
   for (const [columns, expected] of [
-    [120, /m3 does not answer: the next failure stops the cluster /u],
-    [60, /m3 does not answer /u],
+    [120, /m3 does not respond: the next failure stops the cluster /u],
+    [60, /m3 does not respond /u],
   ] as const) {
     await withScreen({ client, columns, rows: 24 }, async (screen) => {
       await screen.advance(3_000);

@@ -58,13 +58,13 @@ test('each fault is found by its rule, and nothing else is said', async () => {
   }
 });
 
-test('an aggregated API that was just created is not said to answer', async () => {
+test('an aggregated API that was just created is not said to respond', async () => {
   const condition = { status: 'False', reason: 'MissingEndpoints', lastTransitionTime: timeBefore(minuteMs) };
   const objects = [apiService('v1beta1.metrics.k8s.io', condition), service('kube-system', 'metrics-server')];
   const findings = await judgeFake(kubernetesWith(objects), nowMs);
   assert.deepEqual(
     findings.filter(({ rule }) => rule === 'api-services').map(({ severity, title }) => [severity, title]),
-    [['ok', '1 new aggregated API does not answer yet']],
+    [['ok', '1 new aggregated API does not respond yet']],
   );
 });
 
@@ -211,7 +211,7 @@ test('a webhook without an endpoint is worst where its own pods need it', async 
   assert.match(leases?.why ?? '', /no node can renew its lease/u);
 });
 
-test('a webhook that answers, or whose failure is ignored, is no finding', async () => {
+test('a webhook that responds, or whose failure is ignored, is no finding', async () => {
   assert.deepEqual(await guarded({}, [false, true]), []);
   assert.deepEqual(await guarded({ failurePolicy: 'Ignore' }), []);
   const external = kubernetesWith([service('guard', 'guard', 'ExternalName'), webhook('guard', 'guard')]);

@@ -22,7 +22,7 @@ export interface MouseInput {
   /** Stops reading while another program has the terminal. */
   pause(): void;
   resume(): void;
-  /** Stops reading for good. */
+  /** Stops reading permanently. */
   close(): void;
 }
 

@@ -331,7 +331,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'recover',
-    description: 'show how to bring the cluster back when most members are gone for good',
+    description: 'show how to bring the cluster back when most members are permanently lost',
     keys: '',
     run: (state) => chooseAction(state, 'recover'),
   },

@@ -61,8 +61,8 @@ export const ownBindings: readonly OwnBinding[] = [
   {
     keys: ['space'],
     action: 'members.pause',
-    description: 'pause the process of the member, or let it go on (local clusters only)',
-    hint: (state) => (isPaused(state) ? 'go on' : 'pause'),
+    description: 'pause the process of the member, or resume it (local clusters only)',
+    hint: (state) => (isPaused(state) ? 'resume' : 'pause'),
     isOffered,
     disabled: explainProcess('running', 'paused'),
     run: (state) => [{ type: 'order-wanted', order: isPaused(state) ? 'resume' : 'pause' }],

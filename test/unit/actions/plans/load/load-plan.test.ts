@@ -46,7 +46,7 @@ test('a load test is refused on a cluster that it could harm', () => {
   const cases: readonly (readonly [RegExp, ClusterEvidence, Partial<LoadOptions>?])[] = [
     [/NOSPACE/u, alarm('NOSPACE')],
     [/CORRUPT/u, alarm('CORRUPT')],
-    [/m3 does not answer/u, clusterOf([memberOf(1), memberOf(2), silentMember(3)])],
+    [/m3 does not respond/u, clusterOf([memberOf(1), memberOf(2), silentMember(3)])],
     [/no leader/u, clusterOf([1, 2, 3].map((each) => withStatus(each, { leader: undefined })))],
     [/m1 will use about .* of its quota/u, clusterOf(membersOf(1)), { load: 'xl' }],
     [/m2 will use/u, clusterOf([memberOf(1), withStatus(2, { dbSize: 1.9e9, dbSizeInUse: 1.9e9 })])],

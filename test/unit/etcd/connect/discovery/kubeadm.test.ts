@@ -102,7 +102,7 @@ test('kubeadm: a certificate for servers only is not shown', async (t) => {
   assert.match(passedOver.at(-1) ?? '', /server\.crt is for servers only/u);
 });
 
-test('kubeadm: with no certificate that can be used it says why of each, and goes on looking', async (t) => {
+test('kubeadm: with no certificate that can be used it says why of each, and continues looking', async (t) => {
   const host = await tree(t, { [manifestPath]: kubeadmManifest(kubeadmUrls) });
   for (const name of ['server', 'peer', 'healthcheck-client']) {
     await host.writePair(`${pki}/${name}`, expired);

@@ -69,7 +69,7 @@ test("etcd's variables by the names of its flags", () => {
   assert.deepEqual([...settingsFromVariables(variables)], [['listen-client-urls', 'https://a:1']]);
 });
 
-test('an environment file: comments, quotes, export, lines that go on', () => {
+test('an environment file: comments, quotes, export, lines that continue', () => {
   const text = '# c\n; c\nA=1\nexport B="x y"\nC=\'z "q"\'\nD=a\\\nb\n\nnot a line\nE="a\\"b" # c\nF=a#b\r\n';
   assert.deepEqual(
     [...parseEnvironmentFile(text)],

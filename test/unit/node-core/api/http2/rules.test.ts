@@ -250,7 +250,7 @@ const rules: readonly (readonly [rule: string, sent: readonly Buffer[], expected
   ['te: gzip', [withField('te', 'gzip')], reset(ErrorCode.PROTOCOL_ERROR)],
   ['te: trailers', [withField('te', 'trailers')], ''],
   ['a pseudo-header that is none', [withField(':a', '1')], reset(ErrorCode.PROTOCOL_ERROR)],
-  ['a pseudo-header of answers', [withField(':status', '200')], reset(ErrorCode.PROTOCOL_ERROR)],
+  ['a pseudo-header of responses', [withField(':status', '200')], reset(ErrorCode.PROTOCOL_ERROR)],
   ['a pseudo-header twice', [withField(':path', '/')], reset(ErrorCode.PROTOCOL_ERROR)],
   [
     'a pseudo-header after a field',
@@ -342,7 +342,7 @@ test('rule: more DATA than a stream or the connection allows (6.9.1)', () => {
   const full = Buffer.alloc(16_384);
   const five = (streamId: number) => Array.from({ length: 5 }, () => data(streamId, full));
   const narrowStream = Peer.open({ streamWindowBytes: 4 * 16_384 });
-  // The window does not grow while the client does not read the answer.
+  // The window does not grow while the client does not read the response.
   narrowStream.send(request(1, false));
   narrowStream.served[0]?.stream.write(Buffer.alloc(1 << 20));
   narrowStream.send(...five(1));

@@ -19,7 +19,7 @@ const saying =
 
 type Request = (options: RequestOptions, answered: (response: IncomingMessage) => void) => ClientRequest;
 
-/** @returns the body of the answer */
+/** @returns the body of the response */
 function get(request: Request, options: RequestOptions): Promise<string> {
   return new Promise((resolve, reject) => {
     const call = request(options, (response) => {

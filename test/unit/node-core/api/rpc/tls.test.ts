@@ -28,7 +28,7 @@ async function startTls(
   return (await startEchoServer(t, { tls })).listener.port;
 }
 
-/** Returns the answer to a plain request over HTTP/2, or the connection's error. */
+/** Returns the response to a plain request over HTTP/2, or the connection's error. */
 function http2Get(port: number, options: SecureClientSessionOptions & ClientSessionOptions): Promise<string> {
   return new Promise((resolve, reject) => {
     const session = connect(`https://127.0.0.1:${port}`, options);

@@ -146,9 +146,9 @@ test('a stream talks in both directions', async (t) => {
   const client = new GrpcClient(t, `http://127.0.0.1:${listener.port}`);
   const call = client.open('/test.Echo/Stream');
   call.send('one');
-  await eventually('the first answer', () => call.messages.length === 1);
+  await eventually('the first response', () => call.messages.length === 1);
   call.send('two');
-  await eventually('the second answer', () => call.messages.length === 2);
+  await eventually('the second response', () => call.messages.length === 2);
   assert.deepEqual((await call.end()).messages, ['one', 'two']);
 });
 
@@ -170,7 +170,7 @@ test('a stream says when its client is slow, and when it has caught up', async (
   assert.ok(sent < 1_000, 'the sender is held back');
   assert.equal(writable, 0);
   call.stream.resume();
-  await eventually('the sender may go on', () => writable > 0);
+  await eventually('the sender may continue', () => writable > 0);
   await eventually('everything has come', () => call.messages.length === sent);
 });
 

@@ -16,7 +16,7 @@ import {
 
 const options = { segmentBytes };
 
-test('a full disk refuses a save with what to do, keeps nothing of it, and the log goes on', async () => {
+test('a full disk refuses a save with what to do, keeps nothing of it, and the log continues', async () => {
   const disk = newDisk();
   const wal = await createWal(disk, directory, metadata, options);
   await wal.save(hardStateAt(0), entriesFrom(1, 3), true);

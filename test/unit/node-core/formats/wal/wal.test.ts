@@ -120,7 +120,7 @@ test('a snapshot from a leader drops the entries of a log that it contradicts', 
   assert.equal(summary(entries), summary(entriesFrom(10, 11, 3)));
 });
 
-test('a snapshot from a leader lets the log go on behind a gap', async () => {
+test('a snapshot from a leader lets the log continue behind a gap', async () => {
   const disk = newDisk();
   const wal = await createWal(disk, directory, metadata, options);
   await wal.save(hardStateAt(3), entriesFrom(1, 3), true);

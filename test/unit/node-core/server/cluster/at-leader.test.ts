@@ -7,7 +7,7 @@ import { RequestError } from '../../../../../node-core/server/errors.js';
 import { LeaseKeepAliveResponse } from '../../../../../proto/generated/etcdserverpb.js';
 import { keepingAlive } from '../../../../support/node-core/test-member.js';
 
-test('a renewal that finds its leader deposed goes on at the next one', async () => {
+test('a renewal that finds its leader deposed continues at the next one', async () => {
   let leader = 1n;
   const asked: bigint[] = [];
   const transport = {

@@ -72,7 +72,7 @@ test('a received state that the log has long left behind is dropped', async (t) 
   assert.ok(!readdirSync(member).includes('backend.received-5'));
 });
 
-test('a received state replaces the own one once the log goes on from it, wherever the start was cut', async (t) => {
+test('a received state replaces the own one once the log continues from it, wherever the start was cut', async (t) => {
   const { receiver, metadata, member } = await prepare(t);
   await chooseReceived(realDisk, member, 1_000);
   const disk = smallSegments(realDisk);

@@ -30,7 +30,7 @@ function proposalsWith(outcome: ProposalOutcome = 'accepted') {
 
 const body = Buffer.from([8, 5]);
 
-test('each request gets the answer of its own entry', async () => {
+test('each request gets the response of its own entry', async () => {
   const { proposals, submitted } = proposalsWith();
   const first = proposals.propose('leaseRevoke', body);
   const second = proposals.propose('leaseRevoke', body);

@@ -36,7 +36,7 @@ test('a new cluster begins with the entry that adds its founder, committed', asy
   await log.wal.close();
 });
 
-test('a member that ran before goes on with its identity and its entries', async () => {
+test('a member that ran before continues with its identity and its entries', async () => {
   const on = await disk();
   await logOf(on, 5, 4);
   const elsewhere = { ...founder, peerUrls: ['http://other:2380'] };

@@ -51,7 +51,7 @@ function compare(parts: Partial<DataComparisonParts>) {
 const present: readonly { name: string; peers: readonly PeerHash[]; hashes?: number[]; alarms: bigint[] }[] =
   [
     { name: 'the same hashes', peers: [peer(42n, 1), peer(43n, 1)], alarms: [] },
-    { name: 'a member that does not answer', peers: [silent(42n)], alarms: [] },
+    { name: 'a member that does not respond', peers: [silent(42n)], alarms: [] },
     { name: 'an older compaction on a follower', peers: [peer(42n, 7, -1)], alarms: [] },
     { name: 'other data on a follower', peers: [peer(42n, 1), peer(43n, 2)], alarms: [43n] },
     { name: 'several followers with other data', peers: [peer(88n, 2), peer(89n, 2)], alarms: [88n] },

@@ -25,7 +25,7 @@ function movableClock() {
 }
 
 for (const leaseCheckpoints of [true, false]) {
-  test(`a restart ${leaseCheckpoints ? 'goes on with what is left of a lease' : 'renews a lease without checkpoints'}`, async (t) => {
+  test(`a restart ${leaseCheckpoints ? 'continues with what is left of a lease' : 'renews a lease without checkpoints'}`, async (t) => {
     const { clock, forward } = movableClock();
     const first = await startTestMember(t, { clock, leaseCheckpoints });
     await first.member.grantLease(lease);

@@ -157,7 +157,7 @@ test('later reads and writes do not change the result of a read', async (t) => {
   );
 });
 
-test('a snapshot stays as it was, while writers and a defragmentation go on', async (t) => {
+test('a snapshot stays as it was, while writers and a defragmentation continue', async (t) => {
   const backend = await temporaryBackend(t);
   for (let i = 0; i < 5000; i += 1) {
     backend.put('key', bytes(`k${String(i).padStart(5, '0')}`), Buffer.alloc(200, 'v'));

@@ -24,7 +24,7 @@ test('a full disk: callers get the error, no partial batch is written, and the p
   assert.deepEqual(report.names, ['BackendWriteError', 'BackendWriteError', 'BackendWriteError']);
   assert.ok(report.durable > 0 && report.durable === report.index - 1, stdout);
   assert.deepEqual(report.leftovers, [], 'a failed defragmentation gives its space back');
-  assert.equal(report.keysAfterRefusal, expectedKeys(report.index).size, 'reads go on');
+  assert.equal(report.keysAfterRefusal, expectedKeys(report.index).size, 'reads continue');
   const backend = await openIn(directory);
   t.after(() => backend.close());
   assert.equal(backend.consistent.index, report.durable);

@@ -33,7 +33,7 @@ test('parts of a second count whole, and a lease with all of its time has nothin
   assert.deepEqual(lessor.dueCheckpoints(everyMs + 500, 10), [{ id: 2n, remainingTtlSeconds: 700 }]);
 });
 
-test('a restart goes on with what the checkpoint left; a renewal clears it first', async (t) => {
+test('a restart continues with what the checkpoint left; a renewal clears it first', async (t) => {
   const directory = temporaryDirectory(t);
   const backend = await openIn(directory);
   const lessor = createLessor(backend, { checkpointEveryMs: everyMs });

@@ -159,7 +159,7 @@ test('a watch from a past revision gets the history, then the present, each even
   const stream = hub.open(sink);
   stream.create(5n, watchOf('a', '', { startRevision: 4 }));
   stream.create(6n, watchOf('a', 'c', { startRevision: 6 }));
-  assert.equal(sink.batches.length, 0, 'nothing before the answer that it was created');
+  assert.equal(sink.batches.length, 0, 'nothing before the response that it was created');
   s.put('a', '4');
   clock.advance(10);
   s.put('a', '5');
@@ -387,7 +387,7 @@ test('fragments: as many as the size needs, all but the last marked, only for wa
   );
 });
 
-test('a slow reader still gets the other fragments of the same answer', async (t) => {
+test('a slow reader still gets the other fragments of the same response', async (t) => {
   const { s, hub } = await fixture(t, 500);
   const sink = new NotingSink();
   sink.patience = 1;
@@ -409,7 +409,7 @@ test('a stream answers a progress request once if every watch has caught up, and
   const sink = new NotingSink();
   const stream = hub.open(sink);
   stream.requestProgress();
-  assert.deepEqual(sink.notes, [], 'no watch, no answer');
+  assert.deepEqual(sink.notes, [], 'no watch, no response');
   stream.create(1n, watchOf('a'));
   stream.create(2n, watchOf('b'));
   stream.requestProgress();

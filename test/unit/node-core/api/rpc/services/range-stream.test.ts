@@ -49,7 +49,7 @@ async function whole(member: Member, fields: Partial<RangeRequest>): Promise<Ran
   return RangeResponse.decode(joinMessage(encodeRangeAnswer(answer, headerEncoder(member))));
 }
 
-test('the chunks together are the answer of a Range, and only the last has header, count and more', async (t) => {
+test('the chunks together are the response of a Range, and only the last has header, count and more', async (t) => {
   const member = await memberWithKeys(t, 120);
   const requests: Partial<RangeRequest>[] = [
     everyKey,
