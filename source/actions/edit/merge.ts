@@ -1,5 +1,5 @@
 import { linesOf } from '../../keyspace/history/hunks.js';
-import { findLineRuns, type LineRun } from '../../keyspace/history/line-edits.js';
+import { findLineEdits, type LineEdit } from '../../keyspace/history/line-edits.js';
 
 /** The result of merging two changed versions of a text. */
 export interface MergeResult {
@@ -22,15 +22,15 @@ interface Region {
 
 class Side {
   readonly lines: readonly string[];
-  readonly changed: readonly LineRun[];
+  readonly changed: readonly LineEdit[];
 
   constructor(base: readonly string[], text: string) {
     this.lines = linesOf(text);
-    this.changed = findLineRuns(base, this.lines).filter(({ kind }) => kind === 'changed');
+    this.changed = findLineEdits(base, this.lines);
   }
 
   touches({ from, to }: Region): boolean {
-    return this.changed.some((run) => run.beforeFrom <= to && run.beforeTo >= from);
+    return this.changed.some((edit) => edit.beforeFrom <= to && edit.beforeTo >= from);
   }
 
   /** This side's version of the lines [from, to) of the base. */
@@ -40,8 +40,8 @@ class Side {
 
   /** The number of lines that this side has gained up to a line of the base. */
   #grownBefore(line: number, isIncluding: boolean): number {
-    const runs = this.changed.filter(({ beforeTo }) => (isIncluding ? beforeTo <= line : beforeTo < line));
-    return runs.reduce(
+    const edits = this.changed.filter(({ beforeTo }) => (isIncluding ? beforeTo <= line : beforeTo < line));
+    return edits.reduce(
       (sum, { beforeFrom, beforeTo, afterFrom, afterTo }) =>
         sum + afterTo - afterFrom - beforeTo + beforeFrom,
       0,
@@ -51,11 +51,11 @@ class Side {
 
 /** Finds the lines of the base that either side changed. Changes that touch form one region. */
 function findRegions(sides: readonly Side[]): readonly Region[] {
-  const runs = sides
+  const edits = sides
     .flatMap(({ changed }) => changed)
     .toSorted((one, other) => one.beforeFrom - other.beforeFrom || one.beforeTo - other.beforeTo);
   const regions: Region[] = [];
-  for (const { beforeFrom, beforeTo } of runs) {
+  for (const { beforeFrom, beforeTo } of edits) {
     const last = regions.at(-1);
     if (last !== undefined && beforeFrom <= last.to) {
       last.to = Math.max(last.to, beforeTo);
@@ -77,24 +77,27 @@ export function mergeTexts(base: string, mine: string, theirs: string): MergeRes
   const before = linesOf(base);
   const own = new Side(before, mine);
   const other = new Side(before, theirs);
-  const lines: string[] = [];
+  // Parts, not `push(...lines)`: a value can have more lines than a call can have arguments.
+  const parts: (readonly string[])[] = [];
   let conflicts = 0;
   let at = 0;
   for (const region of findRegions([own, other])) {
-    lines.push(...before.slice(at, region.from));
+    parts.push(before.slice(at, region.from));
     const [mineLines, theirLines] = [own.linesOfRegion(region), other.linesOfRegion(region)];
     if (!other.touches(region) || isSame(mineLines, theirLines)) {
-      lines.push(...mineLines);
+      parts.push(mineLines);
     } else if (!own.touches(region)) {
-      lines.push(...theirLines);
+      parts.push(theirLines);
     } else {
       conflicts += 1;
       const old = before.slice(region.from, region.to);
-      lines.push(marks.mine, ...mineLines, marks.base, ...old, marks.middle, ...theirLines, marks.theirs);
+      parts.push([marks.mine], mineLines, [marks.base], old, [marks.middle], theirLines, [marks.theirs]);
     }
     at = region.to;
   }
-  lines.push(...before.slice(at));
-  const ends = theirs.endsWith('\n') ? '\n' : '';
+  const lines = [...parts, before.slice(at)].flat();
+  // The last line end is merged like a line: the side that changed it wins.
+  const ending = mine.endsWith('\n') === base.endsWith('\n') ? theirs : mine;
+  const ends = ending.endsWith('\n') ? '\n' : '';
   return { text: lines.length === 0 ? '' : `${lines.join('\n')}${ends}`, conflicts };
 }

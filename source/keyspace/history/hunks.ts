@@ -1,4 +1,4 @@
-import { findLineRuns, type LineRun } from './line-edits.js';
+import { findLineEdits, type LineEdit } from './line-edits.js';
 
 export interface HunkLine {
   readonly kind: 'same' | 'removed' | 'added';
@@ -25,27 +25,26 @@ export function linesOf(text: string): readonly string[] {
 }
 
 export function hunksOf(before: readonly string[], after: readonly string[]): readonly Hunk[] {
-  const changed = findLineRuns(before, after).filter(({ kind }) => kind === 'changed');
-  return groupNearRuns(changed).map((runs) => hunkOf(runs, before, after));
+  return groupNearEdits(findLineEdits(before, after)).map((edits) => hunkOf(edits, before, after));
 }
 
 /** Groups changes whose contexts touch, because they form one hunk. */
-function groupNearRuns(changed: readonly LineRun[]): readonly (readonly LineRun[])[] {
-  const groups: LineRun[][] = [];
-  for (const run of changed) {
+function groupNearEdits(edits: readonly LineEdit[]): readonly (readonly LineEdit[])[] {
+  const groups: LineEdit[][] = [];
+  for (const edit of edits) {
     const group = groups.at(-1);
     const last = group?.at(-1);
-    if (last !== undefined && run.beforeFrom - last.beforeTo <= 2 * contextLines) {
-      group?.push(run);
+    if (last !== undefined && edit.beforeFrom - last.beforeTo <= 2 * contextLines) {
+      group?.push(edit);
     } else {
-      groups.push([run]);
+      groups.push([edit]);
     }
   }
   return groups;
 }
 
-function hunkOf(runs: readonly LineRun[], before: readonly string[], after: readonly string[]): Hunk {
-  const first = runs[0] ?? { beforeFrom: 0, afterFrom: 0 };
+function hunkOf(edits: readonly LineEdit[], before: readonly string[], after: readonly string[]): Hunk {
+  const first = edits[0] ?? { beforeFrom: 0, afterFrom: 0 };
   const lead = Math.min(contextLines, first.beforeFrom);
   const lines: HunkLine[] = [];
   const add = (kind: HunkLine['kind'], texts: readonly string[]): void => {
@@ -54,11 +53,11 @@ function hunkOf(runs: readonly LineRun[], before: readonly string[], after: read
     }
   };
   let at = first.beforeFrom - lead;
-  for (const run of runs) {
-    add('same', before.slice(at, run.beforeFrom));
-    add('removed', before.slice(run.beforeFrom, run.beforeTo));
-    add('added', after.slice(run.afterFrom, run.afterTo));
-    at = run.beforeTo;
+  for (const edit of edits) {
+    add('same', before.slice(at, edit.beforeFrom));
+    add('removed', before.slice(edit.beforeFrom, edit.beforeTo));
+    add('added', after.slice(edit.afterFrom, edit.afterTo));
+    at = edit.beforeTo;
   }
   add('same', before.slice(at, at + contextLines));
   return { beforeStart: first.beforeFrom - lead + 1, afterStart: first.afterFrom - lead + 1, lines };

@@ -1,6 +1,6 @@
 import { formatCount } from '../../base/text/quantities.js';
 import { type HunkLine, linesOf } from './hunks.js';
-import { findLineRuns } from './line-edits.js';
+import { findLineEdits } from './line-edits.js';
 
 /** Describes in a few words how a text changed. */
 
@@ -177,12 +177,10 @@ export function summariseText(before: string, after: string): string {
   }
   const [old, now] = [linesOf(before), linesOf(after)];
   return summariseLines(
-    findLineRuns(old, now)
-      .filter(({ kind }) => kind === 'changed')
-      .map(({ beforeFrom, beforeTo, afterFrom, afterTo }) => ({
-        removed: old.slice(beforeFrom, beforeTo),
-        added: now.slice(afterFrom, afterTo),
-      })),
+    findLineEdits(old, now).map(({ beforeFrom, beforeTo, afterFrom, afterTo }) => ({
+      removed: old.slice(beforeFrom, beforeTo),
+      added: now.slice(afterFrom, afterTo),
+    })),
   );
 }
 

@@ -34,6 +34,19 @@ describe('merging mine on top of theirs', () => {
     assert.equal(mergeTexts('one', 'one', 'two').text, 'two');
   });
 
+  test('keeps a last line end that one side added or removed', () => {
+    assert.equal(mergeTexts('a\nb\nc\n', 'a\nb\nc', 'A\nb\nc\n').text, 'A\nb\nc');
+    assert.equal(mergeTexts('a\nb\nc', 'a\nb\nc\n', 'A\nb\nc').text, 'A\nb\nc\n');
+    assert.equal(mergeTexts('a\nb\nc', 'A\nb\nc', 'a\nb\nc\n').text, 'A\nb\nc\n');
+  });
+
+  test('merges a value of 700,000 lines', () => {
+    const middle = 'x\n'.repeat(700_000);
+    const { text, conflicts } = mergeTexts(`a\n${middle}z\n`, `A\n${middle}z\n`, `a\n${middle}Z\n`);
+    assert.ok(text === `A\n${middle}Z\n`);
+    assert.equal(conflicts, 0);
+  });
+
   test('gives the same result in both orders for edits that are far apart', () => {
     let seed = 7;
     const random = (below: number): number => {

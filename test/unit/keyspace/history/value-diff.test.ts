@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { describe, test } from 'node:test';
 import { describeStep } from '../../../../source/keyspace/history/describe-step.js';
-import { editsMax, findLineRuns, linesMax } from '../../../../source/keyspace/history/line-edits.js';
+import { editsMax, findLineEdits, linesMax } from '../../../../source/keyspace/history/line-edits.js';
 import { describeDiff, diffLines, diffValues } from '../../../../source/keyspace/history/value-diff.js';
 import { randomFrom } from '../../../support/etcd/fake-range.js';
 import { entry, field, int, stored } from '../../../support/kubernetes/wire-writer.js';
@@ -29,7 +29,7 @@ function commonLength(one: readonly string[], other: readonly string[]): number 
   return row.at(-1) ?? 0;
 }
 
-describe('line runs', () => {
+describe('line edits', () => {
   const seed = randomInt(2 ** 31);
   const random = randomFrom(seed);
   const randomLines = (): readonly string[] =>
@@ -40,43 +40,33 @@ describe('line runs', () => {
       const before = randomLines();
       const after = randomLines();
       const about = `seed ${seed}, round ${round}: ${before.join('')} ${after.join('')}`;
-      const runs = findLineRuns(before, after);
-      let at = [0, 0];
-      let kept = 0;
-      for (const run of runs) {
-        assert.deepEqual([run.beforeFrom, run.afterFrom], at, about);
-        at = [run.beforeTo, run.afterTo];
-        if (run.kind === 'changed') {
-          continue;
-        }
-        const same = before.slice(run.beforeFrom, run.beforeTo);
-        assert.deepEqual(same, after.slice(run.afterFrom, run.afterTo), about);
-        kept += same.length;
-      }
-      assert.deepEqual(at, [before.length, after.length], about);
-      assert.equal(kept, commonLength(before, after), about);
+      const edits = findLineEdits(before, after);
+      const patched = edits.reduceRight(
+        (text, { beforeFrom, beforeTo, afterFrom, afterTo }) =>
+          text.toSpliced(beforeFrom, beforeTo - beforeFrom, ...after.slice(afterFrom, afterTo)),
+        before,
+      );
+      assert.deepEqual(patched, after, about);
+      const removed = edits.reduce((sum, { beforeFrom, beforeTo }) => sum + beforeTo - beforeFrom, 0);
+      assert.equal(before.length - removed, commonLength(before, after), about);
+      assert.ok(
+        edits.every(({ beforeFrom }, index) => beforeFrom > (edits[index - 1]?.beforeTo ?? -1)),
+        `edits touch; ${about}`,
+      );
     }
   });
 
   test('replace texts as a whole that are too large to compare', () => {
     const many = Array.from({ length: editsMax }, (_, index) => [`a${index}`, 'same']).flat();
-    const others = many.map((line) => line.replace('a', 'b'));
-    assert.deepEqual(
-      findLineRuns(many, others)
-        .map(({ kind }) => kind)
-        .filter((kind) => kind === 'changed').length,
-      1,
-    );
-    const huge = Array.from({ length: linesMax }, (_, index) => `x${index}`);
-    const runs = findLineRuns(['start', ...huge, 'end'], ['start', 'end']);
-    assert.deepEqual(
-      runs.map(({ kind, beforeFrom, beforeTo }) => [kind, beforeFrom, beforeTo]),
-      [
-        ['same', 0, 1],
-        ['changed', 1, linesMax + 1],
-        ['same', linesMax + 1, linesMax + 2],
-      ],
-    );
+    const others = many.map((line) => line.replace(/^a/, 'b'));
+    const end = many.length - 1;
+    assert.deepEqual(findLineEdits(many, others), [
+      { beforeFrom: 0, beforeTo: end, afterFrom: 0, afterTo: end },
+    ]);
+    const huge = Array.from({ length: linesMax + 1 }, (_, index) => `x${index}`);
+    assert.deepEqual(findLineEdits(['start', ...huge, 'end'], ['start', 'end']), [
+      { beforeFrom: 1, beforeTo: linesMax + 2, afterFrom: 1, afterTo: 1 },
+    ]);
   });
 });
 
