@@ -4,7 +4,7 @@
  */
 
 /** Characters that must be escaped: they control the terminal, are invisible, or are not valid characters. */
-export const unseen =
+export const invisible =
   /[\p{C}\p{Default_Ignorable_Code_Point}\p{Me}\p{Emoji_Modifier}\p{Regional_Indicator}\u2800]|(?! )\p{Z}/u;
 const combining = /[\p{Mn}\p{Mc}]/u;
 const plainAscii = /^[\x20-\x7e]*$/;
@@ -33,7 +33,7 @@ function safeString(text: string): string {
   let marksLeft = 0;
   for (const character of text) {
     const isMark = combining.test(character);
-    if (unseen.test(character) || (isMark && marksLeft === 0)) {
+    if (invisible.test(character) || (isMark && marksLeft === 0)) {
       safe += escapeCharacter(character);
       marksLeft = 0;
     } else {

@@ -5,7 +5,7 @@ import type { KubeObject } from '../../kubernetes/codec/describe.js';
 import { type FieldSelection, selectFields } from '../../kubernetes/codec/field-selection.js';
 import { removeManagedFields } from '../../kubernetes/codec/managed-fields.js';
 import { maskSecrets } from '../../kubernetes/codec/mask.js';
-import { jsonText } from '../../kubernetes/codec/print-json.js';
+import { kubectlJson } from '../../kubernetes/codec/print-json.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isList, isMap, type KubeMap, type KubeTree, valueAt } from '../../kubernetes/codec/tree.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
@@ -287,7 +287,7 @@ class DocumentPrinter implements ObjectPrinter {
         ? `${isFirst ? 'apiVersion: v1\nitems:\n' : ''}- ${indent(text, '  ')}`
         : `${isFirst ? '' : '---\n'}${text}`;
     }
-    const text = jsonText(tree);
+    const text = kubectlJson(tree);
     return this.#arrangement === 'list'
       ? `${isFirst ? '{\n    "apiVersion": "v1",\n    "items": [\n' : ',\n'}        ${indent(text, '        ').trimEnd()}`
       : text;

@@ -3,6 +3,7 @@ import { describeValue, type KubeObject } from '../../kubernetes/codec/describe.
 import { type Change, diffObjects, pathText } from '../../kubernetes/codec/diff.js';
 import { isKubernetesProtobuf } from '../../kubernetes/codec/envelope.js';
 import { objectYaml } from '../../kubernetes/codec/object-text.js';
+import { compactJson } from '../../kubernetes/codec/print-json.js';
 import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
 import { isList, isMap, type KubeTree } from '../../kubernetes/codec/tree.js';
 import type { LeafChange } from './json-leaves.js';
@@ -22,20 +23,6 @@ export function decodeObject(value: Uint8Array): KubeObject | undefined {
 
 const isBinaryObject = (value: Uint8Array): boolean => isKubernetesProtobuf(value) || isCbor(value);
 
-/** Prints a value as JSON on one line. */
-function formatCompactJson(tree: KubeTree): string {
-  if (typeof tree === 'string') {
-    return JSON.stringify(tree);
-  }
-  if (isList(tree)) {
-    return `[${tree.map(formatCompactJson).join(',')}]`;
-  }
-  if (!isMap(tree)) {
-    return Object.is(tree, -0) ? '-0' : String(tree);
-  }
-  return `{${[...tree].map(([name, member]) => `${JSON.stringify(name)}:${formatCompactJson(member)}`).join(',')}}`;
-}
-
 /** Lists the leaves of a part that was added or removed. */
 function leavesOf(path: Change['path'], tree: KubeTree): readonly (readonly [path: string, text: string])[] {
   if (isMap(tree) && tree.size > 0) {
@@ -44,12 +31,12 @@ function leavesOf(path: Change['path'], tree: KubeTree): readonly (readonly [pat
   if (isList(tree) && tree.some((item) => isMap(item) || isList(item))) {
     return tree.flatMap((item, at) => leavesOf([...path, { kind: 'item', name: String(at) }], item));
   }
-  return [[pathText(path), formatCompactJson(tree)]];
+  return [[pathText(path), compactJson(tree)]];
 }
 
 function leafChanges({ path, before, after }: Change): readonly LeafChange[] {
   if (before !== undefined && after !== undefined) {
-    return [{ path: pathText(path), before: formatCompactJson(before), after: formatCompactJson(after) }];
+    return [{ path: pathText(path), before: compactJson(before), after: compactJson(after) }];
   }
   const old = before === undefined ? [] : leavesOf(path, before);
   const now = after === undefined ? [] : leavesOf(path, after);

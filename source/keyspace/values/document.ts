@@ -11,7 +11,7 @@ import { isKubernetesProtobuf, readEncryption } from '../../kubernetes/codec/env
 import { JsonError, parseJson } from '../../kubernetes/codec/json.js';
 import { objectYaml } from '../../kubernetes/codec/object-text.js';
 import { type Owners, ownersOf } from '../../kubernetes/codec/owners.js';
-import { jsonText } from '../../kubernetes/codec/print-json.js';
+import { kubectlJson } from '../../kubernetes/codec/print-json.js';
 import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
@@ -185,7 +185,7 @@ function describeBytes(kube: KubeValue | undefined): readonly string[] {
 /** Returns undefined if the text would be too large. */
 function objectText(object: KubeObject, format: ValueFormat): string | undefined {
   try {
-    return format === 'yaml' ? objectYaml(object) : jsonText(object.tree);
+    return format === 'yaml' ? objectYaml(object) : kubectlJson(object.tree);
   } catch (error) {
     if (error instanceof TooLargeError) {
       return undefined;

@@ -1,7 +1,7 @@
 import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { invisible } from '../../base/text/safe-text.js';
 import type { KubeObject } from './describe.js';
 import { kubectlKind } from './kind-path.js';
-import { unseen } from './print-lines.js';
 import { isInternalDirectory } from './registry-children.js';
 import type { RegistryKey } from './registry-key.js';
 
@@ -14,7 +14,7 @@ export type KubectlVerb = 'get' | 'edit' | 'patch' | 'delete';
  * they are pasted.
  */
 function isUnsafeName(name: string): boolean {
-  return name === '' || name.startsWith('-') || name.search(unseen) >= 0;
+  return name === '' || name.startsWith('-') || invisible.test(name);
 }
 
 export type ObjectType = Pick<KubeObject, 'apiVersion' | 'objectKind'>;

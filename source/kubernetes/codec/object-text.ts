@@ -1,11 +1,7 @@
+import { safeText } from '../../base/text/safe-text.js';
 import type { KubeObject } from './describe.js';
 import { kubernetesVersions } from './facts.js';
-import { unseen } from './print-lines.js';
 import { yamlText } from './print-yaml.js';
-
-function escapeInvisible(text: string): string {
-  return text.replace(unseen, (character) => `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`);
-}
 
 /** Returns warnings for the reader of an object, one sentence each. Safe text. */
 export function describeProblems({
@@ -18,7 +14,7 @@ export function describeProblems({
   return [
     ...(isKnownKind ? [] : [unknown]),
     ...problems.map((problem) => `The stored bytes are damaged: ${problem}.`),
-  ].map(escapeInvisible);
+  ].map((warning) => safeText(warning));
 }
 
 /**

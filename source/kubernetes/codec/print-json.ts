@@ -1,20 +1,12 @@
-import { indentation, Lines, sortEntries, unseen } from './print-lines.js';
-import { isList, isMap, type KubeTree } from './tree.js';
+/** Prints trees as JSON. Integers beyond 2^53 stay exact, which JSON.stringify cannot do. */
 
-/** Prints an object as `kubectl get -o json` does. */
+import { escapeCodeUnits, safeJson } from '../../base/text/json-escape.js';
+import { indentation, Lines, sortEntries } from './print-lines.js';
+import { isList, isMap, type KubeTree } from './tree.js';
 
 const indent = 4;
 
-function escapeCharacter(character: string): string {
-  return character
-    .split('')
-    .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
-    .join('');
-}
-
-function stringText(text: string): string {
-  return JSON.stringify(text).replace(unseen, escapeCharacter);
-}
+const stringText = (text: string): string => safeJson(JSON.stringify(text));
 
 function numberText(value: number): string {
   if (!Number.isFinite(value)) {
@@ -63,8 +55,34 @@ function printValue(lines: Lines, value: KubeTree, depth: number, head: string, 
  * terminal: control and invisible characters are written as `\u…`.
  * @throws TooLargeError
  */
-export function jsonText(tree: KubeTree): string {
+export function kubectlJson(tree: KubeTree): string {
   const lines = new Lines();
   printValue(lines, tree, 0, '', '');
   return lines.text();
+}
+
+/** Prints JSON without blanks, for programs: it is not safe for a terminal. */
+export function compactJson(tree: KubeTree, isSorted = false): string {
+  if (typeof tree === 'string') {
+    return JSON.stringify(tree);
+  }
+  if (isMap(tree)) {
+    let text = '{';
+    for (const [name, value] of isSorted ? sortEntries(tree) : tree) {
+      text += `${text === '{' ? '' : ','}${JSON.stringify(name)}:${compactJson(value, isSorted)}`;
+    }
+    return `${text}}`;
+  }
+  if (isList(tree)) {
+    return `[${tree.map((item) => compactJson(item, isSorted)).join(',')}]`;
+  }
+  if (typeof tree === 'number') {
+    return Number.isFinite(tree) ? numberText(tree) : 'null';
+  }
+  return String(tree);
+}
+
+/** Prints JSON as Go's `json.Marshal` does: without blanks, with sorted names, and escaped for HTML. */
+export function goJson(tree: KubeTree): string {
+  return compactJson(tree, true).replace(/[<>&\u2028\u2029]/gu, escapeCodeUnits);
 }

@@ -54,12 +54,6 @@ export function sortEntries(map: KubeMap): readonly (readonly [name: string, val
   return [...map].sort(([one], [other]) => compareByCodePoint(one, other));
 }
 
-/**
- * Characters that must be escaped: they control a terminal, change the text around them, or cannot be seen.
- * Line ends and spaces are not among them.
- */
-export const unseen = /[\p{C}\p{Default_Ignorable_Code_Point}]|(?! )\p{Z}/gu;
-
 const spaces = Array.from({ length: 40 }, (_, count) => ' '.repeat(count));
 
 export function indentation(count: number): string {

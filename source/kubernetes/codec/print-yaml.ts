@@ -1,4 +1,5 @@
-import { indentation, Lines, sortEntries, unseen } from './print-lines.js';
+import { invisible } from '../../base/text/safe-text.js';
+import { indentation, Lines, sortEntries } from './print-lines.js';
 import { isList, isMap, type KubeMap, type KubeTree } from './tree.js';
 
 /** Prints an object as `kubectl get -o yaml` does. */
@@ -37,14 +38,13 @@ function escapeCharacter(character: string): string {
   return codePoint < 0x1_0000 ? `\\u${hex.padStart(4, '0')}` : `\\U${hex.padStart(8, '0')}`;
 }
 
-const quoteText = (text: string): string =>
-  `"${text.replace(/["\\]/g, escapeCharacter).replace(unseen, escapeCharacter)}"`;
+const escaped = new RegExp(`["\\\\]|${invisible.source}`, 'gu');
 
-const hasInvisibleCharacters = (text: string): boolean => text.search(unseen) >= 0;
+const quoteText = (text: string): string => `"${text.replace(escaped, escapeCharacter)}"`;
 
 /** Prints text on one line, with quotes only if it needs them. */
 function lineText(text: string): string {
-  if (hasInvisibleCharacters(text) || otherThanText.some((pattern) => pattern.test(text))) {
+  if (invisible.test(text) || otherThanText.some((pattern) => pattern.test(text))) {
     return quoteText(text);
   }
   return needsQuotes.test(text) ? `'${text.replaceAll("'", "''")}'` : text;
@@ -55,7 +55,7 @@ function lineText(text: string): string {
  * is quoted.
  */
 function isBlock(text: string): boolean {
-  return text.includes('\n') && !/ (?:\n|$)/.test(text) && !hasInvisibleCharacters(text.replaceAll('\n', ''));
+  return text.includes('\n') && !/ (?:\n|$)/.test(text) && !invisible.test(text.replaceAll('\n', ''));
 }
 
 /**

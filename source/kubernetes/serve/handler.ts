@@ -3,6 +3,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { selectFields } from '../codec/field-selection.js';
+import { compactJson } from '../codec/print-json.js';
 import type { KubeMap } from '../codec/tree.js';
 import type { KindCatalog } from '../objects/catalog.js';
 import { apiVersionOf, type ObjectKind } from '../objects/kind.js';
@@ -11,7 +12,6 @@ import { readCatalog } from '../objects/read-catalog.js';
 import { parseFieldSelector, parseLabelSelector, SelectorError } from '../objects/selectors.js';
 import { withStoredNames } from '../objects/served-form.js';
 import { accessReview, rulesReview } from './access-review.js';
-import { compactJson } from './compact-json.js';
 import {
   chooseDiscoveryForm,
   coreVersions,

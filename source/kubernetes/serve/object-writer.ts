@@ -2,11 +2,11 @@
 
 import { type FieldSelection, mergeSelections, selectFields } from '../codec/field-selection.js';
 import { removeManagedFields } from '../codec/managed-fields.js';
+import { compactJson } from '../codec/print-json.js';
 import type { KubeMap, KubeTree } from '../codec/tree.js';
 import { apiVersionOf, type ObjectKind } from '../objects/kind.js';
 import type { StoredObject } from '../objects/object-source.js';
 import { type ObjectTable, tableOf } from '../objects/tables/table.js';
-import { compactJson } from './compact-json.js';
 import type { LiveObject } from './live-objects.js';
 import { readObject } from './read-object.js';
 import { type RowObject, tableHead, tableRow } from './table-response.js';
@@ -65,8 +65,8 @@ export function createListWriter(kind: ObjectKind, options: WriterOptions): Obje
   return {
     read: (object) =>
       removeManagedFields(readObject(kind, isLive(object) ? object.stored : object, options.showsSecrets)),
-    item: compactJson,
-    single: compactJson,
+    item: (object) => compactJson(object),
+    single: (object) => compactJson(object),
     initialEnd: (revision) => compactJson(createBookmark(kind, revision)),
     head: (resourceVersion, rest) => {
       const metadata = {

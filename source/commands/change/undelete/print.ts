@@ -12,7 +12,7 @@ import { bytesField, jsonText } from '../../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { isSecretKind } from '../../../kubernetes/codec/mask.js';
-import { jsonText as objectsText } from '../../../kubernetes/codec/print-json.js';
+import { kubectlJson } from '../../../kubernetes/codec/print-json.js';
 import type { KubeTree } from '../../../kubernetes/codec/tree.js';
 import type { Invocation } from '../../shared/command.js';
 import { parseOutputFormat } from '../../shared/output/format.js';
@@ -87,7 +87,7 @@ function describeSearch({ lost, again, revision, since }: Found): string {
 /** A list that `kubectl apply` also takes. */
 function listText({ objects }: Restoration): string {
   const items = objects.map(({ object }) => object.tree);
-  return objectsText(
+  return kubectlJson(
     new Map<string, KubeTree>([
       ['apiVersion', 'v1'],
       ['kind', 'List'],

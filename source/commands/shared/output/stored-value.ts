@@ -6,7 +6,7 @@ import { explainUnreadable } from '../../../kubernetes/codec/explain-unreadable.
 import { removeManagedFields } from '../../../kubernetes/codec/managed-fields.js';
 import { maskSecrets } from '../../../kubernetes/codec/mask.js';
 import { describeProblems, objectYaml } from '../../../kubernetes/codec/object-text.js';
-import { jsonText } from '../../../kubernetes/codec/print-json.js';
+import { kubectlJson } from '../../../kubernetes/codec/print-json.js';
 import { yamlText } from '../../../kubernetes/codec/print-yaml.js';
 import type { FlagSpec, FlagValues } from '../command.js';
 
@@ -43,7 +43,7 @@ export function printValue(value: KubeValue, how: ValueForm): PrintedValue {
       return printObject(value, how);
     case 'json':
       return {
-        text: (how.form === 'json' ? jsonText : yamlText)(value.tree),
+        text: (how.form === 'json' ? kubectlJson : yamlText)(value.tree),
         sentences: [],
         isSound: true,
       };
@@ -62,7 +62,7 @@ function printObject(
   const isMasked = masked !== object && ['data', 'stringData', 'items'].some((name) => object.tree.has(name));
   const shown = showsManagers ? masked : { ...masked, tree: removeManagedFields(masked.tree) };
   return {
-    text: form === 'json' ? jsonText(shown.tree) : objectYaml(shown),
+    text: form === 'json' ? kubectlJson(shown.tree) : objectYaml(shown),
     sentences: [...describeProblems(object), ...(isMasked ? [maskedHint] : [])],
     isSound: object.problems.length === 0,
   };

@@ -1,5 +1,6 @@
 /** The columns of custom resources, from `additionalPrinterColumns`. */
 
+import { goJson } from '../../codec/print-json.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, textAt } from '../../codec/tree.js';
 import { type JsonPath, JsonPathError, parseJsonPath } from '../json-path.js';
 import type { ObjectKind } from '../kind.js';
@@ -96,20 +97,5 @@ function toCell(type: TableColumn['type'], value: KubeTree | undefined, nowMs: n
 
 /** A value found by a path as `kubectl` prints it: text without quotes, and JSON in one line for what has members. */
 export function formatValue(value: KubeTree): string {
-  return isMap(value) || isList(value) ? formatJson(value) : String(value);
+  return isMap(value) || isList(value) ? goJson(value) : String(value);
 }
-
-function formatJson(value: KubeTree): string {
-  if (isList(value)) {
-    return `[${value.map(formatJson).join(',')}]`;
-  }
-  if (isMap(value)) {
-    const members = [...value].toSorted(([one], [other]) => (one < other ? -1 : 1));
-    return `{${members.map(([name, member]) => `${JSON.stringify(name)}:${formatJson(member)}`).join(',')}}`;
-  }
-  return typeof value === 'string' ? JSON.stringify(value).replace(/[<>&]/gu, escapeForHtml) : String(value);
-}
-
-/** Go escapes these in JSON. */
-const escapeForHtml = (character: string): string =>
-  `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { findDamage } from '../../../../source/kubernetes/codec/damage.js';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
-import { jsonText } from '../../../../source/kubernetes/codec/print-json.js';
+import { kubectlJson } from '../../../../source/kubernetes/codec/print-json.js';
 
 /** The output of Kubernetes 1.36's serializer (k8s.io/apimachinery) for the object below. */
 const widget = Buffer.from(
@@ -22,7 +22,7 @@ describe('an object that is stored as CBOR', () => {
       ['acme.io/v1', 'Widget', 'shop', 'w1', 'cbor'],
     );
     assert.equal(
-      jsonText(value.tree).replaceAll(/\s+/g, ''),
+      kubectlJson(value.tree).replaceAll(/\s+/g, ''),
       '{"apiVersion":"acme.io/v1","kind":"Widget","metadata":{"generation":9007199254740993,"name":"w1","namespace":"shop"},' +
         '"spec":{"empty":{},"names":["é",""],"none":null,"on":true,"ratio":0.5,"size":-3}}',
     );
@@ -31,7 +31,7 @@ describe('an object that is stored as CBOR', () => {
   test('has bytes as base64, as the tag for them says', () => {
     const whole = describeValue(Buffer.from('d9d9f7a14464617461d643686921', 'hex'));
     assert.ok(whole.kind === 'json');
-    assert.equal(jsonText(whole.tree).replaceAll(/\s+/g, ''), '{"data":"aGkh"}');
+    assert.equal(kubectlJson(whole.tree).replaceAll(/\s+/g, ''), '{"data":"aGkh"}');
   });
 
   test('is damaged when it was cut, and no depth breaks the reader', () => {

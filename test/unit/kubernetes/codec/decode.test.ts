@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { describeValue, type KubeObject } from '../../../../source/kubernetes/codec/describe.js';
 import { parseJson } from '../../../../source/kubernetes/codec/json.js';
-import { jsonText } from '../../../../source/kubernetes/codec/print-json.js';
+import { kubectlJson } from '../../../../source/kubernetes/codec/print-json.js';
 import { differences } from '../../../support/kubernetes/same.js';
 import { doubleField, entry, field, int, stored } from '../../../support/kubernetes/wire-writer.js';
 
@@ -16,7 +16,7 @@ function decoded(bytes: Uint8Array): KubeObject {
 function prints(bytes: Uint8Array, json: string): void {
   const { tree, problems } = decoded(bytes);
   const rest = new Map([...tree].filter(([name]) => name !== 'apiVersion' && name !== 'kind'));
-  assert.deepEqual(differences(rest, parseJson(json)), [], jsonText(rest));
+  assert.deepEqual(differences(rest, parseJson(json)), [], kubectlJson(rest));
   assert.deepEqual(problems, []);
 }
 
@@ -252,7 +252,7 @@ describe('special types', () => {
         field(29, field(1, 'p'), field(2, field(24, field(1, field(5, 'object'))))),
       ),
     );
-    const versions = jsonText(tree.get('spec') ?? null);
+    const versions = kubectlJson(tree.get('spec') ?? null);
     assert.match(versions, /"default": \[\n\s+1,\n\s+null\n/);
     const want = `{"default":[1,null],"maximum":1.5,"items":[{"type":"string"},{"type":"integer"}],
       "additionalProperties":true,"additionalItems":false,"dependencies":{"d":["x","y"]},

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { diffObjects, pathText } from '../../../../source/kubernetes/codec/diff.js';
 import { parseJson } from '../../../../source/kubernetes/codec/json.js';
-import { jsonText } from '../../../../source/kubernetes/codec/print-json.js';
+import { kubectlJson } from '../../../../source/kubernetes/codec/print-json.js';
 import type { KubeTree } from '../../../../source/kubernetes/codec/tree.js';
 
 const shown = (value: KubeTree | undefined): string =>
-  value === undefined ? '-' : jsonText(value).replaceAll(/\s+/g, '');
+  value === undefined ? '-' : kubectlJson(value).replaceAll(/\s+/g, '');
 
 function changes(before: string, after: string): readonly string[] {
   return diffObjects(parseJson(before), parseJson(after)).changes.map(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { describeValue, type KubeValue } from '../../../../source/kubernetes/codec/describe.js';
-import { jsonText } from '../../../../source/kubernetes/codec/print-json.js';
+import { kubectlJson } from '../../../../source/kubernetes/codec/print-json.js';
 import { TooLargeError } from '../../../../source/kubernetes/codec/print-lines.js';
 import { yamlText } from '../../../../source/kubernetes/codec/print-yaml.js';
 import { entry, field, head, int, stored } from '../../../support/kubernetes/wire-writer.js';
@@ -13,7 +13,7 @@ function survived(bytes: Uint8Array): KubeValue {
   if (value.kind === 'object' || value.kind === 'json') {
     try {
       yamlText(value.tree);
-      jsonText(value.tree);
+      kubectlJson(value.tree);
     } catch (error) {
       assert.ok(error instanceof TooLargeError, String(error));
     }
@@ -134,7 +134,7 @@ describe('nesting', () => {
     const value = describeValue(Buffer.from(wide));
     assert.ok(value.kind === 'json');
     assert.throws(() => yamlText(value.tree), TooLargeError);
-    assert.throws(() => jsonText(value.tree), TooLargeError);
+    assert.throws(() => kubectlJson(value.tree), TooLargeError);
   });
 });
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
 import { maskSecrets } from '../../../../source/kubernetes/codec/mask.js';
-import { jsonText } from '../../../../source/kubernetes/codec/print-json.js';
+import { kubectlJson } from '../../../../source/kubernetes/codec/print-json.js';
 import { isSecretValue } from '../../../../source/kubernetes/codec/secret-value.js';
 import { entry, field, stored } from '../../../support/kubernetes/wire-writer.js';
 
@@ -22,7 +22,7 @@ const secretFields = [
 function printed(bytes: Uint8Array): string {
   const value = describeValue(bytes);
   assert.ok(value.kind === 'object');
-  return jsonText(maskSecrets(value).tree);
+  return kubectlJson(maskSecrets(value).tree);
 }
 
 describe('masking', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { describe, test } from 'node:test';
 import { parseJson } from '../../../../source/kubernetes/codec/json.js';
-import { jsonText } from '../../../../source/kubernetes/codec/print-json.js';
+import { kubectlJson } from '../../../../source/kubernetes/codec/print-json.js';
 import { yamlText } from '../../../../source/kubernetes/codec/print-yaml.js';
 import type { KubeTree } from '../../../../source/kubernetes/codec/tree.js';
 import { nastyTexts, unseenCharacter } from '../../../support/nasty-text.js';
@@ -116,7 +116,7 @@ describe('both forms', () => {
   );
 
   test('escape everything that would control a terminal or be invisible', () => {
-    for (const printed of [yamlText(tree), jsonText(tree)]) {
+    for (const printed of [yamlText(tree), kubectlJson(tree)]) {
       assert.doesNotMatch(printed.replaceAll('\n', ''), unseenCharacter);
     }
   });
@@ -129,7 +129,7 @@ describe('both forms', () => {
     }
     const script = 'import sys, json, yaml; print(json.dumps(yaml.safe_load(sys.stdin.buffer.read())))';
     // Halves of surrogate pairs are not characters, and no reader accepts them.
-    const whole = JSON.parse(jsonText(tree).replace(/\\ud[89a-f][0-9a-f]{2}/g, '?')) as unknown;
+    const whole = JSON.parse(kubectlJson(tree).replace(/\\ud[89a-f][0-9a-f]{2}/g, '?')) as unknown;
     const input = yamlText(parseJson(JSON.stringify(whole)));
     const { stdout, stderr } = spawnSync('python3', ['-c', script], { input, encoding: 'utf8' });
     assert.equal(stderr, '');
@@ -137,7 +137,7 @@ describe('both forms', () => {
   });
 
   test('JSON reads back as the same value', () => {
-    const printed: unknown = JSON.parse(jsonText(tree));
+    const printed: unknown = JSON.parse(kubectlJson(tree));
     assert.deepEqual(printed, Object.fromEntries(tree));
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { describeValue, type KubeObject } from '../../../../source/kubernetes/codec/describe.js';
-import { jsonText } from '../../../../source/kubernetes/codec/print-json.js';
+import { kubectlJson } from '../../../../source/kubernetes/codec/print-json.js';
 import {
   creationRank,
   type PresentObjects,
@@ -37,7 +37,7 @@ const nothing: PresentObjects = {
 function apply(json: Readonly<Record<string, unknown>>, present: Partial<PresentObjects> = {}) {
   const object = objectOf(json);
   const { tree, remarks } = toApplyForm(kindOf(object.objectKind), object, { ...nothing, ...present });
-  return { tree: JSON.parse(jsonText(tree)), remarks: remarks.join('; ') };
+  return { tree: JSON.parse(kubectlJson(tree)), remarks: remarks.join('; ') };
 }
 
 const identity = {
