@@ -1,5 +1,6 @@
 /** Finds the command, runs it, and turns its failure into a message and an exit code. */
 
+import { explainError } from './base/errors/explain-error.js';
 import { programVersion } from './base/version.js';
 import { inspectFlags } from './commands/inspect-flags.js';
 import { areAllKnown, findCommandName, parseArguments } from './commands/parse.js';
@@ -9,7 +10,6 @@ import { connectionFlags } from './commands/shared/connection-flags.js';
 import { informationFlags } from './commands/shared/information-flags.js';
 import { findNearestWord } from './commands/shared/nearest-word.js';
 import { write } from './commands/shared/output/write.js';
-import { EtcdError } from './etcd/client/errors.js';
 import { processIo, Stopped } from './process-io.js';
 
 /** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
@@ -115,7 +115,7 @@ function checkOperands(command: Command, operands: readonly string[]): void {
   }
 }
 
-/** Prints an error as one sentence on stderr. Only a defect of the program itself gets a stack trace. */
+/** Prints an error as one sentence on stderr. @returns the exit code */
 async function reportError(error: unknown, io: CommandIo): Promise<number> {
   if (isClosedPipe(error)) {
     return 0;
@@ -126,10 +126,7 @@ async function reportError(error: unknown, io: CommandIo): Promise<number> {
     await write(io.stderr, text).catch(() => undefined);
     return reason.exitCode;
   }
-  const isExpected =
-    error instanceof Error && (error instanceof EtcdError || error.constructor !== TypeError);
-  const text = isExpected ? error.message : `internal error: ${error instanceof Error ? error.stack : error}`;
-  await write(io.stderr, `etcdscope: ${text}\n`).catch(() => undefined);
+  await write(io.stderr, `etcdscope: ${explainError(error)}\n`).catch(() => undefined);
   return error instanceof UsageError ? usageExitCode : failureExitCode;
 }
 

@@ -1,6 +1,7 @@
 /** Loads the built program part by part, so that a command only pays for its own code. */
 
 import { createRequire } from 'node:module';
+import { ExpectedError } from '../node-core/ports/expected-error.js';
 import { CompiledCode } from './compiled-code.js';
 import { loadNativeModule, readProgramFile } from './program-files.js';
 
@@ -39,7 +40,7 @@ export function loadPart(name: string, chunk: string): unknown {
   const chunks = loaded.get(name) ?? readPart(name);
   const evaluate = chunks[chunk];
   if (evaluate === undefined) {
-    throw new Error(`the program's part ${name} has no ${chunk}: install etcdscope again`);
+    throw new ExpectedError(`the program's part ${name} has no ${chunk}: install etcdscope again`);
   }
   return evaluate();
 }
@@ -49,7 +50,7 @@ function readPart(name: string): Chunks {
   // The build writes only ASCII, and latin1 is the fastest way to read it.
   const text = readProgramFile(file)?.toString('latin1');
   if (text === undefined) {
-    throw new Error(`the program's file ${file} is missing: install etcdscope again`);
+    throw new ExpectedError(`the program's file ${file} is missing: install etcdscope again`);
   }
   const url = new URL(file, import.meta.url).href;
   const script = code.compile(name, url, text);
@@ -80,7 +81,9 @@ function loadLmdb(): unknown {
   const libc = platform !== 'linux' ? '' : existsSync('/etc/alpine-release') ? '-musl' : '-glibc';
   const native = loadNativeModule(`native/lmdb-${platform}-${arch}${libc}.node`);
   if (native === undefined) {
-    throw new Error(`the bundled server does not run on ${platform}-${arch}; use an etcd for this platform`);
+    throw new ExpectedError(
+      `the bundled server does not run on ${platform}-${arch}; use an etcd for this platform`,
+    );
   }
   return native;
 }

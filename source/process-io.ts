@@ -1,8 +1,9 @@
 import { constants } from 'node:os';
+import { ExpectedError } from '../node-core/ports/expected-error.js';
 import type { CommandIo } from './commands/shared/command.js';
 
 /** The `reason` of `CommandIo.signal` when a command is stopped from outside. */
-export class Stopped extends Error {
+export class Stopped extends ExpectedError {
   override readonly name = 'Stopped';
   /** The exit code of a command that could not finish: 128 plus the signal's number, as in shells. */
   readonly exitCode: number;

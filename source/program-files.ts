@@ -1,6 +1,7 @@
 /** Finds the program's own files, in `dist/` or inside the single executable. */
 
 import { createRequire } from 'node:module';
+import { ExpectedError } from '../node-core/ports/expected-error.js';
 
 /** Set by the build: true in the executable with Node inside. */
 declare const __ETCDSCOPE_IS_ONE_FILE__: boolean;
@@ -68,7 +69,7 @@ function openNativeModule(file: string): unknown {
   return native.exports;
 }
 
-class OldLibraryError extends Error {}
+class OldLibraryError extends ExpectedError {}
 
 function loadNextToEntry(file: string): unknown {
   const { existsSync } = requireFromNode('node:fs') as typeof import('node:fs');
@@ -106,7 +107,7 @@ function loadExtracted(file: string): unknown {
       }
     }
   }
-  throw new Error(
+  throw new ExpectedError(
     `the bundled server needs a folder that may hold programs: set TMPDIR to one (${problems.join('; ')})`,
   );
 }

@@ -1,4 +1,6 @@
+import { ExpectedError } from '../ports/expected-error.js';
+
 /** A wrong flag, variable or file that prevents the start. The message tells the operator what to change. */
-export class ConfigError extends Error {
+export class ConfigError extends ExpectedError {
   override readonly name = 'ConfigError';
 }

@@ -1,6 +1,7 @@
 /** Finds the cluster that already runs at the peer URLs, and this member's id in it. */
 
 import { errorMessage } from '../ports/error-message.js';
+import { ExpectedError } from '../ports/expected-error.js';
 import { type ClusterMember, decodeMemberJson } from '../storage/membership/member-json.js';
 import {
   clusterIdHeader,
@@ -24,7 +25,7 @@ export interface FoundCluster {
 }
 
 /** This member cannot found or join the cluster that its settings name. The message is for the operator. */
-export class JoinError extends Error {
+export class JoinError extends ExpectedError {
   override readonly name = 'JoinError';
 }
 

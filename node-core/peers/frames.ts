@@ -1,4 +1,5 @@
 import { Entry, Message, MessageType } from '../../proto/generated/raftpb.js';
+import { ExpectedError } from '../ports/expected-error.js';
 import { ByteQueue } from './byte-queue.js';
 
 /** The two streams between members. Each member opens both at each other member. */
@@ -18,7 +19,7 @@ export interface FrameDecoder {
 }
 
 /** A stream holds bytes that no member sends. The connection must end. */
-export class FrameError extends Error {
+export class FrameError extends ExpectedError {
   override readonly name = 'FrameError';
 }
 

@@ -1,6 +1,7 @@
 import { type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
+import { ExpectedError } from '../ports/expected-error.js';
 import type { PeerLinks } from './peer-links.js';
 
 /** Creates the requests to the peer URLs of other members. */
@@ -46,7 +47,7 @@ export function createPeerClient(
       } as const;
       const request = isSecure ? requestHttps({ ...options, ...tls() }) : requestHttp(options);
       request.setTimeout(idleMs, () =>
-        request.destroy(new Error(`nothing was received for ${idleMs / 1_000} s`)),
+        request.destroy(new ExpectedError(`nothing was received for ${idleMs / 1_000} s`)),
       );
       links?.add(request, url);
       return request;
@@ -84,7 +85,7 @@ export async function exchange(request: ClientRequest, body?: Uint8Array): Promi
     length += chunk.length;
     if (length > maxReplyBytes) {
       request.destroy();
-      throw new Error(`the response is longer than ${maxReplyBytes} bytes`);
+      throw new ExpectedError(`the response is longer than ${maxReplyBytes} bytes`);
     }
   }
   return { status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(chunks) };

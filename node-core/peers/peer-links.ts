@@ -1,4 +1,5 @@
 import type { ClientRequest } from 'node:http';
+import { ExpectedError } from '../ports/expected-error.js';
 
 /**
  * The connections that this member opens to others. They can be cut by peer URL, to try out a broken network. Two
@@ -25,7 +26,7 @@ export class PeerLinks {
 
   #breakIfCut(request: ClientRequest, url: string): void {
     if (this.#cutUrls.has(url)) {
-      request.destroy(new Error(`the network to ${url} is cut`));
+      request.destroy(new ExpectedError(`the network to ${url} is cut`));
     }
   }
 }

@@ -2,6 +2,7 @@
 
 import type { Message } from '../../proto/generated/raftpb.js';
 import { Message as MessageCodec } from '../../proto/generated/raftpb.js';
+import { ExpectedError } from '../ports/expected-error.js';
 import { exchange, type PeerClient } from './peer-client.js';
 
 export interface PipelineOptions {
@@ -68,7 +69,7 @@ export class Pipeline {
     });
     const { status } = await exchange(request, body);
     if (status !== 204) {
-      throw new Error(`the peer responded with ${status}`);
+      throw new ExpectedError(`the peer responded with ${status}`);
     }
     onSent(body.length);
   }

@@ -4,6 +4,7 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 import { crc32 } from 'node:zlib';
 import { Message, MessageType } from '../../proto/generated/raftpb.js';
 import { errorMessage } from '../ports/error-message.js';
+import { ExpectedError } from '../ports/expected-error.js';
 import { ByteQueue } from './byte-queue.js';
 import { readLength, type StreamKind } from './frames.js';
 import { clusterIdHeader, findMismatch, parseId, replyHeaders, textHeader } from './identification.js';
@@ -12,7 +13,7 @@ import type { Transport } from './transport.js';
 import type { PeerService } from './types.js';
 
 /** A request that is refused, with etcd's text. */
-class Refusal extends Error {
+class Refusal extends ExpectedError {
   readonly status: number;
 
   constructor(status: number, message: string) {
@@ -170,7 +171,7 @@ async function* checkSum(
     yield chunk;
   }
   if (request.trailers[checksumTrailer.toLowerCase()] !== String(checksum)) {
-    throw new Error('the database was damaged on its way');
+    throw new ExpectedError('the database was damaged on its way');
   }
 }
 

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import type { ClientRequest } from 'node:http';
 import { crc32 } from 'node:zlib';
 import { Message } from '../../proto/generated/raftpb.js';
+import { ExpectedError } from '../ports/expected-error.js';
 import { withLength } from './frames.js';
 import { openResponse, type PeerClient } from './peer-client.js';
 
@@ -48,7 +49,7 @@ export async function sendSnapshot(
     // A peer that refuses answers before it has read everything.
     request.once('response', (response) => {
       if (response.statusCode !== 204) {
-        reject(new Error(`the peer refused the snapshot with status ${response.statusCode}`));
+        reject(new ExpectedError(`the peer refused the snapshot with status ${response.statusCode}`));
       }
     });
   });

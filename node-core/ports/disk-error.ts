@@ -1,4 +1,5 @@
 import { errorMessage } from './error-message.js';
+import { ExpectedError } from './expected-error.js';
 
 /** Returns the system's error code, such as `ENOSPC`, or undefined for other errors. */
 export function errorCode(error: unknown): string | undefined {
@@ -9,7 +10,7 @@ export function errorCode(error: unknown): string | undefined {
  * A sync has failed. The kernel now treats the pages as written, even if they never reached the medium, so
  * another sync does not help.
  */
-export class SyncFailedError extends Error {
+export class SyncFailedError extends ExpectedError {
   override readonly name = 'SyncFailedError';
 
   constructor(cause: unknown) {

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { type BigIntStats, readdirSync, readFileSync, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { errorCode } from './disk-error.js';
+import { ExpectedError } from './expected-error.js';
 
 /** A lock on a file. The kernel releases it when this process ends. */
 export interface FileLock {
@@ -9,7 +10,7 @@ export interface FileLock {
 }
 
 /** Another process has locked the file. */
-export class FileLockedError extends Error {
+export class FileLockedError extends ExpectedError {
   override readonly name = 'FileLockedError';
   /** Undefined if the holder is in another container, or the system does not list locks. */
   readonly holderPid: number | undefined;

@@ -1,3 +1,5 @@
+import { ExpectedError } from './expected-error.js';
+
 /** A lock on a data directory. The kernel releases it when the process ends for any reason. */
 export interface DirectoryLock {
   release(): Promise<void>;
@@ -12,7 +14,7 @@ export interface DirectoryLocker {
   acquire(directory: string): Promise<DirectoryLock>;
 }
 
-export class DirectoryLockedError extends Error {
+export class DirectoryLockedError extends ExpectedError {
   override readonly name = 'DirectoryLockedError';
   readonly directory: string;
   /** The holder's own view of its process id. In a container, the host sees another id. */

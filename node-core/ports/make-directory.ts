@@ -1,6 +1,7 @@
 import { mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { errorCode } from './disk-error.js';
+import { ExpectedError } from './expected-error.js';
 
 /** Only the owner may read and write the directories. */
 const directoryMode = 0o700;
@@ -45,5 +46,5 @@ async function isDirectory(path: string): Promise<boolean> {
 
 /** The system's own text, "no such file or directory", would name the wrong directory. */
 function refusedByParentError(parent: string): Error {
-  return Object.assign(new Error(`${parent} does not accept new directories`), { code: 'ENOENT' });
+  return Object.assign(new ExpectedError(`${parent} does not accept new directories`), { code: 'ENOENT' });
 }

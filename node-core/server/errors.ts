@@ -1,4 +1,5 @@
 import { errorMessage } from '../ports/error-message.js';
+import { ExpectedError } from '../ports/expected-error.js';
 import { LostEntriesError } from '../raft/invariant.js';
 import type { MembershipFailure } from '../storage/membership/cluster.js';
 import { describeReplacement } from '../storage/membership/replacement.js';
@@ -22,7 +23,7 @@ export type RequestFailure =
   | 'learner-not-ready'
   | MembershipFailure;
 
-export class RequestError extends Error {
+export class RequestError extends ExpectedError {
   override readonly name = 'RequestError';
   readonly failure: RequestFailure;
 
@@ -36,7 +37,7 @@ export class RequestError extends Error {
  * The member cannot continue, because its disk refused data that must be durable. It stops instead of losing
  * data.
  */
-export class MemberFailedError extends Error {
+export class MemberFailedError extends ExpectedError {
   override readonly name = 'MemberFailedError';
 }
 
@@ -49,12 +50,12 @@ export function toMemberFailedError(cause: unknown): MemberFailedError {
 }
 
 /** The data directory cannot be used by a member of this cluster. The message is for the operator. */
-export class DataDirectoryError extends Error {
+export class DataDirectoryError extends ExpectedError {
   override readonly name = 'DataDirectoryError';
 }
 
 /** The others have removed this member. It must never run again with its data. */
-export class MemberRemovedError extends Error {
+export class MemberRemovedError extends ExpectedError {
   override readonly name = 'MemberRemovedError';
 
   constructor(memberId: bigint, dataDirectory: string) {

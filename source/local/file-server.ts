@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { FileContents, LogOptions } from '../../node-core/offline/open/file-contents.js';
+import { ExpectedError } from '../../node-core/ports/expected-error.js';
 import { findOwnProgram } from './own-program.js';
 import { makeTemporaryData, removeTemporaryData } from './temporary-data.js';
 
@@ -64,7 +65,7 @@ export async function startFileServer(options: FileServerOptions): Promise<FileS
   const socketPath = join(directory, 'etcd.sock');
   if (Buffer.byteLength(socketPath) > socketPathMax) {
     await removeTemporaryData(directory);
-    throw new Error(
+    throw new ExpectedError(
       `the path of the temporary directory ${tmpdir()} is too long for a socket: set TMPDIR=/tmp`,
     );
   }
@@ -108,11 +109,11 @@ function readReports(child: ChildProcess, { path, onProgress }: FileServerOption
       lastWords = (lastWords + text).slice(-500);
     });
     child.once('error', (error) =>
-      reject(new Error(`the file's server could not be started: ${error.message}`)),
+      reject(new ExpectedError(`the file's server could not be started: ${error.message}`)),
     );
     child.once('close', (code, killed) =>
       reject(
-        new Error(
+        new ExpectedError(
           crashSignals.has(killed)
             ? `reading ${path} crashed with ${killed}, so its database is probably damaged: use another copy, or a backup`
             : `the file's server ended early (${killed ?? code}): ${lastWords.trim()}`,
@@ -125,7 +126,7 @@ function readReports(child: ChildProcess, { path, onProgress }: FileServerOption
         if ('progress' in report) {
           onProgress(report.step, report.progress);
         } else if ('failure' in report) {
-          reject(new Error(report.failure));
+          reject(new ExpectedError(report.failure));
         } else {
           resolve(report.contents);
         }

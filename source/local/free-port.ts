@@ -1,4 +1,5 @@
 import { createServer } from 'node:net';
+import { InvariantError } from '../base/errors/invariant-error.js';
 
 /**
  * Finds loopback TCP ports that are free now. Another process may take one before it is used. The server must
@@ -19,7 +20,7 @@ function listenAnywhere(server: ReturnType<typeof createServer>): Promise<number
     server.listen(0, '127.0.0.1', () => {
       const address = server.address();
       if (address === null || typeof address === 'string') {
-        reject(new Error('the system gave a listening socket without a port'));
+        reject(new InvariantError('the system gave a listening socket without a port'));
       } else {
         resolve(address.port);
       }

@@ -1,5 +1,7 @@
+import { ExpectedError } from '../../ports/expected-error.js';
+
 /** A JSON value in a request is larger than allowed. */
-export class JsonTooLargeError extends Error {
+export class JsonTooLargeError extends ExpectedError {
   override readonly name = 'JsonTooLargeError';
 }
 

@@ -1,5 +1,7 @@
 /** Constants of RFC 9113. */
 
+import { ExpectedError } from '../../ports/expected-error.js';
+
 export const FrameType = {
   DATA: 0,
   HEADERS: 1,
@@ -57,7 +59,7 @@ export const largestStreamId = 2 ** 31 - 1;
 export const defaultHeaderTableBytes = 4_096;
 
 /** The client broke a rule, and the connection must end (§5.4.1). */
-export class ConnectionError extends Error {
+export class ConnectionError extends ExpectedError {
   override readonly name = 'ConnectionError';
   readonly code: ErrorCode;
 

@@ -1,5 +1,7 @@
+import { ExpectedError } from '../../ports/expected-error.js';
+
 /** The file is not a bbolt database, or it is incomplete or damaged. */
-export class CorruptDatabaseError extends Error {
+export class CorruptDatabaseError extends ExpectedError {
   override readonly name = 'CorruptDatabaseError';
   /** The page where the damage was found. */
   readonly page: number;
@@ -11,6 +13,6 @@ export class CorruptDatabaseError extends Error {
 }
 
 /** The entries cannot be stored in a database. This is a mistake in the program, never in the data. */
-export class DatabaseInputError extends Error {
+export class DatabaseInputError extends ExpectedError {
   override readonly name = 'DatabaseInputError';
 }

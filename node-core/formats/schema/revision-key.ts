@@ -1,3 +1,5 @@
+import { ExpectedError } from '../../ports/expected-error.js';
+
 /**
  * The key of a change in the `key` bucket. `main` is the revision of the transaction, and `sub` the position
  * of the change in it.
@@ -48,7 +50,7 @@ export function decodeRevisionKey(bytes: Uint8Array, start = 0, end = bytes.leng
 }
 
 /** The `key` bucket has a key that etcd never writes: the database is damaged. */
-export class MalformedRevisionKeyError extends Error {
+export class MalformedRevisionKeyError extends ExpectedError {
   override readonly name = 'MalformedRevisionKeyError';
 
   constructor(bytes: Uint8Array) {

@@ -1,8 +1,9 @@
 import { errorCode } from '../../ports/disk-error.js';
 import { errorMessage } from '../../ports/error-message.js';
+import { ExpectedError } from '../../ports/expected-error.js';
 
 /** The log has records that no writer wrote. A torn end, which a power cut leaves, is not an error. */
-export class WalCorruptError extends Error {
+export class WalCorruptError extends ExpectedError {
   override readonly name = 'WalCorruptError';
   readonly file: string;
   /** Byte offset in the file where the damage was found. */
@@ -18,7 +19,7 @@ export class WalCorruptError extends Error {
   }
 }
 
-export class WalNotFoundError extends Error {
+export class WalNotFoundError extends ExpectedError {
   override readonly name = 'WalNotFoundError';
 
   constructor(directory: string) {
@@ -28,7 +29,7 @@ export class WalNotFoundError extends Error {
   }
 }
 
-export class WalExistsError extends Error {
+export class WalExistsError extends ExpectedError {
   override readonly name = 'WalExistsError';
 
   constructor(directory: string) {
@@ -37,7 +38,7 @@ export class WalExistsError extends Error {
 }
 
 /** The log begins after the state that it should continue. */
-export class WalSnapshotMissingError extends Error {
+export class WalSnapshotMissingError extends ExpectedError {
   override readonly name = 'WalSnapshotMissingError';
 
   constructor(directory: string, index: number, oldestIndex: number | undefined) {
@@ -50,7 +51,7 @@ export class WalSnapshotMissingError extends Error {
 }
 
 /** The disk refused a save. The log holds nothing of it and can still be used. */
-export class WalWriteError extends Error {
+export class WalWriteError extends ExpectedError {
   override readonly name = 'WalWriteError';
   readonly code: string | undefined;
 
@@ -67,7 +68,7 @@ export class WalWriteError extends Error {
  * A sync failed. The content of the disk is unknown, and a second sync would not reveal it, so the log
  * accepts no more writes until it is opened again.
  */
-export class WalBrokenError extends Error {
+export class WalBrokenError extends ExpectedError {
   override readonly name = 'WalBrokenError';
   readonly code: string | undefined;
 

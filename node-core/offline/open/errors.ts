@@ -1,4 +1,6 @@
+import { ExpectedError } from '../../ports/expected-error.js';
+
 /** A file or data directory cannot be shown. The message is a sentence for the operator. */
-export class OfflineError extends Error {
+export class OfflineError extends ExpectedError {
   override readonly name = 'OfflineError';
 }

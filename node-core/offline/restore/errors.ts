@@ -1,4 +1,6 @@
+import { ExpectedError } from '../../ports/expected-error.js';
+
 /** The snapshot cannot be restored, or not to this place. */
-export class RestoreError extends Error {
+export class RestoreError extends ExpectedError {
   override readonly name = 'RestoreError';
 }

@@ -1,6 +1,7 @@
 /** Decodes log entries into requests and changes of the members, and passes them on. */
 
 import { ConfChange, type Entry, EntryType } from '../../../proto/generated/raftpb.js';
+import { ExpectedError } from '../../ports/expected-error.js';
 import type { Steps } from '../../ports/turns.js';
 import type { RaftNode } from '../../raft/types.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
@@ -51,7 +52,7 @@ export class EntryApplier {
         this.#applyConfChange(ConfChange.decode(entry.data), { index, term });
         break;
       case EntryType.EntryConfChangeV2:
-        throw new Error(`log entry ${index} is a joint configuration change, which etcd never makes`);
+        throw new ExpectedError(`log entry ${index} is a joint configuration change, which etcd never makes`);
     }
   }
 

@@ -9,6 +9,7 @@ import { LeaseInternalRequest, LeaseInternalResponse } from '../../../proto/gene
 import type { PeerReply } from '../../peers/peer-client.js';
 import type { PeerTransport } from '../../peers/types.js';
 import type { Clock } from '../../ports/clock.js';
+import { ExpectedError } from '../../ports/expected-error.js';
 import { pause } from '../../ports/pause.js';
 import { noNode } from '../../raft/types.js';
 import { RequestError } from '../errors.js';
@@ -107,6 +108,6 @@ export class AtLeader {
 
 function requireSuccess({ status }: Pick<PeerReply, 'status'>): void {
   if (status !== 200) {
-    throw new Error(`the leader responded with ${status}`);
+    throw new ExpectedError(`the leader responded with ${status}`);
   }
 }

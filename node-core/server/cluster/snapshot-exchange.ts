@@ -13,6 +13,7 @@ import type { PeerTransport } from '../../peers/types.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Disk } from '../../ports/disk.js';
 import { errorMessage } from '../../ports/error-message.js';
+import { ExpectedError } from '../../ports/expected-error.js';
 import type { RaftStatus } from '../../raft/types.js';
 import type { OpenEngine } from '../../storage/backend/engine.js';
 import { chooseReceived, storeReceived } from '../../storage/import/received-state.js';
@@ -100,7 +101,7 @@ export class SnapshotExchange {
     const { dataDirectory, disk, openEngine, clock, logger, snapshots, appliedIndex, receive } = this.#parts;
     const metadata = message.snapshot?.metadata ?? SnapshotMetadata.create();
     if (this.#isReceiving || this.#isAdopting()) {
-      throw new Error('another snapshot is on its way');
+      throw new ExpectedError('another snapshot is on its way');
     }
     this.#isReceiving = true;
     try {
@@ -108,7 +109,7 @@ export class SnapshotExchange {
         logger('info', 'receiving database snapshot', { 'snapshot-index': metadata.index });
         this.#receivedIndex = 0;
         if (format !== undefined && format !== (await snapshots.findOwnFormat())) {
-          throw new Error('this member cannot read a database of that format');
+          throw new ExpectedError('this member cannot read a database of that format');
         }
         const member = join(dataDirectory, 'member');
         await storeReceived(database, metadata, {

@@ -1,5 +1,6 @@
 import { RequestHeader } from '../../../proto/generated/etcdserverpb.js';
 import { decodeMessage, nestedEnd, newWriter, readUint64 } from '../../../proto/wire.js';
+import { ExpectedError } from '../../ports/expected-error.js';
 import { anonymous, type Caller } from '../../storage/auth/types.js';
 import { sizeOfVarint, sizeOfVarint64, writeVarint, writeVarint64 } from '../../storage/mvcc/varint.js';
 import { type ProposalKind, proposalKinds } from '../apply/results.js';
@@ -127,7 +128,7 @@ export function decodeProposal(data: Uint8Array): LoggedRequest {
       }
     }
     if (request === undefined) {
-      throw new Error(
+      throw new ExpectedError(
         'the log holds a request of a kind that this version does not know: ' +
           'start the member with the version that wrote the log',
       );

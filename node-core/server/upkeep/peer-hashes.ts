@@ -1,5 +1,6 @@
 import type { PeerTransport } from '../../peers/types.js';
 import { errorMessage } from '../../ports/error-message.js';
+import { ExpectedError } from '../../ports/expected-error.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
 import type { ClusterMember } from '../../storage/membership/member-json.js';
 import type { Logger } from '../logger.js';
@@ -41,7 +42,7 @@ async function fetchHash(
       const options = { method: 'GET', body, url, idleMs: timeoutMs } as const;
       const answer = await transport.ask(id, '/members/hashkv', options);
       if (answer.status !== 200) {
-        throw new Error(answer.body.toString().trim());
+        throw new ExpectedError(answer.body.toString().trim());
       }
       return { id, found: parseHash(answer.body.toString()) };
     } catch (error) {

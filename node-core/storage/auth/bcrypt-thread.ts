@@ -1,4 +1,5 @@
 import { Worker } from 'node:worker_threads';
+import { ExpectedError } from '../../ports/expected-error.js';
 import type { BcryptJob, BcryptResult } from './bcrypt-job.js';
 import { AuthError } from './errors.js';
 
@@ -62,7 +63,7 @@ class BcryptThread {
       }
     });
     worker.on('error', (error) => this.#fail(error));
-    worker.on('exit', () => this.#fail(new Error('the thread that checks passwords has ended')));
+    worker.on('exit', () => this.#fail(new ExpectedError('the thread that checks passwords has ended')));
     this.#worker = worker;
     return worker;
   }

@@ -1,3 +1,5 @@
+import { ExpectedError } from '../../ports/expected-error.js';
+
 /** Failures of etcd's auth store. rpc/errors.ts has their texts. */
 export type AuthFailure =
   | 'root-user-missing'
@@ -23,7 +25,7 @@ export type AuthFailure =
   | 'invalid-management'
   | 'verify-only-key';
 
-export class AuthError extends Error {
+export class AuthError extends ExpectedError {
   override readonly name = 'AuthError';
   readonly failure: AuthFailure;
 

@@ -1,8 +1,9 @@
 import type { BucketName } from '../../formats/schema/buckets.js';
 import { errorMessage } from '../../ports/error-message.js';
+import { ExpectedError } from '../../ports/expected-error.js';
 
 /** The file format cannot hold a key of this length. */
-export class KeyTooLongError extends Error {
+export class KeyTooLongError extends ExpectedError {
   override readonly name = 'KeyTooLongError';
 
   constructor(bucket: BucketName, length: number, longest: number) {
@@ -11,7 +12,7 @@ export class KeyTooLongError extends Error {
 }
 
 /** The disk refused a write. The data is still in memory and in the write-ahead log. */
-export class BackendWriteError extends Error {
+export class BackendWriteError extends ExpectedError {
   override readonly name = 'BackendWriteError';
 
   constructor(path: string, cause: unknown) {
@@ -21,7 +22,7 @@ export class BackendWriteError extends Error {
 }
 
 /** A bucket does not have the number of entries that its root states. */
-export class BackendDamagedError extends Error {
+export class BackendDamagedError extends ExpectedError {
   override readonly name = 'BackendDamagedError';
 
   constructor(bucket: BucketName, found: number, stated: number) {

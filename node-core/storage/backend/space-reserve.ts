@@ -4,6 +4,7 @@ import { close, constants, fstat, ftruncate, openSync, writev } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
+import { ExpectedError } from '../../ports/expected-error.js';
 
 /** Space that stays free for other files on the same disk, above all for the log; bytes. */
 const othersBytes = 8 << 20;
@@ -23,7 +24,7 @@ const writeBuffers = promisify(writev);
  * There is too little space for a commit. It has the code of the system's own error, but is thrown before
  * anything is written.
  */
-export class SpaceMissingError extends Error {
+export class SpaceMissingError extends ExpectedError {
   override readonly name = 'SpaceMissingError';
   readonly code = 'ENOSPC';
 

@@ -1,4 +1,6 @@
+import { ExpectedError } from '../../ports/expected-error.js';
+
 /** A data directory of etcd that this server must not use. */
-export class ImportError extends Error {
+export class ImportError extends ExpectedError {
   override readonly name = 'ImportError';
 }

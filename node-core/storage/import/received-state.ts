@@ -8,6 +8,7 @@ import { decodeCounter, metaKeys } from '../../formats/schema/meta.js';
 import { hasWal, readWal } from '../../formats/wal/read.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Disk } from '../../ports/disk.js';
+import { ExpectedError } from '../../ports/expected-error.js';
 import { writeChunks } from '../../ports/write-chunks.js';
 import type { OpenEngine } from '../backend/engine.js';
 import { openLmdbEngine } from '../backend/lmdb-engine.js';
@@ -67,7 +68,9 @@ async function storeEngineFile(
   try {
     const received = decodeCounter(engine.get('meta', metaKeys.consistentIndex));
     if (received !== index) {
-      throw new Error(`the leader has announced its state at entry ${index}, and sent that at ${received}`);
+      throw new ExpectedError(
+        `the leader has announced its state at entry ${index}, and sent that at ${received}`,
+      );
     }
   } finally {
     await engine.close();

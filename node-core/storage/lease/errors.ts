@@ -1,6 +1,8 @@
 /** The failures of requests about leases. */
 
-export class LeaseNotFoundError extends Error {
+import { ExpectedError } from '../../ports/expected-error.js';
+
+export class LeaseNotFoundError extends ExpectedError {
   override readonly name = 'LeaseNotFoundError';
 
   constructor(id: bigint) {
@@ -8,7 +10,7 @@ export class LeaseNotFoundError extends Error {
   }
 }
 
-export class LeaseExistsError extends Error {
+export class LeaseExistsError extends ExpectedError {
   override readonly name = 'LeaseExistsError';
 
   constructor(id: bigint) {
@@ -16,7 +18,7 @@ export class LeaseExistsError extends Error {
   }
 }
 
-export class LeaseTtlTooLargeError extends Error {
+export class LeaseTtlTooLargeError extends ExpectedError {
   override readonly name = 'LeaseTtlTooLargeError';
 
   constructor(ttlSeconds: number, longestTtlSeconds: number) {

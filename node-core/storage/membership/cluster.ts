@@ -1,6 +1,7 @@
 /** The members of the cluster and its version, as the backend stores them. */
 
 import { type ConfChange, ConfChangeType, type ConfState } from '../../../proto/generated/raftpb.js';
+import { ExpectedError } from '../../ports/expected-error.js';
 import type { Backend, BackendReader } from '../backend/types.js';
 import { decodeConfStateJson, encodeConfStateJson } from './conf-state-json.js';
 import { decodeDowngradeTarget, encodeDowngradeJson } from './downgrade-json.js';
@@ -16,7 +17,7 @@ const confStateKey = encoder.encode('confState');
 const removed = encoder.encode('removed');
 
 /** A member with the same id or the same peer URL exists. The configuration entry changes nothing. */
-export class MemberExistsError extends Error {
+export class MemberExistsError extends ExpectedError {
   override readonly name = 'MemberExistsError';
 }
 

@@ -1,7 +1,8 @@
 import { ConfState } from '../../../proto/generated/raftpb.js';
+import { ExpectedError } from '../../ports/expected-error.js';
 
 /** The `confState` in the `meta` bucket is invalid. */
-export class MalformedConfStateError extends Error {
+export class MalformedConfStateError extends ExpectedError {
   override readonly name = 'MalformedConfStateError';
 }
 

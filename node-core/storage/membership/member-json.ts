@@ -1,3 +1,5 @@
+import { ExpectedError } from '../../ports/expected-error.js';
+
 /** A member of the cluster. `name` and `clientUrls` are empty until it has started once. */
 export interface ClusterMember {
   readonly id: bigint;
@@ -8,7 +10,7 @@ export interface ClusterMember {
 }
 
 /** A member in the `members` bucket or in a configuration entry is invalid. */
-export class MalformedMemberError extends Error {
+export class MalformedMemberError extends ExpectedError {
   override readonly name = 'MalformedMemberError';
 }
 

@@ -1,5 +1,7 @@
+import { ExpectedError } from '../../ports/expected-error.js';
+
 /** The requested revision was compacted. */
-export class CompactedError extends Error {
+export class CompactedError extends ExpectedError {
   override readonly name = 'CompactedError';
   readonly revision: number;
   readonly compactRevision: number;
@@ -12,7 +14,7 @@ export class CompactedError extends Error {
 }
 
 /** The requested revision does not exist yet. */
-export class FutureRevisionError extends Error {
+export class FutureRevisionError extends ExpectedError {
   override readonly name = 'FutureRevisionError';
   readonly revision: number;
   readonly currentRevision: number;
@@ -25,7 +27,7 @@ export class FutureRevisionError extends Error {
 }
 
 /** The index and the database disagree. The database was damaged, or another program changed it. */
-export class DamagedStoreError extends Error {
+export class DamagedStoreError extends ExpectedError {
   override readonly name = 'DamagedStoreError';
 }
 

@@ -1,6 +1,7 @@
 /** The side of a copy that writes. */
 
 import { randomUUID } from 'node:crypto';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import {
   Compare,
   Compare_CompareResult as CompareResult,
@@ -30,7 +31,7 @@ export interface KeyWrite {
 }
 
 /** The copy cannot continue. `message` is one sentence of safe text that says why, and what to do. */
-export class CopyFailure extends Error {
+export class CopyFailure extends ExpectedError {
   override readonly name = 'CopyFailure';
 }
 

@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { hexId } from '../../base/text/quantities.js';
 import type { PlanStep } from './plan.js';
 
@@ -34,7 +35,7 @@ export interface AuditLog {
 }
 
 /** The audit log cannot be written. `message` says where it is and what to do. */
-export class AuditError extends Error {
+export class AuditError extends ExpectedError {
   override readonly name = 'AuditError';
 }
 

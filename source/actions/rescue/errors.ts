@@ -1,4 +1,6 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+
 /** A rescue or a rejoin cannot continue. The message is one sentence of safe text. */
-export class RescueError extends Error {
+export class RescueError extends ExpectedError {
   override readonly name = 'RescueError';
 }

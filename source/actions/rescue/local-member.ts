@@ -2,8 +2,8 @@
 
 import { realpath, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { errorMessage } from '../../etcd/client/error-message.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { StoredCluster } from '../../etcd/distributions/known-members.js';

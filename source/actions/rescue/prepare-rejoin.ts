@@ -3,12 +3,12 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createWal } from '../../../node-core/formats/wal/open.js';
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
 import { Metadata } from '../../../proto/generated/etcdserverpb.js';
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { errorMessage } from '../../etcd/client/error-message.js';
 import { countKeys } from '../../local/served-data.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { findRescuedRevision } from '../../triage/etcd/rescued-cluster.js';

@@ -1,10 +1,11 @@
 /** Reads what the plan of a rescue needs, and gives the plan its step. */
 
 import { join, resolve } from 'node:path';
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import { formatProgress, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { errorMessage } from '../../etcd/client/error-message.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { openUnpacked } from '../../etcd/snapshots/unpack.js';
@@ -52,7 +53,7 @@ export async function prepareRescue(request: RescueRequest, ports: RescuePorts):
     return await collectAndPlan(request, ports);
   } catch (error) {
     ports.signal.throwIfAborted();
-    return refusePlan(safeText(errorMessage(error)));
+    return refusePlan(safeText(explainError(error)));
   }
 }
 

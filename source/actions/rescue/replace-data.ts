@@ -3,9 +3,9 @@
 import { DirectoryLockedError } from '../../../node-core/ports/lock.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { realLocker } from '../../../node-core/ports/real-lock.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
-import { errorMessage } from '../../etcd/client/error-message.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import type { DataStep } from '../plans/plan.js';
 import { fingerprintData, isDatabaseLocked } from './data-in-use.js';
@@ -114,6 +114,6 @@ function describeFailure(error: unknown, { data }: DataDirectories): string {
   const reason =
     error instanceof DirectoryLockedError
       ? 'another etcdscope works on it: wait until that has ended'
-      : dropPeriod(errorMessage(error));
+      : dropPeriod(explainError(error));
   return safeText(`${data} is as it was: ${reason}`);
 }

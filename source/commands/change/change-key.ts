@@ -1,5 +1,6 @@
 /** The steps that `put` and `del` share. */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { prepareWrite } from '../../actions/edit/prepare-write.js';
 import type { WriteRequest } from '../../actions/edit/write-plan.js';
 import { formatNumber } from '../../base/text/quantities.js';
@@ -56,7 +57,7 @@ async function readValueAt(
   if (kv !== undefined) {
     return kv.value;
   }
-  throw new Error(
+  throw new ExpectedError(
     `${keyText(key)} did not exist at revision ${formatNumber(revision)}; etcdscope history shows when it did`,
   );
 }
@@ -75,14 +76,16 @@ async function planAndRunWrite(
       return confirmAndRunPlan(client, planned, target, invocation);
     case 'refused': {
       const override = planned.mayBypass ? ' To change it anyway, add --bypass-kubernetes.' : '';
-      throw new Error(`${planned.reason}${override}`);
+      throw new ExpectedError(`${planned.reason}${override}`);
     }
     case 'conflict': {
       const now =
         planned.found === undefined
           ? 'does not exist'
           : `was last changed at rev ${formatNumber(planned.found.modRevision)}`;
-      throw new Error(`${keyText(request.key)} ${now}, which does not match --if-revision; nothing was done`);
+      throw new ExpectedError(
+        `${keyText(request.key)} ${now}, which does not match --if-revision; nothing was done`,
+      );
     }
   }
 }

@@ -8,6 +8,7 @@ import {
 } from '../../actions/plans/load/load-options.js';
 import { loadNames } from '../../actions/plans/load/load-size.js';
 import { prepareLoad } from '../../actions/prepare/prepare-load.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { write } from '../shared/output/write.js';
@@ -82,10 +83,7 @@ async function runCheck(invocation: Invocation): Promise<number> {
     if (error instanceof UsageError || invocation.io.signal.aborted) {
       throw error;
     }
-    await write(
-      invocation.io.stderr,
-      `etcdscope: ${error instanceof Error ? error.message : String(error)}\n`,
-    );
+    await write(invocation.io.stderr, `etcdscope: ${explainError(error)}\n`);
     return couldNotTest;
   }
 }

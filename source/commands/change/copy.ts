@@ -1,11 +1,13 @@
 /** `etcdscope copy`: moves keys to another cluster. */
 
 import { setTimeout as pause } from 'node:timers/promises';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { markName } from '../../actions/copy/copy-mark.js';
 import { describeCopyResult } from '../../actions/copy/describe-result.js';
 import type { CopyDifference, CopyResult } from '../../actions/copy/key-copy.js';
 import { type NamedSide, prepareCopy } from '../../actions/copy/prepare-copy.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
@@ -155,7 +157,7 @@ async function runCopy(invocation: Invocation): Promise<number> {
     if (error instanceof UsageError || io.signal.aborted) {
       throw error;
     }
-    await write(io.stderr, `etcdscope: ${error instanceof Error ? error.message : String(error)}\n`);
+    await write(io.stderr, `etcdscope: ${explainError(error)}\n`);
     return couldNotCopy;
   }
 }
@@ -196,7 +198,7 @@ async function copy(
     begin: async () => undefined,
     end: async ({ message, auditPath }) => {
       if (result === undefined) {
-        throw new Error(message);
+        throw new ExpectedError(message);
       }
       await write(
         io.stdout,

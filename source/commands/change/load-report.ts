@@ -1,5 +1,6 @@
 /** The output of `check perf`. */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { describeSpeed } from '../../actions/plans/load/find-limit.js';
 import type { RunResult } from '../../actions/plans/run.js';
 import { describeVerdict, type JudgedLoad, LoadMeter } from '../../actions/prepare/measure-load.js';
@@ -24,7 +25,7 @@ export function createLoadReport(
     end: async (result, { steps: [step] }) => {
       const [done] = result.steps;
       if (done?.load === undefined || step?.kind !== 'load-test') {
-        throw new Error(result.message);
+        throw new ExpectedError(result.message);
       }
       const judged = await meter.judge(step, done.load);
       const isJson = parseOutputFormat(flags, 'simple') === 'json';

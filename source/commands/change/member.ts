@@ -1,6 +1,7 @@
 /** `etcdscope member`: changes the members of the cluster. */
 
 import { setTimeout as pause } from 'node:timers/promises';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { auditPath, readAuditLog } from '../../actions/plans/audit-file.js';
 import { isMemberName } from '../../actions/plans/member-change.js';
 import {
@@ -130,7 +131,7 @@ async function collectFacts(
   const facts = await collectMembershipFacts(ports, contextName);
   const { membership } = facts.evidence;
   if (!membership.known) {
-    throw new Error(`could not read the member list: ${membership.why.message}`);
+    throw new ExpectedError(`could not read the member list: ${membership.why.message}`);
   }
   return facts;
 }

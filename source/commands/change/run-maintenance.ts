@@ -1,6 +1,7 @@
 /** The steps that all commands share that change a cluster. */
 
 import { setTimeout as pause } from 'node:timers/promises';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { auditPath, machineActor, machineFiles, openAuditLog } from '../../actions/plans/audit-file.js';
 import { nameStep } from '../../actions/plans/name-step.js';
 import {
@@ -80,7 +81,7 @@ export async function confirmAndRunPlan(
   const { flags, io } = invocation;
   const json = parseOutputFormat(flags, 'simple') === 'json';
   if (planned.kind === 'refused') {
-    throw new Error(planned.reason);
+    throw new ExpectedError(planned.reason);
   }
   if (planned.kind === 'needless') {
     await write(json ? io.stdout : io.stderr, needlessText(planned.reason, json));
@@ -93,7 +94,7 @@ export async function confirmAndRunPlan(
   if (!canRun(plan)) {
     await write(output, linesText(plan.next));
     const obstacles = failedChecks(plan.checks).map(({ text }) => dropPeriod(text));
-    throw new Error(
+    throw new ExpectedError(
       `nothing was done: ${obstacles.join('; ')} (✖ above); fix this first, then run the command again`,
     );
   }
@@ -124,7 +125,7 @@ export async function confirmAndRunPlan(
       : `${resultText(result)}${isOpen ? linesText(plan.start ?? plan.next) : ''}`,
   );
   if (result.outcome !== 'done') {
-    throw new Error(result.message);
+    throw new ExpectedError(result.message);
   }
   return 0;
 }
@@ -199,7 +200,7 @@ async function confirmPlan(plan: MaintenancePlan, io: CommandIo): Promise<void> 
   const declined = `not confirmed: the answer was not ${plan.confirmation}; nothing was done`;
   const typed = await askLine(`Type ${plan.confirmation} to confirm: `, declined, io);
   if (typed.trim() !== plan.confirmation) {
-    throw new Error(declined);
+    throw new ExpectedError(declined);
   }
 }
 

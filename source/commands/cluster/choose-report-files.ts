@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { formatList } from '../../triage/etcd/responding-members.js';
 import { findExisting, listReportPaths, type ReportFiles } from '../../triage/report/save-report.js';
 import { askLine } from '../shared/ask-line.js';
@@ -27,7 +28,7 @@ export async function chooseReportFiles(
   const declined = `not confirmed: ${files} is kept, and nothing was read`;
   const typed = await askLine(`${files} exists already. Replace it? [y/N] `, declined, io);
   if (!/^y(es)?$/iu.test(typed.trim())) {
-    throw new Error(declined);
+    throw new ExpectedError(declined);
   }
   return { paths, isReplacing: true };
 }

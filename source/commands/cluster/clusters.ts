@@ -1,6 +1,7 @@
 /** Lets the inspector list other clusters and connect to them. */
 
 import { readFile } from 'node:fs/promises';
+import { explainError } from '../../base/errors/explain-error.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
@@ -107,7 +108,7 @@ async function listClusters(
 ): Promise<ClusterChoices> {
   const [contexts, host] = await Promise.allSettled([readContexts(path), resolveHost()]);
   const saved = contexts.status === 'fulfilled' ? contexts.value : noContexts;
-  const problems = contexts.status === 'rejected' ? [errorMessage(contexts.reason)] : [];
+  const problems = contexts.status === 'rejected' ? [explainError(contexts.reason)] : [];
   return {
     choices: [
       ...startedChoice(started, saved),
@@ -147,8 +148,6 @@ function hostChoice({ ground, source, notes }: Resolved, started: StartedCluster
   }
   return [{ id: hostId, name: clusterName(first), source, detail: notes[0] ?? endpoints }];
 }
-
-const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 const probeKey = new TextEncoder().encode('health');
 

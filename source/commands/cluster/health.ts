@@ -1,6 +1,7 @@
 /** `etcdscope health`: checks each endpoint. */
 
 import { AlarmType } from '../../../proto/generated/etcdserverpb.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import { jsonText } from '../../base/text/json-output.js';
 import { duration } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -66,7 +67,7 @@ async function checkEndpoint(
     const raised = alarms.map(({ alarm }) => (alarm === AlarmType.NOSPACE ? 'NOSPACE' : 'CORRUPT'));
     return createResult(raised.length === 0 ? '' : `alarm raised: ${[...new Set(raised)].join(', ')}`);
   } catch (error) {
-    return createResult(error instanceof Error ? error.message : String(error));
+    return createResult(explainError(error));
   }
 }
 

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { auditPath } from '../../actions/plans/audit-file.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
@@ -98,7 +99,7 @@ async function runTriage(invocation: Invocation): Promise<number> {
     if (error instanceof UsageError) {
       throw error;
     }
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = explainError(error);
     await write(io.stderr, `etcdscope: could not check the cluster: ${reason}\n`);
     return couldNotLook;
   }
@@ -180,7 +181,7 @@ async function writeReport(
     return true;
   } catch (error) {
     io.signal.throwIfAborted();
-    await write(io.stderr, `etcdscope: ${error instanceof Error ? error.message : String(error)}\n`);
+    await write(io.stderr, `etcdscope: ${explainError(error)}\n`);
     return false;
   }
 }

@@ -1,5 +1,6 @@
 /** Runs `etcdscope kube describe`. */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { removeManagedFields } from '../../kubernetes/codec/managed-fields.js';
 import { maskSecrets } from '../../kubernetes/codec/mask.js';
@@ -43,7 +44,7 @@ export async function runDescribe(invocation: Invocation, operands: readonly str
         }
       }
       if (missing.length > 0) {
-        throw new Error(missing.map(describeMissing).join('; '));
+        throw new ExpectedError(missing.map(describeMissing).join('; '));
       }
       await write(io.stderr, printed === 0 ? 'No resources found\n' : '');
       return 0;

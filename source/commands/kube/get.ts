@@ -1,5 +1,6 @@
 /** Runs `etcdscope kube get`. */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isSecretKind } from '../../kubernetes/codec/mask.js';
@@ -106,7 +107,7 @@ class Listing {
     await write(io.stdout, missing.length > 0 && this.#printed === 0 ? '' : this.#endOf(printer));
     await this.#report(ranges, missing);
     if (missing.length > 0) {
-      throw new Error(missing.map(({ range }) => describeMissing(range)).join('; '));
+      throw new ExpectedError(missing.map(({ range }) => describeMissing(range)).join('; '));
     }
     return 0;
   }

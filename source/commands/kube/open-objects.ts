@@ -1,5 +1,6 @@
 /** Opens the Kubernetes objects of a cluster for the `kube` commands. */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { findRegistry } from '../../keyspace/search/find-registry.js';
@@ -53,7 +54,7 @@ async function findRoot(
 ): Promise<ByteString> {
   const root = await searchRoot(client, target, revision, invocation);
   if (root === undefined) {
-    throw new Error(
+    throw new ExpectedError(
       'no Kubernetes objects were found in this etcd; if it has some, give their prefix with --etcd-prefix',
     );
   }

@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
@@ -94,7 +95,7 @@ function findKinds(word: string, catalog: Kinds): readonly ObjectKind[] {
     throw new UsageError(`${word} is not in the registry of Kubernetes: ask for it in a command of its own`);
   }
   if (kind === undefined && category.length === 0) {
-    throw new Error(
+    throw new ExpectedError(
       `this cluster has no resource type ${safeText(JSON.stringify(word))}; "etcdscope kube get crd" lists those that were added to it`,
     );
   }

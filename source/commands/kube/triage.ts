@@ -1,5 +1,6 @@
 /** Runs `etcdscope kube triage`. */
 
+import { explainError } from '../../base/errors/explain-error.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
@@ -29,7 +30,7 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
       throw error;
     }
     // Exit code 3 says that nothing was judged, so that a monitoring check takes it for no finding.
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = explainError(error);
     await write(invocation.io.stderr, `etcdscope: could not check Kubernetes: ${reason}\n`);
     return couldNotLook;
   }

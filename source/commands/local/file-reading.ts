@@ -1,5 +1,5 @@
 import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
-import { errorMessage } from '../../etcd/client/error-message.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import type { FileNews, FollowedFile } from '../../inspector/effects/followed-file.js';
 import type { ShownFile, UnreadFile } from '../../inspector/state/session.js';
 import type { Moment } from '../../keyspace/history/moment.js';
@@ -63,7 +63,7 @@ export class FileReading implements FollowedFile {
   }
 
   fail(error: unknown): void {
-    this.#end({ kind: 'failed', reason: errorMessage(error) });
+    this.#end({ kind: 'failed', reason: explainError(error) });
   }
 
   #end(outcome: FileNews): void {

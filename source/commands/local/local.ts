@@ -1,6 +1,7 @@
 /** `etcdscope local`: a cluster on this host, with the inspector on it. */
 
 import path from 'node:path';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { createEtcdClient } from '../../etcd/client/client.js';
@@ -79,7 +80,7 @@ async function makeDataDirectory(directory: string): Promise<string> {
     await makeDirectory(absolute);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new Error(`--data-dir ${absolute} cannot be created: ${reason}`, { cause: error });
+    throw new ExpectedError(`--data-dir ${absolute} cannot be created: ${reason}`, { cause: error });
   }
   return absolute;
 }
@@ -98,7 +99,7 @@ async function inspectLocal(cluster: LocalCluster, invocation: Invocation): Prom
   try {
     const isDemo = flags.has('demo');
     if (isDemo && !(await hasRoomForDemo(ownClient))) {
-      throw new Error(
+      throw new ExpectedError(
         `${safeText(String(flags.get('data-dir')))} has other data, and --demo would write into it: leave out --demo, or choose another --data-dir`,
       );
     }
@@ -125,7 +126,7 @@ async function inspectLocal(cluster: LocalCluster, invocation: Invocation): Prom
     await life;
     const obituary = cluster.obituary();
     if (obituary !== undefined) {
-      throw new Error(obituary);
+      throw new ExpectedError(obituary);
     }
     return code;
   } finally {

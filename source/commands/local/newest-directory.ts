@@ -1,4 +1,5 @@
 import type { DirectorySurvey } from '../../../node-core/offline/open/survey.js';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { jsonText } from '../../base/text/json-output.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -13,7 +14,7 @@ export async function showNewest({ operands, flags, io }: Invocation): Promise<n
   const surveys = await Promise.all(operands.map(surveyDirectory));
   const sorted = surveys.toSorted((one, other) => compareAge(other, one));
   if (new Set(sorted.map(({ clusterId }) => clusterId)).size > 1) {
-    throw new Error(describeStrangers(sorted));
+    throw new ExpectedError(describeStrangers(sorted));
   }
   const [newest] = sorted;
   const isNewest = (survey: DirectorySurvey): boolean =>

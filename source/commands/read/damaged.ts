@@ -1,6 +1,7 @@
 /** `etcdscope damaged`: finds stored objects that Kubernetes cannot decode. */
 
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import { boundHeap } from '../../base/heap-bounds.js';
 import { bytesField, jsonText } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
@@ -192,10 +193,7 @@ function summaryText(report: SearchReport, shown: number, failure: unknown): str
   const hidden = matchCount > shown ? `, ${formatNumber(shown)} shown` : '';
   const found =
     matchCount === 0 ? 'no damaged value' : `${formatCount(matchCount, 'damaged value')}${hidden}`;
-  const reason =
-    failure === undefined
-      ? ''
-      : `: ${safeText(failure instanceof Error ? failure.message : String(failure))}`;
+  const reason = failure === undefined ? '' : `: ${safeText(explainError(failure))}`;
   return [
     `${found}: ${describeSearched(report)} ${describeRevision(report)} (${describeCost(report)})`,
     ...(isDone ? [] : [`${describeNotSearched(report)}${reason}`]),

@@ -2,6 +2,7 @@
 
 import { createReadStream } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { hasByteOrderMark, textOfFile } from '../../../node-core/ports/text-file.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -17,7 +18,7 @@ async function readAll(stream: Readable): Promise<Buffer> {
     const bytes = Buffer.from(chunk);
     length += bytes.length;
     if (length > inputMax) {
-      throw new Error(`it is larger than ${inputMax / 1_000_000} MB, which no value in etcd is`);
+      throw new ExpectedError(`it is larger than ${inputMax / 1_000_000} MB, which no value in etcd is`);
     }
     chunks.push(bytes);
   }
@@ -33,7 +34,7 @@ const reasons: Readonly<Record<string, string>> = {
 function explainReadError(error: unknown): unknown {
   const code = errorCode(error) ?? '';
   const reason = reasons[code];
-  return reason === undefined ? error : new Error(reason);
+  return reason === undefined ? error : new ExpectedError(reason);
 }
 
 /** The name of an input in messages. */
@@ -66,7 +67,7 @@ export async function readInput(
 export function withoutByteOrderMark(bytes: Buffer): Buffer {
   const text = hasByteOrderMark(bytes) ? textOfFile(bytes) : '';
   if (text.startsWith('k8s\0')) {
-    throw new Error(
+    throw new ExpectedError(
       'it was saved as text, which destroyed its bytes (> in Windows PowerShell does that); save it again with cmd, or on the master',
     );
   }

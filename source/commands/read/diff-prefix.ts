@@ -1,5 +1,6 @@
 /** Carries out `diff --prefix`. */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
 import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
@@ -81,7 +82,7 @@ export async function diffPrefix(
   await write(io.stderr, summaryText(diff, sides, tally, io.now() - startMs));
   const isDifferent = tally.added + tally.removed + tally.changed > 0;
   if (!isDifferent && !isWhole) {
-    throw new Error(
+    throw new ExpectedError(
       `nothing differs in the first ${formatCount(keysMax, 'key')}, and the rest was not compared; raise --limit`,
     );
   }

@@ -1,7 +1,9 @@
 /** `etcdscope diff`: compares two states of keys. */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { bytesField, type Json, jsonText, leaseField } from '../../base/text/json-output.js';
 import { byteSize, formatNumber, hexLease } from '../../base/text/quantities.js';
@@ -119,7 +121,7 @@ async function runDiff(invocation: Invocation): Promise<number> {
     if (error instanceof UsageError || errorCode(error) === 'EPIPE') {
       throw error;
     }
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = explainError(error);
     await write(io.stderr, `etcdscope: could not compare: ${reason}\n`);
     return failed;
   }
@@ -230,7 +232,7 @@ async function readAt(
     if (!(error instanceof EtcdError) || error.kind !== 'compacted') {
       throw error;
     }
-    throw new Error(
+    throw new ExpectedError(
       `revision ${formatNumber(revision)} of ${keyText(key)} is compacted; etcdscope history shows which revisions are left`,
     );
   }
@@ -241,7 +243,7 @@ function revisionBefore({ kv, revision }: KeyAt, key: Uint8Array): number {
   if (kv !== undefined) {
     return kv.modRevision - 1;
   }
-  throw new Error(
+  throw new ExpectedError(
     `${keyText(key)} does not exist at revision ${formatNumber(revision)}; choose --from and --to from etcdscope history`,
   );
 }

@@ -1,6 +1,7 @@
 /** `etcdscope search`: finds keys by name or value. */
 
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import { boundHeap } from '../../base/heap-bounds.js';
 import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
@@ -229,8 +230,7 @@ class SearchOutput {
   }
 }
 
-const failureText = (failure: unknown): string =>
-  safeText(failure instanceof Error ? failure.message : String(failure));
+const failureText = (failure: unknown): string => safeText(explainError(failure));
 
 function summaryJson(report: SearchReport, failure: unknown): Json {
   const { searched, of, matchCount, revision, shifts, position, isDone } = report;

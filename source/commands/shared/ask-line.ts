@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline/promises';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { CommandIo } from './command.js';
 import { write } from './output/write.js';
 
@@ -16,7 +17,7 @@ export async function askLine(question: string, declined: string, io: CommandIo)
       throw error;
     }
     await write(io.stderr, '\n');
-    throw new Error(declined);
+    throw new ExpectedError(declined);
   } finally {
     prompt.close();
   }
@@ -35,7 +36,7 @@ export async function requireYes(declined: string, io: CommandIo): Promise<void>
       return;
     }
     if (/^(?:n|no)$/iu.test(answer)) {
-      throw new Error(declined);
+      throw new ExpectedError(declined);
     }
   }
 }

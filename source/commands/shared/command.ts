@@ -1,4 +1,5 @@
 import type { Readable, Writable } from 'node:stream';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 
 /** A flag as data: parsing, `--help` and shell completion are made from it. */
 export interface FlagSpec {
@@ -73,6 +74,6 @@ export interface Command {
 }
 
 /** The command line is wrong. `message` says what to write instead. Exit code 64. */
-export class UsageError extends Error {
+export class UsageError extends ExpectedError {
   override readonly name = 'UsageError';
 }

@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { Writable } from 'node:stream';
 import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -198,7 +199,7 @@ async function askPassword(user: string, io: CommandIo): Promise<string> {
     if (io.signal.aborted) {
       throw error;
     }
-    throw new Error(`no password was given for ${safeText(user)}, so nothing was sent`);
+    throw new ExpectedError(`no password was given for ${safeText(user)}, so nothing was sent`);
   } finally {
     prompt.close();
     io.stderr.write('\n');

@@ -1,5 +1,6 @@
 /** The flags `--rev` and `--at`, which name a moment in the past. */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { formatPastRevision } from '../../base/text/format-past-revision.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { findMoment } from '../../keyspace/history/find-moment.js';
@@ -68,7 +69,7 @@ export async function findRevision(
     reads: createPacedReads(client, io),
   });
   if (found.kind === 'refused') {
-    throw new Error(found.reason);
+    throw new ExpectedError(found.reason);
   }
   await write(io.stderr, `as of ${formatPastRevision(found.moment, io.now())}\n`);
   return found.moment.revision;

@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { askLine } from './ask-line.js';
 import { type CommandIo, UsageError } from './command.js';
 import { write } from './output/write.js';
@@ -17,6 +18,6 @@ export async function confirmCost(cost: string, isAgreed: boolean, io: CommandIo
   const declined = 'not confirmed; nothing was read';
   const typed = await askLine('Continue? [y/N] ', declined, io);
   if (!/^y(es)?$/iu.test(typed.trim())) {
-    throw new Error(declined);
+    throw new ExpectedError(declined);
   }
 }

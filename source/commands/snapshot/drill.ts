@@ -1,9 +1,9 @@
 /** Proves that a backup brings the cluster back. */
 
+import { explainError } from '../../base/errors/explain-error.js';
 import { jsonText } from '../../base/text/json-output.js';
 import { duration, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { errorMessage } from '../../etcd/client/error-message.js';
 import { ArchiveError, DamagedPackingError } from '../../etcd/snapshots/errors.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { type Digest, isSameDigest, readDigest, withServedData } from '../../local/served-data.js';
@@ -58,7 +58,7 @@ export async function runDrill(invocation: Invocation, path: string): Promise<nu
 
 async function reportFailure(error: unknown, what: string, code: number, io: CommandIo): Promise<number> {
   io.signal.throwIfAborted();
-  await write(io.stderr, `etcdscope: ${what}: ${safeText(errorMessage(error))}\n`);
+  await write(io.stderr, `etcdscope: ${what}: ${safeText(explainError(error))}\n`);
   return code;
 }
 

@@ -1,6 +1,7 @@
 /** Fits a restore to the member on this host, or warns that it does not fit. */
 
 import { randomUUID } from 'node:crypto';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
 import { findConfiguredMember } from '../../actions/rescue/local-member.js';
 import {
@@ -86,7 +87,7 @@ export async function fitToHost(
   const { name } = member;
   const wal = given.walDirectory ?? directories.wal;
   if (given.walDirectory === undefined && wal?.startsWith(`${directories.data}/`) === true) {
-    throw new Error(
+    throw new ExpectedError(
       safeText(
         `this host's etcd has its --wal-dir ${wal} inside its data directory: restore with etcdscope rescue SNAPSHOT`,
       ),
@@ -155,7 +156,7 @@ function requireNoQuorum(peerUrlsBefore: readonly string[], invocation: Invocati
         (each) => each.hasLeader || (isRunning(each) && each.endpoint === undefined),
       );
       if (working.length > 0) {
-        throw new Error(
+        throw new ExpectedError(
           `etcd runs at ${namesOf(working)}, and this would begin a second cluster: have this member join with etcdscope rejoin, or stop the others first`,
         );
       }

@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { formatNumber } from '../../base/text/quantities.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
 
@@ -37,7 +38,7 @@ export async function* queueMessages(
           wake = resolve;
         });
       } else if (waiting > waitingEventsMax) {
-        throw new Error(
+        throw new ExpectedError(
           `${formatNumber(waiting)} events wait to be written: the reader of the output is too slow; ` +
             'write to a file, or follow a smaller prefix',
         );

@@ -1,3 +1,5 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+
 /** The kinds of failure that callers treat differently. */
 export type EtcdErrorKind =
   | 'unreachable'
@@ -42,7 +44,7 @@ export interface Limits {
 }
 
 /** `message` is one sentence: what failed, where, and what to do next. It never holds a secret. */
-export class EtcdError extends Error {
+export class EtcdError extends ExpectedError {
   override readonly name = 'EtcdError';
   readonly kind: EtcdErrorKind;
   /** The endpoint of the call, when it had one. */

@@ -6,6 +6,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import { pipeline } from 'node:stream';
 import { checkServerIdentity, connect as connectTls } from 'node:tls';
 import { createGunzip } from 'node:zlib';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { EndpointAddress } from './endpoint-address.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
 import { sanitizeText } from './sanitize-text.js';
@@ -96,7 +97,7 @@ async function readText(response: IncomingMessage): Promise<string> {
 }
 
 /** The text continues a sentence that begins with the URL. */
-class PageFailure extends Error {
+class PageFailure extends ExpectedError {
   readonly kind: EtcdErrorKind;
 
   constructor(kind: EtcdErrorKind, text: string) {

@@ -1,5 +1,6 @@
 /** Logs in, and keeps the token for later calls. */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { CallFailure } from './call-failure.js';
 import type { ClientEnvironment } from './environment.js';
 import type { ReadyEndpoint } from './link.js';
@@ -17,7 +18,7 @@ const refusalLastsMsMax = 30_000;
  * The login failed, so the call itself was never sent. It may go to another member even if it is not
  * repeatable.
  */
-export class LoginFailed extends Error {
+export class LoginFailed extends ExpectedError {
   readonly failure: CallFailure;
 
   constructor(failure: CallFailure) {

@@ -1,5 +1,7 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+
 /** A snapshot file cannot be read or written, or is damaged. `message` is one sentence. */
-export class ArchiveError extends Error {
+export class ArchiveError extends ExpectedError {
   override readonly name = 'ArchiveError';
 }
 

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { readFreeSpace } from '../../base/files/free-space.js';
 import { ArchiveError, DamagedPackingError } from './errors.js';
 import {
@@ -123,6 +124,6 @@ async function writeUnpacked(
   const unpacked = unpacker.createStream();
   await pipeline(packed, countBytes, unpacked, write, { signal });
   if (checksum !== ((await unpacker.readChecksum?.(unpacked.bytesWritten)) ?? 0)) {
-    throw new Error('its checksum is wrong');
+    throw new ExpectedError('its checksum is wrong');
   }
 }

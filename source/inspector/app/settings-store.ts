@@ -1,3 +1,5 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import type { AppEvent } from '../state/app.js';
 import type { Settings } from '../ui/settings.js';
 import type { Runtime } from './runtime.js';
@@ -34,11 +36,11 @@ export async function saveSettings(
 ): Promise<void> {
   try {
     if (settingsStore === undefined) {
-      throw new Error('This session has no settings file, so nothing was saved.');
+      throw new ExpectedError('This session has no settings file, so nothing was saved.');
     }
     await settingsStore.save(runtime.getState().ui.settings);
     runtime.dispatch(createNotice('ok', `Saved the settings in ${settingsStore.file}.`));
   } catch (error) {
-    runtime.dispatch(createNotice('warning', error instanceof Error ? error.message : String(error)));
+    runtime.dispatch(createNotice('warning', explainError(error)));
   }
 }

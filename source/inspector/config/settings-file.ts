@@ -2,6 +2,7 @@
 
 import { open, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { textOfFile } from '../../../node-core/ports/text-file.js';
 import { errorCode } from '../../base/files/error-code.js';
@@ -32,7 +33,7 @@ const missing = ['ENOENT', 'ENOTDIR'];
 async function readText(file: string): Promise<string> {
   const found = await stat(file);
   if (!found.isFile()) {
-    throw Object.assign(new Error('no file'), { code: 'not a regular file' });
+    throw Object.assign(new ExpectedError('no file'), { code: 'not a regular file' });
   }
   const handle = await open(file);
   try {
@@ -65,6 +66,8 @@ export async function saveSettings(file: string, settings: Settings): Promise<vo
     await makeDirectory(path.dirname(file));
     await writeFileAtomically(file, 'replace', (handle) => handle.writeFile(settingsText(settings)));
   } catch (error) {
-    throw new Error(`The settings cannot be written to ${file} (${codeOf(error)}).`, { cause: error });
+    throw new ExpectedError(`The settings cannot be written to ${file} (${codeOf(error)}).`, {
+      cause: error,
+    });
   }
 }

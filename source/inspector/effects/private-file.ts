@@ -1,6 +1,7 @@
 // Writing files for the user, such as an exported change log, without access for others.
 
 import path from 'node:path';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { userHome } from '../../base/files/user-home.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
@@ -38,6 +39,6 @@ export async function writePrivateFile(file: string, chunks: Iterable<string>): 
     });
   } catch (error) {
     const code = codeOf(error);
-    throw new Error(`${file} cannot be written: ${reasons[code] ?? code}.`, { cause: error });
+    throw new ExpectedError(`${file} cannot be written: ${reasons[code] ?? code}.`, { cause: error });
   }
 }

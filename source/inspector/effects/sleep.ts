@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { Services } from './services.js';
 
 /** Creates a sleep function on the session's clock. It rejects if the signal is aborted first. */
@@ -6,7 +7,7 @@ export function createSleep(services: Services) {
     new Promise<void>((resolve, reject) => {
       const stopWaiting = (): void => {
         cancel();
-        reject(new Error('Reading was stopped.'));
+        reject(new ExpectedError('Reading was stopped.'));
       };
       const cancel = services.after(delayMs, () => {
         signal?.removeEventListener('abort', stopWaiting);

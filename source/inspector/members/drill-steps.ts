@@ -1,5 +1,6 @@
 /** The steps of each drill, and the signs to watch for. They are loaded when the first drill begins. */
 
+import { InvariantError } from '../../base/errors/invariant-error.js';
 import type { OwnMember } from '../../local/cluster/own-members.js';
 import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
 import {
@@ -32,7 +33,7 @@ export function prepareStep(
 ): DrillStep {
   const prepare = steps[id][at];
   if (prepare === undefined) {
-    throw new Error(`The drill ${id} has no step ${at + 1}.`);
+    throw new InvariantError(`The drill ${id} has no step ${at + 1}.`);
   }
   return prepare(evidence, members);
 }

@@ -1,5 +1,6 @@
 // The inspector's whole state, and the reducer that passes events and intents to the domains.
 
+import { InvariantError } from '../../base/errors/invariant-error.js';
 import { reduceActions } from '../actions/reduce.js';
 import {
   type ActionsEffect,
@@ -295,7 +296,7 @@ export const reduceApp: Reduce<AppState, AppEvent, AppEffect> = (state, event) =
       return step(recordPlace(state, current, event), effects);
     }
     if (handled > intentsMax) {
-      throw new Error(`intents go in circles: ${next.to} ${next.event.type}`);
+      throw new InvariantError(`intents go in circles: ${next.to} ${next.event.type}`);
     }
     const done = reduceOne(current, next);
     current = done.state;

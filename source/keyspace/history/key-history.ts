@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
@@ -42,7 +43,7 @@ export interface HistoryStart {
 }
 
 /** The server's responses contradict each other. Without this error the history would be read forever. */
-export class UnreadableHistoryError extends Error {
+export class UnreadableHistoryError extends ExpectedError {
   override readonly name = 'UnreadableHistoryError';
 }
 

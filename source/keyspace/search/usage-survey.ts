@@ -1,5 +1,6 @@
 /** Counts the keys of each group for `du`. */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import {
   type ByteString,
@@ -37,7 +38,7 @@ export interface UsageQuery {
   readonly isPast?: boolean;
 }
 
-export class UsageError extends Error {
+export class UsageError extends ExpectedError {
   override readonly name = 'UsageError';
 }
 

@@ -1,5 +1,6 @@
 /** Reads a directory of the key tree from the cluster. */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { isRevisionGone } from '../../etcd/client/read-failure.js';
@@ -63,7 +64,7 @@ export interface ListingStart extends Region {
 }
 
 /** The server counts keys that it does not send. Without this error a listing would ask for them forever. */
-export class UnreadableRangeError extends Error {
+export class UnreadableRangeError extends ExpectedError {
   override readonly name = 'UnreadableRangeError';
 }
 
@@ -152,7 +153,7 @@ export class DirectoryListing {
       if (this.done) {
         return [];
       }
-      throw new Error('The counts of this directory do not match its keys; read it again.');
+      throw new ExpectedError('The counts of this directory do not match its keys; read it again.');
     }
     const flight = await this.#first(flights);
     this.#flights.delete(flight);

@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import {
   RangeRequest,
   RangeResponse,
@@ -91,7 +92,7 @@ function toRangeResponses({ header, responses }: TxnResponse, asked: number): re
 }
 
 /** The server did not answer the transaction as etcd does. */
-class UnansweredRangeError extends Error {
+class UnansweredRangeError extends ExpectedError {
   override readonly name = 'UnansweredRangeError';
   readonly kind = 'unimplemented';
 }

@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import { KeyPattern, PatternError } from '../../base/bytes/key-pattern.js';
 import { findChangedObject } from './changed-object.js';
@@ -88,7 +89,7 @@ const typeNames: Readonly<Record<string, readonly LoggedChange['type'][]>> = {
 };
 
 /** Thrown for an invalid filter. `message` says why, as half a sentence. */
-class TermError extends Error {}
+class TermError extends ExpectedError {}
 
 function parseTypeTerm(asked: readonly string[]): Pick<FilterTerm, 'holds'> {
   const types = asked.flatMap((name) => {

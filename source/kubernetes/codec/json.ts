@@ -1,9 +1,10 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { KubeTree } from './tree.js';
 
 /** A JSON parser that keeps large integers exact. */
 
 /** The text is not JSON, or exceeds a limit. `message` says why. */
-export class JsonError extends Error {
+export class JsonError extends ExpectedError {
   override readonly name = 'JsonError';
 }
 

@@ -1,7 +1,8 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { KubeMap, KubeTree } from './tree.js';
 
 /** The tree is too large to print. `message` names the limit. */
-export class TooLargeError extends Error {
+export class TooLargeError extends ExpectedError {
   override readonly name = 'TooLargeError';
 }
 

@@ -1,7 +1,8 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { isList, isMap, type KubeTree } from '../codec/tree.js';
 
 /** The path is not one that `kubectl` takes; `message` says where. */
-export class JsonPathError extends Error {
+export class JsonPathError extends ExpectedError {
   override readonly name = 'JsonPathError';
 }
 

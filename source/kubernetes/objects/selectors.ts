@@ -1,10 +1,11 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { type FieldSelection, selectFields } from '../codec/field-selection.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
 import { parseJsonPath } from './json-path.js';
 import type { ObjectKind } from './kind.js';
 
 /** A selector that cannot be followed; `message` is a sentence. */
-export class SelectorError extends Error {
+export class SelectorError extends ExpectedError {
   override readonly name = 'SelectorError';
 }
 

@@ -1,6 +1,7 @@
 /** Routes and answers the requests of `kube serve`. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { explainError } from '../../base/errors/explain-error.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { selectFields } from '../codec/field-selection.js';
 import { compactJson } from '../codec/print-json.js';
@@ -337,7 +338,7 @@ function toApiError(error: unknown): ApiError {
       ? new ApiError(410, 'Expired', 'The revision of this list was compacted: list again.')
       : new ApiError(503, 'ServiceUnavailable', `etcd: ${error.message}`);
   }
-  return new ApiError(500, 'InternalError', error instanceof Error ? error.message : String(error));
+  return new ApiError(500, 'InternalError', explainError(error));
 }
 
 function sendError(response: ServerResponse, error: ApiError): void {

@@ -1,5 +1,7 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+
 /** A response that says why there is no other: clients of Kubernetes print its message. */
-export class ApiError extends Error {
+export class ApiError extends ExpectedError {
   override readonly name = 'ApiError';
   readonly code: number;
   /** Kubernetes' word for the cause, such as `NotFound`. */

@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { removeTemporaryData } from '../temporary-data.js';
 import { LocalMember } from './member.js';
 import { localUrl } from './member-process.js';
@@ -59,7 +60,7 @@ export class LocalCluster {
   find(wanted: string): LocalMember {
     const member = this.members.find(({ name }) => name === wanted);
     if (member === undefined) {
-      throw new Error(`${wanted} was not started by this program.`);
+      throw new ExpectedError(`${wanted} was not started by this program.`);
     }
     return member;
   }

@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { AlarmRequest_AlarmAction as AlarmAction } from '../../../proto/generated/etcdserverpb.js';
 import type { CallOptions, Endpoint, EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
@@ -70,7 +71,7 @@ export async function fillDatabase(
     }
     throw error;
   }
-  throw new Error('The members took more than their quota allows, so the database is not full.');
+  throw new ExpectedError('The members took more than their quota allows, so the database is not full.');
 }
 
 /** Removes what drills wrote, also from the history, and clears the alarm of a full database. */

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { type NodeProcess, spawnNode } from '../node-process.js';
 
 /** A process of a node-core member. It ends when this program does. */
@@ -24,7 +25,7 @@ export interface MemberProcess {
 }
 
 /** The member did not become ready. `message` says why, with its last log line. */
-export class MemberStartError extends Error {
+export class MemberStartError extends ExpectedError {
   override readonly name = 'MemberStartError';
 }
 

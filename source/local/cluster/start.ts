@@ -2,6 +2,7 @@
 
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { findFreePorts } from '../free-port.js';
 import { makeTemporaryData } from '../temporary-data.js';
 import { LocalCluster, type Place } from './cluster.js';
@@ -25,7 +26,7 @@ export async function startLocalCluster({ count, directory }: LocalClusterOption
     return startAll(known, directory);
   }
   if (directory !== undefined && count > 1 && (await readdir(directory)).includes('member')) {
-    throw new Error(
+    throw new ExpectedError(
       `${directory} has the data of one member: leave out --members, or choose another --data-dir`,
     );
   }
@@ -70,7 +71,7 @@ async function readPlaces(directory: string): Promise<readonly Place[] | undefin
     const places: readonly Place[] = JSON.parse(text);
     return places.map(({ name, clientPort, peerPort }) => ({ name, clientPort, peerPort }));
   } catch (error) {
-    throw new Error(`${file} does not name the members of this cluster: remove ${directory}`, {
+    throw new ExpectedError(`${file} does not name the members of this cluster: remove ${directory}`, {
       cause: error,
     });
   }

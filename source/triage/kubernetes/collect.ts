@@ -1,5 +1,6 @@
 /** Collects the evidence for the triage of Kubernetes. */
 
+import { InvariantError } from '../../base/errors/invariant-error.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { openShiftKubernetesRoot } from '../../kubernetes/codec/resources.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
@@ -81,7 +82,7 @@ const catalog = new KindCatalog();
 function findKind(name: string): ObjectKind {
   const kind = catalog.find(name);
   if (kind === undefined) {
-    throw new Error(`no built-in kind ${name}`);
+    throw new InvariantError(`no built-in kind ${name}`);
   }
   return kind;
 }

@@ -1,6 +1,7 @@
 /** Writes the files of `triage --report`. */
 
 import { access } from 'node:fs/promises';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { formatCount } from '../../base/text/quantities.js';
@@ -42,7 +43,7 @@ export async function saveReport(report: Report, { paths, isReplacing }: ReportF
     try {
       await writeFileAtomically(path, isReplacing ? 'replace' : 'new', (file) => file.writeFile(text));
     } catch (error) {
-      throw new Error(`the report ${safeText(path)} was not written: ${describeReason(error)}`);
+      throw new ExpectedError(`the report ${safeText(path)} was not written: ${describeReason(error)}`);
     }
   }
 }

@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { errorMessage } from '../../../ports/error-message.js';
+import { ExpectedError } from '../../../ports/expected-error.js';
 import {
   type HttpHandler,
   type HttpReply,
@@ -101,7 +102,7 @@ class StreamExchange implements StreamListener, HttpTransport {
 
   data(chunk: Buffer): void {
     if (this.#body.readableLength + chunk.length > maxUnreadBytes) {
-      this.#body.destroy(new Error('the request body is too large'));
+      this.#body.destroy(new ExpectedError('the request body is too large'));
     } else {
       this.#body.push(chunk);
     }

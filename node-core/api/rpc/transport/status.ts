@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../../ports/expected-error.js';
 import { goQuote } from './go-quote.js';
 
 /** gRPC's status codes with their numbers. */
@@ -22,7 +23,7 @@ export const StatusCode = {
 export type StatusCode = (typeof StatusCode)[keyof typeof StatusCode];
 
 /** The failure of a call, as the client gets it. */
-export class RpcError extends Error {
+export class RpcError extends ExpectedError {
   override readonly name = 'RpcError';
   readonly code: StatusCode;
   /** The HTTP status of the response: 200, unless the request is not a valid gRPC request. */

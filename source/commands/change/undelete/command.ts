@@ -1,5 +1,6 @@
 /** `etcdscope undelete`: brings back deleted keys and objects. */
 
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { describeLeftOut } from '../../../actions/undelete/describe-restoration.js';
 import { type FoundKeys, findLostKeys } from '../../../actions/undelete/find-lost.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
@@ -220,7 +221,7 @@ async function searchSource(
     found = await findLostKeys({ ...request, isAgreed: true }, cluster.ports);
   }
   if (found.kind !== 'found') {
-    throw new Error(found.kind === 'refused' ? found.reason : 'there are too many keys to compare');
+    throw new ExpectedError(found.kind === 'refused' ? found.reason : 'there are too many keys to compare');
   }
   return found;
 }

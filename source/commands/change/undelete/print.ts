@@ -1,6 +1,7 @@
 /** The output of `undelete`. */
 
 import { resolve } from 'node:path';
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { applyCommand, countKinds, printObjects } from '../../../actions/undelete/apply-file.js';
 import { describeLeftOut, describeRemarks } from '../../../actions/undelete/describe-restoration.js';
 import type { FoundKeys } from '../../../actions/undelete/find-lost.js';
@@ -112,7 +113,7 @@ async function saveFile(path: string, documents: readonly string[]): Promise<voi
     });
   } catch (error) {
     const code = errorCode(error) ?? String(error);
-    throw new Error(`${safeText(path)} cannot be written: ${reasons[code] ?? code}`);
+    throw new ExpectedError(`${safeText(path)} cannot be written: ${reasons[code] ?? code}`);
   }
 }
 

@@ -1,6 +1,7 @@
 import { constants } from 'node:fs';
 import { access, open, readdir, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 
 /** The files of the inspected host. Rejects with the errors of `node:fs`, which have a `code`. */
 export interface HostFiles {
@@ -144,5 +145,5 @@ async function readLastBytes(path: string, bytes: number): Promise<Buffer> {
 }
 
 function createFileError(code: string, message: string): Error {
-  return Object.assign(new Error(message), { code });
+  return Object.assign(new ExpectedError(message), { code });
 }

@@ -1,6 +1,7 @@
 /** Writes reports. */
 
 import { auditPath } from '../../../actions/plans/audit-file.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { userHome } from '../../../base/files/user-home.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { formatList } from '../../../triage/etcd/responding-members.js';
@@ -65,7 +66,7 @@ async function attemptReport(
   } catch (error) {
     return {
       type: 'report-failed',
-      problem: safeText(error instanceof Error ? error.message : String(error)),
+      problem: safeText(explainError(error)),
     };
   }
 }

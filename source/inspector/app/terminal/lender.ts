@@ -1,4 +1,5 @@
 import type { SuspendTerminal } from 'ink';
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import type { Interruption } from './terminal.js';
 
 /**
@@ -49,7 +50,7 @@ export class TerminalLender {
   async lend<T>(use: () => Promise<T>): Promise<T> {
     const suspend = this.#suspend;
     if (suspend === undefined || this.#isAway) {
-      throw new Error('another program is using the terminal');
+      throw new ExpectedError('another program is using the terminal');
     }
     let result: { readonly value: T } | undefined;
     this.#isAway = true;
@@ -68,7 +69,7 @@ export class TerminalLender {
       this.#isAway = false;
     }
     if (result === undefined) {
-      throw new Error('the terminal could not be given to another program');
+      throw new ExpectedError('the terminal could not be given to another program');
     }
     return result.value;
   }

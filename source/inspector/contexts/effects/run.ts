@@ -1,6 +1,7 @@
 /** Lists the known clusters, and switches to another one. */
 
-import { errorMessage } from '../../../etcd/client/error-message.js';
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import type { Services } from '../../effects/services.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { ClusterChoices, ContextsEffect, ContextsEvent } from '../reduce.js';
@@ -57,7 +58,7 @@ async function listClusters({ switching }: Services): Promise<ClusterChoices> {
   try {
     return (await switching?.clusters.list()) ?? noneKnown;
   } catch (error) {
-    return { choices: [], problems: [errorMessage(error)] };
+    return { choices: [], problems: [explainError(error)] };
   }
 }
 
@@ -72,7 +73,9 @@ async function connectToCluster(id: string, services: Services, dispatch: Dispat
   const askPassword = (user: string): Promise<string> =>
     new Promise((resolve, reject) => {
       attempt.givePassword = resolve;
-      signal.addEventListener('abort', () => reject(new Error('No password was given.')), { once: true });
+      signal.addEventListener('abort', () => reject(new ExpectedError('No password was given.')), {
+        once: true,
+      });
       dispatch({ type: 'password-wanted', user });
     });
   try {
@@ -83,6 +86,6 @@ async function connectToCluster(id: string, services: Services, dispatch: Dispat
       switching.switchTo(opened);
     }
   } catch (error) {
-    dispatch({ type: 'connecting-failed', reason: errorMessage(error) });
+    dispatch({ type: 'connecting-failed', reason: explainError(error) });
   }
 }

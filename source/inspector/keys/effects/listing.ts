@@ -1,7 +1,7 @@
 // Reads the children of one directory in portions, and sends them to the tree.
 
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
-import { errorMessage } from '../../../etcd/client/error-message.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
 import type { Discovery } from '../../../keyspace/tree/discovery.js';
@@ -103,7 +103,7 @@ export class ListingRun {
 
   #failed(failure: unknown): void {
     const isDenied = failure instanceof EtcdError && failure.kind === 'permission-denied';
-    this.#report({ kind: 'failed', reason: errorMessage(failure), isGone: isCompacted(failure), isDenied });
+    this.#report({ kind: 'failed', reason: explainError(failure), isGone: isCompacted(failure), isDenied });
     const paths = this.#path === '' ? findReadableDirectories(failure, this.#separator) : [];
     if (paths.length > 0) {
       this.#dispatch({ type: 'directories-granted', paths });

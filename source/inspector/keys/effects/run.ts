@@ -1,7 +1,7 @@
 // Effects of the Keys pane: listings, searches, counts and the live feed.
 
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
-import { errorMessage } from '../../../etcd/client/error-message.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
 import { countKeys } from '../../../keyspace/tree/count.js';
@@ -170,7 +170,7 @@ class KeysRuns {
       if (this.#services.signal.aborted) {
         return;
       }
-      dispatch({ type: 'read-failed', reason: errorMessage(error), isGone: isCompacted(error) });
+      dispatch({ type: 'read-failed', reason: explainError(error), isGone: isCompacted(error) });
     }
   }
 }

@@ -1,7 +1,7 @@
 // Runs both searches for keys: through the loaded ones, and on the server.
 
 import type { ByteString } from '../../../base/bytes/byte-string.js';
-import { errorMessage } from '../../../etcd/client/error-message.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { describeReadingCost } from '../../../keyspace/search/describe-usage.js';
 import { KeySearch, measureExtent } from '../../../keyspace/search/key-search.js';
 import { type KeyMatcher, keyMatcher } from '../../../keyspace/search/matcher.js';
@@ -84,7 +84,7 @@ export class KeysSearchRun {
       dispatch({ type: 'search-planned', extent, cost });
     } catch (error) {
       if (!signal.aborted) {
-        dispatch({ type: 'search-failed', reason: errorMessage(error) });
+        dispatch({ type: 'search-failed', reason: explainError(error) });
       }
     }
   }
@@ -108,7 +108,7 @@ export class KeysSearchRun {
     } catch (error) {
       ticker.runNow();
       if (!signal.aborted) {
-        dispatch({ type: 'search-failed', reason: errorMessage(error) });
+        dispatch({ type: 'search-failed', reason: explainError(error) });
       }
     }
   }

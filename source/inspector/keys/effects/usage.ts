@@ -1,4 +1,4 @@
-import { errorMessage } from '../../../etcd/client/error-message.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { listRows, sampleUsage, surveyUsage, type UsagePorts } from '../../../keyspace/search/usage.js';
 import type { Services } from '../../effects/services.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';
@@ -45,7 +45,7 @@ export class KeysUsageRun {
       }
     } catch (error) {
       if (!signal.aborted) {
-        dispatch({ type: 'usage-failed', reason: errorMessage(error) });
+        dispatch({ type: 'usage-failed', reason: explainError(error) });
       }
     }
   }

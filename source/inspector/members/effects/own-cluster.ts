@@ -1,4 +1,4 @@
-import { errorMessage } from '../../../etcd/client/error-message.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import type { Order, OwnMembers } from '../../../local/cluster/own-members.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
@@ -44,7 +44,7 @@ async function carryOut(ownMembers: OwnMembers, orders: readonly Order[]): Promi
     }
     return undefined;
   } catch (error) {
-    return errorMessage(error);
+    return explainError(error);
   }
 }
 

@@ -1,8 +1,8 @@
 /** Runs the effects of the Objects pane. */
 
 import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { keyText } from '../../../base/text/safe-text.js';
-import { errorMessage } from '../../../etcd/client/error-message.js';
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
 import { definitionsDirectory } from '../../../kubernetes/codec/owners.js';
 import type { KindCatalog } from '../../../kubernetes/objects/catalog.js';
@@ -72,7 +72,7 @@ class ObjectsRuns {
       );
     } catch (error) {
       if (!this.#services.signal.aborted) {
-        dispatch({ type: 'description-failed', reason: errorMessage(error) });
+        dispatch({ type: 'description-failed', reason: explainError(error) });
       }
     }
   }
@@ -103,7 +103,7 @@ class ObjectsRuns {
       this.#table.start();
     } catch (error) {
       if (!isOver()) {
-        refuse(errorMessage(error));
+        refuse(explainError(error));
       }
     }
   }

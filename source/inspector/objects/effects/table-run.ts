@@ -2,8 +2,8 @@
 
 import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import type { WatchMessage } from '../../../etcd/client/api.js';
-import { errorMessage } from '../../../etcd/client/error-message.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
 import { bytesOfVisit } from '../../../etcd/client/response-size.js';
 import type { Moment } from '../../../keyspace/history/moment.js';
@@ -96,7 +96,7 @@ export class TableRun {
     } catch (error) {
       if (!this.#isStopped) {
         const { run } = this.#options;
-        const reason = errorMessage(error);
+        const reason = explainError(error);
         this.#dispatch({ type: 'objects-failed', run, reason, isGone: isCompacted(error) });
       }
     } finally {

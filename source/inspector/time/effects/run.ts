@@ -1,6 +1,6 @@
 // Effects of time travel: finds the revision of a time, and the oldest revision that can still be read.
 
-import { errorMessage } from '../../../etcd/client/error-message.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
 import { findMoment, readNewestRevision } from '../../../keyspace/history/find-moment.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
@@ -44,7 +44,7 @@ async function runFindMoment(
       ? { type: 'moment-found', moment: found.moment, newest: found.newest }
       : { type: 'moment-refused', reason: found.reason };
   } catch (error) {
-    return { type: 'moment-refused', reason: errorMessage(error) };
+    return { type: 'moment-refused', reason: explainError(error) };
   }
 }
 

@@ -1,5 +1,6 @@
 /** Collects the findings about Kubernetes for the Triage pane. */
 
+import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { machineHostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
@@ -37,6 +38,6 @@ export async function checkKubernetes(services: Services, reportFound: () => voi
     const findings = judgeKubernetes(evidence);
     return { kind: 'judged', findings, probedAtMs, objectsRead, bytesRead, isReading: false };
   } catch (error) {
-    return { kind: 'failed', message: safeText(error instanceof Error ? error.message : String(error)) };
+    return { kind: 'failed', message: safeText(explainError(error)) };
   }
 }

@@ -5,8 +5,8 @@ import { findLostKeys } from '../../../actions/undelete/find-lost.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
 import { chooseKeys, restoreObjects } from '../../../actions/undelete/restore-objects.js';
 import { resolveTarget } from '../../../actions/undelete/target.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { errorMessage } from '../../../etcd/client/error-message.js';
 import { resolveUserPath, writePrivateFile } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
@@ -71,7 +71,7 @@ async function findDeleted(
     }
   } catch (error) {
     if (!signal.aborted) {
-      dispatch({ type: 'search-failed', choice, reason: safeText(errorMessage(error)) });
+      dispatch({ type: 'search-failed', choice, reason: safeText(explainError(error)) });
     }
   }
 }
@@ -91,7 +91,7 @@ async function saveObjects(
     await writePrivateFile(path, documents);
     dispatch({ type: 'file-saved', file: path, command: applyCommand(path, documents) });
   } catch (error) {
-    dispatch({ type: 'file-failed', reason: safeText(errorMessage(error)) });
+    dispatch({ type: 'file-failed', reason: safeText(explainError(error)) });
   }
 }
 
@@ -112,6 +112,6 @@ async function planKeys(
   try {
     dispatch({ type: 'planned', planned: await prepareUndelete(services, keys, state, contextName) });
   } catch (error) {
-    dispatch({ type: 'planned', planned: { kind: 'refused', reason: safeText(errorMessage(error)) } });
+    dispatch({ type: 'planned', planned: { kind: 'refused', reason: safeText(explainError(error)) } });
   }
 }

@@ -4,11 +4,11 @@ import { prepareWrite } from '../../../actions/edit/prepare-write.js';
 import { findWriteLimit } from '../../../actions/edit/write-limit.js';
 import { refuseWrite, type WriteRequest } from '../../../actions/edit/write-plan.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { layOutJson } from '../../../base/text/one-line-json.js';
 import { plainText } from '../../../base/text/plain-text.js';
 import { formatCount, formatNumber, hexLease } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { errorMessage } from '../../../etcd/client/error-message.js';
 import type { Services } from '../../effects/services.js';
 import type { EditEffect, EditEvent, Edited } from '../edit-state.js';
 import { editText } from './editor.js';
@@ -89,7 +89,7 @@ async function planUndo(effect: UndoEffect, services: Services, dispatch: Dispat
     const planned = await prepareWrite(services, request, effect.contextName);
     dispatch({ type: 'write-planned', request, planned });
   } catch (error) {
-    const reason = `The earlier value cannot be read: ${errorMessage(error)}`;
+    const reason = `The earlier value cannot be read: ${explainError(error)}`;
     dispatch({ type: 'write-planned', request: undefined, planned: refuseWrite(safeText(reason)) });
   }
 }

@@ -6,8 +6,8 @@ import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hasByteOrderMark, textOfFile } from '../../../../node-core/ports/text-file.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { byteSize } from '../../../base/text/quantities.js';
-import { errorMessage } from '../../../etcd/client/error-message.js';
 import type { Services } from '../../effects/services.js';
 import type { Edited } from '../edit-state.js';
 
@@ -114,7 +114,7 @@ export async function editText(text: Uint8Array, suffix: string, services: Servi
     directory = await makeDirectory(environment);
     return await editFile(directory, text, suffix, services);
   } catch (error) {
-    return { kind: 'failed', reason: `The value could not be edited: ${errorMessage(error)}.` };
+    return { kind: 'failed', reason: `The value could not be edited: ${explainError(error)}.` };
   } finally {
     signal.removeEventListener('abort', removeNow);
     if (directory !== undefined) {

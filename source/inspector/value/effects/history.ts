@@ -1,7 +1,7 @@
 /** Loads earlier revisions for the Value pane. */
 
 import type { ByteString } from '../../../base/bytes/byte-string.js';
-import { errorMessage } from '../../../etcd/client/error-message.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { KeyHistory } from '../../../keyspace/history/key-history.js';
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
 import type { Services } from '../../effects/services.js';
@@ -41,7 +41,7 @@ export class HistoryRun {
       if (signal.aborted) {
         return;
       }
-      this.#dispatch({ type: 'history-failed', reason: errorMessage(error) });
+      this.#dispatch({ type: 'history-failed', reason: explainError(error) });
     }
   }
 

@@ -3,7 +3,7 @@
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
-import { errorMessage } from '../../../etcd/client/error-message.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { groupOf } from '../../../kubernetes/codec/kind-path.js';
 import {
@@ -127,7 +127,7 @@ export async function findOwners(
     }
   } catch (error) {
     if (!signal.aborted) {
-      dispatch({ type: 'owners-failed', key, reason: errorMessage(error) });
+      dispatch({ type: 'owners-failed', key, reason: explainError(error) });
     }
   }
 }

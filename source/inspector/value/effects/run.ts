@@ -2,8 +2,8 @@
 
 import { Event_EventType, type KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import type { WatchMessage } from '../../../etcd/client/api.js';
-import { errorMessage } from '../../../etcd/client/error-message.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
 import type { StoredValue } from '../../../keyspace/values/content.js';
 import { perSession } from '../../effects/per-session.js';
@@ -91,7 +91,7 @@ class FollowedKey {
       this.#dispatch({
         type: 'value-failed',
         key: this.#key,
-        reason: errorMessage(error),
+        reason: explainError(error),
         isGone: isCompacted(error),
       });
     }

@@ -2,7 +2,9 @@
 
 import { setImmediate as turn } from 'node:timers/promises';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { InvariantError } from '../../../base/errors/invariant-error.js';
 import type { Comparison, ValuePair } from '../../../keyspace/values/content.js';
 import type {
   TextDocument,
@@ -58,7 +60,7 @@ function startThread(options: WorkerOptions): Worker {
 /** Rejects when the thread fails or ends. The rejection is ignored while nothing waits for the thread. */
 function watchFailure(worker: Worker): Promise<never> {
   const { promise, reject } = Promise.withResolvers<never>();
-  worker.once('error', reject).once('exit', () => reject(new Error('the thread ended early')));
+  worker.once('error', reject).once('exit', () => reject(new ExpectedError('the thread ended early')));
   promise.catch(() => {});
   return promise;
 }
@@ -130,7 +132,7 @@ export async function prepareValue(
   const copy = new Uint8Array(value);
   const { documents, last } = await runOnThread({ kind: 'nature', key, value: copy }, [copy], signal);
   if (last.kind !== 'nature') {
-    throw new Error('the thread sent an unexpected response');
+    throw new InvariantError('the thread sent an unexpected response');
   }
   return { ...last.nature, documents: groupByFormat(documents) };
 }
@@ -158,7 +160,7 @@ export async function compareValues(
   const copies = [before, after].filter((value) => value !== undefined);
   const { documents, last } = await runOnThread({ kind: 'comparison', key, before, after }, copies, signal);
   if (last.kind !== 'compared') {
-    throw new Error('the thread sent an unexpected response');
+    throw new InvariantError('the thread sent an unexpected response');
   }
   return { document: documents[0], isSecret: last.isSecret };
 }

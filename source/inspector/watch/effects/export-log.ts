@@ -1,5 +1,6 @@
 /** Writes the log to a file as JSON Lines. */
 
+import { explainError } from '../../../base/errors/explain-error.js';
 import { jsonText } from '../../../base/text/json-output.js';
 import { clockTime, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -36,7 +37,7 @@ export async function exportLog(effect: ExportEffect, services: Services): Promi
     await writePrivateFile(file, formatChunks(entries));
     return { type: 'export-ended', isDone: true, message: describeExport(file, entries, effect.hidden) };
   } catch (error) {
-    const sentence = error instanceof Error ? error.message : String(error);
+    const sentence = explainError(error);
     return { type: 'export-ended', isDone: false, message: safeText(sentence) };
   }
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { recordType } from '../../../../node-core/formats/wal/record.js';
 import { contiguousTail, type SegmentName } from '../../../../node-core/formats/wal/segment-name.js';
 import { readSegment } from '../../../../node-core/formats/wal/segment-reader.js';
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { decodeMemberJson, isPromotion } from '../../../../node-core/storage/membership/member-json.js';
 import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
 import {
@@ -64,7 +65,7 @@ export async function readLog(
   }
   const { metadata, changes, commitIndex } = scan;
   if (metadata === undefined) {
-    throw damage ?? new Error(`the log in ${directory} is empty`);
+    throw damage ?? new ExpectedError(`the log in ${directory} is empty`);
   }
   const isComplete = first >= 0 && damage === undefined;
   return { clusterId: metadata.clusterID, memberId: metadata.nodeID, changes, commitIndex, isComplete };

@@ -5,6 +5,7 @@ import { openDatabase } from '../../../../node-core/formats/bbolt/reader.js';
 import { crc32c } from '../../../../node-core/formats/checksum/crc32c.js';
 import { decodeCounter, metaKeys } from '../../../../node-core/formats/schema/meta.js';
 import { decodeRevisionKey } from '../../../../node-core/formats/schema/revision-key.js';
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { decodeMemberJson } from '../../../../node-core/storage/membership/member-json.js';
 import { Snapshot } from '../../../../proto/generated/raftpb.js';
 import * as snappb from '../../../../proto/generated/snappb.js';
@@ -30,7 +31,7 @@ export function readDatabase(path: string): Promise<Membership & { readonly revi
           members.push(...batch.map(({ value }) => decodeMemberJson(Buffer.from(value).toString()))) >
           membersMax
         ) {
-          throw new Error(`${path} lists more than ${membersMax} members`);
+          throw new ExpectedError(`${path} lists more than ${membersMax} members`);
         }
       }
       const index = decodeCounter(await (await database.findBucket('meta'))?.get(metaKeys.consistentIndex));

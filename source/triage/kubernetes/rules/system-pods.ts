@@ -1,3 +1,4 @@
+import { InvariantError } from '../../../base/errors/invariant-error.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { reportOk, type Verdict } from '../../etcd/finding.js';
@@ -28,7 +29,7 @@ const starts = /^(?:Pending|ContainerCreating|PodInitializing|Init:\d+\/\d+|Sche
 function reportPods(group: readonly PodEvidence[]): Verdict {
   const [first] = group;
   if (first === undefined) {
-    throw new Error('a group of pods is empty');
+    throw new InvariantError('a group of pods is empty');
   }
   const { namespace, name, status, restarts, container, message, lastEnd } = first;
   const names = group.map((pod) => safeText(pod.name));

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import type { Clusters, OpenedCluster } from '../../../../source/inspector/contexts/effects/clusters.js';
 import { noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
@@ -55,13 +56,13 @@ function fakeClusters(opened: FakeClient): Clusters {
       }),
     open: async (id, askPassword, signal) => {
       if (id === 'd') {
-        throw new Error('https://10.3.0.1:2379 refuses connections: check that etcd runs there.');
+        throw new ExpectedError('https://10.3.0.1:2379 refuses connections: check that etcd runs there.');
       }
       if (id === 'host') {
         await new Promise((_, reject) => signal.addEventListener('abort', reject));
       }
       if (id === 'c' && (await askPassword('root')) !== 'hunter2') {
-        throw new Error('The login as root was refused: check --user and the password.');
+        throw new ExpectedError('The login as root was refused: check --user and the password.');
       }
       return { client: opened, ...target };
     },

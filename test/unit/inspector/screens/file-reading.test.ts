@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { FileReading } from '../../../../source/commands/local/file-reading.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
 import { createLazyClient } from '../../../../source/etcd/client/lazy-client.js';
@@ -62,10 +63,10 @@ test('a file that turns out to be unreadable ends the inspector, also if that wa
   const late = beginReading();
   await withScreen(late.options, async (screen) => {
     assert.equal(screen.ended, undefined);
-    late.file.fail(new Error('it changes while it is read'));
+    late.file.fail(new ExpectedError('it changes while it is read'));
     assert.deepEqual(screen.ended, expected);
   });
   const early = beginReading();
-  early.file.fail(new Error('it changes while it is read'));
+  early.file.fail(new ExpectedError('it changes while it is read'));
   await withScreen(early.options, async (screen) => assert.deepEqual(screen.ended, expected));
 });

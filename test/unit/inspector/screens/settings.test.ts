@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import type { Settings } from '../../../../source/inspector/ui/settings.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -48,7 +49,8 @@ describe('settings', () => {
         file: '/etc/x.json',
         settings: { skin: 'light', mouse: false } as const,
         problems: ['/etc/x.json has an unknown field "keys". The known fields are skin, mouse.'],
-        save: () => Promise.reject(new Error('The settings cannot be written to /etc/x.json (EACCES).')),
+        save: () =>
+          Promise.reject(new ExpectedError('The settings cannot be written to /etc/x.json (EACCES).')),
       };
       await withScreen({ client: client(), keeping, columns, rows }, async (screen) => {
         await screen.advance(1_000);

@@ -1,8 +1,9 @@
 import { Composer, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, Parser, type Scalar } from 'yaml';
+import { ExpectedError } from '../../../../../node-core/ports/expected-error.js';
 import type { YamlMap, YamlValue } from './yaml-value.js';
 
 /** The text is not valid YAML. `message` names the line. */
-export class YamlError extends Error {
+export class YamlError extends ExpectedError {
   override readonly name = 'YamlError';
 }
 
