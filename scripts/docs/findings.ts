@@ -63,7 +63,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'response-times': {
     title: 'Slow members',
     about:
-      'A member is slow if it takes more than 100 ms, and five times as long as the others, in at least three looks.',
+      'A probe is slow if it takes more than 100 ms, and five times as long as on the other members. Warning if a member stalls at least three times and a tenth of its probes are slow. `etcdscope triage` probes every member every 50 ms for one second, and for four more if one probe was slow. A member that stalls less than once a second can fall outside that window: the inspector keeps probing, every two seconds.',
   },
   'disk-speed': {
     title: 'Slow disks',

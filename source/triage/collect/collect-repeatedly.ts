@@ -1,40 +1,31 @@
-/** Collects the evidence for a triage without the inspector. */
-
-import type { EtcdClient } from '../../etcd/client/api.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { mayDiskBeSlow } from '../etcd/rules/disk-speed.js';
-import { mayBeSlow } from '../etcd/rules/slow-members.js';
+import { hasStall } from '../etcd/rules/slow-members.js';
 import { collectEvidence } from './evidence.js';
 import { addHostReport, type ReadHost } from './host-report.js';
 import { MetricsReader } from './metrics-reader.js';
+import { type LatencyPorts, probeLatency } from './probe-latency.js';
 import { responseTimeoutMs } from './status.js';
 
-interface ProbePorts {
-  readonly client: EtcdClient;
-  readonly signal: AbortSignal;
+interface ProbePorts extends LatencyPorts {
   readonly readHost?: ReadHost | undefined;
-  /** Wall time in milliseconds. */
-  nowMs(): number;
-  pause(ms: number): Promise<unknown>;
-  /** Is told why a look takes long. */
+  /** Receives the reason why the triage takes longer than usual. */
   report?(text: string): void;
 }
 
-/**
- * Three looks take about 0.4 s, which is enough to notice a member that pauses. Such a member is watched for
- * some seconds.
- */
-const looksAlways = 3;
-const looksWhenSlow = 9;
+const probeCount = 3;
 const pauseMs = 200;
+/** Latency is always measured for a second. One stall in it is a reason to see whether more follow. */
+const latencyWindowMs = 1_000;
+const stallWatchMs = 4_000;
 /** The time that shows whether a disk stays slow. */
 const diskWatchMs = 10_000;
 
 /**
- * Looks at the cluster several times, because one slow response proves nothing. Stops after a look that had to
- * wait for a timeout.
+ * Collects the evidence for a headless triage: three probes of the cluster, and the latency of each member.
+ * Stops after a probe that ran into a timeout.
  *
- * Metrics are read before and after. Those since the start of a member hide a disk that became slow today, so that
+ * Metrics are read before and after. Totals since the start of a member hide a disk that became slow today, so
  * a slow write in between is a reason to watch the disks for ten seconds.
  */
 export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<ClusterEvidence> {
@@ -49,11 +40,19 @@ export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<Clus
   const isQuick = () =>
     evidence.members.every(({ status }) => status.known || status.why.reason !== 'timeout') &&
     (evidence.clusterId !== undefined || evidence.durationMs < responseTimeoutMs(ports.client));
-  const chooseLookCount = () => (mayBeSlow(evidence) ? looksWhenSlow : looksAlways);
-  while (!ports.signal.aborted && isQuick() && evidence.history.looks < chooseLookCount()) {
+  const mayContinue = () => !ports.signal.aborted && isQuick();
+  const measuring = mayContinue() ? probeLatency(ports, evidence, latencyWindowMs) : [];
+  while (mayContinue() && evidence.history.looks < probeCount) {
     await ports.pause(pauseMs);
     evidence = await collectOnce(evidence);
   }
+  let latencyRounds = await measuring;
+  if (mayContinue() && hasStall(latencyRounds)) {
+    ports.report?.(`a member responded slowly: measuring latency for ${stallWatchMs / 1000} s`);
+    latencyRounds = [...latencyRounds, ...(await probeLatency(ports, evidence, stallWatchMs))];
+    evidence = await collectOnce(evidence);
+  }
+  evidence = { ...evidence, latencyRounds };
   const complete = await metrics.addMetrics(evidence, { isNow: true });
   if (ports.signal.aborted || !mayDiskBeSlow(complete)) {
     return complete;

@@ -46,6 +46,8 @@ export interface ClusterEvidence {
    */
   readonly dataCheck?: DataCheck | undefined;
   readonly history: ClusterHistory;
+  /** Latency probes at a fixed rate. Undefined in the inspector, which has the samples of `history`. */
+  readonly latencyRounds?: readonly LatencyRound[] | undefined;
   /** The etcd that this host's files describe. Undefined when they were not read. */
   readonly host?: HostEvidence | undefined;
   /** The cluster that the same members had earlier. Undefined when there was none. */
@@ -390,6 +392,12 @@ export interface Sample {
   /** The newest revision that any member reported. */
   readonly revision: number;
   readonly members: readonly MemberSample[];
+}
+
+/** The latencies of requests that were sent to all members at `atMs`. */
+export interface LatencyRound {
+  readonly atMs: number;
+  readonly members: readonly Pick<MemberSample, 'id' | 'latencyMs'>[];
 }
 
 export interface MemberSample {

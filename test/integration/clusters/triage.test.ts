@@ -29,13 +29,14 @@ for (const version of ['3.4', '3.7'] as const) {
   });
 }
 
-for (const [version, who] of [
-  ['3.4', 'follower'],
-  ['3.6', 'leader'],
+for (const [version, who, stoppedMs, runningMs] of [
+  ['3.4', 'follower', 700, 200],
+  ['3.6', 'leader', 700, 200],
+  ['3.5', 'follower', 350, 600],
 ] as const) {
-  test(`etcd ${version}: a slow ${who} is named`, async (t) => {
+  test(`etcd ${version}: one triage names a ${who} that stalls for ${stoppedMs} ms at a time`, async (t) => {
     if (haveEtcd(t, version)) {
-      await findSlowMember(t, version, who);
+      await findSlowMember(t, version, who, { stoppedMs, runningMs });
     }
   });
 }

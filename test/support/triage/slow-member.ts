@@ -10,16 +10,21 @@ import { start } from './advice.js';
 import { readEndpointStatus } from './endpoint-status.js';
 import { problemsIn, triage } from './run-triage.js';
 
-/** Stops a process for most of the time, while `use` runs. etcd's election timeout is a second. */
-async function whileSlow(pid: number | undefined, use: () => Promise<void>): Promise<void> {
+interface Stall {
+  readonly stoppedMs: number;
+  readonly runningMs: number;
+}
+
+/** Stops and continues a process in turn, while `use` runs. etcd's election timeout is a second. */
+async function whileStalling(pid: number | undefined, stall: Stall, use: () => Promise<void>): Promise<void> {
   assert.ok(pid !== undefined);
   const ended = new AbortController();
   const slowing = (async () => {
     while (!ended.signal.aborted) {
       process.kill(pid, 'SIGSTOP');
-      await pause(700);
+      await pause(stall.stoppedMs);
       process.kill(pid, 'SIGCONT');
-      await pause(200);
+      await pause(stall.runningMs);
     }
   })();
   try {
@@ -35,17 +40,14 @@ export async function findSlowMember(
   t: TestContext,
   version: EtcdVersion,
   who: 'leader' | 'follower',
+  stall: Stall,
 ): Promise<void> {
   const etcd = await start(t, version, 3);
   const { leaderIndex } = await readEndpointStatus(etcd);
   const index = who === 'leader' ? leaderIndex : (leaderIndex + 1) % 3;
   const expected = `m${index + 1} responds much more slowly than the others`;
-  // A triage that asks only while the member runs gets quick answers, and has no reason to look again.
-  await whileSlow(etcd.pids()[index], async () => {
-    const titles: string[] = [];
-    for (let left = 3; left > 0 && !titles.includes(expected); left -= 1) {
-      titles.push(...problemsIn(await triage(etcd.endpoints)));
-    }
+  await whileStalling(etcd.pids()[index], stall, async () => {
+    const titles = problemsIn(await triage(etcd.endpoints));
     assert.ok(titles.includes(expected), titles.join('; '));
   });
 }

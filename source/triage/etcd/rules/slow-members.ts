@@ -1,7 +1,5 @@
-/** Findings about members that respond slowly. */
-
 import { duration, formatCount } from '../../../base/text/quantities.js';
-import type { ClusterEvidence, MemberSample, Sample } from '../evidence.js';
+import type { ClusterEvidence, LatencyRound } from '../evidence.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import {
   findRespondingLeader,
@@ -17,55 +15,64 @@ const heartbeatMs = 100;
 const longestPathMs = 400;
 const timesOthers = 5;
 
-/** The number of latest looks that count, and in how many of them a member must be slow. */
-const looksMax = 9;
-const slowMin = 3;
+/** The number of the latest samples that count, when there are no latency probes. */
+const samplesMax = 9;
+/** A slow member stalls at least three times, and delays at least a tenth of the probes. */
+const stallsMin = 3;
+const slowShareMin = 0.1;
 
-/**
- * The median response time of the other members in the same look. It tells a slow member from a slow machine
- * of ours, which delays all answers.
- */
-function medianOfOthersMs({ members }: Sample, id: bigint): number | undefined {
+interface MemberLatency {
+  readonly probes: number;
+  /** The latencies of the slow probes. */
+  readonly slowMs: readonly number[];
+  /** Slow probes that overlap in time waited for the same stall, and count as one. */
+  readonly stalls: number;
+}
+
+/** Tells a slow member from a busy machine of ours, which delays all responses of a round. */
+function medianOfOthersMs({ members }: LatencyRound, id: bigint): number | undefined {
   const others = members.filter((each) => each.id !== id).map(({ latencyMs }) => latencyMs);
   return others.toSorted((a, b) => a - b)[Math.floor(others.length / 2)];
 }
 
-function isSlowIn(sample: Sample, { id, latencyMs }: MemberSample, pathMs: number): boolean {
-  const others = medianOfOthersMs(sample, id);
-  const own = latencyMs >= longestPathMs ? latencyMs : latencyMs - pathMs;
-  return others !== undefined && own >= heartbeatMs && latencyMs >= timesOthers * others;
+function measureMember(rounds: readonly LatencyRound[], id: bigint): MemberLatency {
+  const probes = rounds.flatMap((round) =>
+    round.members.filter((each) => each.id === id).map(({ latencyMs }) => ({ round, latencyMs })),
+  );
+  // The fastest response shows how long the network takes.
+  const pathMs = Math.min(...probes.map(({ latencyMs }) => latencyMs));
+  const slow = probes.filter(({ round, latencyMs }) => {
+    const othersMs = medianOfOthersMs(round, id);
+    const ownMs = latencyMs >= longestPathMs ? latencyMs : latencyMs - pathMs;
+    return othersMs !== undefined && ownMs >= heartbeatMs && latencyMs >= timesOthers * othersMs;
+  });
+  let stalls = 0;
+  let stallEndMs = Number.NEGATIVE_INFINITY;
+  for (const { round, latencyMs } of slow) {
+    if (round.atMs >= stallEndMs) {
+      stalls += 1;
+      stallEndMs = round.atMs + latencyMs;
+    }
+  }
+  return { probes: probes.length, slowMs: slow.map(({ latencyMs }) => latencyMs), stalls };
 }
 
-/** True when one of the last looks shows a member that may be slow. That is a reason to look again. */
-export function mayBeSlow({ history }: ClusterEvidence): boolean {
-  return history.samples
-    .slice(-looksMax)
-    .some((sample) => sample.members.some((member) => isSlowIn(sample, member, 0)));
+/** True when a member was slow in one of the rounds. That proves nothing, but is a reason to measure longer. */
+export function hasStall(rounds: readonly LatencyRound[]): boolean {
+  const ids = new Set(rounds.flatMap(({ members }) => members.map(({ id }) => id)));
+  return [...ids].some((id) => measureMember(rounds, id).stalls > 0);
 }
 
-/**
- * Compares members with each other and with the heartbeat. It takes several looks, because one slow response
- * proves nothing.
- */
+/** Compares the latency of each member with that of the others and with the heartbeat interval. */
 export function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict[] {
   const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('response times', 'no member returned its status')];
   }
-  const samples = evidence.history.samples.slice(-looksMax);
-  const slow = all.flatMap(({ member, status }) => {
-    const own = samples.flatMap((sample) => {
-      const found = sample.members.find(({ id }) => id === status.memberId);
-      return found === undefined ? [] : [{ sample, found }];
-    });
-    // The fastest answer shows how long the network takes.
-    const pathMs = Math.min(...own.map(({ found }) => found.latencyMs));
-    const times = own
-      .filter(({ sample, found }) => isSlowIn(sample, found, pathMs))
-      .map(({ found }) => found.latencyMs);
-    const isLasting = times.length >= slowMin && times.length * 3 >= own.length;
-    return isLasting ? [{ name: memberLabel(member), looks: own.length, times }] : [];
-  });
+  const rounds = evidence.latencyRounds ?? evidence.history.samples.slice(-samplesMax);
+  const slow = all
+    .map(({ member, status }) => ({ name: memberLabel(member), ...measureMember(rounds, status.memberId) }))
+    .filter(({ probes, slowMs, stalls }) => stalls >= stallsMin && slowMs.length >= slowShareMin * probes);
   if (slow.length === 0) {
     return [reportOk('no member slower than the others')];
   }
@@ -82,8 +89,8 @@ export function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict[] 
         : 'clients of this member wait. When another member is down, every write waits for this one',
       evidence: slow
         .map(
-          ({ name, looks, times }) =>
-            `${name} took ${duration(Math.min(...times))} to ${duration(Math.max(...times))} in ${times.length} of ${formatCount(looks, 'look')}`,
+          ({ name, probes, slowMs }) =>
+            `${name} took ${duration(Math.min(...slowMs))} to ${duration(Math.max(...slowMs))} in ${slowMs.length} of ${formatCount(probes, 'probe')}`,
         )
         .join('; '),
       next: `check what keeps its host busy: disk (column wa), processors (column us) or memory (column si)`,

@@ -295,6 +295,23 @@ test('response times: a member that is slow for several looks, against the other
   );
 });
 
+test('response times: probes at a fixed rate count each stall once', () => {
+  /** Five seconds of probes. The third member responds only after the end of a stall. */
+  const severity = (stallMs: number, startsMs: readonly number[]) => {
+    const latencyRounds = Array.from({ length: 100 }, (_, round) => {
+      const atMs = round * 50;
+      const startMs = startsMs.find((each) => each <= atMs && atMs < each + stallMs);
+      const waitMs = startMs === undefined ? 0 : startMs + stallMs - atMs;
+      const members = [4, 5, 6 + waitMs].map((latencyMs, index) => ({ id: memberId(index + 1), latencyMs }));
+      return { atMs, members };
+    });
+    return severitiesOf(clusterOf(membersOf(3), { latencyRounds }), 'response-times')[0];
+  };
+  assert.equal(severity(300, [0, 1_000, 2_000, 3_000, 4_000]), 'warning');
+  assert.equal(severity(900, [0]), 'ok', 'one stall, however many probes wait for it');
+  assert.equal(severity(120, [0, 2_000, 4_000]), 'ok', 'short and rare, as on a busy host');
+});
+
 test('quorum: three members survive one failure, then none; a failed linearizable read is always critical', () => {
   const severity = (evidence: ClusterEvidence) => severitiesOf(evidence, 'quorum')[0];
   assert.equal(severity(clusterOf(membersOf(3))), 'ok');

@@ -1,0 +1,45 @@
+import type { EtcdClient } from '../../etcd/client/api.js';
+import type { ClusterEvidence, LatencyRound } from '../etcd/evidence.js';
+import { findRespondingMembers } from '../etcd/responding-members.js';
+import { askStatus } from './status.js';
+
+export interface LatencyPorts {
+  readonly client: EtcdClient;
+  readonly signal: AbortSignal;
+  /** Wall time in milliseconds. */
+  nowMs(): number;
+  pause(ms: number): Promise<unknown>;
+}
+
+const intervalMs = 50;
+
+/**
+ * Sends a Status request to every responding member every 50 ms. A round does not wait for the one before it:
+ * that would skip the time in which a member stalls (coordinated omission). Returns nothing for a single member,
+ * because there is no other one to compare it with.
+ */
+export async function probeLatency(
+  ports: LatencyPorts,
+  evidence: ClusterEvidence,
+  durationMs: number,
+): Promise<readonly LatencyRound[]> {
+  const targets = findRespondingMembers(evidence).flatMap(({ member: { endpoint }, status }) =>
+    endpoint === undefined ? [] : [{ id: status.memberId, endpoint }],
+  );
+  const probeAll = async (): Promise<LatencyRound> => {
+    const atMs = ports.nowMs();
+    const probes = targets.map(async ({ id, endpoint }) => {
+      const status = await askStatus(ports.client, endpoint, ports.nowMs, ports.signal);
+      // A timeout is a lower bound of the latency. Other failures say nothing about it.
+      const counts = status.known ? status.value.memberId === id : status.why.reason === 'timeout';
+      return counts ? [{ id, latencyMs: ports.nowMs() - atMs }] : [];
+    });
+    return { atMs, members: (await Promise.all(probes)).flat() };
+  };
+  const rounds: Promise<LatencyRound>[] = [];
+  while (targets.length > 1 && rounds.length < durationMs / intervalMs && !ports.signal.aborted) {
+    rounds.push(probeAll());
+    await ports.pause(intervalMs);
+  }
+  return Promise.all(rounds);
+}
