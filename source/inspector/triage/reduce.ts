@@ -1,10 +1,12 @@
 /** State of the Triage pane: findings, the selected one, and the comparison of all data. */
 
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
-import { type Finding, isRemark, joinUnknown, type Severity } from '../../triage/etcd/finding.js';
-import { severityOrder, worstSeverity } from '../../triage/etcd/judge.js';
+import { type Finding, isRemark, joinUnknown } from '../../triage/etcd/finding.js';
+import { worstSeverity } from '../../triage/etcd/judge.js';
 import { type CommandFlags, noCommandFlags } from '../../triage/etcd/typed-command.js';
 import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
+import type { Severity } from '../../triage/severity.js';
+import { severityOrder } from '../../triage/severity.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';

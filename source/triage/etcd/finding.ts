@@ -1,8 +1,6 @@
+import type { Severity } from '../severity.js';
 import { formatList } from './responding-members.js';
 import { type CommandFlags, commandText, type TypedCommand } from './typed-command.js';
-
-/** `unknown` means that the rule could not be judged, and `evidence` says why. It never counts as ok. */
-export type Severity = 'critical' | 'warning' | 'unknown' | 'ok';
 
 export type RuleId =
   | 'same-cluster'

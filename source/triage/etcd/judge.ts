@@ -1,7 +1,7 @@
-/** Turns the evidence about etcd into findings. */
-
+import type { Severity } from '../severity.js';
+import { exitCodes, findWorstSeverity, sortWorstFirst, type TriageExitCode } from '../severity.js';
 import type { ClusterEvidence } from './evidence.js';
-import type { Finding, RuleId, Severity, Verdict } from './finding.js';
+import type { Finding, RuleId, Verdict } from './finding.js';
 import { findRespondingMembers } from './responding-members.js';
 import { judgeAlarms } from './rules/alarms.js';
 import { judgeBackups } from './rules/backups.js';
@@ -67,16 +67,13 @@ const rules: Readonly<Record<RuleId, Rule>> = {
 
 const ruleIds = Object.keys(rules) as readonly RuleId[];
 
-/** Worst first. */
-export const severityOrder: readonly Severity[] = ['critical', 'warning', 'unknown', 'ok'];
-
 /** Runs all rules on the evidence and returns their findings, worst first. */
 export function judgeCluster(evidence: ClusterEvidence): readonly Finding[] {
   const isAnswered = findRespondingMembers(evidence).length > 0;
   const findings = ruleIds.flatMap((rule) =>
     rules[rule](evidence).map((verdict) => ({ rule, ...(isAnswered ? verdict : shortenUnknown(verdict)) })),
   );
-  return findings.toSorted((a, b) => severityOrder.indexOf(a.severity) - severityOrder.indexOf(b.severity));
+  return sortWorstFirst(findings);
 }
 
 /** Without a status, one finding says why nobody responds, and the others need not repeat it. */
@@ -99,25 +96,12 @@ export function countFindings(findings: readonly Pick<Finding, 'severity'>[]): F
   };
 }
 
-/** Rules that must be judged before a cluster can be called healthy. */
-const essential: ReadonlySet<RuleId> = new Set<RuleId>(['quorum', 'leader', 'alarms']);
-
-/**
- * The worst severity that was found. It is `unknown` when nothing is wrong but an essential rule could not be
- * judged. Other unknown findings do not count. `findings` are sorted worst first.
- */
+/** A cluster is healthy only if its quorum, leader and alarms could be judged. */
 export function worstSeverity(findings: readonly Finding[]): Severity {
-  const worst = findings.find(({ severity }) => severity !== 'unknown')?.severity ?? 'unknown';
-  const blind = findings.some(({ rule, severity }) => severity === 'unknown' && essential.has(rule));
-  return worst === 'ok' && blind ? 'unknown' : worst;
+  return findWorstSeverity(findings, ['quorum', 'leader', 'alarms']);
 }
 
-const exitCodes = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
-
-/**
- * The exit code of `etcdscope triage`: 0 healthy, 1 warnings, 2 critical, 3 could not look. It is 3 whenever
- * no member returned its status, although that finding is critical.
- */
-export function triageExitCode(evidence: ClusterEvidence, findings: readonly Finding[]): 0 | 1 | 2 | 3 {
-  return findRespondingMembers(evidence).length === 0 ? 3 : exitCodes[worstSeverity(findings)];
+/** The exit code is 3 (unknown) whenever no member returned its status, although that finding is critical. */
+export function triageExitCode(evidence: ClusterEvidence, findings: readonly Finding[]): TriageExitCode {
+  return exitCodes[findRespondingMembers(evidence).length === 0 ? 'unknown' : worstSeverity(findings)];
 }

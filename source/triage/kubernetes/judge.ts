@@ -1,7 +1,10 @@
-/** Turns the evidence about Kubernetes into findings. */
-
-import type { Severity } from '../etcd/finding.js';
-import { severityOrder } from '../etcd/judge.js';
+import {
+  exitCodes,
+  findWorstSeverity,
+  type Severity,
+  sortWorstFirst,
+  type TriageExitCode,
+} from '../severity.js';
 import type { KubernetesEvidence } from './evidence.js';
 import type { KubernetesFinding, KubernetesJudge, KubernetesRule } from './finding.js';
 import { judgeApiServer } from './rules/api-server.js';
@@ -38,26 +41,19 @@ export const kubernetesRules = Object.keys(rules) as readonly KubernetesRule[];
 
 /** Runs all rules on the evidence and returns their findings, worst first. */
 export function judgeKubernetes(evidence: KubernetesEvidence): readonly KubernetesFinding[] {
-  return kubernetesRules
-    .flatMap((rule) => rules[rule](evidence).map((verdict) => ({ rule, ...verdict })))
-    .toSorted((a, b) => severityOrder.indexOf(a.severity) - severityOrder.indexOf(b.severity));
-}
-
-/** The worst severity. It is `unknown` when nothing is wrong, but it is not known whether an API server runs. */
-export function worstKubernetesSeverity(findings: readonly KubernetesFinding[]): Severity {
-  const worst = findings.find(({ severity }) => severity !== 'unknown')?.severity ?? 'unknown';
-  const isEssentialUnknown = findings.some(
-    ({ rule, severity }) => severity === 'unknown' && rule === 'api-server',
+  return sortWorstFirst(
+    kubernetesRules.flatMap((rule) => rules[rule](evidence).map((verdict) => ({ rule, ...verdict }))),
   );
-  return worst === 'ok' && isEssentialUnknown ? 'unknown' : worst;
 }
 
-const exitCodes = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
+/** A control plane is healthy only if it is known that an API server runs. */
+export function worstKubernetesSeverity(findings: readonly KubernetesFinding[]): Severity {
+  return findWorstSeverity(findings, ['api-server']);
+}
 
-/** The exit code of `etcdscope kube triage`: 0 healthy, 1 warnings, 2 critical, 3 could not look. */
 export function kubernetesExitCode(
   evidence: KubernetesEvidence,
   findings: readonly KubernetesFinding[],
-): 0 | 1 | 2 | 3 {
-  return isBlind(evidence) ? 3 : exitCodes[worstKubernetesSeverity(findings)];
+): TriageExitCode {
+  return exitCodes[isBlind(evidence) ? 'unknown' : worstKubernetesSeverity(findings)];
 }

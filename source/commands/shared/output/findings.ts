@@ -3,16 +3,11 @@
 import { jsonText } from '../../../base/text/json-output.js';
 import { duration, formatCount } from '../../../base/text/quantities.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
-import {
-  type Finding,
-  isRemark,
-  joinUnknown,
-  nextText,
-  type Severity,
-} from '../../../triage/etcd/finding.js';
+import { type Finding, isRemark, joinUnknown, nextText } from '../../../triage/etcd/finding.js';
 import { countFindings } from '../../../triage/etcd/judge.js';
 import { type CommandFlags, commandText } from '../../../triage/etcd/typed-command.js';
 import { findingJson } from '../../../triage/report/finding-json.js';
+import type { Severity } from '../../../triage/severity.js';
 import { indent } from './indent.js';
 import { tableText } from './table.js';
 

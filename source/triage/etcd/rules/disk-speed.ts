@@ -2,8 +2,9 @@
 
 import { shortDuration } from '../../../base/text/quantities.js';
 import type { Timing } from '../../../etcd/metrics/member-metrics.js';
+import type { Severity } from '../../severity.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { buildSubject, reportOk, reportUnknown, type Severity, type Verdict } from '../finding.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import {
   areSlow,
   type CurrentFigures,

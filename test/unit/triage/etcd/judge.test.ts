@@ -2,13 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HostEtcd, Installation } from '../../../../source/etcd/distributions/installation.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
-import {
-  type Finding,
-  isRemark,
-  joinUnknown,
-  type RuleId,
-  type Severity,
-} from '../../../../source/triage/etcd/finding.js';
+import { type Finding, isRemark, joinUnknown, type RuleId } from '../../../../source/triage/etcd/finding.js';
 import { addHostQuota } from '../../../../source/triage/etcd/host.js';
 import {
   countFindings,
@@ -17,6 +11,7 @@ import {
   worstSeverity,
 } from '../../../../source/triage/etcd/judge.js';
 import { commandText, noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
+import type { Severity } from '../../../../source/triage/severity.js';
 import {
   calmHistory,
   clusterId,
