@@ -94,16 +94,16 @@ function compareStep(evidence: ClusterEvidence): PlanStep {
   return { kind: 'compare-data', revision, members: listPlanMembers(voting) };
 }
 
-/** @param advice says what to do about a member that is still full */
+/** @param isReclaimed is true once the run has compacted and defragmented, so that no member will shrink further */
 export function checkDisarm(
   evidence: ClusterEvidence,
   kind: AlarmKind,
-  advice = 'compact and defragment first',
+  isReclaimed = false,
 ): readonly PlanCheck[] {
   const common = checkQuorum(evidence);
   return kind === 'CORRUPT'
     ? [...common, checkAnswers(evidence)]
-    : [...common, checkCorruptFirst(evidence), ...checkRoom(evidence, advice)];
+    : [...common, checkCorruptFirst(evidence), ...checkRoom(evidence, isReclaimed)];
 }
 
 /**
@@ -120,11 +120,11 @@ function checkCorruptFirst(evidence: ClusterEvidence): PlanCheck {
 const nearlyFullRatio = 0.8;
 
 /** Checks every member, because each of them can raise the alarm. */
-function checkRoom(evidence: ClusterEvidence, advice: string): readonly PlanCheck[] {
-  return evidence.members.map((member) => checkMemberRoom(member, advice));
+function checkRoom(evidence: ClusterEvidence, isReclaimed: boolean): readonly PlanCheck[] {
+  return evidence.members.map((member) => checkMemberRoom(member, isReclaimed));
 }
 
-function checkMemberRoom(member: MemberEvidence, advice: string): PlanCheck {
+function checkMemberRoom(member: MemberEvidence, isReclaimed: boolean): PlanCheck {
   const name = memberLabel(member);
   if (!member.status.known) {
     return cautionCheck(`${name} does not respond: it may still be full`);
@@ -135,7 +135,12 @@ function checkMemberRoom(member: MemberEvidence, advice: string): PlanCheck {
   }
   const text = `${name} uses ${percent(use.ratio)} of its quota`;
   if (use.ratio >= fullRatio) {
-    return failCheck(`${text}: ${advice}`);
+    return isReclaimed
+      ? {
+          ...failCheck(`${text}: delete keys that are not needed, keep less history, or raise the quota`),
+          isFinal: true,
+        }
+      : failCheck(`${text}: compact and defragment first`);
   }
   return use.ratio >= nearlyFullRatio ? cautionCheck(`${text}: it will soon be full again`) : passCheck(text);
 }

@@ -70,6 +70,8 @@ export interface PlanPreview {
 export interface PlanCheck {
   readonly result: 'passed' | 'caution' | 'failed';
   readonly text: string;
+  /** True for a failure that waiting does not end. Only the checks between the steps of a run set it. */
+  readonly isFinal?: boolean;
 }
 
 export type PlanStep =

@@ -93,9 +93,9 @@ export async function runPlan(
   report: (event: RunEvent) => void,
 ): Promise<RunResult> {
   const steps: StepResult[] = [];
-  const endRun = (outcome: RunResult['outcome'], message: string): RunResult => ({
+  const endRun = (outcome: RunResult['outcome'], message: string, obstacle?: StepObstacle): RunResult => ({
     outcome,
-    message: outcome === 'done' ? message : addRestartAdvice(message, plan),
+    message: outcome === 'done' || obstacle?.kind === 'obsolete' ? message : addRestartAdvice(message, plan),
     steps,
     auditPath: ports.audit.path,
   });
@@ -114,7 +114,7 @@ export async function runPlan(
         return endRun('stopped', stoppedText(index, plan));
       }
       if (obstacle !== undefined) {
-        return endRun('failed', `stopped before step ${index + 1}: ${obstacle}`);
+        return endRun('failed', `stopped before step ${index + 1}: ${obstacle.text}`, obstacle);
       }
       report({ type: 'step-started', step: index, atMs: ports.nowMs() });
       const reportProgress = limitRate(ports, (progress) =>
@@ -166,12 +166,8 @@ function limitRate(
   };
 }
 
-const isBackText = 'runs again, so it is not lost and stays a member';
-
 function addRestartAdvice(message: string, plan: MaintenancePlan): string {
-  return canResume(plan) && !message.endsWith(isBackText)
-    ? `${dropPeriod(message)}. ${restartAdvice}`
-    : message;
+  return canResume(plan) ? `${dropPeriod(message)}. ${restartAdvice}` : message;
 }
 
 /** True for a plan that has only the steps that are left, so that it can be made again after any end. */
@@ -213,6 +209,15 @@ function confirmationEntry(plan: MaintenancePlan, atMs: number): AuditEntry {
   };
 }
 
+interface StepObstacle {
+  /** The run waits only for a `transient` one. After `obsolete`, the plan has no purpose any more. */
+  readonly kind: 'transient' | 'final' | 'obsolete';
+  readonly text: string;
+}
+
+const transient = (text: string | undefined): StepObstacle | undefined =>
+  text === undefined ? undefined : { kind: 'transient', text };
+
 /**
  * Waits until the step may start. Returns undefined then, or the obstacle that is left after `settleMaxMs`. A member
  * that is removed because it is lost must still be away: for `absenceMinMs`, unless it was stopped for a rejoin.
@@ -223,7 +228,7 @@ async function waitUntilClear(
   ports: MaintenancePorts,
   stop: AbortSignal,
   reportObstacle: (obstacle?: string) => void,
-): Promise<string | undefined> {
+): Promise<StepObstacle | undefined> {
   if (step.kind === 'replace-data') {
     return undefined;
   }
@@ -233,37 +238,39 @@ async function waitUntilClear(
   for (;;) {
     const evidence = await ports.collect();
     if (lost !== undefined && isBack(evidence, lost)) {
-      return `${lost.name} ${isBackText}`;
+      return { kind: 'obsolete', text: `${lost.name} runs again, so it is not lost and stays a member` };
     }
     const waitedMs = ports.nowMs() - startMs;
     const mayReturn = lost !== undefined && plan.action === 'replace-member' && waitedMs < absenceMinMs;
     const obstacle =
       findObstacle(plan, step, evidence) ??
       (mayReturn
-        ? `${lost.name} may only be restarting, and has ${absenceMinMs / 1_000} s to come back`
+        ? transient(`${lost.name} may only be restarting, and has ${absenceMinMs / 1_000} s to come back`)
         : undefined);
-    const isOver = obstacle?.endsWith(stillFullAdvice) === true || waitedMs >= settleMaxMs;
-    if (obstacle === undefined || stop.aborted || isOver) {
+    if (obstacle?.kind !== 'transient' || stop.aborted || waitedMs >= settleMaxMs) {
       return obstacle;
     }
-    reportObstacle(obstacle);
+    reportObstacle(obstacle.text);
     await ports.pause(settlePauseMs);
   }
 }
 
-function findObstacle(plan: MaintenancePlan, step: PlanStep, evidence: ClusterEvidence): string | undefined {
+function findObstacle(
+  plan: MaintenancePlan,
+  step: PlanStep,
+  evidence: ClusterEvidence,
+): StepObstacle | undefined {
   if (evidence.clusterId === undefined) {
-    return describeMissingMembers(evidence);
+    return transient(describeMissingMembers(evidence));
   }
   if (evidence.clusterId !== plan.clusterId) {
-    return 'another cluster responds, not the one that was planned for';
+    return transient('another cluster responds, not the one that was planned for');
   }
   const [failed] = failedChecks(checkStep(plan, step, evidence));
-  return failed?.text ?? findLeadershipObstacle(plan, step, evidence);
+  return failed?.isFinal === true
+    ? { kind: 'final', text: failed.text }
+    : transient(failed?.text ?? findLeadershipObstacle(plan, step, evidence));
 }
-
-/** A member that is still full after its defragmentation does not get better by waiting. */
-const stillFullAdvice = 'delete keys that are not needed, keep less history, or raise the quota';
 
 function checkStep(
   { action }: MaintenancePlan,
@@ -287,9 +294,7 @@ function checkStep(
     case 'write':
       return checkWrite(evidence, action === 'delete');
     case 'disarm':
-      return action === 'reclaim'
-        ? checkDisarm(evidence, step.alarm, stillFullAdvice)
-        : checkDisarm(evidence, step.alarm);
+      return checkDisarm(evidence, step.alarm, action === 'reclaim');
     case 'compare-data':
       return checkDisarm(evidence, 'CORRUPT');
     case 'remove-member':
