@@ -7,7 +7,7 @@ import type { ProcedureStep } from '../../etcd/distributions/procedures/procedur
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { findRescuedRevision } from '../../triage/etcd/rescued-cluster.js';
 import { findVoters, formatList, isUnstarted, memberLabel } from '../../triage/etcd/responding-members.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { sharesUrl } from '../../triage/host/merge-members.js';
 import { checkMembership, findSilentVoter } from '../plans/membership-checks.js';
 import {
@@ -21,8 +21,8 @@ import { cautionCheck, checkQuorum, failCheck, passCheck } from '../plans/plan-c
 import { formatSteps, runWhileStopped, startLines } from '../plans/recovery-steps.js';
 import { checkStopped, forcesNewCluster } from './host-checks.js';
 import type { LocalMember } from './local-member.js';
+import type { PlanFacts } from './plan-facts.js';
 import { describeKept, describeSettings } from './rescue-plan.js';
-import type { Situation } from './situation.js';
 import { describeData } from './source-data.js';
 
 interface Amount {
@@ -31,8 +31,7 @@ interface Amount {
   readonly keys?: number | undefined;
 }
 
-export interface RejoinFacts {
-  readonly situation: Situation;
+export interface RejoinFacts extends PlanFacts {
   /** The cluster to join. */
   readonly evidence: ClusterEvidence;
   readonly clusterData: Amount;
@@ -43,12 +42,6 @@ export interface RejoinFacts {
   /** Whether the cluster has any of the member's first keys unchanged. Undefined when that was not checked. */
   readonly sharesKeys: boolean | undefined;
   readonly acceptsLoss: boolean;
-  readonly keptName: string;
-  readonly diskChecks: readonly PlanCheck[];
-  readonly isDryRun: boolean;
-  /** The arguments that run this rejoin again. */
-  readonly again: readonly string[];
-  readonly commandFlags: CommandFlags;
 }
 
 /** Finds the place of this host's member in the member list. It may be that of its old data, or of an earlier run. */

@@ -5,7 +5,7 @@ import { duration, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
 import { quorumSize } from '../../triage/etcd/responding-members.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { type DataStep, failedChecks, type MaintenancePlan, type PlanCheck } from '../plans/plan.js';
 import { cautionCheck, failCheck } from '../plans/plan-checks.js';
 import {
@@ -17,13 +17,13 @@ import {
 } from '../plans/recovery-steps.js';
 import { checkStopped, forcesNewCluster } from './host-checks.js';
 import type { LocalMember } from './local-member.js';
+import type { PlanFacts } from './plan-facts.js';
 import { checkOthers, countVoters, describeOthers, namesOf, type Obstacle } from './rescue-checks.js';
 import type { Situation } from './situation.js';
 import { type DataFacts, describeData } from './source-data.js';
 import { keptDirectories, listDirectories } from './swap.js';
 
-export interface RescueFacts {
-  readonly situation: Situation;
+export interface RescueFacts extends PlanFacts {
   readonly obstacle: Obstacle | undefined;
   readonly snapshot: string | undefined;
   /** The data that the new cluster gets. Undefined when it was not read, because etcd runs or there is an obstacle. */
@@ -31,12 +31,6 @@ export interface RescueFacts {
   /** The member's own data, if it was read. */
   readonly ownData: DataFacts | undefined;
   readonly bumpRevision: number;
-  readonly keptName: string;
-  readonly diskChecks: readonly PlanCheck[];
-  readonly isDryRun: boolean;
-  /** The arguments that run this rescue again. */
-  readonly again: readonly string[];
-  readonly commandFlags: CommandFlags;
   readonly nowMs: number;
 }
 
