@@ -8,7 +8,7 @@ import type { CopyDifference, CopyResult } from '../../actions/copy/key-copy.js'
 import { type NamedSide, prepareCopy } from '../../actions/copy/prepare-copy.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
-import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
+import { bytesField, type Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { connectionFlags } from '../../etcd/connect/flags.js';
@@ -17,7 +17,7 @@ import { type Command, type FlagSpec, type Invocation, UsageError } from '../sha
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { parseOutputFormat } from '../shared/output/format.js';
+import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
@@ -170,7 +170,7 @@ async function copy(
   invocation: Invocation,
 ): Promise<number> {
   const { flags, io } = invocation;
-  const isJson = parseOutputFormat(flags, 'simple') === 'json';
+  const printer = createPrinter(invocation);
   const line = new ProgressLine(io);
   let result: CopyResult | undefined;
   const ports = {
@@ -180,7 +180,7 @@ async function copy(
     readHost: target.readHost,
     onPhase: async (text: string) => {
       line.end();
-      await write(isJson ? io.stderr : io.stdout, `${text}\n`);
+      await write(printer.prose, `${text}\n`);
     },
     onResult: (compared: CopyResult) => {
       result = compared;
@@ -197,14 +197,15 @@ async function copy(
   const frame: RunFrame = {
     begin: async () => undefined,
     end: async ({ message, auditPath }) => {
-      if (result === undefined) {
+      const compared = result;
+      if (compared === undefined) {
         throw new ExpectedError(message);
       }
-      await write(
-        io.stdout,
-        isJson ? `${jsonText(resultJson(result, auditPath))}\n` : resultText(result, markKey, auditPath),
-      );
-      return result.different === 0 ? allEqual : different;
+      await printer.print({
+        json: () => resultJson(compared, auditPath),
+        text: () => resultText(compared, markKey, auditPath),
+      });
+      return compared.different === 0 ? allEqual : different;
     },
   };
   return confirmAndRunPlan(sides.target.client, await prepareCopy(request, ports), target, invocation, frame);

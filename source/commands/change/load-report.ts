@@ -4,13 +4,12 @@ import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { describeSpeed } from '../../actions/plans/load/find-limit.js';
 import type { RunResult } from '../../actions/plans/run.js';
 import { describeVerdict, type JudgedLoad, LoadMeter } from '../../actions/prepare/measure-load.js';
-import { type Json, jsonText } from '../../base/text/json-output.js';
+import type { Json } from '../../base/text/json-output.js';
 import { severitySign } from '../../base/text/severity-sign.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
-import { parseOutputFormat } from '../shared/output/format.js';
-import { write } from '../shared/output/write.js';
+import { createPrinter } from '../shared/output/printer.js';
 import type { RunFrame } from './run-maintenance.js';
 
 /** Measures the members right before a load test and after it, and prints what the test found. */
@@ -28,13 +27,10 @@ export function createLoadReport(
         throw new ExpectedError(result.message);
       }
       const judged = await meter.judge(step, done.load);
-      const isJson = parseOutputFormat(flags, 'simple') === 'json';
-      await write(
-        io.stdout,
-        isJson
-          ? `${jsonText(loadJson(judged, { ...result, message: done.message }))}\n`
-          : loadText(judged, result),
-      );
+      await createPrinter({ flags, io }).print({
+        json: () => loadJson(judged, { ...result, message: done.message }),
+        text: () => loadText(judged, result),
+      });
       return judged.isPassed ? 0 : 1;
     },
   };

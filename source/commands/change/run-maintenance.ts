@@ -15,7 +15,7 @@ import {
 import { type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
 import { joinSizes, type StepReport } from '../../actions/plans/steps.js';
 import { userHome } from '../../base/files/user-home.js';
-import { type Json, jsonText } from '../../base/text/json-output.js';
+import type { Json } from '../../base/text/json-output.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -25,8 +25,9 @@ import { type CommandFlags, commandText } from '../../triage/etcd/typed-command.
 import { askLine } from '../shared/ask-line.js';
 import { type CommandIo, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
-import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
+import { formatFlag } from '../shared/output/format.js';
 import { indent } from '../shared/output/indent.js';
+import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 
@@ -79,28 +80,33 @@ export async function confirmAndRunPlan(
   frame?: RunFrame,
 ): Promise<number> {
   const { flags, io } = invocation;
-  const json = parseOutputFormat(flags, 'simple') === 'json';
+  const printer = createPrinter(invocation);
   if (planned.kind === 'refused') {
     throw new ExpectedError(planned.reason);
   }
   if (planned.kind === 'needless') {
-    await write(json ? io.stdout : io.stderr, needlessText(planned.reason, json));
+    await printer.print({
+      json: () => ({ outcome: 'needless', message: planned.reason }),
+      notes: () => `nothing was done: ${planned.reason}\n`,
+    });
     return 0;
   }
   const { plan } = planned;
-  // With -w json only the result is on stdout.
-  const output = json ? io.stderr : io.stdout;
-  await write(output, planText(plan, commandFlags, flags.has('show-secrets'), output.columns));
+  const { prose } = printer;
+  await write(prose, planText(plan, commandFlags, flags.has('show-secrets'), prose.columns));
   if (!canRun(plan)) {
-    await write(output, linesText(plan.next));
+    await write(prose, snippetText(plan.next));
     const obstacles = failedChecks(plan.checks).map(({ text }) => dropPeriod(text));
     throw new ExpectedError(
       `nothing was done: ${obstacles.join('; ')} (✖ above); fix this first, then run the command again`,
     );
   }
   if (flags.has('dry-run')) {
-    await write(io.stdout, json ? `${jsonText(planJson(plan, commandFlags))}\n` : linesText(plan.start));
-    await write(io.stderr, json ? '' : 'dry run: nothing was done\n');
+    await printer.print({
+      json: () => planJson(plan, commandFlags),
+      text: () => snippetText(plan.start),
+      notes: () => 'dry run: nothing was done\n',
+    });
     return 0;
   }
   if (!flags.has('yes')) {
@@ -112,18 +118,16 @@ export async function confirmAndRunPlan(
     plan,
     createPorts(client, io, readHost),
     io.signal,
-    (event) => void showProgress(event, plan, line, json ? { ...io, stdout: io.stderr } : io),
+    (event) => void showProgress(event, plan, line, { prose, stderr: io.stderr }),
   );
   if (frame !== undefined && result.outcome === 'done') {
     return frame.end(result, plan);
   }
   const isOpen = result.outcome === 'done' && !isAwaited(plan);
-  await write(
-    io.stdout,
-    json
-      ? `${jsonText(resultJson(result, plan))}\n`
-      : `${resultText(result)}${isOpen ? linesText(plan.start ?? plan.next) : ''}`,
-  );
+  await printer.print({
+    json: () => resultJson(result, plan),
+    text: () => `${resultText(result)}${isOpen ? snippetText(plan.start ?? plan.next) : ''}`,
+  });
   if (result.outcome !== 'done') {
     throw new ExpectedError(result.message);
   }
@@ -133,12 +137,8 @@ export async function confirmAndRunPlan(
 const isAwaited = ({ steps }: MaintenancePlan): boolean => steps.some(({ kind }) => kind === 'await-member');
 
 /** The lines stand at the margin, so that they can be copied as they are. */
-function linesText(lines: readonly string[] = []): string {
+function snippetText(lines: readonly string[] = []): string {
   return lines.length === 0 ? '' : `\n${lines.join('\n')}\n\n`;
-}
-
-function needlessText(reason: string, json: boolean): string {
-  return json ? `${jsonText({ outcome: 'needless', message: reason })}\n` : `nothing was done: ${reason}\n`;
 }
 
 function createPorts(client: EtcdClient, io: CommandIo, readHost: ReadHost | undefined) {
@@ -218,7 +218,7 @@ async function showProgress(
   event: RunEvent,
   plan: MaintenancePlan,
   line: ProgressLine,
-  io: CommandIo,
+  { prose, stderr }: Pick<Printer, 'prose'> & Pick<CommandIo, 'stderr'>,
 ): Promise<void> {
   const step = `step ${event.step + 1} of ${plan.steps.length}`;
   const current = plan.steps[event.step];
@@ -230,12 +230,12 @@ async function showProgress(
     case 'step-started':
       line.end();
       if (current?.kind === 'await-member') {
-        await write(io.stdout, linesText(plan.start));
+        await write(prose, snippetText(plan.start));
       }
-      return write(io.stderr, `${step}: ${current === undefined ? '' : nameStep(current)} …\n`);
+      return write(stderr, `${step}: ${current === undefined ? '' : nameStep(current)} …\n`);
     case 'step-ended':
       line.end();
-      return write(io.stderr, `${step}: ${event.result.message}\n`);
+      return write(stderr, `${step}: ${event.result.message}\n`);
   }
 }
 

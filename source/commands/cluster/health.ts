@@ -2,16 +2,15 @@
 
 import { AlarmType } from '../../../proto/generated/etcdserverpb.js';
 import { explainError } from '../../base/errors/explain-error.js';
-import { jsonText } from '../../base/text/json-output.js';
 import { duration } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
-import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { tableText } from '../shared/output/table.js';
-import { write } from '../shared/output/write.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter, type Result } from '../shared/output/printer.js';
+import { rightAligned } from '../shared/output/table.js';
 
 export const healthCommand: Command = {
   name: 'health',
@@ -37,7 +36,7 @@ interface EndpointHealth {
 
 async function showHealth(client: EtcdClient, { flags, io }: Invocation): Promise<number> {
   const results = await Promise.all(client.endpoints.map((endpoint) => checkEndpoint(client, endpoint, io)));
-  await write(io.stdout, formatReport(results, parseOutputFormat(flags, 'simple')));
+  await createPrinter({ flags, io }).print(describeHealth(results));
   return results.every((result) => result.healthy) ? 0 : 1;
 }
 
@@ -83,24 +82,25 @@ function assumeNoAlarms(error: unknown): { alarms: readonly { alarm: number }[] 
   return { alarms: [] };
 }
 
-function formatReport(results: readonly EndpointHealth[], format: 'table' | 'json' | 'simple'): string {
-  switch (format) {
-    case 'json':
-      return `${jsonText(results.map(({ endpoint, healthy, tookMs, error }) => ({ endpoint, healthy, tookMs: Math.round(tookMs), ...(error === '' ? {} : { error }) })))}\n`;
-    case 'table':
-      return tableText(
-        [{ title: 'ENDPOINT' }, { title: 'HEALTH' }, { title: 'TOOK', align: 'right' }, { title: 'ERROR' }],
-        results.map((result) => [
-          safeText(result.endpoint),
-          result.healthy ? '● healthy' : '✖ unhealthy',
-          duration(result.tookMs),
-          safeText(result.error),
-        ]),
-      );
-    case 'simple':
-      return results.map(simpleLine).join('');
-  }
-}
+const describeHealth = (results: readonly EndpointHealth[]): Result => ({
+  json: () =>
+    results.map(({ endpoint, healthy, tookMs, error }) => ({
+      endpoint,
+      healthy,
+      tookMs: Math.round(tookMs),
+      error: error || undefined,
+    })),
+  text: () => results.map(simpleLine).join(''),
+  table: () => ({
+    columns: ['ENDPOINT', 'HEALTH', rightAligned('TOOK'), 'ERROR'],
+    rows: results.map(({ endpoint, healthy, tookMs, error }) => [
+      safeText(endpoint),
+      healthy ? '● healthy' : '✖ unhealthy',
+      duration(tookMs),
+      safeText(error),
+    ]),
+  }),
+});
 
 function simpleLine({ endpoint, healthy, tookMs, error }: EndpointHealth): string {
   const name = safeText(endpoint);

@@ -1,15 +1,14 @@
 /** `etcdscope members`: prints the member list. */
 
 import type { Member } from '../../../proto/generated/etcdserverpb.js';
-import { jsonText } from '../../base/text/json-output.js';
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
-import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { tableText } from '../shared/output/table.js';
-import { write } from '../shared/output/write.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { linesText } from '../shared/output/write.js';
 
 export const membersCommand: Command = {
   name: 'members',
@@ -25,23 +24,13 @@ export const membersCommand: Command = {
 
 /** Reads the list without quorum, because the list is needed most when there is none. */
 async function showMembers(client: EtcdClient, { flags, io }: Invocation): Promise<number> {
-  const answer = await client.cluster.memberList({ linearizable: false }, { signal: io.signal });
-  const format = parseOutputFormat(flags, 'table');
-  if (format === 'json') {
-    const clusterId = hexId(answer.header?.clusterId ?? 0n);
-    await write(io.stdout, `${jsonText({ clusterId, members: answer.members.map(memberJson) })}\n`);
-  } else if (format === 'simple') {
-    await write(io.stdout, answer.members.map((member) => `${memberRow(member).join(', ')}\n`).join(''));
-  } else {
-    const columns = ['ID', 'STATE', 'NAME', 'PEER URLS', 'CLIENT URLS', 'LEARNER'];
-    await write(
-      io.stdout,
-      tableText(
-        columns.map((title) => ({ title })),
-        answer.members.map(memberRow),
-      ),
-    );
-  }
+  const { header, members } = await client.cluster.memberList({ linearizable: false }, { signal: io.signal });
+  const rows = members.map(memberRow);
+  await createPrinter({ flags, io }, 'table').print({
+    json: () => ({ clusterId: hexId(header?.clusterId ?? 0n), members: members.map(memberJson) }),
+    text: () => linesText(rows.map((row) => row.join(', '))),
+    table: () => ({ columns: ['ID', 'STATE', 'NAME', 'PEER URLS', 'CLIENT URLS', 'LEARNER'], rows }),
+  });
   return 0;
 }
 

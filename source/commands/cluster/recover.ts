@@ -1,7 +1,7 @@
 /** `etcdscope recover`: prints the guide for a lost quorum. */
 
 import { describeRecovery, type RecoveryGuide, recoveryLines } from '../../actions/plans/recovery-guide.js';
-import { type Json, jsonText } from '../../base/text/json-output.js';
+import type { Json } from '../../base/text/json-output.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
@@ -10,8 +10,9 @@ import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { probePort } from '../../triage/host/peer-port.js';
 import type { Command } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
-import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { write } from '../shared/output/write.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { linesText } from '../shared/output/write.js';
 
 export const recoverCommand: Command = {
   name: 'recover',
@@ -30,16 +31,15 @@ export const recoverCommand: Command = {
   ],
   run: (invocation) =>
     withClient(invocation, async (client, { readHost, commandFlags }) => {
-      const { io, flags } = invocation;
+      const { io } = invocation;
       const look = await collectEvidence(client, undefined, io.now, io.signal);
       const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
       const evidence = await metrics.addMetrics(await addHostReport(look, undefined, readHost));
       const guide = describeRecovery(await addPeerPorts(evidence, responseTimeoutMs(client)), commandFlags);
-      const isJson = parseOutputFormat(flags, 'simple') === 'json';
-      await write(
-        io.stdout,
-        isJson ? `${jsonText(guideJson(guide))}\n` : `${recoveryLines(guide).join('\n')}\n`,
-      );
+      await createPrinter(invocation).print({
+        json: () => guideJson(guide),
+        text: () => linesText(recoveryLines(guide)),
+      });
       return 0;
     }),
 };

@@ -1,6 +1,5 @@
 /** `etcdscope status`: prints the state of each member. */
 
-import { type Json, jsonText } from '../../base/text/json-output.js';
 import { hexId } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
@@ -14,9 +13,9 @@ import { LocalEvidence } from '../../triage/host/local-evidence.js';
 import { memberJson, statusColumns, statusRow } from '../../triage/report/member-status.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
-import { formatFlag, type OutputFormat, parseOutputFormat } from '../shared/output/format.js';
-import { tableText } from '../shared/output/table.js';
-import { write } from '../shared/output/write.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter, type Result } from '../shared/output/printer.js';
+import { linesText, write } from '../shared/output/write.js';
 
 export const statusCommand: Command = {
   name: 'status',
@@ -51,7 +50,7 @@ export async function showStatus(
       ? withHost
       : await new LocalEvidence({ environment: io.env, endpoints: client.endpoints }).add(withHost);
   const evidence = await metrics.addMetrics(recalled);
-  await write(io.stdout, statusText(evidence, parseOutputFormat(flags, 'table')));
+  await createPrinter({ flags, io }, 'table').print(describeStatus(evidence));
   const stray = [...judgeSameCluster(evidence), ...judgeEndpoints(evidence)].filter(
     ({ severity }) => severity !== 'ok' && severity !== 'unknown',
   );
@@ -59,23 +58,15 @@ export async function showStatus(
   return findRespondingMembers(evidence).length === evidence.members.length && stray.length === 0 ? 0 : 1;
 }
 
-function statusText(evidence: ClusterEvidence, format: OutputFormat): string {
-  switch (format) {
-    case 'json':
-      return `${jsonText(statusJson(evidence))}\n`;
-    case 'simple':
-      return evidence.members.map((member) => `${statusRow(evidence, member).join(', ')}\n`).join('');
-    case 'table':
-      return tableText(
-        statusColumns,
-        evidence.members.map((member) => statusRow(evidence, member)),
-      );
-  }
-}
-
-function statusJson(evidence: ClusterEvidence): Json {
+function describeStatus(evidence: ClusterEvidence): Result {
+  const { clusterId, members } = evidence;
+  const rows = members.map((member) => statusRow(evidence, member));
   return {
-    ...(evidence.clusterId === undefined ? {} : { clusterId: hexId(evidence.clusterId) }),
-    members: evidence.members.map((member) => memberJson(evidence, member)),
+    json: () => ({
+      clusterId: clusterId === undefined ? undefined : hexId(clusterId),
+      members: members.map((member) => memberJson(evidence, member)),
+    }),
+    text: () => linesText(rows.map((row) => row.join(', '))),
+    table: () => ({ columns: statusColumns, rows }),
   };
 }

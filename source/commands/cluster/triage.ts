@@ -20,8 +20,9 @@ import type { ReportSubject } from '../../triage/report/report.js';
 import type { ReportFiles } from '../../triage/report/save-report.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
-import { findingsJson, findingsTable, findingsText } from '../shared/output/findings.js';
-import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
+import { describeFindings } from '../shared/output/findings.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
@@ -114,35 +115,24 @@ async function chooseFiles(name: string, isAgreed: boolean, io: CommandIo): Prom
 async function showTriage(
   client: EtcdClient,
   target: ConnectionTarget,
-  { flags, io }: Invocation,
+  invocation: Invocation,
   files: ReportFiles | undefined,
 ): Promise<number> {
+  const { flags, io } = invocation;
   const { readHost, commandFlags, registryRoot } = target;
   const look = await probeCluster(client, readHost, io);
   const dataCheck = flags.has('data') ? await checkData(client, look, flags.has('yes'), io) : undefined;
   const recalled = readHost === undefined ? look : await recallCluster(client, look, { flags, io });
   const evidence = { ...recalled, dataCheck };
   const findings = judgeCluster(evidence);
-  switch (parseOutputFormat(flags, 'simple')) {
-    case 'json':
-      await write(io.stdout, findingsJson(worstSeverity(findings), findings, commandFlags));
-      break;
-    case 'table':
-      await write(io.stdout, findingsTable(findings, commandFlags));
-      break;
-    case 'simple':
-      await write(
-        io.stdout,
-        findingsText(evidence.durationMs, findings, commandFlags, flags.has('all'), io.stdout.columns),
-      );
-      if (io.stdout.isTTY === true && (await holdsKubernetes(client, registryRoot, io.signal))) {
-        const line = commandText(etcdscopeCommand('kube', 'triage'), commandFlags);
-        await write(
-          io.stderr,
-          `This is about etcd. For the Kubernetes that keeps its objects here: ${line}\n`,
-        );
-      }
-  }
+  const view = { verdict: worstSeverity(findings), durationMs: evidence.durationMs, commandFlags };
+  await createPrinter(invocation).print({
+    ...describeFindings(findings, view, invocation),
+    notes: async () =>
+      io.stdout.isTTY === true && (await holdsKubernetes(client, registryRoot, io.signal))
+        ? `This is about etcd. For the Kubernetes that keeps its objects here: ${commandText(etcdscopeCommand('kube', 'triage'), commandFlags)}\n`
+        : '',
+  });
   const connection = { source: target.source, endpoints: target.options.endpoints };
   const subject = { evidence, findings, commandFlags, connection };
   if (files !== undefined && !(await writeReport(client, target, subject, files, io))) {

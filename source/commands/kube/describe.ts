@@ -17,8 +17,8 @@ import {
 } from '../../kubernetes/objects/tables/events.js';
 import { isOfNetworkPlugin } from '../../kubernetes/objects/tables/network-plugins.js';
 import type { Invocation } from '../shared/command.js';
+import { kubectlStyle, tableText } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
-import { AlignedRows } from './aligned-rows.js';
 import { describeMissing, findRanges, rootOf } from './get.js';
 import { parseNamespace } from './get-request.js';
 import { withObjects } from './open-objects.js';
@@ -83,15 +83,15 @@ async function describe(read: ReadObject, source: ObjectSource, { flags, io }: I
 }
 
 function formatPart({ title, rows }: DescribedPart): string {
-  const width = Math.max(...rows.map(([label]) => label.length)) + 3;
   const indent = title === '' ? '' : '  ';
-  const lines = rows.map(([label, text]) => {
-    const before = label === '' ? '' : `${safeText(label)}:`;
-    const blanks = width <= 3 ? before : before.padEnd(width);
-    // Lines of YAML are safe, and safe text stays as it is.
-    return `${indent}${blanks}${safeText(text)}\n`;
-  });
-  return `${title === '' ? '' : `\n${safeText(title)}:\n`}${lines.join('')}`;
+  const gap = rows.every(([label]) => label === '') ? 0 : 2;
+  // Lines of YAML are safe, and safe text stays as it is.
+  const cells = rows.map(([label, text]) => [
+    label === '' ? indent : `${indent}${safeText(label)}:`,
+    safeText(text),
+  ]);
+  const table = tableText({ columns: [], rows: cells }, { gap, widthMin: 0, trimsLines: false });
+  return `${title === '' ? '' : `\n${safeText(title)}:\n`}${table}`;
 }
 
 /** Events about the object, the last one at the end. Those of objects without a namespace are in `default`. */
@@ -130,7 +130,10 @@ async function describeEvents(
         message,
       ];
     });
-  const lines = new AlignedRows(rows.length, [['  LAST SEEN', 'TYPE', 'REASON', 'FROM', 'MESSAGE']]);
-  const text = lines.add(rows.map((row) => row.map((cell) => safeText(cell)))) + lines.end();
+  const columns = ['  LAST SEEN', 'TYPE', 'REASON', 'FROM', 'MESSAGE'];
+  const text = tableText(
+    { columns, rows: rows.map((row) => row.map((cell) => safeText(cell))) },
+    kubectlStyle,
+  );
   return rows.length === 0 ? '\nEvents: none\n' : `\nEvents:\n${text}`;
 }

@@ -13,7 +13,7 @@ import { toServedObject } from '../../kubernetes/objects/served-form.js';
 import { isOfNetworkPlugin } from '../../kubernetes/objects/tables/network-plugins.js';
 import { formatLabels } from '../../kubernetes/objects/tables/selector-text.js';
 import { type Cell, type ObjectTable, tableOf } from '../../kubernetes/objects/tables/table.js';
-import { AlignedRows } from './aligned-rows.js';
+import { kubectlStyle, TableWriter } from '../shared/output/table.js';
 import type { OutputForm } from './output-form.js';
 import type { ReadObject } from './read-objects.js';
 
@@ -79,7 +79,7 @@ class TablePrinter implements ObjectPrinter {
   readonly #isWide: boolean;
   readonly #withKind: boolean;
   readonly #tables = new Map<ObjectKind, ObjectTable>();
-  #rows: AlignedRows;
+  #rows: TableWriter;
   #kind: ObjectKind | undefined;
   /** The indexes of the columns that are printed. */
   #shown: readonly number[] = [];
@@ -90,7 +90,7 @@ class TablePrinter implements ObjectPrinter {
     this.#options = options;
     this.#isWide = isWide;
     this.#withKind = withKind;
-    this.#rows = new AlignedRows(options.alignedRowsMax, []);
+    this.#rows = new TableWriter([], options.alignedRowsMax, kubectlStyle);
   }
 
   selectionOf(kind: ObjectKind): FieldSelection | undefined {
@@ -112,7 +112,7 @@ class TablePrinter implements ObjectPrinter {
   }
 
   end(): string {
-    return this.#rows.end();
+    return this.#rows.flush();
   }
 
   #tableOf(kind: ObjectKind): ObjectTable {
@@ -128,7 +128,7 @@ class TablePrinter implements ObjectPrinter {
     }
     const { withNamespace, withTitles, withLabels, alignedRowsMax } = this.#options;
     const gap = this.#kind === undefined || !withTitles ? '' : '\n';
-    const text = this.#rows.end() + gap;
+    const text = this.#rows.flush() + gap;
     this.#kind = kind;
     this.#hasNamespace ||= withNamespace && kind.isNamespaced;
     this.#shown = table.columns.flatMap(({ priority }, index) =>
@@ -139,7 +139,7 @@ class TablePrinter implements ObjectPrinter {
       ...this.#shown.map((index) => safeText(table.columns[index]?.name.toUpperCase() ?? '')),
       ...(withLabels ? ['LABELS'] : []),
     ];
-    this.#rows = new AlignedRows(alignedRowsMax, withTitles ? [titles] : []);
+    this.#rows = new TableWriter(withTitles ? titles : [], alignedRowsMax, kubectlStyle);
     return text;
   }
 
@@ -208,13 +208,13 @@ function toShownTree(
 class ColumnsPrinter implements ObjectPrinter {
   readonly #options: PrintOptions;
   readonly #columns: Extract<OutputForm, { kind: 'columns' }>['columns'];
-  readonly #rows: AlignedRows;
+  readonly #rows: TableWriter;
 
   constructor(options: PrintOptions, columns: Extract<OutputForm, { kind: 'columns' }>['columns']) {
     this.#options = options;
     this.#columns = columns;
     const titles = columns.map(({ title }) => safeText(title));
-    this.#rows = new AlignedRows(options.alignedRowsMax, options.withTitles ? [titles] : []);
+    this.#rows = new TableWriter(options.withTitles ? titles : [], options.alignedRowsMax, kubectlStyle);
   }
 
   selectionOf(): undefined {
@@ -230,7 +230,7 @@ class ColumnsPrinter implements ObjectPrinter {
   }
 
   end(): string {
-    return this.#rows.end();
+    return this.#rows.flush();
   }
 }
 

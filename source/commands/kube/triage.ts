@@ -12,7 +12,8 @@ import {
 } from '../../triage/kubernetes/judge.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { parseMomentFlags } from '../shared/moment-flags.js';
-import { findingsJson, findingsTable, findingsText } from '../shared/output/findings.js';
+import { describeFindings } from '../shared/output/findings.js';
+import { createPrinter, type OutputFormat, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { type OpenObjects, withObjects } from './open-objects.js';
 
@@ -21,10 +22,10 @@ const podsMax = 10_000;
 
 /** `kube triage`: why Kubernetes does not work, from what etcd and this host's files hold. */
 export async function runKubeTriage(invocation: Invocation, operands: readonly string[]): Promise<number> {
-  const format = parseFormat(invocation.flags, operands);
+  const printer = createPrinter(invocation, parseFormat(invocation.flags, operands));
   const nowMs = parseMoment(invocation);
   try {
-    return await withObjects(invocation, (objects) => showFindings(objects, invocation, format, nowMs));
+    return await withObjects(invocation, (objects) => showFindings(objects, invocation, printer, nowMs));
   } catch (error) {
     if (error instanceof UsageError) {
       throw error;
@@ -36,10 +37,8 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
   }
 }
 
-type Format = 'json' | 'table' | 'simple';
-
 /** `-o json`, or `-w json` as for `etcdscope triage`: there the parser finds `-w` and an operand. */
-function parseFormat(flags: FlagValues, operands: readonly string[]): Format {
+function parseFormat(flags: FlagValues, operands: readonly string[]): OutputFormat {
   if (flags.has('namespace')) {
     throw new UsageError('--namespace means nothing to kube triage; leave it out');
   }
@@ -70,10 +69,11 @@ async function findDataTime({ client, target }: OpenObjects, nowMs: number): Pro
 
 async function showFindings(
   objects: OpenObjects,
-  { flags, io }: Invocation,
-  format: Format,
+  invocation: Invocation,
+  printer: Printer,
   nowMs: () => number,
 ): Promise<number> {
+  const { flags, io } = invocation;
   const { source, target } = objects;
   const dataTimeMs = flags.has('at') ? undefined : await findDataTime(objects, io.now());
   const evidence = await collectKubernetesEvidence({
@@ -85,22 +85,13 @@ async function showFindings(
     signal: io.signal,
   });
   const findings = judgeKubernetes(evidence);
-  const { commandFlags } = target;
-  switch (format) {
-    case 'json':
-      await write(io.stdout, findingsJson(worstKubernetesSeverity(findings), findings, commandFlags));
-      break;
-    case 'table':
-      await write(io.stdout, findingsTable(findings, commandFlags));
-      break;
-    case 'simple': {
-      const cost = `${formatCount(evidence.objectsRead, 'object')}, ${byteSize(evidence.bytesRead)}`;
-      await write(io.stdout, `Kubernetes, from etcd alone (${cost} read)\n`);
-      await write(
-        io.stdout,
-        findingsText(evidence.durationMs, findings, commandFlags, flags.has('all'), io.stdout.columns),
-      );
-    }
-  }
+  const cost = `${formatCount(evidence.objectsRead, 'object')}, ${byteSize(evidence.bytesRead)}`;
+  const view = {
+    verdict: worstKubernetesSeverity(findings),
+    durationMs: evidence.durationMs,
+    commandFlags: target.commandFlags,
+    heading: `Kubernetes, from etcd alone (${cost} read)\n`,
+  };
+  await printer.print(describeFindings(findings, view, invocation));
   return kubernetesExitCode(evidence, findings);
 }

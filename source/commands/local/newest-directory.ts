@@ -1,12 +1,10 @@
 import type { DirectorySurvey } from '../../../node-core/offline/open/survey.js';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { jsonText } from '../../base/text/json-output.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Invocation } from '../shared/command.js';
-import { parseOutputFormat } from '../shared/output/format.js';
-import { tableText } from '../shared/output/table.js';
-import { write } from '../shared/output/write.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { rightAligned } from '../shared/output/table.js';
 
 /** Says which of several stopped members has the newest data. */
 export async function showNewest({ operands, flags, io }: Invocation): Promise<number> {
@@ -19,10 +17,6 @@ export async function showNewest({ operands, flags, io }: Invocation): Promise<n
   const [newest] = sorted;
   const isNewest = (survey: DirectorySurvey): boolean =>
     newest !== undefined && compareAge(survey, newest) === 0;
-  if (parseOutputFormat(flags, 'simple') === 'json') {
-    await write(io.stdout, `${jsonText(sorted.map((survey) => surveyJson(survey, isNewest(survey))))}\n`);
-    return 0;
-  }
   const rows = sorted.map((survey) => [
     safeText(survey.path),
     safeText(survey.name),
@@ -31,7 +25,10 @@ export async function showNewest({ operands, flags, io }: Invocation): Promise<n
     formatNumber(survey.acceptedIndex),
     isNewest(survey) ? 'newest' : describeLag((newest?.last.index ?? 0) - survey.last.index),
   ]);
-  await write(io.stdout, tableText(columns, rows));
+  await createPrinter({ flags, io }).print({
+    json: () => sorted.map((survey) => surveyJson(survey, isNewest(survey))),
+    table: () => ({ columns, rows }),
+  });
   return 0;
 }
 
@@ -39,14 +36,7 @@ export async function showNewest({ operands, flags, io }: Invocation): Promise<n
 const describeLag = (entries: number): string =>
   entries > 0 ? `${formatCount(entries, 'entry', 'entries')} behind` : 'older';
 
-const columns = [
-  { title: 'DIRECTORY' },
-  { title: 'MEMBER' },
-  { title: 'TERM', align: 'right' },
-  { title: 'LAST ENTRY', align: 'right' },
-  { title: 'ACCEPTED', align: 'right' },
-  { title: 'DATA' },
-] as const;
+const columns = ['DIRECTORY', 'MEMBER', ...['TERM', 'LAST ENTRY', 'ACCEPTED'].map(rightAligned), 'DATA'];
 
 const describeStrangers = (surveys: readonly DirectorySurvey[]): string =>
   `these directories belong to different clusters, so none is the newest: ${surveys

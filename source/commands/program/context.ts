@@ -3,7 +3,6 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { userHome } from '../../base/files/user-home.js';
-import { jsonText } from '../../base/text/json-output.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { contextFields } from '../../etcd/connect/contexts/context-text.js';
 import { contextsPath, readContexts, updateContexts } from '../../etcd/connect/contexts/contexts-file.js';
@@ -20,8 +19,8 @@ import {
 import { connectionFlags, findSetting, type Setting } from '../../etcd/connect/flags.js';
 import { hasGivenEndpoints, parseBoolean, parseConnection } from '../../etcd/connect/parse-connection.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
-import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { tableText } from '../shared/output/table.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 
 export const contextCommand: Command = {
@@ -89,60 +88,45 @@ async function printMessage(text: string, { io }: Invocation): Promise<number> {
   return 0;
 }
 
-async function listContexts(saved: SavedContexts, { flags, io }: Invocation): Promise<number> {
-  if (parseOutputFormat(flags, 'table') === 'json') {
-    const contexts = [...saved.contexts].map(([name, context]) => ({ name, ...contextFields(context) }));
-    await write(
-      io.stdout,
-      `${jsonText({ ...(saved.current === undefined ? {} : { current: saved.current }), contexts })}\n`,
-    );
-    return 0;
-  }
-  if (saved.contexts.size === 0) {
-    await write(io.stderr, 'no contexts are saved; see etcdscope context --help\n');
-    return 0;
-  }
-  const rows = [...saved.contexts].map(([name, { values }]) => [
-    name === saved.current ? '*' : '',
+async function listContexts({ current, contexts }: SavedContexts, invocation: Invocation): Promise<number> {
+  const rows = [...contexts].map(([name, { values }]) => [
+    name === current ? '*' : '',
     name,
     safeText(values.get('endpoints') ?? ''),
     safeText(values.get('user') ?? ''),
   ]);
-  await write(
-    io.stdout,
-    tableText(
-      ['', 'NAME', 'ENDPOINTS', 'USER'].map((title) => ({ title })),
-      rows,
-    ),
-  );
+  await createPrinter(invocation).print({
+    json: () => ({
+      current,
+      contexts: [...contexts].map(([name, context]) => ({ name, ...contextFields(context) })),
+    }),
+    ...(rows.length === 0
+      ? { notes: () => 'no contexts are saved; see etcdscope context --help\n' }
+      : { table: () => ({ columns: ['', 'NAME', 'ENDPOINTS', 'USER'], rows }) }),
+  });
   return 0;
 }
 
 async function showContext(
   saved: SavedContexts,
   name: string | undefined,
-  { flags, io }: Invocation,
+  invocation: Invocation,
 ): Promise<number> {
   const shown = name ?? saved.current;
   if (shown === undefined) {
     throw new UsageError('no context is in use, so a name is needed: etcdscope context show NAME');
   }
   const fields = contextFields(findContext(saved, shown));
-  if (parseOutputFormat(flags, 'table') === 'json') {
-    await write(io.stdout, `${jsonText({ name: shown, current: shown === saved.current, ...fields })}\n`);
-    return 0;
-  }
-  const rows = [['name', shown], ...Object.entries(fields)].map(([field = '', value]) => [
-    field,
-    safeText(String(value)),
-  ]);
-  await write(
-    io.stdout,
-    tableText(
-      ['FIELD', 'VALUE'].map((title) => ({ title })),
-      rows,
-    ),
-  );
+  await createPrinter(invocation).print({
+    json: () => ({ name: shown, current: shown === saved.current, ...fields }),
+    table: () => ({
+      columns: ['FIELD', 'VALUE'],
+      rows: Object.entries({ name: shown, ...fields }).map(([field, value]) => [
+        field,
+        safeText(String(value)),
+      ]),
+    }),
+  });
   return 0;
 }
 

@@ -1,6 +1,7 @@
-import { cellWidth, fit, wrap } from '../../base/text/cells.js';
+import { cellWidth, wrap } from '../../base/text/cells.js';
 import type { Command, Example, FlagSpec } from '../shared/command.js';
 import { informationFlags } from '../shared/information-flags.js';
+import { tableText } from '../shared/output/table.js';
 
 /** `etcdscope COMMAND --help`. `connectionFlags` are shown when the command connects. */
 export function commandHelp(
@@ -58,15 +59,14 @@ function formatTable(
 ): string {
   const width = Math.max(...lines.map(([head]) => cellWidth(head)));
   const room = (columns ?? Number.POSITIVE_INFINITY) - width - 4;
-  return lines
-    .flatMap(([head, text]) =>
-      room < wordsMin ? wrapBelow(head, text, columns) : wrapNextTo(fit(head, width), text, room),
-    )
-    .join('\n');
+  if (room < wordsMin) {
+    return lines.flatMap(([head, text]) => wrapBelow(head, text, columns)).join('\n');
+  }
+  const rows = lines.flatMap(([head, text]) =>
+    wrap(text, room).map((line, index) => [index === 0 ? `  ${head}` : '', line]),
+  );
+  return tableText({ columns: [], rows }).trimEnd();
 }
-
-const wrapNextTo = (head: string, text: string, room: number): readonly string[] =>
-  wrap(text, room).map((line, index) => `  ${index === 0 ? head : ' '.repeat(cellWidth(head))}  ${line}`);
 
 const wrapBelow = (head: string, text: string, columns = Number.POSITIVE_INFINITY): readonly string[] => [
   `  ${head}`,

@@ -3,7 +3,7 @@
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { boundHeap } from '../../base/heap-bounds.js';
-import { bytesField, jsonText } from '../../base/text/json-output.js';
+import { bytesField } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -28,7 +28,8 @@ import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
@@ -76,6 +77,8 @@ export const damagedCommand: Command = {
     ),
 };
 
+type DamagedValue = KeyMatch & { readonly soundRevision: number | undefined };
+
 async function findDamaged(
   client: EtcdClient,
   target: ConnectionTarget,
@@ -98,26 +101,30 @@ async function findDamaged(
   boundHeap();
   const line = new ProgressLine(io);
   const finder = new DamageFinder(roots);
-  const isJson = parseOutputFormat(flags, 'simple') === 'json';
+  const list = await createPrinter(invocation).beginList<DamagedValue>({
+    name: 'damaged',
+    json: ({ path, damage, modRevision, soundRevision }) => ({
+      ...bytesField('key', toBytes(path)),
+      damage,
+      modRevision,
+      soundRevision,
+    }),
+    text: (value) => matchText(value, target),
+  });
   let shown = 0;
-  if (isJson) {
-    await write(io.stdout, '{"damaged": [');
-  }
   const printMatches = async (matches: readonly KeyMatch[], report: SearchReport): Promise<void> => {
     for (const match of matches.slice(0, kept - shown)) {
-      const sound = await findSoundRevision(client, match, finder, io.signal);
+      const soundRevision = await findSoundRevision(client, match, finder, io.signal);
       line.end();
-      const comma = shown === 0 ? '\n' : ',\n';
-      await write(io.stdout, isJson ? `${comma}${matchJson(match, sound)}` : matchText(match, sound, target));
+      await list.add([{ ...match, soundRevision }]);
       shown += 1;
     }
     line.show(`${describeSearched(report)}, ${formatNumber(report.matchCount)} damaged`);
   };
   const failure = await searchToEnd(search, printMatches, io.signal);
   line.end();
-  if (isJson) {
-    await write(io.stdout, reportJson(search.report));
-  }
+  const { matchCount, searched, isDone } = search.report;
+  await list.end({ tail: { count: matchCount, searched, complete: isDone } });
   if (io.signal.aborted) {
     throw failure;
   }
@@ -125,7 +132,7 @@ async function findDamaged(
   if (failure !== undefined) {
     return unfinishedExitCode;
   }
-  return search.report.matchCount > 0 ? damagedExitCode : 0;
+  return matchCount > 0 ? damagedExitCode : 0;
 }
 
 /** Most earlier revisions of a key that are read to find a sound value. */
@@ -161,8 +168,7 @@ async function findSoundRevision(
 }
 
 function matchText(
-  { path, damage = '', modRevision = 0 }: KeyMatch,
-  sound: number | undefined,
+  { path, damage = '', modRevision = 0, soundRevision: sound }: DamagedValue,
   { commandFlags }: ConnectionTarget,
 ): string {
   const key = toBytes(path);
@@ -176,16 +182,6 @@ function matchText(
       ? `no earlier revision is sound: restore the key from a backup, or delete it so that it is created again: ${formatCommand('del', ...operand)}`
       : `restore the value of rev ${formatNumber(sound)}: ${formatCommand('put', ...operand, '--from-revision', String(sound))}`;
   return `${name}\n  ${safeText(damage)}; written at rev ${formatNumber(modRevision)}\n  ${next}\n`;
-}
-
-function matchJson({ path, damage, modRevision }: KeyMatch, sound: number | undefined): string {
-  const found = { ...bytesField('key', toBytes(path)), damage, modRevision };
-  return jsonText(sound === undefined ? found : { ...found, soundRevision: sound }, 0);
-}
-
-/** Ends the JSON list of damaged values, and adds the totals. */
-function reportJson({ matchCount, searched, isDone }: SearchReport): string {
-  return `\n], "count": ${matchCount}, "searched": ${searched}, "complete": ${isDone}}\n`;
 }
 
 function summaryText(report: SearchReport, shown: number, failure: unknown): string {

@@ -2,7 +2,7 @@
 
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
-import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
+import { bytesField, type Json } from '../../base/text/json-output.js';
 import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -19,7 +19,7 @@ import { detectNature } from '../../keyspace/values/document.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { prefixRange } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { parseOutputFormat } from '../shared/output/format.js';
+import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 
@@ -66,19 +66,20 @@ export async function diffPrefix(
   );
   const keysMax = limit > 0 ? limit : Number.POSITIVE_INFINITY;
   const showsSecrets = flags.has('show-secrets');
-  const printer =
-    parseOutputFormat(flags, 'simple') === 'json'
-      ? jsonPrinter(prefix, sides, showsSecrets)
-      : createLinePrinter(showsSecrets);
+  const list = await createPrinter({ flags, io }).beginList<KeyChange>({
+    name: 'changes',
+    head: { ...bytesField('prefix', prefix), ...sides },
+    json: (change) => changeJson(change, showsSecrets),
+    text: (change) => changeLine(change, showsSecrets),
+  });
   const tally = { added: 0, removed: 0, changed: 0 };
-  await write(io.stdout, printer.begin);
   const next = () => diff.next(keysMax, io.signal);
   for (let change = await next(); change !== undefined; change = await next()) {
     tally[classifyChange(change)] += 1;
-    await write(io.stdout, printer.change(change, diff.changed - 1));
+    await list.add([change]);
   }
   const isWhole = diff.isDone;
-  await write(io.stdout, printer.end(isWhole, diff.unchanged));
+  await list.end({ tail: { unchanged: diff.unchanged, complete: isWhole } });
   await write(io.stderr, summaryText(diff, sides, tally, io.now() - startMs));
   const isDifferent = tally.added + tally.removed + tally.changed > 0;
   if (!isDifferent && !isWhole) {
@@ -126,23 +127,13 @@ function classifyChange({ before, after }: KeyChange): ChangeKind {
   return after === undefined ? 'removed' : 'changed';
 }
 
-interface Printer {
-  readonly begin: string;
-  change(change: KeyChange, index: number): string;
-  end(isWhole: boolean, unchanged: number): string;
-}
-
 const signs: Readonly<Record<ChangeKind, string>> = { added: '+', removed: '-', changed: '~' };
 
-const createLinePrinter = (showsSecrets: boolean): Printer => ({
-  begin: '',
-  change: (change) => {
-    const values = diffChangedValues(change, showsSecrets);
-    const fields = values === undefined ? '' : `  ${safeText(describeDiff(values))}`;
-    return `${signs[classifyChange(change)]} ${keyText(toBytes(change.key))}  ${changeText(change)}${fields}\n`;
-  },
-  end: () => '',
-});
+function changeLine(change: KeyChange, showsSecrets: boolean): string {
+  const values = diffChangedValues(change, showsSecrets);
+  const fields = values === undefined ? '' : `  ${safeText(describeDiff(values))}`;
+  return `${signs[classifyChange(change)]} ${keyText(toBytes(change.key))}  ${changeText(change)}${fields}\n`;
+}
 
 /** Compares the values of a changed key. Undefined if they were not read, or may be secret. */
 function diffChangedValues({ key, before, after }: KeyChange, showsSecrets: boolean): ValueDiff | undefined {
@@ -159,23 +150,6 @@ function changeText({ before, after }: KeyChange): string {
   }
   const again = before.createRevision === after.createRevision ? '' : '  deleted and created again';
   return `rev ${formatNumber(before.modRevision)} → ${formatNumber(after.modRevision)}  version ${formatNumber(before.version)} → ${formatNumber(after.version)}${again}`;
-}
-
-/**
- * Prints `{"prefix": …, "changes": [...], "unchanged": N, "complete": true}` in parts, as changes are found.
- */
-function jsonPrinter(
-  prefix: Uint8Array,
-  sides: { readonly from: number; readonly to: number },
-  showsSecrets: boolean,
-): Printer {
-  const head = jsonText({ ...bytesField('prefix', prefix), ...sides }, 0).slice(0, -1);
-  return {
-    begin: `${head}, "changes": [`,
-    change: (change, index) =>
-      `${index === 0 ? '\n' : ',\n'}${jsonText(changeJson(change, showsSecrets), 0)}`,
-    end: (complete, unchanged) => `\n], "unchanged": ${unchanged}, "complete": ${complete}}\n`,
-  };
 }
 
 function changeJson(change: KeyChange, showsSecrets: boolean): Json {

@@ -5,7 +5,7 @@ import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { errorCode } from '../../base/files/error-code.js';
-import { bytesField, type Json, jsonText, leaseField } from '../../base/text/json-output.js';
+import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
 import { byteSize, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -17,7 +17,8 @@ import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { type DiffSide, type DiffSides, diffPrefix } from './diff-prefix.js';
 
@@ -202,17 +203,15 @@ async function diffKey(
     before.kv?.lease !== after.kv?.lease ||
     (before.kv === undefined) !== (after.kv === undefined);
   const isMasked = !flags.has('show-secrets') && (isSecret(key, before.kv) || isSecret(key, after.kv));
-  if (parseOutputFormat(flags, 'simple') === 'json') {
-    await write(
-      io.stdout,
-      `${jsonText(diffJson(key, before, after, isDifferent, isMasked ? undefined : diff))}\n`,
-    );
-  } else if (isDifferent) {
-    await write(io.stdout, diffText(key, before, after, isMasked ? undefined : diff));
-  } else if (after.kv === undefined) {
-    const revisions = `at revision ${formatNumber(before.revision)} nor at ${formatNumber(after.revision)}`;
-    await write(io.stderr, `${keyText(key)} exists neither ${revisions}\n`);
-  }
+  const shown = isMasked ? undefined : diff;
+  await createPrinter({ flags, io }).print({
+    json: () => diffJson(key, before, after, isDifferent, shown),
+    text: () => (isDifferent ? diffText(key, before, after, shown) : ''),
+    notes: () =>
+      isDifferent || after.kv !== undefined
+        ? ''
+        : `${keyText(key)} exists neither at revision ${formatNumber(before.revision)} nor at ${formatNumber(after.revision)}\n`,
+  });
   return isDifferent;
 }
 

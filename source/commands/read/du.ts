@@ -1,7 +1,7 @@
 /** `etcdscope du`: shows what uses the space. */
 
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
-import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
+import { bytesField, type Json } from '../../base/text/json-output.js';
 import { byteSize, duration, formatCount, formatNumber, unknownText } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -31,9 +31,10 @@ import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { tableText } from '../shared/output/table.js';
-import { write } from '../shared/output/write.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter, type Result } from '../shared/output/printer.js';
+import { rightAligned } from '../shared/output/table.js';
+import { linesText, write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
 import { confirmCost } from '../shared/read-cost.js';
@@ -173,7 +174,9 @@ async function showUsage(
     const damage = flags.has('exact') ? new DamageTally(registryRoots) : undefined;
     const rows = await measureUsage(survey, question, ports, line, damage, { flags, io });
     line.end();
-    await write(io.stdout, usageText(question.by, survey, sortRows(rows, flags), flags, damage));
+    await createPrinter({ flags, io }, 'table').print(
+      describeUsage(question.by, survey, sortRows(rows, flags), damage),
+    );
     const used = question.isPast === true ? undefined : await readBytesInUse(client);
     await write(io.stderr, notesText(survey, rows, used, io.now() - startMs) + (damage?.formatNote() ?? ''));
     return 0;
@@ -233,8 +236,6 @@ const restNames: Readonly<Record<UsageBy, string>> = {
   namespace: '(objects without namespace)',
 };
 
-const titles: Readonly<Record<UsageBy, string>> = { prefix: 'PREFIX', kind: 'KIND', namespace: 'NAMESPACE' };
-
 function formatName(by: UsageBy, { group }: UsageRow): string {
   if (group.name === '') {
     return restNames[by];
@@ -242,42 +243,26 @@ function formatName(by: UsageBy, { group }: UsageRow): string {
   return keyText(toBytes(by === 'prefix' ? (group.path ?? group.name) : group.name));
 }
 
-function usageText(
+function describeUsage(
   by: UsageBy,
   survey: UsageSurvey,
   rows: readonly UsageRow[],
-  flags: FlagValues,
   damage: DamageTally | undefined,
-): string {
+): Result {
   const sum = sumOfRows(rows);
-  switch (parseOutputFormat(flags, 'table')) {
-    case 'json':
-      return `${jsonText({ ...usageJson(by, survey, rows, sum), ...(damage && { damaged: damage.toJson() }) })}\n`;
-    case 'simple':
-      return rows
-        .map((row) => `${row.group.keys}\t${row.estimate?.bytes ?? ''}\t${formatName(by, row)}\n`)
-        .join('');
-    case 'table':
-      return tableText(
-        [
-          { title: 'KEYS', align: 'right' },
-          { title: 'BYTES', align: 'right' },
-          { title: '±', align: 'right' },
-          { title: 'SAMPLED', align: 'right' },
-          { title: titles[by] },
-        ],
-        [
-          ...rows.map((row) => formatCells(row, formatName(by, row))),
-          formatCells(
-            {
-              group: { ...survey.rest, keys: sum.keys },
-              estimate: sum.bytes === undefined ? undefined : { ...sum, bytes: sum.bytes },
-            },
-            'total',
-          ),
-        ],
-      );
-  }
+  const total = {
+    group: { ...survey.rest, keys: sum.keys },
+    estimate: sum.bytes === undefined ? undefined : { ...sum, bytes: sum.bytes },
+  };
+  return {
+    json: () => ({ ...usageJson(by, survey, rows, sum), damaged: damage?.toJson() }),
+    text: () =>
+      linesText(rows.map((row) => `${row.group.keys}\t${row.estimate?.bytes ?? ''}\t${formatName(by, row)}`)),
+    table: () => ({
+      columns: [...['KEYS', 'BYTES', '±', 'SAMPLED'].map(rightAligned), by.toUpperCase()],
+      rows: [...rows.map((row) => formatCells(row, formatName(by, row))), formatCells(total, 'total')],
+    }),
+  };
 }
 
 function formatCells({ group, estimate }: UsageRow, name: string): readonly string[] {

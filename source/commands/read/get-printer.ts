@@ -1,9 +1,7 @@
-/** The output formats of `get`. */
-
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
-import { bytesField, type Json, jsonText, leaseField } from '../../base/text/json-output.js';
+import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { previewText } from '../../keyspace/watch/preview.js';
@@ -12,20 +10,10 @@ import { maskSecrets } from '../../kubernetes/codec/mask.js';
 import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
-import type { FlagValues } from '../shared/command.js';
-import { parseOutputFormat } from '../shared/output/format.js';
+import type { Invocation } from '../shared/command.js';
+import { createPrinter, type ListPrinter, type Printer } from '../shared/output/printer.js';
 import { maskedHint, printValue, showsManagedFields, type ValueForm } from '../shared/output/stored-value.js';
-import { tableText } from '../shared/output/table.js';
-
-/** Formats the response of `get`, page by page. */
-export interface Printer {
-  begin(): string;
-  page(kvs: readonly KeyValue[], first: boolean): string | Uint8Array;
-  end(first: RangeResponse): string;
-  count(count: number): string;
-  /** Remarks about the printed values for stderr, without repetitions. */
-  remarks(): Iterable<string>;
-}
+import { rightAligned } from '../shared/output/table.js';
 
 interface PrintOptions extends ValueForm {
   readonly keysOnly: boolean;
@@ -34,53 +22,78 @@ interface PrintOptions extends ValueForm {
   readonly isTerminal: boolean;
 }
 
-export function choosePrinter(flags: FlagValues, isTerminal: boolean): Printer {
-  const how: PrintOptions = {
-    form: 'yaml',
-    showsSecrets: flags.has('show-secrets'),
-    showsManagedFields: showsManagedFields(flags),
-    keysOnly: flags.has('keys-only'),
-    valuesOnly: flags.has('print-value-only'),
-    isHex: flags.has('hex'),
-    isTerminal,
-  };
-  if (flags.get('write-out') === 'yaml') {
-    return yamlPrinter(how);
+/** Prints the response of `get`, page by page. */
+export class KeyPrinter {
+  /** Remarks about the printed values, for stderr. */
+  readonly remarks = new Set<string>();
+  readonly #printer: Printer;
+  readonly #how: PrintOptions;
+  #list: ListPrinter<KeyValue> | undefined;
+  #printed = 0;
+
+  constructor({ flags, io }: Pick<Invocation, 'flags' | 'io'>) {
+    this.#printer = createPrinter({ flags, io });
+    this.#how = {
+      form: 'yaml',
+      showsSecrets: flags.has('show-secrets'),
+      showsManagedFields: showsManagedFields(flags),
+      keysOnly: flags.has('keys-only'),
+      valuesOnly: flags.has('print-value-only'),
+      isHex: flags.has('hex'),
+      isTerminal: io.stdout.isTTY === true,
+    };
   }
-  switch (parseOutputFormat(flags, 'simple')) {
-    case 'json':
-      return jsonPrinter(how);
-    case 'table':
-      return tablePrinter(how);
-    case 'simple':
-      return simplePrinter(how);
+
+  printCount(count: number): Promise<void> {
+    return this.#printer.print({
+      json: () => ({ count }),
+      text: () => `${count}\n`,
+      table: () => ({ columns: [], rows: [[`${formatNumber(count)} keys`]] }),
+      yaml: () => `count: ${count}\n`,
+    });
+  }
+
+  async printPage(kvs: readonly KeyValue[]): Promise<void> {
+    this.#printed += kvs.length;
+    await (await this.#begin()).add(kvs);
+  }
+
+  async end({ count, header }: Pick<RangeResponse, 'count' | 'header'>): Promise<void> {
+    await (await this.#begin()).end({
+      tail: { count, revision: header?.revision ?? 0 },
+      table: `${formatNumber(this.#printed)} of ${formatNumber(count)} keys\n`,
+    });
+  }
+
+  /** Nothing is printed before the first page, so that a refused request leaves stdout empty. */
+  async #begin(): Promise<ListPrinter<KeyValue>> {
+    const how = this.#how;
+    const columns = ['KEY', rightAligned('MOD REVISION'), rightAligned('VERSION')];
+    this.#list ??= await this.#printer.beginList<KeyValue>({
+      name: 'kvs',
+      json: (kv) => maskedJson(kv, how, this.remarks),
+      text: createTextView(how, this.remarks),
+      table: {
+        columns: how.keysOnly ? columns : [...columns, rightAligned('SIZE'), 'VALUE'],
+        row: (kv) => tableRow(kv, how),
+        isBuffered: true,
+      },
+      yaml: (kv, index) => yamlDocument(kv, index, how, this.remarks),
+    });
+    return this.#list;
   }
 }
 
 const isMasked = ({ key, value }: KeyValue, { showsSecrets }: PrintOptions): boolean =>
   !showsSecrets && isSecretValue(fromBytes(key), value);
 
-/** Prints `{"kvs": [...], "count": N, "revision": R}`, page by page. */
-function jsonPrinter(how: PrintOptions): Printer {
-  const remarks = new Set<string>();
-  const formatKeyValue = (kv: KeyValue): Json => {
-    // Secrets are masked on a terminal, where others may see the screen. A program needs all of the response.
-    if (how.keysOnly || !how.isTerminal || !isMasked(kv, how)) {
-      return keyValueJson(kv, how.keysOnly);
-    }
-    remarks.add(maskedHint);
-    return { ...keyValueJson(kv, true), masked: true, valueBytes: kv.value.length };
-  };
-  return {
-    begin: () => '{"kvs": [',
-    page: (kvs, first) =>
-      kvs
-        .map((kv, index) => `${first && index === 0 ? '\n' : ',\n'}${jsonText(formatKeyValue(kv), 0)}`)
-        .join(''),
-    end: ({ count, header }) => `\n], "count": ${count}, "revision": ${header?.revision ?? 0}}\n`,
-    count: (count) => `${jsonText({ count })}\n`,
-    remarks: () => remarks,
-  };
+/** Secrets are masked on a terminal, where others may see the screen. A program needs the whole response. */
+function maskedJson(kv: KeyValue, how: PrintOptions, remarks: Set<string>): Json {
+  if (how.keysOnly || !how.isTerminal || !isMasked(kv, how)) {
+    return keyValueJson(kv, how.keysOnly);
+  }
+  remarks.add(maskedHint);
+  return { ...keyValueJson(kv, true), masked: true, valueBytes: kv.value.length };
 }
 
 function keyValueJson(kv: KeyValue, keysOnly: boolean): { readonly [name: string]: Json | undefined } {
@@ -91,27 +104,6 @@ function keyValueJson(kv: KeyValue, keysOnly: boolean): { readonly [name: string
     version: kv.version,
     ...leaseField(kv.lease),
     ...(keysOnly ? {} : bytesField('value', kv.value)),
-  };
-}
-
-function tablePrinter(how: PrintOptions): Printer {
-  const columns = [
-    { title: 'KEY' },
-    { title: 'MOD REVISION', align: 'right' as const },
-    { title: 'VERSION', align: 'right' as const },
-    ...(how.keysOnly ? [] : [{ title: 'SIZE', align: 'right' as const }, { title: 'VALUE' }]),
-  ];
-  const rows: string[][] = [];
-  return {
-    begin: () => '',
-    page(kvs) {
-      rows.push(...kvs.map((kv) => tableRow(kv, how)));
-      return '';
-    },
-    end: ({ count }) =>
-      `${tableText(columns, rows)}${formatNumber(rows.length)} of ${formatNumber(count)} keys\n`,
-    count: (count) => `${formatNumber(count)} keys\n`,
-    remarks: () => [],
   };
 }
 
@@ -139,9 +131,8 @@ const lineEnd = Buffer.from('\n');
  * Prints as etcdctl does: the key on one line, the value on the next. Keys are always escaped, because a pipe
  * often ends on a terminal. Values go byte for byte into a pipe or a file. A terminal gets readable text.
  */
-function simplePrinter(how: PrintOptions): Printer {
+function createTextView(how: PrintOptions, remarks: Set<string>): (kv: KeyValue) => readonly Uint8Array[] {
   const toHex = (bytes: Uint8Array): Uint8Array => Buffer.from(Buffer.from(bytes).toString('hex'));
-  const remarks = new Set<string>();
   const formatKey = (key: Uint8Array): Uint8Array => (how.isHex ? toHex(key) : Buffer.from(keyText(key)));
   const formatValue = (kv: KeyValue): Uint8Array => {
     if (!how.isTerminal) {
@@ -155,7 +146,7 @@ function simplePrinter(how: PrintOptions): Printer {
   // An empty line shows where a value of several lines ends.
   const gap = how.isTerminal && !how.isHex && !how.keysOnly ? [lineEnd] : [];
   let isAfterLines = false;
-  const formatEntry = (kv: KeyValue): readonly Uint8Array[] => {
+  return (kv) => {
     const value = how.keysOnly ? undefined : formatValue(kv);
     const before = isAfterLines ? gap : [];
     isAfterLines = value?.includes(0x0a) === true;
@@ -164,13 +155,6 @@ function simplePrinter(how: PrintOptions): Printer {
       ...(how.valuesOnly ? [] : [formatKey(kv.key), lineEnd]),
       ...(value === undefined ? [] : [value, lineEnd]),
     ];
-  };
-  return {
-    begin: () => '',
-    page: (kvs) => Buffer.concat(kvs.flatMap(formatEntry)),
-    end: () => '',
-    count: (count) => `${count}\n`,
-    remarks: () => remarks,
   };
 }
 
@@ -240,21 +224,8 @@ function escapeLines(value: Uint8Array): string {
     .join('\n');
 }
 
-/** Prints a YAML document for each key, with the key in a comment. */
-function yamlPrinter(how: PrintOptions): Printer {
-  const remarks = new Set<string>();
-  const formatDocument = (kv: KeyValue): string => {
-    const name = how.valuesOnly ? '' : `# ${keyText(kv.key)}\n`;
-    return how.keysOnly ? name : `${name}${yamlValue(kv, how, remarks)}\n`;
-  };
-  return {
-    begin: () => '',
-    page: (kvs, first) =>
-      kvs
-        .map((kv, index) => `${(first && index === 0) || how.keysOnly ? '' : '---\n'}${formatDocument(kv)}`)
-        .join(''),
-    end: () => '',
-    count: (count) => `count: ${count}\n`,
-    remarks: () => remarks,
-  };
+/** Formats a key as a YAML document, with its name in a comment. */
+function yamlDocument(kv: KeyValue, index: number, how: PrintOptions, remarks: Set<string>): string {
+  const name = how.valuesOnly ? '' : `# ${keyText(kv.key)}\n`;
+  return how.keysOnly ? name : `${index === 0 ? '' : '---\n'}${name}${yamlValue(kv, how, remarks)}\n`;
 }

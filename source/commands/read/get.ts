@@ -34,7 +34,7 @@ import { formatFlag } from '../shared/output/format.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
-import { choosePrinter, type Printer } from './get-printer.js';
+import { KeyPrinter } from './get-printer.js';
 
 /** Keys a request. The server counts the rest of the range for each request, so pages must not be small. */
 const pageKeys = 2_000;
@@ -128,15 +128,15 @@ async function printKeys(
   limit: number,
   { flags, io }: Invocation,
 ): Promise<number> {
-  const printer = choosePrinter(flags, io.stdout.isTTY === true);
+  const printer = new KeyPrinter({ flags, io });
   if (flags.has('count-only')) {
     const { count } = await client.kv.range({ ...request, countOnly: true }, { signal: io.signal });
-    await write(io.stdout, printer.count(count));
+    await printer.printCount(count);
     return 0;
   }
   const print = isSorted(request) ? printSorted : printPages;
   const code = await print(client, request, limit, printer, io);
-  for (const remark of printer.remarks()) {
+  for (const remark of printer.remarks) {
     await write(io.stderr, `etcdscope: ${remark}\n`);
   }
   return code;
@@ -199,7 +199,7 @@ async function printSorted(
   client: EtcdClient,
   request: Partial<RangeRequest>,
   limit: number,
-  printer: Printer,
+  printer: KeyPrinter,
   io: CommandIo,
 ): Promise<number> {
   const { count } = await client.kv.range({ ...request, countOnly: true }, { signal: io.signal });
@@ -208,40 +208,34 @@ async function printSorted(
     { ...request, limit: Number.isNaN(limit) ? 0 : limit },
     { signal: io.signal },
   );
-  await beginPages(printer, answer, io);
-  await write(io.stdout, printer.end(answer));
+  await printer.printPage(answer.kvs);
+  await printer.end(answer);
   return 0;
-}
-
-/** A page may hold bytes that are no text: it is written by itself, never joined to a string. */
-async function beginPages(printer: Printer, { kvs }: RangeResponse, io: CommandIo): Promise<void> {
-  await write(io.stdout, printer.begin());
-  await write(io.stdout, printer.page(kvs, true));
 }
 
 async function printPages(
   client: EtcdClient,
   request: Partial<RangeRequest>,
   limit: number,
-  printer: Printer,
+  printer: KeyPrinter,
   io: CommandIo,
 ): Promise<number> {
   let wanted = Number.isNaN(limit) || limit === 0 ? Number.POSITIVE_INFINITY : limit;
   const first = await readPage(client, request, wanted, io.signal);
   refuseLargeAnswer(first.count, limit);
-  await beginPages(printer, first, io);
+  await printer.printPage(first.kvs);
   wanted -= first.kvs.length;
   if (first.more && wanted > 0) {
     for await (const kvs of readFurtherPages(client, request, first, io)) {
       const page = kvs.slice(0, wanted);
-      await write(io.stdout, printer.page(page, false));
+      await printer.printPage(page);
       wanted -= page.length;
       if (wanted <= 0) {
         break;
       }
     }
   }
-  await write(io.stdout, printer.end(first));
+  await printer.end(first);
   if (first.kvs.length === 0 && first.count === 0) {
     await write(io.stderr, describeNothingFound(request));
   }

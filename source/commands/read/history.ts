@@ -1,7 +1,7 @@
 /** `etcdscope history`: prints the revisions of a key. */
 
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
-import { bytesField, type Json, jsonText, leaseField } from '../../base/text/json-output.js';
+import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
 import {
   byteSize,
   duration,
@@ -21,8 +21,9 @@ import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { formatFlag, type OutputFormat, parseOutputFormat } from '../shared/output/format.js';
-import { GrowingTable } from '../shared/output/table.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { rightAligned } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 
@@ -97,12 +98,17 @@ async function showHistory(client: EtcdClient, { operands, flags, io }: Invocati
     { key, requestsMax: stepsMax + searchRequests },
     createPacedReads(client, io),
   );
-  const printer = choosePrinter(parseOutputFormat(flags, 'table'), key);
-  await write(io.stdout, printer.begin);
+  const list = await createPrinter({ flags, io }, 'table').beginList<DescribedStep>({
+    name: 'revisions',
+    head: bytesField('key', toBytes(key)),
+    json: stepJson,
+    text: (step) => `${formatCells(step).join('\t')}\n`,
+    table: { columns, row: formatCells },
+  });
   let count = 0;
   let page: DescribedStep[] = [];
   const print = async (): Promise<void> => {
-    await write(io.stdout, printer.page(page, count === 0));
+    await list.add(page);
     count += page.length;
     page = [];
   };
@@ -115,7 +121,7 @@ async function showHistory(client: EtcdClient, { operands, flags, io }: Invocati
   if (page.length > 0) {
     await print();
   }
-  await write(io.stdout, printer.end(count, reader.end));
+  await list.end({ tail: { end: endJson(reader.end) }, text: endText(count, reader.end) });
   const { requests, bytes, ms } = reader.cost;
   await write(
     io.stderr,
@@ -156,41 +162,7 @@ function summarizeStep(step: HistoryStep, change: string): DescribedStep {
   };
 }
 
-interface Printer {
-  readonly begin: string;
-  page(steps: readonly DescribedStep[], isFirst: boolean): string;
-  end(count: number, end: HistoryEnd | undefined): string;
-}
-
-function choosePrinter(format: OutputFormat, key: ByteString): Printer {
-  switch (format) {
-    case 'json':
-      return {
-        begin: `${jsonText(bytesField('key', toBytes(key)), 0).slice(0, -1)}, "revisions": [`,
-        page: (steps, isFirst) =>
-          `${isFirst ? '' : ','}${steps.map((each) => `\n${jsonText(stepJson(each), 0)}`).join(',')}`,
-        end: (_, end) => `\n], "end": ${jsonText(endJson(end), 0)}}\n`,
-      };
-    case 'table': {
-      const table = new GrowingTable(columns);
-      return { begin: '', page: (steps) => table.formatRows(steps.map(formatCells)), end: endText };
-    }
-    case 'simple':
-      return {
-        begin: '',
-        page: (steps) => steps.map((each) => `${formatCells(each).join('\t')}\n`).join(''),
-        end: endText,
-      };
-  }
-}
-
-const columns = [
-  { title: 'REVISION', align: 'right' as const },
-  { title: 'VERSION', align: 'right' as const },
-  { title: 'SIZE', align: 'right' as const },
-  { title: 'LEASE' },
-  { title: 'CHANGE' },
-];
+const columns = [...['REVISION', 'VERSION', 'SIZE'].map(rightAligned), 'LEASE', 'CHANGE'];
 
 function formatCells({ revision, state, change }: DescribedStep): readonly string[] {
   const known =

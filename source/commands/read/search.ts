@@ -3,7 +3,7 @@
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { boundHeap } from '../../base/heap-bounds.js';
-import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
+import { bytesField, type Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -29,7 +29,8 @@ import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { formatFlag, type OutputFormat, parseOutputFormat } from '../shared/output/format.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
@@ -144,11 +145,11 @@ async function searchKeys(
   options: SearchOptions,
   invocation: Invocation,
 ): Promise<number> {
-  const { flags, io } = invocation;
+  const { io } = invocation;
   const reads = createPacedReads(client, io);
   const extent = await confirmExtent(options, reads, invocation);
   const job = new KeySearch(options, extent, reads);
-  const output = new SearchOutput(options, parseOutputFormat(flags, 'simple'), io);
+  const output = new SearchOutput(options, createPrinter(invocation), io);
   boundHeap();
   const failure = await searchToEnd(job, (found, report) => output.showMatches(found, report), io.signal);
   await output.finish(job, failure);
@@ -164,14 +165,14 @@ async function searchKeys(
 /** Prints the matches: in key order as they are found, or at the end when they are ranked. */
 class SearchOutput {
   readonly #options: SearchOptions;
-  readonly #format: OutputFormat;
+  readonly #printer: Printer;
   readonly #io: CommandIo;
   readonly #line: ProgressLine;
   #printed = 0;
 
-  constructor(options: SearchOptions, format: OutputFormat, io: CommandIo) {
+  constructor(options: SearchOptions, printer: Printer, io: CommandIo) {
     this.#options = options;
-    this.#format = format;
+    this.#printer = printer;
     this.#io = io;
     this.#line = new ProgressLine(io);
   }
@@ -189,9 +190,7 @@ class SearchOutput {
       await this.#print(job.listRanked());
     }
     const { report } = job;
-    if (this.#format === 'json') {
-      await write(this.#io.stdout, `${jsonText(summaryJson(report, failure), 0)}\n`);
-    }
+    await this.#printer.printRecords([{ json: () => summaryJson(report, failure) }]);
     await write(this.#io.stderr, this.#summary(report, failure));
   }
 
@@ -202,15 +201,15 @@ class SearchOutput {
     }
     this.#printed += shown.length;
     this.#line.end();
-    await write(this.#io.stdout, shown.map((match) => this.#lineOf(match)).join(''));
-  }
-
-  #lineOf({ path, score }: RankedKey): string {
-    const key = toBytes(path);
-    if (this.#format !== 'json') {
-      return `${keyText(key)}\n`;
-    }
-    return `${jsonText({ ...bytesField('key', key), ...(this.#options.mode === 'fuzzy' ? { score } : {}) }, 0)}\n`;
+    await this.#printer.printRecords(
+      shown.map(({ path, score }) => ({
+        json: () => ({
+          ...bytesField('key', toBytes(path)),
+          ...(this.#options.mode === 'fuzzy' ? { score } : {}),
+        }),
+        text: () => `${keyText(toBytes(path))}\n`,
+      })),
+    );
   }
 
   #summary(report: SearchReport, failure: unknown): string {

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
-import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
+import { bytesField, type Json } from '../../base/text/json-output.js';
 import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -18,7 +18,8 @@ import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { formatFlag, type OutputFormat, parseOutputFormat } from '../shared/output/format.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-flag.js';
 
@@ -81,7 +82,10 @@ async function showTree(client: EtcdClient, asked: TreeOptions, { flags, io }: I
     const text = keyText(toBytes(found));
     await write(io.stderr, `using ${text} as the separator between names; --separator sets another\n`);
   }
-  await write(io.stdout, treeText(entries, parseOutputFormat(flags, 'simple'), asked.root));
+  await createPrinter({ flags, io }).print({
+    json: () => entriesJson(entries),
+    text: () => treeLines(entries, asked.root, '').join(''),
+  });
   await write(io.stderr, costText(reader.cost));
   return 0;
 }
@@ -205,10 +209,6 @@ function addEntry(entries: Map<ByteString, Entry>, discovery: Discovery): void {
       }
     }
   }
-}
-
-function treeText(entries: Entries, format: OutputFormat, root: ByteString): string {
-  return format === 'json' ? `${jsonText(entriesJson(entries))}\n` : treeLines(entries, root, '').join('');
 }
 
 function entriesJson({ entries, complete }: Entries): Json {

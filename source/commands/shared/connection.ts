@@ -22,8 +22,8 @@ import { type CommandIo, type Invocation, UsageError } from './command.js';
 import { commandFlagsOf } from './command-flags.js';
 import { fileFlag } from './file-flag.js';
 import { addHostKnowledge, openHost } from './host-knowledge.js';
-import { parseOutputFormat } from './output/format.js';
-import { write } from './output/write.js';
+import { createPrinter } from './output/printer.js';
+import { linesText } from './output/write.js';
 import { acceptsConnections, askLoopback } from './reachability.js';
 import type { ServedFile } from './served-file.js';
 
@@ -170,12 +170,8 @@ function resolveInvocation({ flags, io }: Invocation): Promise<Resolved> {
   });
 }
 
-/** Prints notes on stderr. With `-w json` a program reads the output, so notes are left out. */
-async function printNotes({ notes }: Pick<Resolved, 'notes'>, { flags, io }: Invocation): Promise<void> {
-  if (notes.length > 0 && parseOutputFormat(flags, 'simple') !== 'json') {
-    await write(io.stderr, notes.map((note) => `${safeText(note)}\n`).join(''));
-  }
-}
+const printNotes = ({ notes }: Pick<Resolved, 'notes'>, invocation: Invocation): Promise<void> =>
+  createPrinter(invocation).hint(linesText(notes.map((note) => safeText(note))));
 
 /** Escapes control characters, because the message may quote files of the host. */
 function rethrowSafely(error: unknown): never {

@@ -1,7 +1,6 @@
 /** Proves that a backup brings the cluster back. */
 
 import { explainError } from '../../base/errors/explain-error.js';
-import { jsonText } from '../../base/text/json-output.js';
 import { duration, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { ArchiveError, DamagedPackingError } from '../../etcd/snapshots/errors.js';
@@ -9,8 +8,8 @@ import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { type Digest, isSameDigest, readDigest, withServedData } from '../../local/served-data.js';
 import { findEtcdProgram, findLackOfRoom, type Trial, tryRestore } from '../../local/trial-restore.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
-import { parseOutputFormat } from '../shared/output/format.js';
-import { write } from '../shared/output/write.js';
+import { createPrinter, type Result } from '../shared/output/printer.js';
+import { linesText, write } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
 import { withSnapshot } from './open-snapshot.js';
 import { verifySnapshot } from './verify.js';
@@ -52,7 +51,7 @@ export async function runDrill(invocation: Invocation, path: string): Promise<nu
       ? reportFailure(error, 'this backup would not bring the cluster back', failed, io)
       : reportFailure(error, 'the drill could not begin', notTried, io);
   }
-  await report(path, outcome, invocation);
+  await createPrinter(invocation).print(describeDrill(path, outcome));
   return isSameDigest(outcome.expected, outcome.restored) ? 0 : failed;
 }
 
@@ -74,16 +73,8 @@ async function readFile(file: SnapshotFile, invocation: Invocation): Promise<Dig
   return { ...digest, keys: totalKey };
 }
 
-async function report(path: string, outcome: Outcome, { io, flags }: Invocation): Promise<void> {
-  const { server, tookMs, expected, restored } = outcome;
+function describeDrill(path: string, { server, tookMs, expected, restored }: Outcome): Result {
   const isGood = isSameDigest(expected, restored);
-  if (parseOutputFormat(flags, 'simple') === 'json') {
-    await write(
-      io.stdout,
-      `${jsonText({ path, good: isGood, server, tookMs, file: { ...expected }, restored: { ...restored } })}\n`,
-    );
-    return;
-  }
   const compare = (what: string, want: string, have: string): string =>
     want === have ? `  ✔ ${what} ${want}` : `  ✖ ${what} ${have}, and the file has ${want}`;
   const lines = [
@@ -95,5 +86,8 @@ async function report(path: string, outcome: Outcome, { io, flags }: Invocation)
       ? `This backup brings the cluster back. The drill took ${duration(tookMs)}, and its data is removed.`
       : 'This backup would not bring the cluster back: use another one. The data of the drill is removed.',
   ];
-  await write(io.stdout, `${lines.join('\n')}\n`);
+  return {
+    json: () => ({ path, good: isGood, server, tookMs, file: { ...expected }, restored: { ...restored } }),
+    text: () => linesText(lines),
+  };
 }

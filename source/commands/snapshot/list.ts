@@ -3,7 +3,7 @@
 import { tmpdir } from 'node:os';
 import { basename, relative } from 'node:path';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
-import { type Json, jsonText } from '../../base/text/json-output.js';
+import type { Json } from '../../base/text/json-output.js';
 import {
   byteSize,
   duration,
@@ -22,8 +22,8 @@ import {
 } from '../../etcd/snapshots/listed-file.js';
 import { isFutureDated } from '../../etcd/snapshots/retention.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
-import { parseOutputFormat } from '../shared/output/format.js';
-import { tableText } from '../shared/output/table.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { rightAligned, type Table } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 
@@ -39,19 +39,16 @@ export async function runList({ io, flags }: Invocation, directory: string): Pro
     progress.end();
   }
   files = await readCompressedFiles(files, io);
-  if (parseOutputFormat(flags, 'table') === 'json') {
-    await write(io.stdout, `${jsonText({ files: files.map((file) => describeFile(file, io.now())) })}\n`);
-    return 0;
-  }
-  if (files.length === 0) {
-    await write(io.stderr, `there are no files in ${safeText(directory)}\n`);
-    return 0;
-  }
-  await write(io.stdout, listTable(files, directory, io.now()));
+  const printer = createPrinter({ flags, io }, 'table');
+  await printer.print({
+    json: () => ({ files: files.map((file) => describeFile(file, io.now())) }),
+    ...(files.length === 0
+      ? { notes: () => `there are no files in ${safeText(directory)}\n` }
+      : { table: () => listTable(files, directory, io.now()) }),
+  });
   const unchecked = files.find((file) => file.kind === 'snapshot' && !file.isChecked && file.hasHash);
   if (unchecked !== undefined) {
-    await write(
-      io.stderr,
+    await printer.hint(
       `to read all of a file that was not checked: etcdscope snapshot verify ${safeText(shellWord(unchecked.path))}\n`,
     );
   }
@@ -122,17 +119,10 @@ function describeFile(file: ListedSnapshot, nowMs: number): Json {
   }
 }
 
-function listTable(files: readonly ListedSnapshot[], directory: string, nowMs: number): string {
-  return tableText(
-    [
-      { title: 'AGE', align: 'right' },
-      { title: 'REVISION', align: 'right' },
-      { title: 'SIZE', align: 'right' },
-      { title: 'MEMBERS' },
-      { title: 'FILE' },
-      { title: 'STATE' },
-    ],
-    files.map((file) => [
+function listTable(files: readonly ListedSnapshot[], directory: string, nowMs: number): Table {
+  return {
+    columns: [...['AGE', 'REVISION', 'SIZE'].map(rightAligned), 'MEMBERS', 'FILE', 'STATE'],
+    rows: files.map((file) => [
       isFutureDated(file.savedAtMs, nowMs) ? unknownText : duration(Math.max(0, nowMs - file.savedAtMs)),
       file.kind === 'snapshot' ? formatNumber(file.revision) : unknownText,
       byteSize(file.bytes),
@@ -142,7 +132,7 @@ function listTable(files: readonly ListedSnapshot[], directory: string, nowMs: n
       safeText(relative(directory, file.path) || basename(file.path)),
       safeText(describeState(file)) + describeDate(file, nowMs),
     ]),
-  );
+  };
 }
 
 const describeDate = ({ savedAtMs }: ListedSnapshot, nowMs: number): string =>

@@ -1,15 +1,15 @@
 /** Runs `etcdscope snapshot restore`. */
 
 import { shellWord } from '../../../node-core/ports/shell-word.js';
-import { type Json, jsonText } from '../../base/text/json-output.js';
+import type { Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { type Restored, type RestoreTarget, restoreSnapshot } from '../../etcd/snapshots/restore-snapshot.js';
 import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { parseOutputFormat } from '../shared/output/format.js';
-import { write } from '../shared/output/write.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { linesText, write } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
 import { findRestoreHost, fitToHost } from './host-settings.js';
 import { parseRestoredMember, parseTextFlag } from './initial-cluster.js';
@@ -37,11 +37,10 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
     await fitted.finish();
     return { restored: result, target: fitted.target };
   });
-  const text =
-    parseOutputFormat(flags, 'simple') === 'json'
-      ? `${jsonText(restoredJson(restored))}\n`
-      : `${describeRestored(restored, target).join('\n')}\n`;
-  await write(io.stdout, text);
+  await createPrinter(invocation).print({
+    json: () => restoredJson(restored),
+    text: () => linesText(describeRestored(restored, target)),
+  });
   return 0;
 }
 

@@ -6,7 +6,6 @@ import { join, resolve } from 'node:path';
 import { chooseSnapshotSource, type SnapshotSource } from '../../actions/plans/snapshot-source.js';
 import { readFreeSpace } from '../../base/files/free-space.js';
 import { renameDurably } from '../../base/files/write-atomically.js';
-import { jsonText } from '../../base/text/json-output.js';
 import { explainAmbiguousAge, parseAge } from '../../base/text/parse-age.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -31,8 +30,8 @@ import { judgeSameCluster } from '../../triage/etcd/rules/same-cluster.js';
 import { LocalEvidence } from '../../triage/host/local-evidence.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
-import { parseOutputFormat } from '../shared/output/format.js';
-import { write } from '../shared/output/write.js';
+import { createPrinter, type Result } from '../shared/output/printer.js';
+import { linesText } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 import { withSnapshot } from './open-snapshot.js';
 import { verifySnapshot } from './verify.js';
@@ -81,7 +80,9 @@ export async function runSaveBackup(invocation: Invocation, directory: string): 
     ].map(safeText);
     // Triage then knows where to look. Without a home directory it has to be told.
     await local.rememberBackups(evidence, resolve(directory)).catch(() => undefined);
-    await report({ saved, member: memberLabel(source.answer.member), removal, problems }, invocation);
+    await createPrinter(invocation).print(
+      describeBackup({ saved, member: memberLabel(source.answer.member), removal, problems }),
+    );
     return problems.length === 0 ? 0 : needsLook;
   });
 }
@@ -193,22 +194,14 @@ interface Outcome {
   readonly problems: readonly string[];
 }
 
-async function report(
-  { saved, member, removal, problems }: Outcome,
-  { io, flags }: Invocation,
-): Promise<void> {
+function describeBackup({ saved, member, removal, problems }: Outcome): Result {
   const { path, bytes, keys, revision, clusterId } = saved;
-  if (parseOutputFormat(flags, 'simple') === 'json') {
-    const removed = removal.removed.map((each) => each.path);
-    const facts = { path, bytes, keys, revision, cluster: hexId(clusterId), member, removed, problems };
-    await write(io.stdout, `${jsonText(facts)}\n`);
-    return;
-  }
-  const pruned =
-    removal.removed.length === 0 ? '' : `; ${formatCount(removal.removed.length, 'older one')} removed`;
-  await write(
-    io.stdout,
-    `Backup saved and checked: ${safeText(path)}, ${byteSize(bytes)}, ${formatCount(keys, 'key')} at revision ${formatNumber(revision)}, from ${member}${pruned}\n`,
-  );
-  await write(io.stderr, problems.map((problem) => `etcdscope: ${problem}\n`).join(''));
+  const removed = removal.removed.map((each) => each.path);
+  const pruned = removed.length === 0 ? '' : `; ${formatCount(removed.length, 'older one')} removed`;
+  return {
+    json: () => ({ path, bytes, keys, revision, cluster: hexId(clusterId), member, removed, problems }),
+    text: () =>
+      `Backup saved and checked: ${safeText(path)}, ${byteSize(bytes)}, ${formatCount(keys, 'key')} at revision ${formatNumber(revision)}, from ${member}${pruned}\n`,
+    notes: () => linesText(problems.map((problem) => `etcdscope: ${problem}`)),
+  };
 }

@@ -3,7 +3,6 @@
 import { link } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import { errorCode } from '../../base/files/error-code.js';
-import { jsonText } from '../../base/text/json-output.js';
 import { byteSize, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -13,7 +12,7 @@ import { type SnapshotChunk, saveSnapshot } from '../../etcd/snapshots/save-snap
 import { reasonOf } from '../../etcd/snapshots/snapshot-file.js';
 import type { Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
-import { parseOutputFormat } from '../shared/output/format.js';
+import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 
@@ -37,12 +36,10 @@ async function saveToFile(client: EtcdClient, path: string, { io, flags }: Invoc
   } finally {
     progress.end();
   }
-  const { version } = source;
-  const text =
-    parseOutputFormat(flags, 'simple') === 'json'
-      ? jsonText({ path, bytes, ...(version === '' ? {} : { version }) })
-      : `Snapshot saved at ${safeText(path)}: ${byteSize(bytes)}, SHA-256 checked`;
-  await write(io.stdout, `${text}\n`);
+  await createPrinter({ flags, io }).print({
+    json: () => ({ path, bytes, version: source.version || undefined }),
+    text: () => `Snapshot saved at ${safeText(path)}: ${byteSize(bytes)}, SHA-256 checked\n`,
+  });
   return 0;
 }
 

@@ -1,12 +1,11 @@
 /** Runs `etcdscope snapshot status`. */
 
-import { jsonText } from '../../base/text/json-output.js';
 import { byteSize, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { type SnapshotSurvey, surveySnapshot } from '../../etcd/snapshots/survey-snapshot.js';
+import { surveySnapshot } from '../../etcd/snapshots/survey-snapshot.js';
 import type { Invocation } from '../shared/command.js';
-import { parseOutputFormat } from '../shared/output/format.js';
-import { tableText } from '../shared/output/table.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { type Row, rightAligned } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 import { withSnapshot } from './open-snapshot.js';
 
@@ -16,17 +15,21 @@ export async function runStatus({ io, flags }: Invocation, path: string): Promis
     survey: await surveySnapshot(file, io.signal),
     hasHash: file.hasHash,
   }));
-  switch (parseOutputFormat(flags, 'table')) {
-    case 'json':
-      await write(io.stdout, `${jsonText({ ...survey, hasSha256: hasHash })}\n`);
-      break;
-    case 'simple':
-      await write(io.stdout, `${simpleText(survey)}\n`);
-      break;
-    case 'table':
-      await write(io.stdout, statusTable(survey));
-      break;
-  }
+  const formatRow = (formatCount: (count: number) => string): Row => [
+    survey.hash.toString(16),
+    formatCount(survey.revision),
+    formatCount(survey.totalKey),
+    byteSize(survey.totalSize),
+    safeText(survey.version),
+  ];
+  await createPrinter({ flags, io }, 'table').print({
+    json: () => ({ ...survey, hasSha256: hasHash }),
+    text: () => `${formatRow(String).join(', ')}\n`,
+    table: () => ({
+      columns: ['HASH', ...['REVISION', 'TOTAL KEYS', 'TOTAL SIZE'].map(rightAligned), 'STORAGE VERSION'],
+      rows: [formatRow(formatNumber)],
+    }),
+  });
   if (!hasHash) {
     await write(
       io.stderr,
@@ -34,28 +37,4 @@ export async function runStatus({ io, flags }: Invocation, path: string): Promis
     );
   }
   return 0;
-}
-
-function simpleText({ hash, revision, totalKey, totalSize, version }: SnapshotSurvey): string {
-  return [hash.toString(16), revision, totalKey, byteSize(totalSize), safeText(version)].join(', ');
-}
-
-function statusTable({ hash, revision, totalKey, totalSize, version }: SnapshotSurvey): string {
-  const row = [
-    hash.toString(16),
-    formatNumber(revision),
-    formatNumber(totalKey),
-    byteSize(totalSize),
-    safeText(version),
-  ];
-  return tableText(
-    [
-      { title: 'HASH' },
-      { title: 'REVISION', align: 'right' },
-      { title: 'TOTAL KEYS', align: 'right' },
-      { title: 'TOTAL SIZE', align: 'right' },
-      { title: 'STORAGE VERSION' },
-    ],
-    [row],
-  );
 }

@@ -1,13 +1,11 @@
 /** Runs `etcdscope snapshot verify`. */
 
-import { jsonText } from '../../base/text/json-output.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { type SnapshotSurvey, surveySnapshot } from '../../etcd/snapshots/survey-snapshot.js';
 import type { Invocation } from '../shared/command.js';
-import { parseOutputFormat } from '../shared/output/format.js';
-import { write } from '../shared/output/write.js';
+import { createPrinter } from '../shared/output/printer.js';
 import { ProgressLine } from '../shared/progress.js';
 import { withSnapshot } from './open-snapshot.js';
 
@@ -16,13 +14,12 @@ export async function runVerify(invocation: Invocation, path: string): Promise<n
   const { io, flags } = invocation;
   const survey = await withSnapshot(path, io, (file) => verifySnapshot(file, invocation));
   const isHashChecked = !flags.has('skip-hash-check');
-  if (parseOutputFormat(flags, 'simple') === 'json') {
-    await write(io.stdout, `${jsonText({ path, sound: true, sha256: isHashChecked, ...survey })}\n`);
-    return 0;
-  }
   const hash = isHashChecked ? 'its SHA-256 is right' : 'its SHA-256 was not checked';
   const contents = `${formatCount(survey.totalKey, 'key')} at revision ${formatNumber(survey.revision)}, ${byteSize(survey.totalSize)}`;
-  await write(io.stdout, `${safeText(path)} is sound: ${hash}, every page in use was read; ${contents}\n`);
+  await createPrinter(invocation).print({
+    json: () => ({ path, sound: true, sha256: isHashChecked, ...survey }),
+    text: () => `${safeText(path)} is sound: ${hash}, every page in use was read; ${contents}\n`,
+  });
   return 0;
 }
 

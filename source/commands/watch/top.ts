@@ -2,7 +2,7 @@
 
 import { parseGoDuration } from '../../../node-core/ports/duration.js';
 import { toBytes } from '../../base/bytes/byte-string.js';
-import { bytesField, type Json, jsonText } from '../../base/text/json-output.js';
+import { bytesField, type Json } from '../../base/text/json-output.js';
 import { byteSize, clockTime, formatNumber, perSecond } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
@@ -24,9 +24,10 @@ import { type Command, type FlagValues, type Invocation, UsageError } from '../s
 import { withClient } from '../shared/connection.js';
 import { parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { formatFlag, parseOutputFormat } from '../shared/output/format.js';
-import { tableText } from '../shared/output/table.js';
-import { write } from '../shared/output/write.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { rightAligned, tableText } from '../shared/output/table.js';
+import { linesText } from '../shared/output/write.js';
 import { findFatalError } from './fatal-error.js';
 
 export const topCommand: Command = {
@@ -114,16 +115,14 @@ async function showTop(
   asked: TopOptions,
   invocation: Invocation,
 ): Promise<number> {
-  const { io, flags } = invocation;
-  const isJson = parseOutputFormat(flags, 'simple') === 'json';
+  const { io } = invocation;
+  const printer = createPrinter(invocation);
   // Only whole seconds are counted, so changes before the first one begins are left out.
   const sinceMs = Math.ceil(io.now() / secondMs) * secondMs;
   const counter = new Counter(sinceMs);
   const options = { ...prefixRange(key), prevKv: asked.by === 'writer', signal: io.signal };
   const subscription = client.watch(options, (message) => counter.takeMessage(message));
-  if (!isJson) {
-    await write(io.stderr, `counting for ${asked.seconds} s …\n`);
-  }
+  await printer.hint(`counting for ${asked.seconds} s …\n`);
   try {
     for (let tables = 1; !io.signal.aborted; tables += 1) {
       const atMs = sinceMs + tables * asked.seconds * secondMs;
@@ -136,10 +135,12 @@ async function showTop(
       }
       const table = counter.rates.buildTable(asked.by, asked.seconds, atMs, asked.sortBy);
       const isGap = counter.takeGap();
-      await write(
-        io.stdout,
-        isJson ? jsonLine(table, asked, atMs, isGap) : tableLines(table, asked, atMs, isGap),
-      );
+      await printer.printRecords([
+        {
+          json: () => ratesJson(table, asked, atMs, isGap),
+          text: () => tableLines(table, asked, atMs, isGap),
+        },
+      ]);
       if (asked.isOnce) {
         break;
       }
@@ -253,21 +254,17 @@ function tableLines(
   ]);
   const hidden = table.rows.length - shown.length;
   const head = `${clockTime(atMs)}  ${perSecond(table.eventsPerSecond)} · ${byteSize(table.bytesPerSecond)}/s over ${table.seconds} s, most ${sortBy} first`;
-  const columns = [
-    { title: by.toUpperCase() },
-    { title: 'EVENTS', align: 'right' as const },
-    { title: 'BYTES', align: 'right' as const },
-  ];
+  const columns = [by.toUpperCase(), rightAligned('EVENTS'), rightAligned('BYTES')];
   const foot = [
     ...(hidden > 0 ? [`${formatNumber(hidden)} more (--limit N shows them)`] : []),
     ...listRemarks(table, isGap),
   ];
-  return `${head}\n${tableText(columns, rows)}${foot.map((line) => `${line}\n`).join('')}\n`;
+  return `${head}\n${tableText({ columns, rows })}${linesText(foot)}\n`;
 }
 
 const roundRate = (rate: number): number => Math.round(rate * 100) / 100;
 
-function jsonLine(table: RateTable, { by, limit }: TopOptions, atMs: number, isGap: boolean): string {
+function ratesJson(table: RateTable, { by, limit }: TopOptions, atMs: number, isGap: boolean): Json {
   const rows = table.rows.slice(0, limit).map(
     (row): Json => ({
       ...bytesField('name', nameBytes(row, by)),
@@ -275,7 +272,7 @@ function jsonLine(table: RateTable, { by, limit }: TopOptions, atMs: number, isG
       bytesPerSecond: roundRate(row.bytesPerSecond),
     }),
   );
-  const line: Json = {
+  return {
     time: new Date(atMs).toISOString(),
     seconds: table.seconds,
     by,
@@ -285,5 +282,4 @@ function jsonLine(table: RateTable, { by, limit }: TopOptions, atMs: number, isG
     ...(isGap ? { interrupted: true } : {}),
     rows,
   };
-  return `${jsonText(line, 0)}\n`;
 }

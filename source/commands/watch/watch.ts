@@ -1,7 +1,7 @@
 /** `etcdscope watch`: prints changes as they happen. */
 
 import type { Event } from '../../../proto/generated/mvccpb.js';
-import { type Json, jsonText } from '../../base/text/json-output.js';
+import type { Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
@@ -15,7 +15,8 @@ import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { formatFlag, type OutputFormat, parseOutputFormat } from '../shared/output/format.js';
+import { formatFlag } from '../shared/output/format.js';
+import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { eventLine } from './event-line.js';
 import { findFatalError } from './fatal-error.js';
@@ -72,7 +73,6 @@ interface TailOptions {
   readonly startRevision: number;
   readonly eventsMax: number;
   readonly filter: WatchFilter;
-  readonly format: OutputFormat;
   readonly showsSecrets: boolean;
 }
 
@@ -83,7 +83,6 @@ function parseWatchFlags({ operands, flags }: Invocation): TailOptions {
     startRevision: parseCountFlag(flags, 'rev', 0, 1),
     eventsMax: parseCountFlag(flags, 'max-events', Number.POSITIVE_INFINITY, 1),
     filter: parseFilterFlags(flags, key),
-    format: parseOutputFormat(flags, 'simple'),
     showsSecrets: flags.has('show-secrets'),
   };
 }
@@ -100,6 +99,7 @@ type PrintedMessage = Exclude<WatchMessage, { kind: 'refused' }>;
 class Tail {
   readonly #invocation: Invocation;
   readonly #asked: TailOptions;
+  readonly #printer: Printer;
   readonly #folded = new Map<string, number>();
   #left: number;
   #nextRevision: number | undefined;
@@ -111,6 +111,7 @@ class Tail {
   constructor(invocation: Invocation, asked: TailOptions) {
     this.#invocation = invocation;
     this.#asked = asked;
+    this.#printer = createPrinter(invocation);
     this.#left = asked.eventsMax;
   }
 
@@ -176,16 +177,19 @@ class Tail {
   }
 
   /** Events go to stdout; what happened to the connection goes to stderr, or into the JSON Lines. */
-  async #print(message: PrintedMessage): Promise<void> {
-    const { io } = this.#invocation;
-    if (message.kind === 'events') {
-      const lines = this.#selectChanges(message).map((change) => this.#formatLine(change));
-      await write(io.stdout, lines.join(''));
-    } else if (this.#asked.format === 'json') {
-      await write(io.stdout, `${jsonText(connectionJson(message), 0)}\n`);
-    } else {
-      await write(io.stderr, connectionLine(message));
+  #print(message: PrintedMessage): Promise<void> {
+    if (message.kind !== 'events') {
+      return this.#printer.printRecords([
+        { json: () => connectionJson(message), notes: () => connectionLine(message) },
+      ]);
     }
+    const options = { showsSecrets: this.#asked.showsSecrets, isDecoded: this.#isDecoded };
+    return this.#printer.printRecords(
+      this.#selectChanges(message).map((change) => ({
+        json: () => changeJson(change, options),
+        text: () => eventLine(change, options.isDecoded),
+      })),
+    );
   }
 
   #selectChanges({
@@ -215,14 +219,6 @@ class Tail {
       this.#folded.set(change.noise, (this.#folded.get(change.noise) ?? 0) + 1);
     }
     return verdict === 'shown';
-  }
-
-  #formatLine(change: LoggedChange): string {
-    if (this.#asked.format !== 'json') {
-      return eventLine(change, this.#isDecoded);
-    }
-    const line = changeJson(change, { showsSecrets: this.#asked.showsSecrets, isDecoded: this.#isDecoded });
-    return `${jsonText(line, 0)}\n`;
   }
 
   /** Prints the folded changes and how to resume. Uses stderr, because a program may read stdout. */

@@ -9,16 +9,16 @@ import type { Restoration } from '../../../actions/undelete/restore-objects.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { errorCode } from '../../../base/files/error-code.js';
 import { writeFileAtomically } from '../../../base/files/write-atomically.js';
-import { bytesField, jsonText } from '../../../base/text/json-output.js';
+import { bytesField } from '../../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { isSecretKind } from '../../../kubernetes/codec/mask.js';
 import { kubectlJson } from '../../../kubernetes/codec/print-json.js';
 import type { KubeTree } from '../../../kubernetes/codec/tree.js';
 import type { Invocation } from '../../shared/command.js';
-import { parseOutputFormat } from '../../shared/output/format.js';
+import { createPrinter } from '../../shared/output/printer.js';
 import { maskedHint } from '../../shared/output/stored-value.js';
-import { write } from '../../shared/output/write.js';
+import { linesText, write } from '../../shared/output/write.js';
 
 type Found = Extract<FoundKeys, { kind: 'found' }>;
 
@@ -31,10 +31,10 @@ export async function printRestoration(
   const { objects } = restoration;
   const file = flags.get('save');
   const isMasked = file === undefined && io.stdout.isTTY === true && !flags.has('show-secrets');
-  const isJson = parseOutputFormat(flags, 'simple') === 'json';
-  const documents = isJson
-    ? [listText(restoration)]
-    : [...printObjects(objects, { showsSecrets: !isMasked })];
+  const documents = createPrinter({ flags, io }).formatManifests({
+    json: () => [listText(restoration)],
+    yaml: () => [...printObjects(objects, { showsSecrets: !isMasked })],
+  });
   if (objects.length === 0) {
     await write(io.stderr, `${describeSearch(found)}\n`);
   } else if (typeof file === 'string') {
@@ -121,38 +121,31 @@ async function saveFile(path: string, documents: readonly string[]): Promise<voi
 export async function listFound(
   found: Found,
   restoration: Restoration,
-  { flags, io }: Invocation,
+  invocation: Invocation,
 ): Promise<number> {
   const { objects, again } = restoration;
-  if (parseOutputFormat(flags, 'simple') === 'json') {
-    const restored = new Set(objects.map(({ key }) => key));
-    const text = jsonText({
-      ...(found.revision === undefined ? {} : { revision: found.revision }),
+  const restored = new Set(objects.map(({ key }) => key));
+  await createPrinter(invocation).print({
+    json: () => ({
+      revision: found.revision,
       deleted: found.lost.map(({ key, value, modRevision }) => ({
         ...bytesField('key', toBytes(key)),
         modRevision,
         sizeBytes: value.length,
         restored: restored.has(key),
       })),
-      existsAgain: again.map(({ key, differs }) => ({
-        ...bytesField('key', toBytes(key)),
-        ...(differs === undefined ? {} : { differs }),
-      })),
-    });
-    await write(io.stdout, `${text}\n`);
-    return 0;
-  }
-  await write(io.stdout, objects.map(({ key }) => `${keyText(toBytes(key))}\n`).join(''));
-  const head =
-    objects.length === 0
-      ? describeSearch(found)
-      : `${countKinds(objects.map(({ kind }) => kind))} would be in the YAML`;
-  const lines = [
-    head,
-    ...describeRemarks(restoration),
-    ...describeLeftOut(restoration),
-    ...describeOtherKeys(restoration),
-  ];
-  await write(io.stderr, lines.map((line) => `${line}\n`).join(''));
+      existsAgain: again.map(({ key, differs }) => ({ ...bytesField('key', toBytes(key)), differs })),
+    }),
+    text: () => linesText(objects.map(({ key }) => keyText(toBytes(key)))),
+    notes: () =>
+      linesText([
+        objects.length === 0
+          ? describeSearch(found)
+          : `${countKinds(objects.map(({ kind }) => kind))} would be in the YAML`,
+        ...describeRemarks(restoration),
+        ...describeLeftOut(restoration),
+        ...describeOtherKeys(restoration),
+      ]),
+  });
   return 0;
 }

@@ -1,6 +1,3 @@
-/** The findings of `triage` and `kube triage`, in each output format. */
-
-import { jsonText } from '../../../base/text/json-output.js';
 import { duration, formatCount } from '../../../base/text/quantities.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import { type Finding, isRemark, joinUnknown, nextText } from '../../../triage/etcd/finding.js';
@@ -8,30 +5,43 @@ import { countFindings } from '../../../triage/etcd/judge.js';
 import { type CommandFlags, commandText } from '../../../triage/etcd/typed-command.js';
 import { findingJson } from '../../../triage/report/finding-json.js';
 import type { Severity } from '../../../triage/severity.js';
+import type { Invocation } from '../command.js';
 import { indent } from './indent.js';
-import { tableText } from './table.js';
+import type { Result } from './printer.js';
 
-export const findingsJson = (
-  verdict: Severity,
+interface FindingsView {
+  readonly verdict: Severity;
+  readonly durationMs: number;
+  readonly commandFlags: CommandFlags;
+  /** The text before the summary. */
+  readonly heading?: string;
+}
+
+/** The result of `triage` and `kube triage`. */
+export function describeFindings(
   findings: readonly Finding<string>[],
-  flags: CommandFlags,
-): string => `${jsonText({ verdict, findings: findings.map((finding) => findingJson(finding, flags)) })}\n`;
-
-export function findingsTable(findings: readonly Finding<string>[], flags: CommandFlags): string {
-  return tableText(
-    ['', 'RULE', 'SUBJECT', 'FINDING', 'NEXT'].map((title) => ({ title })),
-    findings.map((finding) => [
-      severitySign(finding.severity).text,
-      finding.rule,
-      finding.subject,
-      finding.title,
-      nextText(finding, flags),
-    ]),
-  );
+  { verdict, durationMs, commandFlags, heading = '' }: FindingsView,
+  { flags, io }: Invocation,
+): Result {
+  return {
+    json: () => ({ verdict, findings: findings.map((finding) => findingJson(finding, commandFlags)) }),
+    text: () =>
+      heading + findingsText(durationMs, findings, commandFlags, flags.has('all'), io.stdout.columns),
+    table: () => ({
+      columns: ['', 'RULE', 'SUBJECT', 'FINDING', 'NEXT'],
+      rows: findings.map((finding) => [
+        severitySign(finding.severity).text,
+        finding.rule,
+        finding.subject,
+        finding.title,
+        nextText(finding, commandFlags),
+      ]),
+    }),
+  };
 }
 
 /** Problems and remarks with all they say, and the others in one line, or one line each if `all` is true. */
-export function findingsText(
+function findingsText(
   durationMs: number,
   findings: readonly Finding<string>[],
   flags: CommandFlags,

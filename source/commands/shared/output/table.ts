@@ -1,45 +1,90 @@
 import { cellWidth } from '../../../base/text/cells.js';
 
-export interface Column {
-  readonly title: string;
-  readonly align?: 'right';
+/** A column's title. Columns are left-aligned unless they say otherwise. */
+export type Column = string | { readonly title: string; readonly align?: 'right' };
+
+/** Cells must be safe text. */
+export type Row = readonly string[];
+
+export interface Table {
+  /** Empty for a table without a header. */
+  readonly columns: readonly Column[];
+  readonly rows: readonly Row[];
+}
+
+export interface TableStyle {
+  /** Blanks between columns. */
+  readonly gap: number;
+  readonly widthMin: number;
+  readonly trimsLines: boolean;
+}
+
+const defaultStyle: TableStyle = { gap: 2, widthMin: 0, trimsLines: true };
+
+/** The settings of kubectl's tabwriter. */
+export const kubectlStyle: TableStyle = { gap: 3, widthMin: 3, trimsLines: false };
+
+export const rightAligned = (title: string): Column => ({ title, align: 'right' });
+
+export function tableText({ columns, rows }: Table, style = defaultStyle): string {
+  const writer = new TableWriter(columns, Number.POSITIVE_INFINITY, style);
+  return writer.add(rows) + writer.flush();
 }
 
 /**
- * Formats rows as aligned columns under a line of titles. Cells must be safe text. Nothing is cut, because
+ * Aligns a stream of rows. A later row can widen a column, but never narrows it. Nothing is truncated, because
  * another program may read the output.
  */
-export function tableText(columns: readonly Column[], rows: readonly (readonly string[])[]): string {
-  return new GrowingTable(columns).formatRows(rows);
-}
+export class TableWriter {
+  readonly #bufferedMax: number;
+  readonly #style: TableStyle;
+  readonly #isRightAligned: readonly boolean[];
+  readonly #widths: number[] = [];
+  #buffered: Row[];
 
-/** A table that is printed in parts. A column widens when a later row needs it, and stays wide. */
-export class GrowingTable {
-  readonly #columns: readonly Column[];
-  #widths: readonly number[] | undefined;
-
-  constructor(columns: readonly Column[]) {
-    this.#columns = columns;
+  /** @param bufferedMax rows are buffered and aligned together until there are more than this */
+  constructor(columns: readonly Column[], bufferedMax: number, style = defaultStyle) {
+    this.#bufferedMax = bufferedMax;
+    this.#style = style;
+    this.#isRightAligned = columns.map((column) => typeof column !== 'string' && column.align === 'right');
+    const header = columns.map((column) => (typeof column === 'string' ? column : column.title));
+    this.#buffered = header.length === 0 ? [] : [header];
   }
 
-  /** Formats the next rows. The first call also returns the titles. */
-  formatRows(rows: readonly (readonly string[])[]): string {
-    const titles = this.#columns.map((column) => column.title);
-    const all = this.#widths === undefined ? [titles, ...rows] : rows;
-    const widths = this.#columns.map((_, index) =>
-      Math.max(this.#widths?.[index] ?? 0, ...all.map((row) => cellWidth(row[index] ?? ''))),
-    );
-    this.#widths = widths;
-    const formatRow = (row: readonly string[]): string =>
-      this.#columns
-        .map((column, index) => padCell(row[index] ?? '', widths[index] ?? 0, column.align))
-        .join('  ')
-        .trimEnd();
-    return all.map((row) => `${formatRow(row)}\n`).join('');
+  /** Returns the lines that are ready. */
+  add(rows: readonly Row[]): string {
+    for (const row of rows) {
+      this.#buffered.push(row);
+    }
+    return this.#buffered.length > this.#bufferedMax ? this.flush() : '';
   }
-}
 
-function padCell(text: string, width: number, align: Column['align']): string {
-  const blanks = ' '.repeat(Math.max(0, width - cellWidth(text)));
-  return align === 'right' ? blanks + text : text + blanks;
+  /** Returns the lines of the buffered rows. */
+  flush(): string {
+    const rows = this.#buffered;
+    this.#buffered = [];
+    for (const row of rows) {
+      // Indexed loops: an iterator is measurably slower for large tables.
+      for (let index = 0; index < row.length; index += 1) {
+        this.#widths[index] = Math.max(
+          this.#widths[index] ?? this.#style.widthMin,
+          cellWidth(row[index] ?? ''),
+        );
+      }
+    }
+    return rows.map((row) => this.#formatRow(row)).join('');
+  }
+
+  #formatRow(row: Row): string {
+    let line = '';
+    let blanks = 0;
+    for (let index = 0; index < row.length; index += 1) {
+      const cell = row[index] ?? '';
+      const padding = (this.#widths[index] ?? 0) - cellWidth(cell);
+      const before = this.#isRightAligned[index] === true ? padding : 0;
+      line += ' '.repeat(blanks + before) + cell;
+      blanks = padding - before + this.#style.gap;
+    }
+    return `${this.#style.trimsLines ? line.trimEnd() : line}\n`;
+  }
 }

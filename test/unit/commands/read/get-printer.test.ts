@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
+import { PassThrough } from 'node:stream';
 import { describe, test } from 'node:test';
 import { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
 import { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { parseArguments } from '../../../../source/commands/parse.js';
 import { getCommand } from '../../../../source/commands/read/get.js';
-import { choosePrinter } from '../../../../source/commands/read/get-printer.js';
+import { KeyPrinter } from '../../../../source/commands/read/get-printer.js';
 import { entry, field, stored } from '../../../support/kubernetes/wire-writer.js';
 
 const pair = (key: string, value: string | Uint8Array): KeyValue => ({
@@ -25,35 +26,42 @@ const widget = pair(
   '{"apiVersion":"acme.io/v1","kind":"Widget","metadata":{"managedFields":[{"manager":"m"}],"name":"w"}}',
 );
 
-function print(kvs: readonly KeyValue[], isTerminal: boolean, ...argv: string[]): readonly [string, string] {
+async function print(
+  kvs: readonly KeyValue[],
+  isTTY: boolean,
+  ...argv: string[]
+): Promise<readonly [string, string]> {
   const { flags } = parseArguments(['k', ...argv], getCommand.flags);
-  const printer = choosePrinter(flags, isTerminal);
-  const page = Buffer.from(printer.page(kvs, true)).toString('latin1');
-  const answer = { ...RangeResponse.create(), count: kvs.length };
-  return [`${printer.begin()}${page}${printer.end(answer)}`, [...printer.remarks()].join('\n')];
+  const stdout = Object.assign(new PassThrough({ encoding: 'latin1' }), { isTTY });
+  const { signal } = new AbortController();
+  const io = { stdin: new PassThrough(), stdout, stderr: new PassThrough(), env: {}, signal, now: () => 0 };
+  const printer = new KeyPrinter({ flags, io });
+  await printer.printPage(kvs);
+  await printer.end({ ...RangeResponse.create(), count: kvs.length });
+  return [stdout.read(), [...printer.remarks].join('\n')];
 }
 
 const hidden = /hunter2|aHVudGVyMg/;
 
 describe('get', () => {
-  test('prints objects as YAML on a terminal, without who wrote which field unless asked', () => {
-    const [text] = print([settings, widget], true);
+  test('prints objects as YAML on a terminal, without who wrote which field unless asked', async () => {
+    const [text] = await print([settings, widget], true);
     const widgetYaml = 'apiVersion: acme.io/v1\nkind: Widget\nmetadata:\n  name: w\n';
     assert.equal(text, `${settings.key}\n${settingsYaml}\n${widget.key}\n${widgetYaml}`);
-    assert.match(print([widget], true, '--show-managed-fields')[0], /manager: m/);
-    assert.equal(print([settings], true, '--print-value-only')[0], settingsYaml);
+    assert.match((await print([widget], true, '--show-managed-fields'))[0], /manager: m/);
+    assert.equal((await print([settings], true, '--print-value-only'))[0], settingsYaml);
   });
 
-  test('writes bytes into a pipe, or YAML with -w yaml', () => {
+  test('writes bytes into a pipe, or YAML with -w yaml', async () => {
     const bytes = Buffer.from(settings.value).toString('latin1');
-    assert.equal(print([settings], false, '--print-value-only')[0], `${bytes}\n`);
+    assert.equal((await print([settings], false, '--print-value-only'))[0], `${bytes}\n`);
     assert.equal(
-      print([settings, pair('/a', 'on\n'), pair('/b', '{"a":[1]}')], false, '-w', 'yaml')[0],
+      (await print([settings, pair('/a', 'on\n'), pair('/b', '{"a":[1]}')], false, '-w', 'yaml'))[0],
       `# ${settings.key}\n${settingsYaml}---\n# /a\n|\n  on\n---\n# /b\na:\n- 1\n`,
     );
   });
 
-  test('masks Secrets on a terminal unless asked not to, but not for a program', () => {
+  test('masks Secrets on a terminal unless asked not to, but not for a program', async () => {
     for (const argv of [
       [],
       ['--hex'],
@@ -62,7 +70,7 @@ describe('get', () => {
       ['-w', 'yaml'],
       ['--print-value-only'],
     ]) {
-      const [text, remark] = print([secret], true, ...argv);
+      const [text, remark] = await print([secret], true, ...argv);
       assert.doesNotMatch(text, hidden, argv.join(' '));
       assert.ok(!text.includes(Buffer.from('hunter2').toString('hex')), argv.join(' '));
       assert.match(text, /masked/, argv.join(' '));
@@ -70,16 +78,16 @@ describe('get', () => {
         assert.match(remark, /--show-secrets/, argv.join(' '));
       }
     }
-    assert.doesNotMatch(print([secret], false, '-w', 'yaml')[0], hidden);
-    assert.match(print([secret], true, '--show-secrets')[0], /password: aHVudGVyMg==/);
-    assert.match(print([secret], false)[0], hidden);
-    assert.doesNotMatch(print([pair('/registry/secrets/shop/x', 'hunter2')], true)[0], hidden);
+    assert.doesNotMatch((await print([secret], false, '-w', 'yaml'))[0], hidden);
+    assert.match((await print([secret], true, '--show-secrets'))[0], /password: aHVudGVyMg==/);
+    assert.match((await print([secret], false))[0], hidden);
+    assert.doesNotMatch((await print([pair('/registry/secrets/shop/x', 'hunter2')], true))[0], hidden);
   });
 
-  test('names who encrypted a value, and what is wrong with a damaged one', () => {
+  test('names who encrypted a value, and what is wrong with a damaged one', async () => {
     const sealed = pair('/registry/secrets/shop/x', 'k8s:enc:aescbc:v1:key1:\x01\x02');
-    assert.match(print([sealed], true)[0], /\n# it is encrypted at rest with aescbc, key key1/);
-    const [text, remark] = print([pair('/registry/pods/a/b', 'k8s\0garbage')], true);
+    assert.match((await print([sealed], true))[0], /\n# it is encrypted at rest with aescbc, key key1/);
+    const [text, remark] = await print([pair('/registry/pods/a/b', 'k8s\0garbage')], true);
     assert.equal(text, '/registry/pods/a/b\nk8s\\x00garbage\n');
     assert.match(remark, /^\/registry\/pods\/a\/b: it begins as a Kubernetes object, but /);
   });
