@@ -80,7 +80,10 @@ module.exports = {
     ),
     forbid(
       'only components may import Ink',
-      { path: '^(source|node-core)/', pathNot: '^source/inspector/(app|components)/' },
+      {
+        path: '^(source|node-core)/',
+        pathNot: `^source/inspector/((app|components)/|${domains}/view/.+\\.tsx$)`,
+      },
       { path: '^node_modules/(ink|react)/' },
     ),
     forbid(

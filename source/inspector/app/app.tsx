@@ -1,22 +1,12 @@
-/** Connects the terminal with the runtime: Ink's input becomes events, and the state becomes rows. */
-
-import {
-  Box,
-  type SuspendTerminal,
-  Text,
-  Transform,
-  useApp,
-  useInput,
-  useIsScreenReaderEnabled,
-  usePaste,
-} from 'ink';
-import { type ReactNode, useEffect, useMemo, useSyncExternalStore } from 'react';
-import type { AppEvent, AppState } from '../state/app.js';
-import { createPainter } from '../theme/paint.js';
+import { type SuspendTerminal, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste } from 'ink';
+import { type ReactNode, useEffect } from 'react';
+import { SkinContext } from '../components/skin-context.js';
+import { StoreContext, useAppState } from '../components/use-app-state.js';
+import type { AppEvent } from '../state/app.js';
 import { type Input, parseInput, parsePaste } from './input/input.js';
 import { handleKey, isTyping, separateEscape } from './input/keyboard.js';
 import type { Runtime } from './runtime.js';
-import { createScreen } from './screen/screen.js';
+import { Screen } from './screen/screen.js';
 import { spokenLines } from './screen/screen-reader.js';
 import { chooseSkin } from './screen/skins.js';
 
@@ -28,8 +18,6 @@ export interface AppProps {
   /** Receives Ink's function that releases the terminal for a while. */
   readonly onSuspender: (suspend: SuspendTerminal) => void;
 }
-
-const blankRows = (rows: number): string => Array<string>(Math.max(1, rows)).fill(' ').join('\n');
 
 const pasteIgnored: AppEvent = {
   to: 'ui',
@@ -54,36 +42,25 @@ function dispatchInput(runtime: Runtime, { presses, isPaste }: Input): void {
   }
 }
 
-function SpokenScreen({ state }: { readonly state: AppState }): ReactNode {
+function SpokenScreen(): ReactNode {
+  const state = useAppState((all) => all);
   return <Text>{spokenLines(state).join('\n')}</Text>;
 }
 
-interface DrawnScreenProps {
-  readonly state: AppState;
-  readonly environment: Environment;
-}
-
-/**
- * Draws the rows of the screen, which are cut and coloured already. To spare Ink measuring them in each
- * frame, it lays out one blank text of the same height once, and `Transform` puts the rows in place of its
- * lines.
- */
-function DrawnScreen({ state, environment }: DrawnScreenProps): ReactNode {
-  const screen = useMemo(createScreen, []);
-  const paint = useMemo(createPainter, []);
-  const { columns, rows, redraws, settings } = state.ui;
-  const blank = useMemo(() => blankRows(rows), [rows]);
-  const skin = chooseSkin(environment, settings);
-  const painted = screen(state).map((row) => paint(row, skin));
+function SkinnedScreen({ environment }: Pick<AppProps, 'environment'>): ReactNode {
+  const skin = useAppState(({ ui }) => chooseSkin(environment, ui.settings));
+  // Ink draws only after a commit. A new key forces one when the terminal was cleared and nothing has changed.
+  const redraws = useAppState(({ ui }) => ui.redraws);
   return (
-    <Box key={redraws} width={columns} height={rows}>
-      <Transform transform={(_, index) => painted[index] ?? ''}>{blank}</Transform>
-    </Box>
+    <SkinContext value={skin}>
+      <Screen key={redraws} />
+    </SkinContext>
   );
 }
 
+/** Connects the terminal with the runtime: input becomes events, and the state becomes the screen. */
 export function App({ runtime, environment, onSuspender }: AppProps): ReactNode {
-  const state = useSyncExternalStore(runtime.subscribe, runtime.getState);
+  const isScreenReaderEnabled = useIsScreenReaderEnabled();
   const { waitUntilRenderFlush, suspendTerminal } = useApp();
   useEffect(() => onSuspender(suspendTerminal), [onSuspender, suspendTerminal]);
   const handleInput = (input: Input): void => {
@@ -94,9 +71,9 @@ export function App({ runtime, environment, onSuspender }: AppProps): ReactNode 
   };
   useInput((input, key) => handleInput(parseInput(input, key)));
   usePaste((text) => handleInput(parsePaste(text)));
-  return useIsScreenReaderEnabled() ? (
-    <SpokenScreen state={state} />
-  ) : (
-    <DrawnScreen state={state} environment={environment} />
+  return (
+    <StoreContext value={runtime}>
+      {isScreenReaderEnabled ? <SpokenScreen /> : <SkinnedScreen environment={environment} />}
+    </StoreContext>
   );
 }

@@ -1,5 +1,6 @@
 /** Runs the inspector on a terminal: connects clock, signals, mouse, settings and Ink with the runtime. */
 
+import chalk from 'chalk';
 import { type Instance, render } from 'ink';
 import type { ReactNode } from 'react';
 import { safeText } from '../../base/text/safe-text.js';
@@ -241,6 +242,8 @@ const usesScreenReader = (environment: InspectorOptions['environment']): boolean
  * once.
  */
 function renderApp(app: ReactNode, options: InspectorOptions, stdin: TerminalInput): Instance {
+  // The skin decides about colour. Chalk guesses from TERM and CI, and would also drop bold and inverse text.
+  chalk.level = 1;
   return render(app, {
     stdin,
     stdout: options.stdout,

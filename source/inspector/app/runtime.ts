@@ -1,7 +1,8 @@
 /** The loop of the inspector: events change the state, and effects do the I/O. */
 
 import { actionsSlots, runActionsEffect } from '../actions/effects/run.js';
-import { readerTopMax } from '../components/reader-box.js';
+import { readerTopMax } from '../components/reader.js';
+import { paneRoom } from '../components/screen-room.js';
 import { contextsSlots, runContextsEffect } from '../contexts/effects/run.js';
 import type { Services } from '../effects/services.js';
 import { keysSlots, runKeysEffect } from '../keys/effects/run.js';
@@ -30,7 +31,7 @@ import { runValueEffect, valueSlots } from '../value/effects/run.js';
 import { runWatchEffect } from '../watch/effects/run.js';
 import { readerPage } from './input/reader.js';
 import { findDialogExtent } from './layout/dialogs.js';
-import { type Placement, paneRoom, placementsFor } from './layout/layout.js';
+import { type Placement, placementsFor } from './layout/layout.js';
 import { type PaneOf, panes } from './layout/panes.js';
 
 /** Functions of their own, so that a domain's code is loaded with its first effect. */

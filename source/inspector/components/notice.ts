@@ -1,7 +1,7 @@
 import { fit, wrap } from '../../base/text/cells.js';
 import type { Row } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
-import { type ReaderPage, readerRoom } from './reader-box.js';
+import { type ReaderPage, readerRoom } from './reader.js';
 import type { ScreenRoom } from './screen-room.js';
 
 /** Draws notices: the latest one over the panes, and all of them on a page. */

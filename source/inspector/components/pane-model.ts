@@ -3,18 +3,17 @@ import type { Binding, KeyPress } from '../keymap/binding.js';
 import type { PaneId } from '../state/intent.js';
 import type { ScreenRoom } from './screen-room.js';
 
-/** The interface between the application and its panes and dialogs. */
-
 /** Room inside a pane's border. */
 export type PaneSize = ScreenRoom;
 
 export interface ViewContext {
-  readonly focused: boolean;
-  /**
-   * Wall time of the frame in milliseconds, the same for every pane. A pane that reads it is drawn again
-   * every second, so read it only to show an age.
-   */
+  /** Wall time in milliseconds, to show an age. */
   readonly nowMs: number;
+}
+
+export interface TextField {
+  readonly label: string;
+  readonly text: string;
 }
 
 export interface PaneLine {
@@ -32,35 +31,33 @@ export interface PaneContent {
   readonly note?: Row;
   readonly lines: readonly PaneLine[];
   /** The open text field, drawn in place of the last line. */
-  readonly prompt?: { readonly label: string; readonly text: string };
+  readonly prompt?: TextField;
 }
 
-/**
- * A plan to confirm, its progress or its result. It is drawn over the middle of the screen, and gets all
- * keys: first the domain's `typing`, then `bindings`, which also make the footer.
- */
-export interface DialogModel<State, Event> {
+export interface DialogContent {
   readonly title: Row;
   readonly tone: 'plain' | 'warning' | 'critical';
   /** Lines are not wrapped: make them fit `size.columns`. */
   readonly lines: readonly Row[];
   /** The open text field, such as the one for the cluster's name. */
-  readonly prompt?: { readonly label: string; readonly text: string };
+  readonly prompt?: TextField;
+}
+
+/**
+ * A plan to confirm, its progress or its result. It covers the middle of the screen, and gets all keys: first
+ * the domain's `typing`, then `bindings`, which also make its hints.
+ */
+export interface DialogModel<State, Event> extends DialogContent {
   readonly bindings: readonly Binding<State, Event>[];
 }
 
-/** A pane: data and pure functions. The application draws it and sends it keys. */
+/** The pure half of a pane. Its component, the keyboard, the mouse and the screen reader all use it. */
 export interface PaneModel<State, Event> {
   readonly id: PaneId;
   /** One word: `Keys`. */
   readonly name: string;
   readonly bindings: readonly Binding<State, Event>[];
   view(state: State, size: PaneSize, context: ViewContext): PaneContent;
-  /**
-   * Returns the parts of the state that the view shows, if it does not show all of them. The pane is drawn
-   * again when one of them changes.
-   */
-  listShownParts?(state: State): readonly unknown[];
   /** Returns the open dialog, if there is one. `size` is the largest room inside its border. */
   dialog?(state: State, size: PaneSize, context: ViewContext): DialogModel<State, Event> | undefined;
   /**

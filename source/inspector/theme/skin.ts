@@ -1,35 +1,21 @@
 import type { Tone } from '../../base/text/row.js';
 
-/** The colours and other attributes of the screen. */
-
-/** An attribute of text: SGR parameters that turn it on and off (ECMA-48, 8.3.117). */
-export interface Attribute {
-  readonly on: number;
-  readonly off: number;
+/** The props of Ink's `<Text>` that a skin sets. */
+export interface TextStyle {
+  readonly color?: 'red' | 'green' | 'yellow' | 'blue' | 'magenta' | 'cyan' | 'blueBright';
+  readonly bold?: boolean;
+  readonly dimColor?: boolean;
+  readonly underline?: boolean;
+  readonly inverse?: boolean;
 }
 
-/** The attributes of each tone. The words and signs on the screen must be enough without them. */
+/** The style of each tone. The words and signs on the screen must be enough without them. */
 export interface Skin {
   readonly name: string;
-  readonly tones: Readonly<Record<Tone, readonly Attribute[]>>;
-  readonly bold: readonly Attribute[];
-  readonly inverse: readonly Attribute[];
+  readonly tones: Readonly<Record<Tone, TextStyle>>;
   /** Lines and signs are drawn in ASCII only. */
   readonly inAscii?: true;
 }
-
-const colour = (on: number): Attribute => ({ on, off: 39 });
-const bold: Attribute = { on: 1, off: 22 };
-const faint: Attribute = { on: 2, off: 22 };
-const underline: Attribute = { on: 4, off: 24 };
-const inverse: Attribute = { on: 7, off: 27 };
-const red = colour(31);
-const green = colour(32);
-const yellow = colour(33);
-const blue = colour(34);
-const magenta = colour(35);
-const cyan = colour(36);
-const brightBlue = colour(94);
 
 /**
  * The skin for dark backgrounds. It uses the terminal's own sixteen colours, so that the operator's choice of
@@ -38,44 +24,40 @@ const brightBlue = colour(94);
 export const darkSkin: Skin = {
   name: 'dark',
   tones: {
-    plain: [],
-    dim: [faint],
-    accent: [cyan],
-    ok: [green],
-    warning: [yellow],
-    critical: [bold, red],
-    added: [green],
-    removed: [red],
-    changed: [yellow],
-    key: [cyan],
-    string: [green],
-    number: [magenta],
-    keyword: [yellow],
+    plain: {},
+    dim: { dimColor: true },
+    accent: { color: 'cyan' },
+    ok: { color: 'green' },
+    warning: { color: 'yellow' },
+    critical: { bold: true, color: 'red' },
+    added: { color: 'green' },
+    removed: { color: 'red' },
+    changed: { color: 'yellow' },
+    key: { color: 'cyan' },
+    string: { color: 'green' },
+    number: { color: 'magenta' },
+    keyword: { color: 'yellow' },
   },
-  bold: [bold],
-  inverse: [inverse],
 };
 
 /** The skin for light backgrounds. It has no yellow and no cyan, which are hard to see there. */
 export const lightSkin: Skin = {
   name: 'light',
   tones: {
-    plain: [],
-    dim: [faint],
-    accent: [blue],
-    ok: [green],
-    warning: [bold, magenta],
-    critical: [bold, red],
-    added: [green],
-    removed: [red],
-    changed: [magenta],
-    key: [blue],
-    string: [green],
-    number: [magenta],
-    keyword: [bold],
+    plain: {},
+    dim: { dimColor: true },
+    accent: { color: 'blue' },
+    ok: { color: 'green' },
+    warning: { bold: true, color: 'magenta' },
+    critical: { bold: true, color: 'red' },
+    added: { color: 'green' },
+    removed: { color: 'red' },
+    changed: { color: 'magenta' },
+    key: { color: 'blue' },
+    string: { color: 'green' },
+    number: { color: 'magenta' },
+    keyword: { bold: true },
   },
-  bold: [bold],
-  inverse: [inverse],
 };
 
 /**
@@ -85,38 +67,36 @@ export const lightSkin: Skin = {
 export const colourBlindSkin: Skin = {
   name: 'colour-blind',
   tones: {
-    plain: [],
-    dim: [faint],
-    accent: [cyan],
-    ok: [brightBlue],
-    warning: [yellow],
-    critical: [bold, underline, yellow],
-    added: [brightBlue],
-    removed: [underline, yellow],
-    changed: [yellow],
-    key: [cyan],
-    string: [brightBlue],
-    number: [yellow],
-    keyword: [bold],
+    plain: {},
+    dim: { dimColor: true },
+    accent: { color: 'cyan' },
+    ok: { color: 'blueBright' },
+    warning: { color: 'yellow' },
+    critical: { bold: true, underline: true, color: 'yellow' },
+    added: { color: 'blueBright' },
+    removed: { underline: true, color: 'yellow' },
+    changed: { color: 'yellow' },
+    key: { color: 'cyan' },
+    string: { color: 'blueBright' },
+    number: { color: 'yellow' },
+    keyword: { bold: true },
   },
-  bold: [bold],
-  inverse: [inverse],
 };
 
 const undecorated: Skin['tones'] = {
-  plain: [],
-  dim: [],
-  accent: [],
-  ok: [],
-  warning: [],
-  critical: [],
-  added: [],
-  removed: [],
-  changed: [],
-  key: [],
-  string: [],
-  number: [],
-  keyword: [],
+  plain: {},
+  dim: {},
+  accent: {},
+  ok: {},
+  warning: {},
+  critical: {},
+  added: {},
+  removed: {},
+  changed: {},
+  key: {},
+  string: {},
+  number: {},
+  keyword: {},
 };
 
 /** No colours: only bold, faint and underlined text. */
@@ -124,13 +104,11 @@ export const monochromeSkin: Skin = {
   name: 'none',
   tones: {
     ...undecorated,
-    dim: [faint],
-    accent: [bold],
-    warning: [bold],
-    critical: [bold],
-    changed: [underline],
-    key: [bold],
+    dim: { dimColor: true },
+    accent: { bold: true },
+    warning: { bold: true },
+    critical: { bold: true },
+    changed: { underline: true },
+    key: { bold: true },
   },
-  bold: [bold],
-  inverse: [inverse],
 };

@@ -49,7 +49,7 @@ function countLogged(client: EtcdClient): () => Pick<Absorbed, 'events' | 'behin
   function dispatch(event: WatchEvent): void {
     const { state: next, effects } = reduceWatch(state, event);
     state = next;
-    watchPane.view(state, { columns: 118, rows: 36 }, { focused: true, nowMs: Date.now() });
+    watchPane.view(state, { columns: 118, rows: 36 }, { nowMs: Date.now() });
     effects.forEach(run);
   }
   dispatch({ type: 'watch-resized', rows: 36 });

@@ -65,12 +65,12 @@ export const actionsPane: PaneModel<ActionsState, ActionsEvent> = {
   id: 'actions',
   name: 'Actions',
   bindings,
-  view,
+  view: actionsContent,
   dialog: dialogView,
   typing: findTypingHandler,
 };
 
-function view(state: ActionsState, { columns, rows }: PaneSize): PaneContent {
+export function actionsContent(state: ActionsState, { columns, rows }: PaneSize): PaneContent {
   if (state.isFile) {
     return { title: [span('a file', 'dim')], lines: toPaneLines('file', paragraph(fileReason, columns)) };
   }

@@ -1,6 +1,6 @@
 /** Sends each key press to what is in front: a question, a page, the palette, a dialog or a pane. */
 
-import { dialogRoom } from '../../components/dialog-box.js';
+import { dialogRoom } from '../../components/dialog.js';
 import { type Binding, type KeyPress, offeredBindings } from '../../keymap/binding.js';
 import { findBinding, pressesOf } from '../../keymap/key-press.js';
 import { isForeignLetter, latinPress } from '../../keymap/latin-keys.js';

@@ -2,10 +2,9 @@
 
 import type { PlanStep } from '../../../actions/plans/plan.js';
 import { wrap } from '../../../base/text/cells.js';
-import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import type { ActionsState } from '../../actions/state.js';
-import { dialogRoom, dialogRows } from '../../components/dialog-box.js';
+import type { DialogContent, PaneSize } from '../../components/pane-model.js';
 import type { KeyPress } from '../../keymap/binding.js';
 import { keyLabel } from '../../keymap/labels.js';
 import type { AppEvent, AppState } from '../../state/app.js';
@@ -89,19 +88,11 @@ export function handleQuestionKey(press: KeyPress): readonly AppEvent[] {
   return answers.find(({ keys: [key] }) => key === press.name)?.events() ?? [];
 }
 
-const hints = answers.map(({ keys: [key], text }) => ({ key: keyLabel(key), text }));
+export const quitHints = answers.map(({ keys: [key], text }) => ({ key: keyLabel(key), text }));
 
-/** Draws the question; undefined while none is open. */
-export function questionBox({ ui, actions }: AppState): readonly Row[] | undefined {
-  if (ui.leaving !== 'asked') {
-    return undefined;
-  }
-  const lines = wrap(quitQuestion(actions), dialogRoom(ui).columns).map((line) => [span(line)]);
-  return dialogRows(
-    { title: [span('Leave while an action runs?')], tone: 'warning', lines, prompt: undefined, hints },
-    0,
-    ui,
-  );
+export function quitDialog(actions: ActionsState, { columns }: PaneSize): DialogContent {
+  const lines = wrap(quitQuestion(actions), columns).map((line) => [span(line)]);
+  return { title: [span('Leave while an action runs?')], tone: 'warning', lines };
 }
 
 /** Returns the question as text for a screen reader. */
@@ -109,7 +100,7 @@ export function spokenQuestion({ ui, actions }: AppState): readonly string[] {
   if (ui.leaving !== 'asked') {
     return [];
   }
-  return [quitQuestion(actions), `Keys: ${hints.map(({ key, text }) => `${key} ${text}`).join(', ')}`];
+  return [quitQuestion(actions), `Keys: ${quitHints.map(({ key, text }) => `${key} ${text}`).join(', ')}`];
 }
 
 /** Returns a message for the shell if the inspector ended during a step; undefined if no step was running. */

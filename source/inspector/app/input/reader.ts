@@ -1,11 +1,10 @@
 /** Pages to read over the screen: the help, and the notices of the session. */
 
 import { clockTime } from '../../../base/text/quantities.js';
-import type { Row } from '../../../base/text/row.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { helpPage } from '../../components/help-box.js';
+import { helpPage } from '../../components/help-page.js';
 import { noticesPage } from '../../components/notice.js';
-import { type ReaderPage, readerRoom, readerRows } from '../../components/reader-box.js';
+import { type ReaderPage, readerRoom } from '../../components/reader.js';
 import type { KeyPress } from '../../keymap/binding.js';
 import type { AppEvent, AppState } from '../../state/app.js';
 import type { ReaderPageId } from '../../ui/reduce.js';
@@ -26,12 +25,6 @@ export function readerPage(state: AppState, page: ReaderPageId): ReaderPage {
       return noticesPage(past.toReversed(), ui);
     }
   }
-}
-
-/** Draws the open page; undefined while none is open. */
-export function readerBox(state: AppState): readonly Row[] | undefined {
-  const { reader } = state.ui;
-  return reader === undefined ? undefined : readerRows(readerPage(state, reader.page), reader.top, state.ui);
 }
 
 /** Returns by how many lines a key scrolls; `page` is the number of visible lines. */

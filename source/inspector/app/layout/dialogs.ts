@@ -1,9 +1,5 @@
-/** Finds the open dialog among all domains, and draws it. */
-
-import type { Row } from '../../../base/text/row.js';
 import { rowText } from '../../../base/text/rows.js';
-import { dialogRoom, dialogRows, dialogTopMax } from '../../components/dialog-box.js';
-import { overlayCentred } from '../../components/overlay.js';
+import { dialogRoom, dialogTopMax } from '../../components/dialog.js';
 import { type Hint, hintsOf, keyLabel } from '../../keymap/labels.js';
 import type { AppState } from '../../state/app.js';
 import { paneIds } from '../../state/intent.js';
@@ -40,22 +36,12 @@ function relabelReturnHint(state: AppState, hint: Hint): Hint {
   return isUnread(state) && hint.key === keyLabel('return') ? { ...hint, text: 'read on' } : hint;
 }
 
-function overlayDialog<Id extends DialogHostId>(
-  state: AppState,
-  id: Id,
-  rows: readonly Row[],
-): readonly Row[] {
-  const dialog = dialogOf(state, id, dialogRoom(state.ui));
-  if (dialog === undefined) {
-    return rows;
-  }
-  const hints = hintsOf(dialog.bindings, state[id]).map((hint) => relabelReturnHint(state, hint));
-  const box = dialogRows({ ...dialog, prompt: dialog.prompt, hints }, state.ui.dialog.top, state.ui);
-  return overlayCentred(rows, box, state.ui.columns);
+function hostHints<Id extends DialogHostId>(state: AppState, id: Id): readonly Hint[] {
+  return hintsOf(dialogOf(state, id, dialogRoom(state.ui))?.bindings ?? [], state[id]);
 }
 
-/** Draws the open dialog, if there is one, over the screen. */
-export function overlayOpenDialog(state: AppState, rows: readonly Row[]): readonly Row[] {
-  const pane = findDialogHost(state);
-  return pane === undefined ? rows : overlayDialog(state, pane, rows);
+/** Returns the hints of the open dialog. */
+export function dialogHints(state: AppState): readonly Hint[] {
+  const host = findDialogHost(state);
+  return host === undefined ? [] : hostHints(state, host).map((hint) => relabelReturnHint(state, hint));
 }

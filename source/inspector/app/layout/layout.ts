@@ -1,4 +1,3 @@
-import { frameColumns, frameRows } from '../../components/frame.js';
 import type { ScreenRoom } from '../../components/screen-room.js';
 import type { PaneId } from '../../state/intent.js';
 import type { UiState } from '../../ui/reduce.js';
@@ -37,84 +36,82 @@ const footerRows = 1;
  */
 const membersRows = { min: 11, max: 14 };
 
-interface Area {
-  readonly left: number;
-  readonly top: number;
-  readonly columns: number;
-  readonly rows: number;
+/** A pane, or two layouts next to each other (`row`) or above each other (`column`). */
+export type Layout =
+  Placement | { readonly direction: 'row' | 'column'; readonly first: Layout; readonly second: Layout };
+
+type Area = Omit<Placement, 'pane'>;
+
+/** Fills an area with a pane, or with what a function lays out. */
+type Filler = PaneId | ((area: Area) => Layout);
+
+const fill = (area: Area, filler: Filler): Layout =>
+  typeof filler === 'string' ? { pane: filler, ...area } : filler(area);
+
+function splitRows(area: Area, rows: number, above: Filler, below: Filler): Layout {
+  const rest = { ...area, top: area.top + rows, rows: area.rows - rows };
+  return { direction: 'column', first: fill({ ...area, rows }, above), second: fill(rest, below) };
 }
 
-const placePane = (pane: PaneId, area: Area): Placement => ({ pane, ...area });
-
-function splitRows(area: Area, rowsAbove: number): readonly [Area, Area] {
-  const above = { ...area, rows: rowsAbove };
-  return [above, { ...area, top: area.top + rowsAbove, rows: area.rows - rowsAbove }];
+function splitColumns(area: Area, percent: number, left: Filler, right: Filler): Layout {
+  const columns = Math.floor((area.columns * percent) / 100);
+  const rest = { ...area, left: area.left + columns, columns: area.columns - columns };
+  return { direction: 'row', first: fill({ ...area, columns }, left), second: fill(rest, right) };
 }
 
 const halfPercent = 50;
 
-function splitColumns(area: Area, percent: number): readonly [Area, Area] {
-  const columns = Math.floor((area.columns * percent) / 100);
-  const right = { ...area, left: area.left + columns, columns: area.columns - columns };
-  return [{ ...area, columns }, right];
-}
-
-const rowsForMembers = (area: Area): number =>
-  Math.max(membersRows.min, Math.min(membersRows.max, Math.floor(area.rows * 0.3)));
-
-function placeBrowsePanes(area: Area, split: number): readonly Placement[] {
-  const [left, right] = splitColumns(area, split);
-  const [keys, value] = splitRows(left, Math.ceil(left.rows / 2));
-  const [watch, members] = splitRows(right, right.rows - rowsForMembers(right));
-  return [
-    placePane('keys', keys),
-    placePane('value', value),
-    placePane('watch', watch),
-    placePane('members', members),
-  ];
-}
-
-function placeCarePanes(area: Area, pane: 'triage' | 'actions'): readonly Placement[] {
-  const [above, below] = splitRows(area, area.rows - rowsForMembers(area));
-  const [members, watch] = splitColumns(below, halfPercent);
-  return [placePane(pane, above), placePane('members', members), placePane('watch', watch)];
-}
-
 /** Rows of a table of objects, in percent. Value and Watch below it show what the selected object is and does. */
 const objectsPercent = 55;
 
-function placeObjectPanes(area: Area, split: number): readonly Placement[] {
-  const [above, below] = splitRows(area, Math.ceil((area.rows * objectsPercent) / 100));
-  const [value, watch] = splitColumns(below, split);
-  return [placePane('objects', above), placePane('value', value), placePane('watch', watch)];
+const rowsAboveMembers = ({ rows }: Area): number =>
+  rows - Math.max(membersRows.min, Math.min(membersRows.max, Math.floor(rows * 0.3)));
+
+/** The parts of the state that decide the layout. */
+interface LayoutOptions extends Pick<UiState, 'columns' | 'rows' | 'focus' | 'view' | 'carePane' | 'zoomed'> {
+  /** Width of the left panes, in percent. */
+  readonly split: number;
 }
 
-/** The room inside a pane's frame. */
-export function paneRoom({ columns, rows }: ScreenRoom): ScreenRoom {
-  return { columns: columns - frameColumns, rows: rows - frameRows };
+export function selectLayoutOptions(ui: UiState): LayoutOptions {
+  const { columns, rows, focus, view, carePane, zoomed, settings } = ui;
+  return { columns, rows, focus, view, carePane, zoomed, split: settings.split ?? halfPercent };
 }
+
+/** Lays out the area between the head and the footer. Sizes are whole cells, because reducers page by them. */
+export function layoutFor(options: LayoutOptions): Layout {
+  const { columns, rows, focus, view, carePane, zoomed, split } = options;
+  const isDashboard = arrangementFor(options) === 'dashboard';
+  const top = statusRows + (isDashboard ? 0 : tabRows);
+  const area = { left: 0, top, columns, rows: rows - top - footerRows };
+  if (!isDashboard || zoomed) {
+    return fill(area, focus);
+  }
+  switch (view) {
+    case 'browse':
+      return splitColumns(
+        area,
+        split,
+        (left) => splitRows(left, Math.ceil(left.rows / 2), 'keys', 'value'),
+        (right) => splitRows(right, rowsAboveMembers(right), 'watch', 'members'),
+      );
+    case 'care':
+      return splitRows(area, rowsAboveMembers(area), carePane, (below) =>
+        splitColumns(below, halfPercent, 'members', 'watch'),
+      );
+    case 'objects':
+      return splitRows(area, Math.ceil((area.rows * objectsPercent) / 100), 'objects', (below) =>
+        splitColumns(below, split, 'value', 'watch'),
+      );
+  }
+}
+
+const listPlacements = (layout: Layout): readonly Placement[] =>
+  'pane' in layout ? [layout] : [...listPlacements(layout.first), ...listPlacements(layout.second)];
 
 /** Returns the visible panes; none if the terminal is too small. */
 export function placementsFor(ui: UiState): readonly Placement[] {
-  const arrangement = arrangementFor(ui);
-  if (arrangement === 'too-small') {
-    return [];
-  }
-  const tabs = arrangement === 'one-pane' ? tabRows : 0;
-  const top = statusRows + tabs;
-  const area = { left: 0, top, columns: ui.columns, rows: ui.rows - top - footerRows };
-  if (arrangement === 'one-pane' || ui.zoomed) {
-    return [placePane(ui.focus, area)];
-  }
-  const split = ui.settings.split ?? halfPercent;
-  switch (ui.view) {
-    case 'browse':
-      return placeBrowsePanes(area, split);
-    case 'care':
-      return placeCarePanes(area, ui.carePane);
-    case 'objects':
-      return placeObjectPanes(area, split);
-  }
+  return arrangementFor(ui) === 'too-small' ? [] : listPlacements(layoutFor(selectLayoutOptions(ui)));
 }
 
 /** True for a cell on the line between the dashboard's left and right panes, which the mouse can drag. */

@@ -32,20 +32,9 @@ export const panes: { readonly [Id in PaneId]: PaneOf<Id> } = {
   objects: objectsPane,
 };
 
-export function contentOf<Id extends PaneId>(
-  state: AppState,
-  id: Id,
-  size: PaneSize,
-  context: ViewContext,
-): PaneContent {
+export function contentOf<Id extends PaneId>(state: AppState, id: Id, size: PaneSize): PaneContent {
   const pane: PaneOf<Id> = panes[id];
-  return pane.view(state[id], size, context);
-}
-
-/** Returns the parts of the state that a pane shows. The same parts give the same content. */
-export function partsOf<Id extends PaneId>(state: AppState, id: Id): readonly unknown[] {
-  const pane: PaneOf<Id> = panes[id];
-  return pane.listShownParts?.(state[id]) ?? [state[id]];
+  return pane.view(state[id], size, { nowMs: state.ui.nowMs });
 }
 
 /** The domains that can open a dialog: the panes, the choice of another cluster, and what was deleted. */
@@ -61,10 +50,9 @@ type DialogOf<State, Event> = NonNullable<PaneModel<State, Event>['dialog']>;
 /** Caches a dialog, because events, keys and frames each ask for it, and it may have many lines. */
 function cacheDialog<State extends object, Event>(dialog: DialogOf<State, Event>): DialogOf<State, Event> {
   const last = new WeakMap<State, { readonly from: readonly unknown[] } & ReturnType<typeof drawDialog>>();
-  const drawDialog = (state: State, size: PaneSize, { focused, nowMs }: ViewContext) => {
+  const drawDialog = (state: State, size: PaneSize, { nowMs }: ViewContext) => {
     let atMs: number | undefined;
     const context = {
-      focused,
       get nowMs() {
         atMs = nowMs;
         return nowMs;
@@ -74,7 +62,7 @@ function cacheDialog<State extends object, Event>(dialog: DialogOf<State, Event>
     return { open, atMs };
   };
   return (state, size, context) => {
-    const from = [size.columns, size.rows, context.focused];
+    const from = [size.columns, size.rows];
     const known = last.get(state);
     const isSame = known?.from.every((value, index) => value === from[index]) === true;
     if (isSame && (known.atMs === undefined || known.atMs === context.nowMs)) {
@@ -116,5 +104,5 @@ export function dialogOf<Id extends DialogHostId>(
   size: PaneSize,
 ): DialogModel<DomainStates[Id], DomainEvents[Id]> | undefined {
   const host: DialogHost<Id> = dialogHosts[id];
-  return host.dialog?.(state[id], size, { focused: true, nowMs: state.ui.nowMs });
+  return host.dialog?.(state[id], size, { nowMs: state.ui.nowMs });
 }

@@ -11,7 +11,7 @@ import { spokenQuestion } from '../input/quit-question.js';
 import { readerPage } from '../input/reader.js';
 import { findDialogHost } from '../layout/dialogs.js';
 import { contentOf, type DialogHostId, dialogOf, panes } from '../layout/panes.js';
-import { describeCluster } from './status-line.js';
+import { describeCluster, selectStatus } from './status-rows.js';
 
 /**
  * The size of the text for a screen reader, which has no columns: wide enough that nothing important is cut.
@@ -64,8 +64,8 @@ function spokenDialog<Id extends DialogHostId>(state: AppState, id: Id): readonl
 }
 
 function spokenPane(state: AppState): readonly string[] {
-  const { focus, nowMs } = state.ui;
-  const content = contentOf(state, focus, spokenRoom, { focused: true, nowMs });
+  const { focus } = state.ui;
+  const content = contentOf(state, focus, spokenRoom);
   const lines = content.lines
     .slice(0, spokenRoom.rows)
     // A value is read out as it is, because each character counts.
@@ -102,7 +102,7 @@ function spokenPage(state: AppState, { page, top }: Reader): readonly string[] {
 export function spokenLines(state: AppState): readonly string[] {
   const { reader, toast } = state.ui;
   const notice = toast === undefined ? [] : [`Notice: ${safeText(toast.text)}`];
-  const summary = formatSpoken(describeCluster(state));
+  const summary = formatSpoken(describeCluster(selectStatus(state)));
   if (state.ui.leaving === 'asked') {
     return [summary, ...spokenQuestion(state)];
   }

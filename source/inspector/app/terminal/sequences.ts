@@ -1,7 +1,7 @@
 import { cutEnd } from '../../../base/text/cells.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { AppState } from '../../state/app.js';
-import { clusterHealth, healthSign } from '../screen/status-line.js';
+import { clusterHealth, healthSign } from '../screen/status-rows.js';
 
 /** Escape sequences for the window's title and the clipboard. */
 

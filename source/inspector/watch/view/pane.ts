@@ -190,7 +190,7 @@ function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
   return fitLines(lines, size.rows);
 }
 
-function view(state: WatchState, size: PaneSize): PaneContent {
+export function watchContent(state: WatchState, size: PaneSize): PaneContent {
   const lines = logLines({ ...state, rows: Math.max(0, size.rows) }, size);
   return {
     title: titleRow(state, size.columns),
@@ -198,15 +198,6 @@ function view(state: WatchState, size: PaneSize): PaneContent {
     lines: lines.length > 0 ? lines : emptyLines(state, size),
     ...(state.typed === undefined ? {} : { prompt: { label: '/', text: state.typed } }),
   };
-}
-
-/**
- * Returns the shown parts of the state. There is a new sample every second, but only a change of the rate is
- * visible.
- */
-function listShownParts(state: WatchState): readonly unknown[] {
-  const { nowMs: _now, samples: _samples, dialog: _dialog, ...shown } = state;
-  return [...Object.values(shown), changeRate(state)];
 }
 
 function dialogView(state: WatchState, size: PaneSize): DialogModel<WatchState, WatchEvent> | undefined {
@@ -237,8 +228,7 @@ export const watchPane: PaneModel<WatchState, WatchEvent> = {
   id: 'watch',
   name: 'Watch',
   bindings: watchBindings,
-  view,
-  listShownParts,
+  view: watchContent,
   dialog: dialogView,
   typing: ({ typed }) =>
     typed === undefined

@@ -10,7 +10,7 @@ import { actionsPane } from '../../../../source/inspector/actions/view/pane.js';
 import { clusterOf, withStatus } from '../../../support/triage/cluster-evidence.js';
 
 const size = { columns: 74, rows: 18 };
-const context = { focused: true, nowMs: 10_000 };
+const context = { nowMs: 10_000 };
 
 /** 2.5 s of pause each: 250 MB in use. */
 const members = [1, 2, 3].map((each) => withStatus(each, { dbSize: 412e6, dbSizeInUse: 250e6 }));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rowText, rowWidth } from '../../../../source/base/text/rows.js';
-import { statusLine } from '../../../../source/inspector/app/screen/status-line.js';
+import { selectStatus, statusRows } from '../../../../source/inspector/app/screen/status-rows.js';
 import { BudgetMeter } from '../../../../source/inspector/effects/budget-meter.js';
 import { initialKeys, reduceKeys } from '../../../../source/inspector/keys/reduce.js';
 import { initialApp } from '../../../../source/inspector/state/app.js';
@@ -38,9 +38,9 @@ test('the meter reports each change of the used budget, until all of it has reco
 test('the status line shows the used budget, at any width', () => {
   const lineOf = (percent: number, columns: number): string => {
     const keys = reduceKeys(initialKeys, { type: 'budget-used', percent }).state;
-    const row = statusLine({ ...initialApp, keys }, columns);
-    assert.equal(rowWidth(row), columns);
-    return rowText(row);
+    const { left, right } = statusRows(selectStatus({ ...initialApp, keys }), columns);
+    assert.ok(rowWidth(left) + rowWidth(right) < columns);
+    return rowText([...left, ...right]);
   };
   assert.doesNotMatch(lineOf(0, 120), /budget/u);
   assert.match(lineOf(4, 120), /read budget {3}4 % {2}RO/u);

@@ -337,7 +337,7 @@ describe('rows of keys', () => {
     session.cluster.put('/b');
     await session.settle();
     const mark = () => {
-      const context = { focused: true, nowMs: session.clock.nowMs() };
+      const context = { nowMs: session.clock.nowMs() };
       const { lines } = keysPane.view(session.state, { columns: 40, rows: 10 }, context);
       return lines.map(({ row }) => rowText(row).includes('•'));
     };

@@ -90,17 +90,17 @@ export class KeysSession {
   /** The lines of the pane, with `❯` before the selected one. */
   lines(columns = 60): readonly string[] {
     const size = { columns, rows: this.state.rows };
-    const { lines } = keysPane.view(this.state, size, { focused: true, nowMs: this.clock.nowMs() });
+    const { lines } = keysPane.view(this.state, size, { nowMs: this.clock.nowMs() });
     return lines.map(({ row, selected }) => `${selected === true ? '❯' : ' '}${rowText(row).trimEnd()}`);
   }
 
   title(columns = 60): string {
     const size = { columns, rows: this.state.rows };
-    return rowText(keysPane.view(this.state, size, { focused: true, nowMs: this.clock.nowMs() }).title);
+    return rowText(keysPane.view(this.state, size, { nowMs: this.clock.nowMs() }).title);
   }
 
   note(columns = 60): string {
     const size = { columns, rows: this.state.rows };
-    return rowText(keysPane.view(this.state, size, { focused: true, nowMs: this.clock.nowMs() }).note ?? []);
+    return rowText(keysPane.view(this.state, size, { nowMs: this.clock.nowMs() }).note ?? []);
   }
 }

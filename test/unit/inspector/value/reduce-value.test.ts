@@ -31,13 +31,9 @@ function session() {
     }
   };
   const lines = (nowMs = 0) =>
-    valuePane
-      .view(state, { columns: 80, rows: 10 }, { focused: true, nowMs })
-      .lines.map(({ row }) => rowText(row));
-  const title = () =>
-    rowText(valuePane.view(state, { columns: 80, rows: 10 }, { focused: true, nowMs: 0 }).title);
-  const note = () =>
-    rowText(valuePane.view(state, { columns: 80, rows: 10 }, { focused: true, nowMs: 0 }).note ?? []);
+    valuePane.view(state, { columns: 80, rows: 10 }, { nowMs }).lines.map(({ row }) => rowText(row));
+  const title = () => rowText(valuePane.view(state, { columns: 80, rows: 10 }, { nowMs: 0 }).title);
+  const note = () => rowText(valuePane.view(state, { columns: 80, rows: 10 }, { nowMs: 0 }).note ?? []);
   return { send, effects, lines, title, note, state: () => state };
 }
 

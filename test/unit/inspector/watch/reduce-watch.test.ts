@@ -235,7 +235,7 @@ describe('entries of several lines', () => {
       }),
     );
   const lines = (state: WatchState): readonly string[] =>
-    watchPane.view(state, size, { focused: true, nowMs: 0 }).lines.map(({ row, selected }) => {
+    watchPane.view(state, size, { nowMs: 0 }).lines.map(({ row, selected }) => {
       const text = rowText(row)
         .trim()
         .replace(/^\d\d:\d\d:\d\d {2}/, '');

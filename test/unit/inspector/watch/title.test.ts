@@ -12,7 +12,7 @@ const room = 47;
 
 function title(state: Partial<WatchState>): string {
   const all = { ...initialWatch, stream: { kind: 'live' } as const, ...state };
-  const view = watchPane.view(all, { columns: 56, rows: 4 }, { focused: true, nowMs: 0 });
+  const view = watchPane.view(all, { columns: 56, rows: 4 }, { nowMs: 0 });
   const text = rowText(view.title);
   return cellWidth(text) <= room ? text : `${takeCells(text, room - 1)}…`;
 }

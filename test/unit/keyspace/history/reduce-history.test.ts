@@ -19,7 +19,7 @@ function session() {
       effects.push(...next.effects);
     }
   };
-  const content = () => valuePane.view(state, { columns: 80, rows: 10 }, { focused: true, nowMs: 0 });
+  const content = () => valuePane.view(state, { columns: 80, rows: 10 }, { nowMs: 0 });
   return {
     send,
     effects,

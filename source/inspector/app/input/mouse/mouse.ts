@@ -3,17 +3,18 @@
 import { rowText } from '../../../../base/text/rows.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { PaneLine } from '../../../components/pane-model.js';
+import { paneRoom } from '../../../components/screen-room.js';
 import { tabAt } from '../../../components/tabs.js';
 import { findTitleDirectory } from '../../../keys/view/title.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
 import { type PaneId, paneIds } from '../../../state/intent.js';
 import { splitRange } from '../../../ui/settings.js';
 import { findDialogHost } from '../../layout/dialogs.js';
-import { arrangementFor, isOnSplit, type Placement, paneRoom, placementsFor } from '../../layout/layout.js';
+import { arrangementFor, isOnSplit, type Placement, placementsFor } from '../../layout/layout.js';
 import { contentOf, panes } from '../../layout/panes.js';
 import type { Runtime } from '../../runtime.js';
-import { statusLine } from '../../screen/status-line.js';
-import { tabsOf } from '../../screen/tabs.js';
+import { selectTabsState, tabsOf } from '../../screen/pane-tabs.js';
+import { selectStatus, statusRows } from '../../screen/status-rows.js';
 import { handleKey, runPaneBinding } from '../keyboard.js';
 import type { MouseReport } from './reports.js';
 
@@ -59,8 +60,7 @@ function placementAt(state: AppState, { column, row }: MouseReport): Placement |
 }
 
 function linesOf(state: AppState, { pane, ...size }: Placement): readonly PaneLine[] {
-  const context = { focused: state.ui.focus === pane, nowMs: state.ui.nowMs };
-  return contentOf(state, pane, paneRoom(size), context).lines;
+  return contentOf(state, pane, paneRoom(size)).lines;
 }
 
 /**
@@ -108,7 +108,7 @@ const goToDirectory = (path: string): AppEvent => ({
 
 /** True for a column of the cluster's name in the status line. */
 function isOnClusterName(state: AppState, column: number): boolean {
-  const text = rowText(statusLine(state, state.ui.columns));
+  const text = rowText(statusRows(selectStatus(state), state.ui.columns).left);
   const name = text.indexOf(safeText(state.ui.facts?.contextName ?? ''));
   return name >= 0 && column >= name && column < text.indexOf('  ', name);
 }
@@ -127,7 +127,7 @@ const tabsRow = 1;
 function click(target: Target, report: MouseReport): void {
   const state = target.getState();
   if (arrangementFor(state.ui) === 'one-pane' && report.row === tabsRow) {
-    const pane = paneIds[tabAt(tabsOf(state), state.ui.columns, report.column) ?? -1];
+    const pane = paneIds[tabAt(tabsOf(selectTabsState(state)), state.ui.columns, report.column) ?? -1];
     if (pane !== undefined) {
       focusPane(target, pane);
     }

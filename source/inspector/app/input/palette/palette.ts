@@ -1,8 +1,7 @@
 /** The command palette that `:` opens: its keys and its lines. */
 
-import type { Row } from '../../../../base/text/row.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { paletteRows } from '../../../components/palette-box.js';
+import type { PaletteContent } from '../../../components/palette.js';
 import { createTypingHandler } from '../../../components/text-field.js';
 import type { KeyPress } from '../../../keymap/binding.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
@@ -114,15 +113,15 @@ function lineOf(state: AppState, { line, command, isRecent }: Suggestion) {
   };
 }
 
-/** Draws the palette; undefined while it is closed. */
-export function paletteBox(state: AppState): readonly Row[] | undefined {
+/** Returns what the palette shows; undefined while it is closed. */
+export function paletteContent(state: AppState): PaletteContent | undefined {
   const { palette } = state.ui;
   if (palette === undefined) {
     return undefined;
   }
   const { text, selected, problem } = palette;
   const lines = suggestionsFor(state).map((suggestion) => lineOf(state, suggestion));
-  return paletteRows({ text: safeText(text), selected, problem, lines }, state.ui);
+  return { text: safeText(text), selected, problem, lines };
 }
 
 /** Returns the palette as text for a screen reader. */

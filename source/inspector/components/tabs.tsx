@@ -1,7 +1,7 @@
-import type { Row, Span, Tone } from '../../base/text/row.js';
+import type { ReactNode } from 'react';
+import type { Span, Tone } from '../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../base/text/rows.js';
-
-/** The row of tabs, shown when there is room for one pane only. */
+import { Line } from './line.js';
 
 export interface Tab {
   readonly name: string;
@@ -20,16 +20,16 @@ function showsNames(tabs: readonly Tab[], width: number): boolean {
   return tabs.reduce((sum, tab, index) => sum + rowWidth(tabSpans(tab, index + 1, true)), 0) <= width;
 }
 
-/**
- * Draws the tabs with the number keys that open them. If there is little room, only the active tab has its
- * name.
- */
-export function tabsRow(tabs: readonly Tab[], width: number): Row {
-  const named = showsNames(tabs, width);
-  return cutRow(
-    tabs.flatMap((tab, index) => tabSpans(tab, index + 1, named)),
-    width,
-  );
+interface TabsProps {
+  readonly tabs: readonly Tab[];
+  readonly columns: number;
+}
+
+/** Tabs with the number keys that open them. If there is little room, only the active tab has its name. */
+export function Tabs({ tabs, columns }: TabsProps): ReactNode {
+  const isNamed = showsNames(tabs, columns);
+  const row = tabs.flatMap((tab, index) => tabSpans(tab, index + 1, isNamed));
+  return <Line row={cutRow(row, columns)} />;
 }
 
 /** Returns the index of the tab at a column; undefined past the last one. */

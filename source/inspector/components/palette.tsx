@@ -1,12 +1,13 @@
+import type { ReactNode } from 'react';
 import { cellWidth, cutEnd, fit, wrap } from '../../base/text/cells.js';
 import { listWindow } from '../../base/text/list-window.js';
 import type { Row } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
-import { type FrameLine, frameColumns, frameRows, frameRowsOf } from './frame.js';
 import { hintsRow } from './hints.js';
-import type { ScreenRoom } from './screen-room.js';
-
-/** Draws the command palette. */
+import { List, type ListLine } from './list.js';
+import { Modal } from './modal.js';
+import { Prompt } from './prompt.js';
+import { frameColumns, frameRows, type ScreenRoom } from './screen-room.js';
 
 /** A command that matches the typed text. */
 export interface PaletteLine {
@@ -17,7 +18,7 @@ export interface PaletteLine {
   readonly reason: string | undefined;
 }
 
-export interface PaletteBox {
+export interface PaletteContent {
   readonly text: string;
   readonly selected: number;
   readonly problem: string | undefined;
@@ -50,31 +51,28 @@ function lineRow(shown: PaletteLine): Row {
   ];
 }
 
-const listRows = (rows: number): number => (rows < rowsWithDetail ? rows : rows - detailRows);
-
 /** Draws how many commands are out of sight, and the keys. */
-function noteRow({ lines, selected }: PaletteBox, columns: number, rows: number): Row {
-  const { top, end } = listWindow(0, selected, lines.length, listRows(rows));
-  const hidden = lines.length - (end - top);
+function noteRow({ lines }: PaletteContent, columns: number, rows: number): Row {
+  const hidden = lines.length - rows;
   const more = hidden > 0 ? `${hidden} more  ` : '';
   return [span(more, 'dim'), ...hintsRow(hints, columns - more.length)];
 }
 
-function listLines(box: PaletteBox, rows: number): readonly FrameLine[] {
-  if (box.lines.length === 0) {
+function listLines(content: PaletteContent, rows: number): readonly ListLine[] {
+  if (content.lines.length === 0) {
     return [{ row: [span('No command matches.', 'dim')] }];
   }
-  const { top, end } = listWindow(0, box.selected, box.lines.length, rows);
-  return box.lines
+  const { top, end } = listWindow(0, content.selected, content.lines.length, rows);
+  return content.lines
     .slice(top, end)
-    .map((line, index) => ({ row: lineRow(line), selected: top + index === box.selected }));
+    .map((line, index) => ({ row: lineRow(line), selected: top + index === content.selected }));
 }
 
 const wordsOf = ({ description, reason }: PaletteLine): string =>
   reason === undefined ? description : `○ ${reason}`;
 
 /** Draws the description of the selected command, if the list has cut it. */
-function detailLines({ lines, selected }: PaletteBox, columns: number): readonly FrameLine[] {
+function detailLines({ lines, selected }: PaletteContent, columns: number): readonly ListLine[] {
   const line = lines[selected];
   const room = columns - lineLead;
   const isCut = line !== undefined && cellWidth(wordsOf(line)) > room;
@@ -82,28 +80,31 @@ function detailLines({ lines, selected }: PaletteBox, columns: number): readonly
   return [{ row: [span(first)] }, { row: [span(cutEnd(rest.join(' '), columns))] }];
 }
 
-/** Draws the list, and below it the description of the selected command if there is room. */
-function contentLines(box: PaletteBox, columns: number, rows: number): readonly FrameLine[] {
-  if (rows < rowsWithDetail) {
-    return listLines(box, rows);
-  }
-  const list = listLines(box, listRows(rows));
-  const blanks = Array.from({ length: listRows(rows) - list.length }, () => ({ row: [] }));
-  return [...list, ...blanks, ...detailLines(box, columns)];
+interface PaletteProps {
+  readonly content: PaletteContent;
+  readonly screen: ScreenRoom;
 }
 
-/** Draws the palette. All its rows have the same width. */
-export function paletteRows(box: PaletteBox, screen: ScreenRoom): readonly Row[] {
-  const columns = Math.max(frameColumns + 2, Math.min(columnsMax, screen.columns - 2));
-  const room = Math.max(2, Math.min(rowsMax, screen.rows - 4 - frameRows));
-  return frameRowsOf({
-    name: 'Command',
-    title: box.problem === undefined ? [] : [span(cutEnd(box.problem, columns - 16), 'warning')],
-    note: noteRow(box, columns - frameColumns - 2, room - 1),
-    lines: contentLines(box, columns - frameColumns, room - 1),
-    prompt: { label: ':', text: box.text },
-    focused: true,
-    columns,
-    rows: room + frameRows,
-  });
+/** The matching commands, the description of the selected one if there is room, and the text field. */
+export function Palette({ content, screen }: PaletteProps): ReactNode {
+  const { text, problem } = content;
+  const columns = Math.min(columnsMax, screen.columns - 2) - frameColumns;
+  const rows = Math.max(2, Math.min(rowsMax, screen.rows - 4 - frameRows));
+  const hasDetail = rows > rowsWithDetail;
+  const listRows = rows - 1 - (hasDetail ? detailRows : 0);
+  return (
+    <Modal
+      screen={screen}
+      columns={columns + frameColumns}
+      rows={rows + frameRows}
+      tone="accent"
+      name="Command"
+      title={problem === undefined ? [] : [span(cutEnd(problem, columns - 12), 'warning')]}
+      note={noteRow(content, columns - 2, listRows)}
+    >
+      <List lines={listLines(content, listRows)} columns={columns} rows={listRows} />
+      {hasDetail && <List lines={detailLines(content, columns)} columns={columns} rows={detailRows} />}
+      <Prompt label=":" text={text} columns={columns} />
+    </Modal>
+  );
 }

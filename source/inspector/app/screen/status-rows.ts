@@ -1,5 +1,3 @@
-/** The top line of the screen: the health of the cluster, and its most important facts. */
-
 import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
 import { formatPastRevision } from '../../../base/text/format-past-revision.js';
 import {
@@ -14,13 +12,25 @@ import {
   unknownText,
 } from '../../../base/text/quantities.js';
 import type { Row, Tone } from '../../../base/text/row.js';
-import { rowText, rowWidth, span, spreadRow } from '../../../base/text/rows.js';
+import { rowText, rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import type { BarEnds } from '../../components/bar.js';
 import { summarizeMembers } from '../../members/reduce.js';
 import type { AppState } from '../../state/app.js';
 import type { ShownFile } from '../../state/session.js';
 import type { ClusterSummary, Health } from '../../state/summary.js';
 import { triageHealth } from '../../triage/reduce.js';
+
+type HealthState = Pick<AppState, 'ui' | 'members' | 'triage'>;
+
+/** The parts of the state that the status line shows. */
+interface StatusState extends HealthState, Pick<AppState, 'time'> {
+  readonly budgetPercent: number;
+}
+
+export function selectStatus({ ui, members, triage, time, keys }: AppState): StatusState {
+  return { ui, members, triage, time, budgetPercent: keys.budgetPercent };
+}
 
 const symbols: Readonly<Record<Health, string>> = { ok: '●', warning: '▲', critical: '✖', unknown: '○' };
 const words: Readonly<Record<Health, string>> = {
@@ -54,7 +64,7 @@ const describeHealth = (health: Health, text: string): Row => [
  * Returns the worst health among members and findings. It is critical if no member responds, and unknown while
  * connecting.
  */
-export function clusterHealth(state: AppState): Health {
+export function clusterHealth(state: HealthState): Health {
   const { connection } = state.ui;
   if (connection.kind !== 'ready') {
     return connection.kind === 'down' ? 'critical' : 'unknown';
@@ -80,7 +90,7 @@ function fitReason({ reason = '', otherReasons = 0 }: ClusterSummary, width: num
 }
 
 /** Says whether the cluster is healthy, or that there is no connection. */
-function healthRow(state: AppState, summary: ClusterSummary, width = Number.POSITIVE_INFINITY): Row {
+function healthRow(state: HealthState, summary: ClusterSummary, width = Number.POSITIVE_INFINITY): Row {
   const { connection, nowMs } = state.ui;
   if (connection.kind === 'down') {
     return describeHealth('critical', `no response for ${duration(Math.max(0, nowMs - connection.sinceMs))}`);
@@ -99,7 +109,7 @@ function healthRow(state: AppState, summary: ClusterSummary, width = Number.POSI
 }
 
 /** Warns that the screen shows the past, because old data looks like current data. */
-function pastRow({ ui: { moment, nowMs }, time: { search } }: AppState, isRoomy: boolean): Row {
+function pastRow({ ui: { moment, nowMs }, time: { search } }: StatusState, isRoomy: boolean): Row {
   if (moment !== undefined) {
     return [span(`▲ PAST: ${formatPastRevision(moment, nowMs, isRoomy)}`, 'warning', true), span('  ')];
   }
@@ -156,7 +166,7 @@ const formatKnown = <Value>(value: Value | undefined, text: (value: Value) => st
   value === undefined ? undefined : text(value);
 
 /** Shows the newest revision. After a compaction it also shows the oldest readable one, if there is room. */
-function revisionFact({ time: { oldest } }: AppState, { revision }: ClusterSummary): readonly Fact[] {
+function revisionFact({ time: { oldest } }: StatusState, { revision }: ClusterSummary): readonly Fact[] {
   if (revision === undefined) {
     return [];
   }
@@ -170,7 +180,7 @@ function revisionFact({ time: { oldest } }: AppState, { revision }: ClusterSumma
 }
 
 /** Returns the facts, the most important first. A fact without room is left out. */
-function factsOf(state: AppState, summary: ClusterSummary): readonly Fact[] {
+function factsOf(state: StatusState, summary: ClusterSummary): readonly Fact[] {
   const { connection } = state.ui;
   return [
     ...membersFact(summary),
@@ -190,7 +200,7 @@ const budgetShownFrom = { roomy: 1, narrow: 10 } as const;
  * Shows how much of the read budget is used. The budget limits what reading keys may cost the member. At 100
  * % reading waits.
  */
-function budgetRow({ budgetPercent }: AppState['keys'], isRoomy: boolean): Row {
+function budgetRow({ budgetPercent }: StatusState, isRoomy: boolean): Row {
   if (budgetPercent < (isRoomy ? budgetShownFrom.roomy : budgetShownFrom.narrow)) {
     return [];
   }
@@ -198,19 +208,19 @@ function budgetRow({ budgetPercent }: AppState['keys'], isRoomy: boolean): Row {
   return [span(isRoomy ? 'read budget' : 'budget', 'dim'), share, span('  ')];
 }
 
-function rightEnd(state: AppState, isRoomy: boolean): Row {
+function rightEnd(state: StatusState, isRoomy: boolean): Row {
   const { facts: session, nowMs } = state.ui;
   const mode = session?.writable ? span('RW', 'warning', true) : span('RO', 'dim');
   const source = isRoomy && session !== undefined ? [span(`  ${safeText(session.source)}`, 'dim')] : [];
-  return [...budgetRow(state.keys, isRoomy), mode, ...source, span(`  ${clockTime(nowMs)} `)];
+  return [...budgetRow(state, isRoomy), mode, ...source, span(`  ${clockTime(nowMs)} `)];
 }
 
-const nameOf = (state: AppState): string => safeText(state.ui.facts?.contextName ?? '');
+const nameOf = (state: StatusState): string => safeText(state.ui.facts?.contextName ?? '');
 
 /**
  * Describes the cluster for a screen reader. The text changes only when something happened to the cluster.
  */
-export function describeCluster(state: AppState): string {
+export function describeCluster(state: StatusState): string {
   const summary = summarizeMembers(state.members);
   const rows = [
     [span(nameOf(state))],
@@ -226,8 +236,8 @@ export function describeCluster(state: AppState): string {
     .join(', ');
 }
 
-/** Draws the top line: first the health of the cluster, then as many facts as fit. */
-export function statusLine(state: AppState, columns: number): Row {
+/** Returns the two ends of the status line. The left has first the health of the cluster, then as many facts as fit. */
+export function statusRows(state: StatusState, columns: number): BarEnds {
   const isRoomy = columns >= 120;
   const summary = summarizeMembers(state.members);
   const name = span(cutMiddle(nameOf(state), Math.floor(columns / 4)), 'plain', true);
@@ -237,7 +247,7 @@ export function statusLine(state: AppState, columns: number): Row {
   const { facts, connection, nowMs } = state.ui;
   if (facts?.file !== undefined && connection.kind !== 'down') {
     const file = state.time.moment === undefined ? fileRow(facts.file, nowMs, isRoomy) : shortFileRow;
-    return spreadRow([...before, ...file], right, columns);
+    return { left: [...before, ...file], right };
   }
   const left = [...before, ...healthRow(state, summary, columns - rowWidth(before) - rowWidth(right) - 1)];
   let room = columns - rowWidth(left) - rowWidth(right) - 1;
@@ -249,5 +259,5 @@ export function statusLine(state: AppState, columns: number): Row {
     left.push(span(gap), ...fitting);
     room -= rowWidth(fitting) + gap.length;
   }
-  return spreadRow(left, right, columns);
+  return { left, right };
 }

@@ -1,10 +1,8 @@
 import { cellWidth, fit, wrap } from '../../base/text/cells.js';
 import type { Row } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
-import { type ReaderPage, readerRoom } from './reader-box.js';
+import { type ReaderPage, readerRoom } from './reader.js';
 import type { ScreenRoom } from './screen-room.js';
-
-/** The help page with all keys. */
 
 export interface HelpSection {
   readonly title: string;

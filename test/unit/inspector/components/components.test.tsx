@@ -1,34 +1,52 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { stripVTControlCharacters } from 'node:util';
+import { Box, renderToString } from 'ink';
+import type { ReactNode } from 'react';
+import stringWidth from 'string-width';
 import { listWindow } from '../../../../source/base/text/list-window.js';
 import { rowText, rowWidth, span } from '../../../../source/base/text/rows.js';
 import { safeText } from '../../../../source/base/text/safe-text.js';
-import { dialogRoom, dialogRows, dialogTopMax } from '../../../../source/inspector/components/dialog-box.js';
-import { frameRowsOf, promptRow } from '../../../../source/inspector/components/frame.js';
-import { helpPage } from '../../../../source/inspector/components/help-box.js';
+import { Dialog, dialogRoom, dialogTopMax } from '../../../../source/inspector/components/dialog.js';
+import { helpPage } from '../../../../source/inspector/components/help-page.js';
 import { hintsRow } from '../../../../source/inspector/components/hints.js';
+import { Line } from '../../../../source/inspector/components/line.js';
+import { Modal } from '../../../../source/inspector/components/modal.js';
 import { noticeRows } from '../../../../source/inspector/components/notice.js';
-import { overlay, overlayCentred } from '../../../../source/inspector/components/overlay.js';
+import { Pane } from '../../../../source/inspector/components/pane.js';
 import { progressBar } from '../../../../source/inspector/components/progress-bar.js';
-import { readerRows, readerTopMax } from '../../../../source/inspector/components/reader-box.js';
+import { Prompt } from '../../../../source/inspector/components/prompt.js';
+import { Reader, type ReaderPage, readerTopMax } from '../../../../source/inspector/components/reader.js';
+import type { ScreenRoom } from '../../../../source/inspector/components/screen-room.js';
 import { columnWidth, tableHeading, tableRow } from '../../../../source/inspector/components/table.js';
-import { tabsRow } from '../../../../source/inspector/components/tabs.js';
+import { Tabs } from '../../../../source/inspector/components/tabs.js';
 import { nastyTexts } from '../../../support/nasty-text.js';
 
-const quiet = { title: [], note: [], lines: [], prompt: undefined, focused: false } as const;
+/** Returns the lines that Ink draws, without colours. */
+function draw(children: ReactNode, { columns, rows }: ScreenRoom): readonly string[] {
+  const screen = (
+    <Box flexDirection="column" width={columns} height={rows}>
+      {children}
+    </Box>
+  );
+  return stripVTControlCharacters(renderToString(screen, { columns })).split('\n');
+}
 
-describe('frame', () => {
+/** Returns the lines of a modal, without the empty screen around it. */
+const drawModal = (modal: ReactNode, screen: ScreenRoom): readonly string[] =>
+  draw(modal, screen)
+    .map((line) => line.trim())
+    .filter((line) => line !== '');
+
+describe('pane', () => {
   test('stands around its lines, with a title above and a note below', () => {
-    const rows = frameRowsOf({
-      ...quiet,
-      name: 'Keys',
-      title: [span('/registry')],
-      note: [span('8 of 951,400')],
-      lines: [{ row: [span('▾ registry/')] }, { row: [span('web-1')], selected: true }],
-      columns: 30,
-      rows: 5,
-    });
-    assert.deepEqual(rows.map(rowText), [
+    const size = { columns: 30, rows: 5 };
+    const lines = [
+      { key: 'a', row: [span('▾ registry/')] },
+      { key: 'b', row: [span('web-1')], selected: true },
+    ];
+    const content = { title: [span('/registry')], note: [span('8 of 951,400')], lines };
+    assert.deepEqual(draw(<Pane name="Keys" isFocused={false} {...size} {...content} />, size), [
       '╭ Keys ─ /registry ──────────╮',
       '│ ▾ registry/                │',
       '│❯web-1                      │',
@@ -38,59 +56,72 @@ describe('frame', () => {
   });
 
   test('draws a text field in place of its last line', () => {
-    const prompt = { label: '/', text: 'web' };
-    const rows = frameRowsOf({ ...quiet, name: 'Keys', prompt, columns: 16, rows: 4 });
-    assert.equal(rowText(rows[2] ?? []), '│ / web▏       │');
+    const size = { columns: 16, rows: 4 };
+    const lines = ['one', 'two and more'].map((key) => ({ key, row: [span(key)] }));
+    const content = { title: [], lines, prompt: { label: '/', text: 'web' } };
+    assert.equal(draw(<Pane name="Keys" isFocused {...size} {...content} />, size)[2], '│ / web▏       │');
   });
 
   test('keeps the end of a long text in sight', () => {
-    assert.equal(rowText(promptRow('/', 'registry/pods', 10)), '/ …y/pods▏');
+    const prompt = <Prompt label="/" text="registry/pods" columns={10} />;
+    assert.deepEqual(draw(prompt, { columns: 20, rows: 1 }), [' / …y/pods▏']);
   });
 
   test('is exactly as large as it should be, whatever is in it', () => {
     for (const nasty of nastyTexts(150)) {
       const text = safeText(nasty);
       const row = [span(text), span(text, 'dim')];
+      const lines = [
+        { key: 'a', row },
+        { key: 'b', row, selected: true },
+      ];
+      const content = { name: text, title: row, note: row, lines, prompt: { label: text, text } };
       for (const columns of [6, 9, 20]) {
-        const rows = frameRowsOf({
-          name: text,
-          title: row,
-          note: row,
-          lines: [{ row }, { row, selected: true }],
-          prompt: { label: text, text },
-          focused: true,
-          columns,
-          rows: 5,
-        });
-        assert.equal(rows.length, 5);
-        for (const drawn of rows) {
-          assert.equal(rowWidth(drawn), columns, `${columns}: ${rowText(drawn)}`);
+        const size = { columns, rows: 5 };
+        const drawn = draw(<Pane isFocused {...size} {...content} />, size);
+        assert.equal(drawn.length, 5);
+        for (const line of drawn) {
+          assert.equal(stringWidth(line), columns, `${columns}: ${JSON.stringify(line)}`);
+          assert.match(line, /^[╭│╰].*[╮│╯]$/u);
         }
       }
     }
   });
 });
 
-describe('overlay', () => {
-  const screen = ['abcdef', 'ghijkl', 'mnopqr'].map((text) => [span(text)]);
+describe('modal', () => {
+  function cover(text: string, columns: number): readonly string[] {
+    const screen = { columns, rows: 5 };
+    const beneath = ['a', 'b', 'c', 'd', 'e'].map((key) => <Line key={key} row={[span(text)]} />);
+    const modal = (
+      <Modal key="modal" screen={screen} columns={6} rows={3} tone="accent">
+        <Line row={[span('X')]} />
+      </Modal>
+    );
+    return draw([...beneath, modal], screen);
+  }
 
   test('covers what is beneath and moves nothing else', () => {
-    assert.deepEqual(overlay(screen, [[span('XY')]], 1, 2).map(rowText), ['abcdef', 'ghXYkl', 'mnopqr']);
-    assert.deepEqual(overlayCentred(screen, [[span('XY')]], 6).map(rowText), ['abcdef', 'ghXYkl', 'mnopqr']);
+    assert.deepEqual(cover('abcdefghijk', 11), [
+      'abcdefghijk',
+      'ab╭  ──╮ijk',
+      'ab│X   │ijk',
+      'ab╰────╯ijk',
+      'abcdefghijk',
+    ]);
   });
 
   test('leaves a blank for half of a wide character', () => {
-    const wide = [[span('漢字漢')]];
-    assert.deepEqual(overlay(wide, [[span('XY')]], 0, 1).map(rowText), [' XY 漢']);
+    assert.equal(cover('漢字漢字漢字', 12)[2], '漢 │X   │ 字');
+    assert.equal(cover('🚀🚀🚀🚀🚀🚀', 12)[2], '🚀 │X   │ 🚀');
   });
 
   test('keeps the width of every row', () => {
     for (const nasty of nastyTexts(200)) {
-      const row = [span(safeText(nasty)), span('漢字漢字', 'ok')];
-      const width = Math.max(8, rowWidth(row));
-      const base = [[...row, span(' '.repeat(width - rowWidth(row)))]];
-      for (const left of [0, 1, 3]) {
-        assert.equal(rowWidth(overlay(base, [[span('box')]], 0, left)[0] ?? []), width);
+      const text = `|${safeText(nasty)}漢字漢字漢字|`;
+      const width = stringWidth(text);
+      for (const line of cover(text, width)) {
+        assert.equal(stringWidth(line), width, JSON.stringify(line));
       }
     }
   });
@@ -102,11 +133,12 @@ describe('dialog', () => {
     tone: 'warning',
     lines: [[span('Each member serves nothing while it works.')]],
     prompt: { label: "Type the cluster's name to confirm:", text: 'prod' },
-    hints: [{ key: 'esc', text: 'cancel' }],
   } as const;
+  const hints = [{ key: 'esc', text: 'cancel' }];
 
   test('is as high as what it says', () => {
-    const rows = dialogRows(dialog, 0, { columns: 60, rows: 24 }).map(rowText);
+    const screen = { columns: 60, rows: 24 };
+    const rows = drawModal(<Dialog content={dialog} hints={hints} screen={screen} />, screen);
     assert.deepEqual(rows, [
       '╭ Defragment 3 members ──────────────────────────────────╮',
       '│ Each member serves nothing while it works.             │',
@@ -119,18 +151,22 @@ describe('dialog', () => {
   test('never outgrows the screen, and keeps its text field', () => {
     const screen = { columns: 40, rows: 10 };
     const lines = Array.from({ length: 50 }, (_, index) => [span(`line ${index}`)]);
-    const rows = dialogRows({ ...dialog, lines }, 0, screen);
+    const drawFrom = (top: number) =>
+      drawModal(<Dialog content={{ ...dialog, lines }} hints={hints} top={top} screen={screen} />, screen);
+    const rows = drawFrom(0);
     assert.ok(rows.length <= screen.rows);
-    assert.ok(rows.every((row) => rowWidth(row) === rowWidth(rows[0] ?? [])));
-    assert.match(rows.map(rowText).join('\n'), /prod▏/);
+    assert.ok(rows.every((row) => stringWidth(row) === stringWidth(rows[0] ?? '')));
+    assert.match(rows.join('\n'), /prod▏/);
     assert.ok(dialogRoom(screen).columns < screen.columns);
-    assert.match(rowText(rows.at(-1) ?? []), /↓ 46 more lines/);
-    const last = dialogRows({ ...dialog, lines }, dialogTopMax(lines, screen), screen).map(rowText);
+    assert.match(rows.at(-1) ?? '', /↓ 46 more lines/);
+    const last = drawFrom(dialogTopMax(lines, screen));
     assert.match(last.join('\n'), /line 49[\s\S]*↑ 46 above/);
   });
 });
 
 describe('help', () => {
+  const drawPage = (page: ReaderPage, top: number, screen: ScreenRoom) =>
+    drawModal(<Reader page={page} top={top} screen={screen} />, screen);
   const lines = Array.from({ length: 30 }, (_, index) => ({
     keys: `k${index}`,
     description: `does ${index}`,
@@ -139,14 +175,14 @@ describe('help', () => {
   const page = helpPage([{ title: 'Everywhere', lines }], screen);
 
   test('scrolls to its end and no further', () => {
-    const last = readerRows(page, readerTopMax(page, screen), screen).map(rowText);
+    const last = drawPage(page, readerTopMax(page, screen), screen);
     assert.match(last.at(-2) ?? '', /k29/);
     assert.ok(last.length <= screen.rows);
   });
 
   test('says how much more there is in either direction', () => {
     const topMax = readerTopMax(page, screen);
-    const foot = (top: number) => readerRows(page, top, screen).map(rowText).at(-1) ?? '';
+    const foot = (top: number) => drawPage(page, top, screen).at(-1) ?? '';
     assert.match(foot(0), new RegExp(`↓ ${topMax} more lines  esc close`));
     assert.match(foot(3), new RegExp(`↓ ${topMax - 3} more lines  ↑ 3 above  esc close`));
     assert.match(foot(topMax), new RegExp(`─ ↑ ${topMax} above  esc close`));
@@ -155,12 +191,12 @@ describe('help', () => {
   test('never cuts what a key does', () => {
     const description = 'what '.repeat(40).trim();
     const narrow = { columns: 40, rows: 60 };
-    const rows = readerRows(
+    const rows = drawPage(
       helpPage([{ title: 'Keys', lines: [{ keys: 'x', description }] }], narrow),
       0,
       narrow,
     );
-    const text = rows.map((row) => rowText(row)).join(' ');
+    const text = rows.join(' ');
     assert.equal(text.match(/what/g)?.length, 40);
     assert.doesNotMatch(text, /…/);
   });
@@ -234,8 +270,10 @@ describe('small parts', () => {
       { name: 'Keys', active: true },
       { name: 'Triage', active: false, sign: { text: '✖', tone: 'critical' } },
     ] as const;
-    assert.equal(rowText(tabsRow(tabs, 40)), ' 1 Keys   2 Triage ✖');
-    assert.equal(rowText(tabsRow(tabs, 16)), ' 1 Keys   2 ✖');
-    assert.equal(rowWidth(tabsRow(tabs, 5)), 5);
+    const drawTabs = (columns: number) =>
+      draw(<Tabs tabs={tabs} columns={columns} />, { columns: 80, rows: 1 });
+    assert.deepEqual(drawTabs(40), [' 1 Keys   2 Triage ✖']);
+    assert.deepEqual(drawTabs(16), [' 1 Keys   2 ✖']);
+    assert.deepEqual(drawTabs(5), [' 1 K…']);
   });
 });

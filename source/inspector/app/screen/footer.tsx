@@ -1,0 +1,67 @@
+import type { ReactNode } from 'react';
+import { rowWidth, span } from '../../../base/text/rows.js';
+import { Bar } from '../../components/bar.js';
+import { areListsEqual } from '../../components/equality.js';
+import { hintsRow } from '../../components/hints.js';
+import { useAppState } from '../../components/use-app-state.js';
+import { type Hint, hintsOf } from '../../keymap/labels.js';
+import type { AppState, DomainEvents, DomainStates } from '../../state/app.js';
+import type { PaneId } from '../../state/intent.js';
+import { type AppBinding, globalBindings } from '../input/bindings.js';
+import { isTyping } from '../input/keyboard.js';
+import { findDialogHost } from '../layout/dialogs.js';
+import { type PaneOf, panes } from '../layout/panes.js';
+
+interface FooterProps {
+  readonly columns: number;
+}
+
+/** Says what takes the keys in place of the focused pane, if anything does. */
+function selectKeyTarget(state: AppState): string | undefined {
+  if (state.ui.reader !== undefined) {
+    return 'keys go to the open page; esc closes it';
+  }
+  if (findDialogHost(state) !== undefined) {
+    return 'keys go to the dialog; ctrl+c quits';
+  }
+  return isTyping(state) ? 'keys go to the text field; esc leaves it' : undefined;
+}
+
+/** The bottom line: hints for the keys that work now. */
+export function Footer({ columns }: FooterProps): ReactNode {
+  const target = useAppState(selectKeyTarget);
+  return target === undefined ? (
+    <KeyHints columns={columns} />
+  ) : (
+    <Bar left={[span(` ${target}`, 'dim')]} right={[]} columns={columns} />
+  );
+}
+
+/** The hints of these bindings always stand at the right end. */
+const isPinned = ({ action }: AppBinding): boolean =>
+  ['app.command', 'app.help', 'app.quit'].includes(action);
+const pinnedBindings = globalBindings.filter(isPinned);
+const otherBindings = globalBindings.filter((binding) => !isPinned(binding));
+
+function paneHints<Id extends PaneId>(state: AppState, id: Id): readonly Hint[] {
+  const pane: PaneOf<Id> = panes[id];
+  return hintsOf<DomainStates[Id], DomainEvents[Id]>(pane.bindings, state[id]);
+}
+
+const selectPinnedHints = (state: AppState): readonly Hint[] => hintsOf(pinnedBindings, state);
+
+const selectOtherHints = (state: AppState): readonly Hint[] => [
+  ...paneHints(state, state.ui.focus),
+  ...hintsOf(otherBindings, state),
+];
+
+/** Blanks between the two groups of hints. */
+const gap = 2;
+
+function KeyHints({ columns }: FooterProps): ReactNode {
+  const pinned = useAppState(selectPinnedHints, areListsEqual);
+  const others = useAppState(selectOtherHints, areListsEqual);
+  const right = [...hintsRow(pinned, columns), span(' ')];
+  const left = [span(' '), ...hintsRow(others, columns - rowWidth(right) - 1 - gap)];
+  return <Bar left={left} right={right} columns={columns} />;
+}

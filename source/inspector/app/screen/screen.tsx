@@ -1,0 +1,47 @@
+import { Box } from 'ink';
+import type { ReactNode } from 'react';
+import { wrap } from '../../../base/text/cells.js';
+import { span } from '../../../base/text/rows.js';
+import { areShallowEqual } from '../../components/equality.js';
+import { Line } from '../../components/line.js';
+import type { ScreenRoom } from '../../components/screen-room.js';
+import { useAppState } from '../../components/use-app-state.js';
+import { arrangementFor, usableMin } from '../layout/layout.js';
+import { Footer } from './footer.js';
+import { Notices } from './notices.js';
+import { Overlays } from './overlays.js';
+import { PaneGrid } from './pane-grid.js';
+import { PaneTabs } from './pane-tabs.js';
+import { StatusLine } from './status-line.js';
+
+/** Fills the terminal. Later children cover earlier ones. */
+export function Screen(): ReactNode {
+  const screen = useAppState(({ ui: { columns, rows } }) => ({ columns, rows }), areShallowEqual);
+  const arrangement = arrangementFor(screen);
+  if (arrangement === 'too-small') {
+    return <TooSmall {...screen} />;
+  }
+  return (
+    <Box flexDirection="column" width={screen.columns} height={screen.rows}>
+      <StatusLine columns={screen.columns} />
+      {arrangement === 'one-pane' && <PaneTabs columns={screen.columns} />}
+      <PaneGrid />
+      <Footer columns={screen.columns} />
+      <Notices columns={screen.columns} />
+      <Overlays screen={screen} />
+    </Box>
+  );
+}
+
+function TooSmall({ columns, rows }: ScreenRoom): ReactNode {
+  const text = `etcdscope needs ${usableMin.columns}×${usableMin.rows}, this is ${columns}×${rows}`;
+  return (
+    <Box flexDirection="column" width={columns} height={rows}>
+      {wrap(text, columns)
+        .slice(0, rows)
+        .map((line, index) => (
+          <Line key={index} row={[span(line)]} />
+        ))}
+    </Box>
+  );
+}

@@ -1,0 +1,44 @@
+import { asciiText } from '../../base/text/ascii-text.js';
+import type { Row, Span } from '../../base/text/row.js';
+import type { Skin, TextStyle } from './skin.js';
+
+export interface StyledText {
+  text: string;
+  /** Undefined for plain text. */
+  readonly style: TextStyle | undefined;
+}
+
+function styleOf({ tone = 'plain', bold, inverse }: Span, skin: Skin): TextStyle | undefined {
+  const style = { ...skin.tones[tone], ...(bold && { bold }), ...(inverse && { inverse }) };
+  return Object.keys(style).length === 0 ? undefined : style;
+}
+
+const areSame = (one: TextStyle | undefined, other: TextStyle | undefined): boolean =>
+  one?.color === other?.color &&
+  one?.bold === other?.bold &&
+  one?.dimColor === other?.dimColor &&
+  one?.underline === other?.underline &&
+  one?.inverse === other?.inverse;
+
+const showsOnBlanks = (style: TextStyle | undefined): boolean =>
+  style?.underline === true || style?.inverse === true;
+
+/**
+ * Applies a skin to a row. Spans that look the same are merged, because Ink parses every change of style
+ * again in every frame.
+ */
+export function styleRow(row: Row, skin: Skin): readonly StyledText[] {
+  const runs: StyledText[] = [];
+  for (const part of row) {
+    const text = skin.inAscii ? asciiText(part.text) : part.text;
+    const style = styleOf(part, skin);
+    const last = runs.at(-1);
+    const isInvisible = text.trim() === '' && !showsOnBlanks(style) && !showsOnBlanks(last?.style);
+    if (last !== undefined && (isInvisible || areSame(style, last.style))) {
+      last.text += text;
+    } else {
+      runs.push({ text, style });
+    }
+  }
+  return runs;
+}
