@@ -151,7 +151,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }}: {{ $value | humanize }} writes a second fail within the cluster"
+          summary: "{{ $labels.instance }}: {{ $value | humanize }} proposals fail per second"
           next: look for elections and slow disks first
 
       - alert: EtcdLearnerLeft

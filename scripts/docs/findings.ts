@@ -13,14 +13,14 @@ export interface Topic {
 
 const topics: Readonly<Record<RuleId, Topic>> = {
   'same-cluster': {
-    title: 'A cluster that was set up anew',
+    title: 'A cluster that was re-initialized',
     about:
-      'An etcd that starts empty is healthy by all other checks. So etcdscope remembers the id and the newest revision of each cluster that you look at, by its endpoints and the peer URLs of its members, in `~/.local/state/etcdscope/clusters/`. Members with loopback peer URLs are remembered only if this host’s files give them another one. As root on the host of a member, it also looks for older data directories: in the trash of kops’ etcd-manager, in kubeadm’s copies, next to those of k3s and RKE2, and in `/var/lib/etcd*`. If you never looked at the cluster before, such a directory alone gives the finding: it must have the same members, be more than 1,000 revisions ahead, and have been written within a week.',
+      'An etcd that starts empty is healthy by all other checks. So etcdscope remembers the id and the newest revision of each cluster that you connect to, by its endpoints and the peer URLs of its members, in `~/.local/state/etcdscope/clusters/`. Members with loopback peer URLs are remembered only if this host’s files give them another one. As root on the host of a member, it also looks for older data directories: in the trash of kops’ etcd-manager, in kubeadm’s copies, next to those of k3s and RKE2, and in `/var/lib/etcd*`. If you never connected to the cluster before, such a directory alone gives the finding: it must have the same members, be more than 1,000 revisions ahead, and have been written within a week.',
   },
   'host-configuration': {
     title: 'Settings of this host',
     about:
-      'From the files that start etcd on this host: manifest, unit, drop-ins, environment files, `--config-file`, `etcd-arg` of k3s and RKE2. A variable that was set with `systemctl set-environment` is in no file: see `systemctl show-environment`. While `force-new-cluster` is set, no finding prints a command that starts etcd. Members of `--initial-cluster` that the member list lacks are asked on their peer port, for at most a second.',
+      'From the files that start etcd on this host: manifest, unit, drop-ins, environment files, `--config-file`, `etcd-arg` of k3s and RKE2. A variable that was set with `systemctl set-environment` is in no file: see `systemctl show-environment`. While `force-new-cluster` is set, no finding prints a command that starts etcd. Members of `--initial-cluster` that the member list lacks are probed on their peer port, for at most a second.',
   },
   quorum: {
     title: 'Quorum',
@@ -40,7 +40,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'member-answers': {
     title: 'Members that do not respond',
     about:
-      'Each member is asked for its status. When the member of this host does not serve, its data directory decides the advice: it is started only on its own data, and joins again if the others have a quorum and do not accept its data. [Connecting](connecting.md#when-this-hosts-member-does-not-serve) says how the other members are found.',
+      'Each member gets a Status request. When the member of this host does not serve, its data directory decides the advice: it is started only on its own data, and joins again if the others have a quorum and do not accept its data. [Connecting](connecting.md#when-this-hosts-member-does-not-serve) says how the other members are found.',
   },
   endpoints: {
     title: 'Endpoints',
@@ -54,7 +54,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'raft-lag': {
     title: 'Members behind the leader',
     about:
-      'Warning from 1,000 log entries, critical above 5,000, because the leader then has to send its whole database.',
+      'Warning from 1,000 log entries, critical above 5,000, because the leader then has to send a Raft snapshot.',
   },
   'apply-lag': {
     title: 'Entries that are not applied',
@@ -68,7 +68,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'disk-speed': {
     title: 'Slow disks',
     about:
-      'From the metrics. Warning if 1 in 100 writes of the log takes longer than 500 ms, or 1 in 100 commits of the database longer than 250 ms. Critical if the log takes longer than a second for at least four minutes. The last five minutes count; `etcdscope triage` sees only the time since the member was started, and watches for ten seconds when a write was slow just then.',
+      'From the metrics. Warning if the p99 of WAL fsyncs (`etcd_disk_wal_fsync_duration_seconds`) is above 500 ms, or that of backend commits (`etcd_disk_backend_commit_duration_seconds`) above 250 ms. Critical if the p99 of fsyncs is above a second for at least four minutes. The last five minutes count; `etcdscope triage` sees only the time since the member was started, and watches for ten seconds when a write was slow just then.',
   },
   'open-files': {
     title: 'Open files',
@@ -85,7 +85,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
       'Warning from 80 % of `--quota-backend-bytes`, critical from 95 %, and a warning if the file grows so fast that it will be full within four hours. The estimate needs some minutes of growth in the inspector. Before 3.6, etcd reports its quota only in its metrics. Without them it is read from this host’s files, or assumed to be the default of 2 GiB.',
   },
   certificates: {
-    title: 'Certificates that members show',
+    title: 'Certificates that members serve',
     about:
       'Warning 30 days before a certificate expires, critical 7 days before, by the clock of this machine.',
   },
@@ -102,11 +102,11 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'peer-speed': {
     title: 'Slow network between members',
     about:
-      'From the metrics. Warning if 1 in 100 round trips between two members takes longer than 200 ms. Members measure this twice a minute.',
+      'From the metrics. Warning if the p99 of the round-trip time between two members (`etcd_network_peer_round_trip_time_seconds`) is above 200 ms. Members measure this twice a minute.',
   },
   proposals: {
-    title: 'Writes that fail in the cluster',
-    about: 'From the metrics. Warning above five a second, for at least a minute.',
+    title: 'Failed proposals',
+    about: 'From `etcd_server_proposals_failed_total`. Warning above five a second, for at least a minute.',
   },
   memory: {
     title: 'Memory',
@@ -124,7 +124,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   },
   versions: {
     title: 'Versions',
-    about: 'Unfinished upgrades and downgrades, and releases with faults that can lose or corrupt data.',
+    about: 'Unfinished upgrades and downgrades, and releases with bugs that can lose or corrupt data.',
   },
   backups: {
     title: 'Backups',

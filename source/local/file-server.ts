@@ -116,7 +116,7 @@ function readReports(child: ChildProcess, { path, onProgress }: FileServerOption
         new ExpectedError(
           crashSignals.has(killed)
             ? `reading ${path} crashed with ${killed}, so its database is probably damaged: use another copy, or a backup`
-            : `the file's server ended early (${killed ?? code}): ${lastWords.trim()}`,
+            : `the file's server exited early (${killed ?? code}): ${lastWords.trim()}`,
         ),
       ),
     );

@@ -46,7 +46,7 @@ export function spawnNode(flags: NodeFlags, variables: Readonly<Record<string, s
   const ended = new Promise<string>((resolve) => {
     child.once('error', (error) => resolve(`could not be started: ${error.message}`));
     // Unlike at `exit`, the whole log was read by then.
-    child.once('close', (code, signal) => resolve(`ended (${code ?? signal})${log.describeLastLine()}`));
+    child.once('close', (code, signal) => resolve(`exited (${code ?? signal})${log.describeLastLine()}`));
   });
   return {
     pid: child.pid,

@@ -117,7 +117,7 @@ test('if the member of the demo dies, the inspector reports it and removes the d
   await shell.see(/✖|down|unreachable|refuses/u);
   shell.type('q');
   assert.equal(await shell.backInShell(), 1);
-  assert.match(shell.screen(), /the local member local ended \(SIGKILL\)/u);
+  assert.match(shell.screen(), /the local member local exited \(SIGKILL\)/u);
   await temporaryDataGone(shell.directory);
 });
 

@@ -104,13 +104,13 @@ function describeTarget({ target, targetPrefix }: CopyFacts, name: string): stri
   if (isEmpty(target)) {
     return `There are no keys on ${where}.`;
   }
-  const counts = `On ${where} are ${formatCount(countKeys(target), 'key')}: ${formatNumber(equal)} equal, ${formatNumber(otherValue)} with another value, ${formatNumber(onlyOnTarget)} that the source does not have.`;
+  const counts = `${formatCount(countKeys(target), 'key')} on ${where}: ${formatNumber(equal)} equal, ${formatNumber(otherValue)} with another value, ${formatNumber(onlyOnTarget)} that the source does not have.`;
   if (earlier === undefined) {
     return counts;
   }
   return earlier.isOfSource
     ? `${counts} An earlier copy ended at revision ${formatNumber(earlier.revision)} of the source.`
-    : `${counts} The mark of another copy is there.`;
+    : `${counts} The progress key of another copy is there.`;
 }
 
 function describeUndo({ target, targetPrefix }: CopyFacts, name: string): string {
@@ -134,7 +134,7 @@ function describeEffects({ isOnce, target, targetPrefix, operationsMax }: CopyFa
     'At the end both sides are compared, key by key.',
     'Not copied: history, revisions, users, roles and leases.',
     'A key with a lease stays on the target until it is deleted.',
-    `${keyText(toBytes(targetPrefix + markName))} on the target holds how far the copy is, until both are equal.`,
+    `${keyText(toBytes(targetPrefix + markName))} on the target holds the progress of the copy, until both are equal.`,
   ];
 }
 
@@ -180,7 +180,7 @@ function describeSafety(target: TargetState): string {
  */
 function findAccident({ target, keys, revision, sourcePrefix, targetPrefix }: CopyFacts): string | undefined {
   const { earlier, lost } = target;
-  const advice = `the target may have the only copy, so save a snapshot of it. To overwrite it all the same, delete its key ${keyText(toBytes(targetPrefix + markName))} and add --replace`;
+  const advice = `the target may have the only copy, so save a snapshot of it. To overwrite it anyway, delete its key ${keyText(toBytes(targetPrefix + markName))} and add --replace`;
   if (earlier?.isOfSource === true && revision < earlier.revision) {
     return `the source went back from revision ${formatNumber(earlier.revision)} to ${formatNumber(revision)}, so it has lost data or was restored: ${advice}`;
   }
@@ -218,6 +218,6 @@ const kubernetesCautions: readonly PlanCheck[] = [
     'these are objects of Kubernetes: no API server may run on the target before the copy has ended',
   ),
   cautionCheck(
-    'revisions begin anew there, so API servers, controllers and kubelets must all be restarted after the switch; snapshot restore --bump-revision avoids that',
+    'revisions start over there, so API servers, controllers and kubelets must all be restarted after the switch; snapshot restore --bump-revision avoids that',
   ),
 ];

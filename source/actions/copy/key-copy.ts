@@ -111,7 +111,7 @@ export class KeyCopy {
     } else {
       this.#revision = mark.revision;
       await this.#ports.onPhase(
-        `going on after revision ${formatNumber(mark.revision)} of the source, where the last copy was`,
+        `resuming after revision ${formatNumber(mark.revision)} of the source, where the last copy stopped`,
       );
     }
     if (!isOnce && !this.#stop.aborted) {
@@ -285,7 +285,7 @@ export class KeyCopy {
     const seconds = Math.max(1, this.#ports.nowMs() - startMs) / 1_000;
     const keys = diff.changed + diff.unchanged;
     await this.#ports.onPhase(
-      `${formatCount(keys, 'key')} as of revision ${formatNumber(revision)}: ${formatNumber(diff.changed)} written, ${formatNumber(diff.unchanged)} were equal (${perSecond(keys / seconds)})`,
+      `${formatCount(keys, 'key')} as of revision ${formatNumber(revision)}: ${formatNumber(diff.changed)} written, ${formatNumber(diff.unchanged)} already equal (${perSecond(keys / seconds)})`,
     );
   }
 

@@ -82,11 +82,11 @@ export function findRefusal(change: Change, subject: Subject, bypasses: boolean)
     const instead = way === undefined ? 'leave it to the API server' : `use ${way}`;
     if (change === 'edit' && isProtobuf(subject.value)) {
       return buildRefusal(
-        `Kubernetes keeps this key as protobuf, which cannot be written from text: ${instead}.`,
+        `Kubernetes stores this key as protobuf, which cannot be written from text: ${instead}.`,
       );
     }
     if (!bypasses) {
-      return buildRefusal(`Kubernetes keeps this key: ${instead}.`, true);
+      return buildRefusal(`Kubernetes manages this key: ${instead}.`, true);
     }
   }
   if (change === 'edit' && subject.value !== undefined && plainText(subject.value) === undefined) {

@@ -145,7 +145,7 @@ function leaseText(lease: WriteRequest['lease'], current: KeyValue | undefined):
     return had === 0n ? [] : [`It keeps lease ${hexLease(had)}.`];
   }
   if (lease !== 0n) {
-    return [`It gets lease ${hexLease(lease)} and is deleted when the lease ends.`];
+    return [`It gets lease ${hexLease(lease)} and is deleted when the lease expires.`];
   }
   return had === 0n ? [] : [`It loses lease ${hexLease(had)} and stays until it is deleted.`];
 }
@@ -156,7 +156,7 @@ function checkKey({ key, value }: WriteRequest, current: KeyValue | undefined): 
     ? [
         {
           result: 'caution',
-          text: 'this bypasses the API server: nothing checks or converts the value, and a wrong one can stop controllers',
+          text: 'this bypasses the API server: nothing validates or converts the value, and a wrong one can stop controllers',
         },
       ]
     : [];

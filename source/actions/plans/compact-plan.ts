@@ -48,14 +48,14 @@ export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResul
       title: `Compact at revision ${formatNumber(revision)}`,
       happens: [
         `History from revision ${formatNumber(oldest)} to ${formatNumber(revision - 1)} is dropped: ${formatCount(revision - oldest, 'revision')}.`,
-        `Every key keeps its value; ${formatCount(newest - revision, 'newer revision')} stay readable.`,
+        `Every key keeps its value; ${formatCount(newest - revision, 'newer revision stays', 'newer revisions stay')} readable.`,
         ...(target.kind === 'keep-since'
           ? [
-              `That revision was the newest about ${duration(target.ageMs)} ago, as far as the times of other data show.`,
+              `That revision was the newest about ${duration(target.ageMs)} ago, as estimated from timestamps in the data.`,
             ]
           : []),
-        `Watches and lists that read older revisions fail and start again.`,
-        'The database file has room for new data then, but shrinks only when it is defragmented.',
+        `Watches and lists that read older revisions fail with "required revision has been compacted", and must start over.`,
+        'The database file then has free pages for new data, but shrinks only when it is defragmented.',
       ],
       sameAs: [
         {

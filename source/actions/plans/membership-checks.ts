@@ -1,6 +1,6 @@
 /** Checks that keep the quorum while members change. They are made before the plan and before each step. */
 
-import { formatNumber } from '../../base/text/quantities.js';
+import { formatCount } from '../../base/text/quantities.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { findMembersInContact } from '../../triage/etcd/measured-members.js';
 import {
@@ -74,7 +74,11 @@ function describeRemoval({ id, name }: PlanMember, evidence: ClusterEvidence): s
   const { voters, answer, left, leftAnswer, needed } = measureRemoval(evidence, id);
   const spare = leftAnswer - needed;
   const then =
-    spare < 0 ? `${needed} are needed` : spare === 0 ? 'then none may fail' : `then ${spare} may fail`;
+    spare < 0
+      ? `${needed} ${needed === 1 ? 'is' : 'are'} needed`
+      : spare === 0
+        ? 'then none may fail'
+        : `then ${spare} may fail`;
   return `${answer} of ${voters} voters respond; removing ${name} leaves ${leftAnswer} of ${left}; ${then}`;
 }
 
@@ -107,7 +111,7 @@ function checkIsLost(evidence: ClusterEvidence, member: MemberEvidence): readonl
     return [cautionCheck(contact)];
   }
   return mayBeHealthy(status.why)
-    ? [cautionCheck(`${name} may be well, it could not be asked: ${describeMissingResponse(status)}`)]
+    ? [cautionCheck(`${name} may be healthy, it could not be probed: ${describeMissingResponse(status)}`)]
     : [];
 }
 
@@ -120,12 +124,12 @@ export function isBack(evidence: ClusterEvidence, { id }: PlanMember): boolean {
 /** Says that a silent member runs, because others hear from it. Undefined when nothing shows that. */
 export function describeContact(evidence: ClusterEvidence, member: MemberEvidence): string | undefined {
   if (member.contact?.isConnected === true) {
-    return `${memberLabel(member)} runs: it has a peer connection. Only this host cannot ask it`;
+    return `${memberLabel(member)} runs: it has a peer connection. Only this host cannot reach it`;
   }
   const names = findMembersInContact(evidence, member.id);
   return names.length === 0
     ? undefined
-    : `${memberLabel(member)} runs: ${formatList(names)} ${names.length === 1 ? 'hears' : 'hear'} from it. Only this host does not reach it`;
+    : `${memberLabel(member)} runs: ${formatList(names)} ${names.length === 1 ? 'hears' : 'hear'} from it. Only this host cannot reach it`;
 }
 
 function checkPromotion(evidence: ClusterEvidence, planned: PlanMember | NewMember): PlanCheck {
@@ -140,7 +144,7 @@ function checkPromotion(evidence: ClusterEvidence, planned: PlanMember | NewMemb
   }
   return progress.isReady
     ? passCheck(`${name} has caught up`)
-    : failCheck(`${name} is ${formatNumber(progress.entries)} entries behind the leader`);
+    : failCheck(`${name} is ${formatCount(progress.entries, 'entry', 'entries')} behind the leader`);
 }
 
 export function findPlanned(
@@ -198,7 +202,7 @@ function checkUpdate(evidence: ClusterEvidence, { id, name }: PlanMember): PlanC
   if (member?.isLearner === true || member === undefined || !isRunning(member) || voters.length === 1) {
     return passCheck(`no quorum depends on ${name}`);
   }
-  const text = `${others} of ${voters.length} voters respond without ${name}, ${needed} are needed while it restarts`;
+  const text = `${others} of ${voters.length} voters respond without ${name}, ${needed} ${needed === 1 ? 'is' : 'are'} needed while it restarts`;
   return others >= needed ? passCheck(text) : failCheck(text);
 }
 
@@ -223,7 +227,7 @@ export function checkLeaderMove(evidence: ClusterEvidence, to: PlanMember): read
     ...common,
     entries < raftLagWarning
       ? passCheck(`${to.name} has the whole log`)
-      : failCheck(`${to.name} is ${formatNumber(entries)} entries behind the leader`),
+      : failCheck(`${to.name} is ${formatCount(entries, 'entry', 'entries')} behind the leader`),
   ];
 }
 

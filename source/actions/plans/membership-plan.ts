@@ -41,7 +41,7 @@ export interface MembershipFacts {
 export function planRemoval(facts: MembershipFacts, member: MemberEvidence): PlanResult {
   const { evidence } = facts;
   const move = planHandOver(evidence, member);
-  // A successor that cannot be asked from this host has no endpoint.
+  // A successor that cannot be reached from this host has no endpoint.
   const through = move?.to.endpoint === '' ? undefined : (move?.to ?? findOtherLeader(evidence, member));
   const step = { kind: 'remove-member', member: toPlanMember(member), through } as const;
   const left = findVoters(evidence).filter((each) => each !== member).length;
@@ -186,7 +186,7 @@ export function planAddition(facts: MembershipFacts, member: NewMember, waits = 
 
 function checkInstaller(evidence: ClusterEvidence): readonly PlanCheck[] {
   return addsMembersItself(findHostEtcd(evidence)?.installation)
-    ? [cautionCheck('the tool that set up etcd here adds members itself when a host joins: use --wait')]
+    ? [cautionCheck('the tool that provisioned etcd here adds members itself when a host joins: use --wait')]
     : [];
 }
 

@@ -1,6 +1,6 @@
 /** The way of a new member into the cluster: added, started on its host, caught up, promoted. */
 
-import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { defaultQuotaBytes } from '../../etcd/distributions/installation.js';
 import { addsMembersItself, describeNewHost } from '../../etcd/distributions/new-member.js';
@@ -71,7 +71,7 @@ export function planJoining(
 function describeAddition({ name, peerUrl }: NewMember, isAdded: boolean): string {
   return isAdded
     ? `Adds ${safeText(name)} at ${safeText(peerUrl)} as a learner: it receives all data, and has no vote yet.`
-    : `Waits for a new member at ${safeText(peerUrl)}: the tool that sets up its host adds it to etcd.`;
+    : `Waits for a new member at ${safeText(peerUrl)}: the tool that provisions its host adds it to etcd.`;
 }
 
 /** Returns the lines that start the new member. Its cluster has all members but the one that is removed. */
@@ -169,7 +169,7 @@ export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdd
     // Its progress cannot be read from this host. k0s promotes its learners itself.
     return found.isLearner
       ? wait(
-          `${memberLabel(found)} runs as a learner, and cannot be asked from this host: waiting for its promotion`,
+          `${memberLabel(found)} runs as a learner, and cannot be reached from this host: waiting for its promotion`,
         )
       : { kind: 'ready', text: `${memberLabel(found)} is connected and votes` };
   }
@@ -185,7 +185,7 @@ export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdd
   if (progress === undefined) {
     return wait('the leader does not respond');
   }
-  const text = `${memberLabel(found)} is ${formatNumber(progress.entries)} entries behind the leader`;
+  const text = `${memberLabel(found)} is ${formatCount(progress.entries, 'entry', 'entries')} behind the leader`;
   return progress.isReady
     ? { kind: 'ready', text: `${memberLabel(found)} has caught up` }
     : wait(text, progress.ratio);

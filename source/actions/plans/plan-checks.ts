@@ -71,14 +71,14 @@ export function checkDiskRoom(evidence: ClusterEvidence, steps: readonly PlanSte
   const name = memberLabel(disk.member);
   return [
     disk.freeBytes >= disk.defragmentBytes
-      ? passCheck(`room for the copy on the disk of ${name}`)
+      ? passCheck(`space for the copy on the disk of ${name}`)
       : failCheck(
-          `${name} needs ${byteSize(disk.defragmentBytes)} for a copy of its database, and ${safeText(disk.directory)} has ${byteSize(disk.freeBytes)} free: make room there`,
+          `${name} needs ${byteSize(disk.defragmentBytes)} for a copy of its database, and ${safeText(disk.directory)} has ${byteSize(disk.freeBytes)} free: free some space there`,
         ),
   ];
 }
 
-/** The other voters must run. For one that cannot be asked from this host, its peer connection shows that. */
+/** The other voters must run. For one that cannot be reached from this host, its peer connection shows that. */
 function checkRunning(evidence: ClusterEvidence): readonly PlanCheck[] {
   const connected = findVoters(evidence).filter(({ contact }) => contact?.isConnected === true);
   const others = checkAnswers({
@@ -121,8 +121,8 @@ export function checkCorruptAlarm(evidence: ClusterEvidence): PlanCheck {
 
 function checkSpace(evidence: ClusterEvidence): PlanCheck {
   return hasAlarm(evidence, 'NOSPACE')
-    ? failCheck('a NOSPACE alarm: the cluster takes no writes')
-    : passCheck('room to write');
+    ? failCheck('a NOSPACE alarm: the cluster accepts no writes')
+    : passCheck('no NOSPACE alarm');
 }
 
 export function checkAnswers(evidence: ClusterEvidence): PlanCheck {
@@ -167,7 +167,7 @@ function checkQuorumMargin(evidence: ClusterEvidence): PlanCheck {
 function checkLag(evidence: ClusterEvidence): PlanCheck {
   const voting = { ...evidence, members: findVoters(evidence) };
   const leader = findLeader(findRespondingMembers(voting).map(({ status }) => status));
-  // `checkRunning` has a caution for a leader that cannot be asked from this host.
+  // `checkRunning` has a caution for a leader that cannot be reached from this host.
   const isLeaderUnasked = voting.members.some(({ id, contact }) => id === leader?.id && contact?.isConnected);
   const verdicts = [...(isLeaderUnasked ? [] : judgeRaftLag(voting)), ...judgeApplyLag(voting)];
   const bad = verdicts.find(({ severity }) => severity !== 'ok');

@@ -34,7 +34,7 @@ export function checkQuotaRoom(answer: RespondingMember, growth: number, limits:
     return failCheck(`${text}: ${limits.advice}`);
   }
   if (use.assumed) {
-    return cautionCheck(`${text}, if that is the usual one`);
+    return cautionCheck(`${text}, if it is the default one`);
   }
   return share > limits.much ? cautionCheck(text) : passCheck(text);
 }

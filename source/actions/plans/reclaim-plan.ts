@@ -163,7 +163,7 @@ function planCompaction(
     revision,
     steps: [{ kind: 'compact', revision, members: listPlanMembers(evidence) }],
     happens: [
-      `Drops the history before revision ${formatNumber(revision)}: ${formatCount(dropped, 'revision')}. Every key keeps its value, and ${formatCount(kept, 'newer revision')} stay readable.`,
+      `Drops the history before revision ${formatNumber(revision)}: ${formatCount(dropped, 'revision')}. Every key keeps its value, and ${formatCount(kept, 'newer revision stays', 'newer revisions stay')} readable.`,
     ],
   };
 }
@@ -236,13 +236,13 @@ function checkSnapshot(
     case 'saved':
       return [passCheck('the snapshot is complete')];
     case 'none':
-      return [cautionCheck('no snapshot is saved before: if something goes wrong, there is no way back')];
+      return [cautionCheck('no snapshot is saved first: if something goes wrong, there is no way back')];
   }
 }
 
 function describeSnapshot(snapshot: SnapshotChoice, [save]: readonly PlanStep[]): readonly string[] {
   return snapshot.kind === 'save' && save?.kind === 'save-snapshot'
-    ? [`Saves a snapshot of ${save.member.name} as ${safeText(snapshot.path)}, and checks its SHA-256.`]
+    ? [`Saves a snapshot of ${save.member.name} as ${safeText(snapshot.path)}, and verifies its SHA-256.`]
     : snapshot.kind === 'saved'
       ? [`Keeps the snapshot ${safeText(snapshot.path)}, which is ${duration(snapshot.ageMs)} old.`]
       : [];
@@ -298,5 +298,5 @@ function describeProgress(
       : [`${formatList(defragmented)} ${defragmented.length === 1 ? 'is' : 'are'} defragmented`]),
     ...(isFull ? [] : ['no NOSPACE alarm']),
   ];
-  return done.length === 0 ? [] : [`In order already: ${done.join(', ')}.`];
+  return done.length === 0 ? [] : [`Already done: ${done.join(', ')}.`];
 }

@@ -105,7 +105,7 @@ function findDoubt(
     return {
       title: 'some members run another cluster than the others',
       first: [
-        `${wait} After a rescue, the others join the new cluster. If it was begun by accident, stop its members.`,
+        `${wait} After a rescue, the others join the new cluster. If it was bootstrapped by accident, stop its members.`,
       ],
     };
   }
@@ -125,8 +125,8 @@ function findDoubt(
   const { spare } = measureMargin(evidence);
   if (unasked.length > 0 && spare + unasked.length >= 0) {
     return {
-      title: `${formatList(unasked.map(memberLabel))} could not be asked, and may have a quorum`,
-      first: [`${wait} Run etcdscope triage: here it says why, and on their hosts how they are.`],
+      title: `${formatList(unasked.map(memberLabel))} could not be probed, and may have a quorum`,
+      first: [`${wait} Run etcdscope triage: here it says why, and on their hosts it shows their health.`],
     };
   }
   if (best !== undefined && !isQuorumLost(evidence)) {
@@ -204,7 +204,7 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly string[] {
   return evidence.members.length === 1
     ? [start]
     : [
-        'Perhaps it is this host that is cut off. Run etcdscope triage on the other hosts before you make a new cluster.',
+        'This host may be partitioned from the others. Run etcdscope triage on the other hosts before you make a new cluster.',
         start,
         'A new cluster is for members whose hosts or disks are lost permanently. Make it on the host with the highest revision. Writes of the last moment before the failure may be missing.',
       ];

@@ -45,7 +45,9 @@ export async function restoreKeys(
     if (succeeded) {
       const existing = keys.length - missing.length;
       const left =
-        existing === 0 ? '' : `; ${formatCount(existing, 'key')} existed again, and stayed as they are`;
+        existing === 0
+          ? ''
+          : `; ${formatCount(existing, 'key')} existed again, and stayed as ${existing === 1 ? 'it is' : 'they are'}`;
       const revision = formatNumber(header?.revision ?? 0);
       return { outcome: 'done', message: `${nameKeys(missing)} restored at rev ${revision}${left}` };
     }

@@ -146,7 +146,7 @@ async function save(
   const bytes = await saveSnapshot(chunks, path, ({ receivedBytes, remainingBytes }) =>
     onProgress({ doneBytes: receivedBytes, ofBytes: receivedBytes + remainingBytes }),
   );
-  const message = `snapshot saved as ${safeText(path)}: ${byteSize(bytes)}, SHA-256 checked`;
+  const message = `snapshot saved as ${safeText(path)}: ${byteSize(bytes)}, SHA-256 verified`;
   return { outcome: 'done', message };
 }
 

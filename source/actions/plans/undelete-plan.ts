@@ -77,7 +77,11 @@ function describeEffects(facts: UndeleteFacts): readonly string[] {
     `${it} created again ${when}, byte for byte: ${byteSize(bytes)}.`,
     'A key that exists by then stays as it is.',
     ...(lost.size === 0 ? [] : [`${leases} gone, so such keys stay until they are deleted.`]),
-    ...(again === 0 ? [] : [`Left out, because they exist again: ${formatCount(again, 'key')}.`]),
+    ...(again === 0
+      ? []
+      : [
+          `Left out, because ${again === 1 ? 'it exists' : 'they exist'} again: ${formatCount(again, 'key')}.`,
+        ]),
   ];
 }
 
@@ -101,7 +105,7 @@ function checkObjects({ objects, marked, terminating }: UndeleteFacts): readonly
       ? []
       : [
           failCheck(
-            `${formatCount(marked.length, 'object')} would come back half deleted, such as ${first}: choose an earlier moment`,
+            `${formatCount(marked.length, 'object')} would come back in the Terminating state, such as ${first}: choose an earlier moment`,
           ),
         ]),
   ];

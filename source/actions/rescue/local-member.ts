@@ -124,7 +124,7 @@ async function chooseDirectories(
   if (await isApart(data, member)) {
     throw new RescueError(
       safeText(
-        `${member} is a link or a mount point, which cannot be renamed with its data: use etcdscope snapshot restore`,
+        `${member} is a symlink or a mount point, which cannot be renamed with its data: use etcdscope snapshot restore`,
       ),
     );
   }

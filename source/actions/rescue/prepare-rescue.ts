@@ -149,7 +149,7 @@ async function readOwnData(
     // The reader's own advice is for looking into the data.
     const [damage] = errorMessage(error).split('; ');
     const database = shellWord(join(directories.data, 'member', 'snap', 'db'));
-    const alone = `If only the log is damaged, continue with the database: etcdscope rescue ${database} --skip-hash-check. `;
+    const alone = `If only the WAL is damaged, continue with the database: etcdscope rescue ${database} --skip-hash-check. `;
     throw new RescueError(
       `${damage}. ${measureDatabase(directories) === 0 ? '' : alone}Use the data of another member, or ${backupAdvice}`,
     );
@@ -196,7 +196,7 @@ function createRescueStep(
     build: async (staged, task) => {
       const rescued = { member, snapshot, skipsHashCheck, bumpRevision, etcd };
       const built = await buildRescuedData(rescued, staged, task);
-      task.onProgress('asking the other members once more');
+      task.onProgress('probing the other members again');
       const now = await probeSituation(member, known, { ...ports, ...task });
       const obstacle = findObstacle(now, { isSnapshot: snapshot !== undefined, revision: source?.revision });
       if (obstacle !== undefined) {
@@ -205,7 +205,7 @@ function createRescueStep(
       result = built;
       const alarm =
         built.alarms === 0 ? '' : '; an alarm is still raised, see etcdscope triage once etcd runs';
-      return `${safeText(member.name)} has ${describeData(built)} as cluster ${hexId(built.clusterId)}, proven by ${built.server}${alarm}`;
+      return `${safeText(member.name)} has ${describeData(built)} as cluster ${hexId(built.clusterId)}, verified by ${built.server}${alarm}`;
     },
     afterSwap: async () => result && rememberCluster(result, [{ ...own.member, isLearner: false }], ports),
   });

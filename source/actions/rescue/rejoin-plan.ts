@@ -168,7 +168,7 @@ function checkCluster(
 }
 
 /**
- * A cluster that was begun by accident is healthy, too, and with the same flags it even has the same id. It must not take
+ * A cluster that was bootstrapped by accident is healthy, too, and with the same flags it even has the same id. It must not take
  * the place of the only real data.
  */
 function checkData(facts: RejoinFacts): readonly PlanCheck[] {
@@ -176,7 +176,7 @@ function checkData(facts: RejoinFacts): readonly PlanCheck[] {
   const forced = forcesNewCluster(situation.member)
     ? [
         failCheck(
-          'force-new-cluster is set for this member, so it would begin a cluster of its own: remove that setting',
+          'force-new-cluster is set for this member, so it would bootstrap a cluster of its own: remove that setting',
         ),
       ]
     : [];
@@ -209,7 +209,7 @@ function describeLoss(
       ? `the cluster was rescued from data up to revision ${formatNumber(rescued)}, and this member has later writes, up to ${formatNumber(own.revision)}`
       : undefined;
   }
-  const accident = 'so that cluster may have been begun by accident';
+  const accident = 'so that cluster may have been bootstrapped by accident';
   if (
     own.revision > clusterData.revision ||
     (own.keys ?? 0) > 2 * (clusterData.keys ?? Number.POSITIVE_INFINITY)

@@ -113,7 +113,7 @@ function createStep(
 function describeFailure(error: unknown, { data }: DataDirectories): string {
   const reason =
     error instanceof DirectoryLockedError
-      ? 'another etcdscope works on it: wait until that has ended'
+      ? 'another etcdscope process works on it: wait until it has exited'
       : dropPeriod(explainError(error));
   return safeText(`${data} is as it was: ${reason}`);
 }

@@ -39,7 +39,7 @@ export function findObstacle(situation: Situation, source: RescueSource): Obstac
   );
   if (foreign !== undefined) {
     return {
-      text: `${foreign.label} runs in another cluster (${hexId(foreign.clusterId ?? 0n)})${atRevision(foreign)}, and there must never be two: join that one, or stop it if it was begun by accident`,
+      text: `${foreign.label} runs in another cluster (${hexId(foreign.clusterId ?? 0n)})${atRevision(foreign)}, and there must never be two: join that one, or stop it if it was bootstrapped by accident`,
       command: 'rejoin',
     };
   }
@@ -69,7 +69,7 @@ function describeWorking(
   const newest = led.toSorted((one, other) => (other.revision ?? 0) - (one.revision ?? 0))[0];
   const works = `the cluster works: ${namesOf(led)} ${led.length === 1 ? 'has' : 'have'} a leader${newest === undefined ? '' : atRevision(newest)}`;
   if (!isSnapshot && (newest?.revision ?? 0) < ownRevision) {
-    return `${works}, but this member has revision ${formatNumber(ownRevision)}. If they have lost their data and begun again, stop etcd there first`;
+    return `${works}, but this member has revision ${formatNumber(ownRevision)}. If they have lost their data and were re-initialized, stop etcd there first`;
   }
   return isSnapshot
     ? `${works}. To go back to the snapshot on purpose, stop etcd on all hosts first`
@@ -133,9 +133,9 @@ export function checkOthers(situation: Situation): readonly PlanCheck[] {
     ),
     ...caution(
       unreachable,
-      'not reached. If only this host is cut off, the cluster still works there, and you would have two',
+      'unreachable. If only this host is cut off, the cluster still works there, and you would have two',
     ),
-    ...caution(untold, 'runs, but does not tell its revision, so it may have newer data'),
+    ...caution(untold, 'runs, but does not report its revision, so it may have newer data'),
   ];
 }
 

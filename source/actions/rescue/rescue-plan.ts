@@ -87,13 +87,13 @@ function describeSources({ situation, snapshot, source, ownData, nowMs }: Rescue
 function describeEffects(facts: RescueFacts): readonly string[] {
   const { situation, snapshot, source, bumpRevision, keptName } = facts;
   const { member, own, others } = situation;
-  const from = snapshot === undefined ? 'the database and the whole log of this member' : safeText(snapshot);
+  const from = snapshot === undefined ? 'the database and the whole WAL of this member' : safeText(snapshot);
   const after =
     source === undefined ? 'of the last moment' : `after revision ${formatNumber(source.revision)}`;
   return [
     `Builds a new data directory from ${from}, ${describeSettings(member)}.`,
-    'Proves it: a trial member must serve the same revision, keys and HashKV.',
-    `Asks the other members once more, then swaps the directories. The old data stays in ${describeKept(member, keptName)}.`,
+    'Verifies it: a temporary member must serve the same revision, keys and HashKV.',
+    `Probes the other members again, then swaps the directories. The old data stays in ${describeKept(member, keptName)}.`,
     others.length === 0
       ? `${own.label} then starts with a new cluster id.`
       : `${own.label} then starts as a cluster of one with a new id. Do this on one host only. ${namesOf(others)} must not start on the old data: they join with etcdscope rejoin.`,
@@ -103,13 +103,13 @@ function describeEffects(facts: RescueFacts): readonly string[] {
     ...(bumpRevision === 0
       ? []
       : [
-          `Raises the revision by ${formatNumber(bumpRevision)} and drops the history, so that clients that watch read everything again.`,
+          `Bumps the revision by ${formatNumber(bumpRevision)} and drops the history, so that watchers list everything again.`,
         ]),
   ];
 }
 
 export function describeSettings({ name, peerUrls, directories: { wal }, ownership }: LocalMember): string {
-  const log = wal === undefined ? '' : `, with its log in ${wal}`;
+  const log = wal === undefined ? '' : `, with its WAL in ${wal}`;
   return safeText(`for ${name} at ${peerUrls.join()}${log}, owned by ${ownership.user}`);
 }
 
@@ -154,7 +154,7 @@ function checkSource({ situation, snapshot, source, ownData }: RescueFacts): rea
     ...(forcesNewCluster(member)
       ? [
           cautionCheck(
-            'force-new-cluster is set for this member: remove it, or each restart throws the other members out',
+            'force-new-cluster is set for this member: remove it, or each restart removes the other members',
           ),
         ]
       : []),

@@ -81,7 +81,7 @@ export async function listKnownMembers(
   ports: RescuePorts,
 ): Promise<readonly KnownMember[]> {
   const { client, nowMs, signal, readHost } = ports;
-  ports.onProgress('asking the members');
+  ports.onProgress('probing the members');
   const { members } = await addHostReport(
     await collectEvidence(client, undefined, nowMs, signal),
     undefined,

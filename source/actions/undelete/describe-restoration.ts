@@ -8,7 +8,7 @@ import type { Restoration } from './restore-objects.js';
 /** Says what a restoration leaves out or changes. All texts are safe for a terminal. */
 
 const needlessTexts: Readonly<Record<NeedlessReason, string>> = {
-  'made-again': 'Kubernetes makes them again',
+  'made-again': 'Kubernetes recreates them',
   finished: 'they have finished, and would run a second time',
   'storage-gone': 'their storage was deleted with them',
 };
@@ -36,7 +36,9 @@ export function describeLeftOut({ needless, again, unreadable }: Restoration): r
     ...(different.length === 0
       ? []
       : [`Not touched, but now different from what was deleted: ${listNames(different)}.`]),
-    ...(same === 0 ? [] : [`Exists again as before: ${formatCount(same, 'key')}.`]),
+    ...(same === 0
+      ? []
+      : [`${same === 1 ? 'Exists' : 'Exist'} again as before: ${formatCount(same, 'key')}.`]),
     ...problems.map((problem) => {
       const keys = unreadable.filter((each) => each.problem === problem).map(({ key }) => key);
       return `No YAML for ${listNames(keys)}: ${safeText(problem)}. It can only be written back as it was.`;
@@ -53,7 +55,11 @@ export function describeRemarks({ objects, terminating }: Restoration): readonly
       (name) =>
         `namespace ${safeText(name)} is still being deleted, and kubectl can create nothing in it: apply when it is gone. If it stays, etcdscope kube triage says why`,
     ),
-    ...(isNewKind ? ['a new kind takes a moment: if kubectl does not find it, run the command again'] : []),
+    ...(isNewKind
+      ? [
+          'a new CRD takes a moment to be established: if kubectl does not find its kind, run the command again',
+        ]
+      : []),
     ...objects.flatMap(({ kind, name, remarks }) =>
       remarks.map((remark) => safeText(`${kind.singular} ${name} ${remark}`)),
     ),

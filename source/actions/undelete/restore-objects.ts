@@ -222,7 +222,7 @@ function explainUnreadable(key: ByteString, value: KubeValue): Restoration['unre
     case 'object':
       return value.isKnownKind
         ? []
-        : [{ key, problem: `${value.apiVersion} ${value.objectKind} is no kind that can be decoded` }];
+        : [{ key, problem: `${value.apiVersion} ${value.objectKind} is not a kind that can be decoded` }];
     case 'encrypted':
       return [{ key, problem: `encrypted at rest with ${value.provider}, key ${value.keyName}` }];
     case 'malformed':
@@ -230,7 +230,7 @@ function explainUnreadable(key: ByteString, value: KubeValue): Restoration['unre
     case 'json':
     case 'text':
     case 'binary':
-      return [{ key, problem: 'its value is no object' }];
+      return [{ key, problem: 'its value is not an object' }];
   }
 }
 

@@ -131,6 +131,6 @@ async function askHash(
   if (newest.header?.revision === revision) {
     return newest;
   }
-  const message = `${options.endpoint} was written to after a compaction: compare again.`;
+  const message = `${options.endpoint} received writes after a compaction: compare again.`;
   throw new EtcdError('compacted', message, 'written meanwhile', options.endpoint);
 }

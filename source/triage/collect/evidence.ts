@@ -248,7 +248,7 @@ function buildNotAskedAnswer(
   if (url !== undefined) {
     return buildProbeFailure(
       'not-asked',
-      `it advertises ${url}, which is not asked because this connection uses TLS`,
+      `it advertises ${url}, which is not probed because this connection uses TLS`,
     );
   }
   if (id === undefined) {

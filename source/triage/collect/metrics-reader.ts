@@ -105,12 +105,12 @@ export class MetricsReader {
     }
     const reading = readMetricsPage(page.value, this.#ports.nowMs());
     if (reading === undefined) {
-      return buildProbeFailure('failed', `${url}/metrics is not a page of etcd's metrics`);
+      return buildProbeFailure('failed', `${url}/metrics does not serve etcd's metrics`);
     }
     // A proxy, or a loopback URL that a member on another host advertises, leads to somebody else's metrics.
     return reading.memberId === id
       ? { known: true, value: reading }
-      : buildProbeFailure('failed', `${url}/metrics is not about this member`);
+      : buildProbeFailure('failed', `${url}/metrics belongs to another member`);
   }
 
   #attach(member: MemberEvidence): MemberEvidence {

@@ -1,5 +1,5 @@
 /**
- * Finds out whether members run that cannot be asked from this host, because they advertise only a loopback URL.
+ * Finds out whether members run that cannot be reached from this host, because they advertise only a loopback URL.
  * Every controller of k0s does. The metrics of a member that responds say whether it is connected to them.
  */
 
@@ -38,7 +38,7 @@ export async function addPeerContact(
   return Promise.all(
     members.map(async (member) => {
       const contact = isUnasked(member) ? await findContact(member) : undefined;
-      const message = `${witness.name} has no peer connection to it, and it cannot be asked from this host`;
+      const message = `${witness.name} has no peer connection to it, and it cannot be reached from this host`;
       return contact === undefined
         ? member
         : {

@@ -19,7 +19,7 @@ export interface Defect {
 }
 
 const whileReceiving = {
-  what: 'a member that is defragmented while the leader sends it the whole database can be corrupted',
+  what: 'a member that is defragmented while it receives a Raft snapshot can be corrupted',
   firstPatch: 0,
   affects: 'cluster',
   isOfDefragmentation: true,
@@ -27,7 +27,7 @@ const whileReceiving = {
 } as const;
 
 const withAuth = {
-  what: 'a member that is added while auth is on can hold different data',
+  what: 'a member that is added while auth is enabled can hold different data',
   affects: 'cluster',
   isOfDefragmentation: false,
 } as const;
@@ -71,7 +71,7 @@ const defects: readonly Defect[] = [
     minor: 4,
     firstPatch: 0,
     fixedPatch: 8,
-    what: 'a member that restarts while auth is on can hold different data afterwards',
+    what: 'a member that restarts while auth is enabled can hold different data afterwards',
     affects: 'cluster',
     isOfDefragmentation: false,
   },

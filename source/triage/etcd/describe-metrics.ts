@@ -20,8 +20,8 @@ export function describeMetrics(evidence: ClusterEvidence, metrics: MemberMetric
     [
       'disk writes',
       timingTexts(metrics, [
-        ['log', metrics.walFsync],
-        ['database', metrics.backendCommit],
+        ['WAL fsync', metrics.walFsync],
+        ['commit', metrics.backendCommit],
       ]),
     ],
     [
@@ -38,7 +38,7 @@ export function describeMetrics(evidence: ClusterEvidence, metrics: MemberMetric
       [
         metrics.pendingProposals === undefined
           ? undefined
-          : `${formatNumber(metrics.pendingProposals)} waiting`,
+          : `${formatNumber(metrics.pendingProposals)} pending`,
         countText('failed', metrics.failedProposals),
         countText('applied slowly', metrics.slowApplies),
         metrics.slowWatchers ? formatCount(metrics.slowWatchers, 'slow watcher') : undefined,
@@ -56,7 +56,7 @@ export function describeMetrics(evidence: ClusterEvidence, metrics: MemberMetric
     [
       'process',
       [
-        uptimeMs === undefined ? undefined : `runs for ${duration(uptimeMs)}`,
+        uptimeMs === undefined ? undefined : `up for ${duration(uptimeMs)}`,
         residentBytes === undefined ? undefined : `${byteSize(residentBytes)} of memory`,
         openFiles === undefined
           ? undefined
@@ -89,6 +89,6 @@ function countText(what: string, count: EventCount | undefined): string | undefi
   if (count === undefined) {
     return undefined;
   }
-  const recent = count.recent ? ` (${formatNumber(count.recent)} lately)` : '';
+  const recent = count.recent ? ` (${formatNumber(count.recent)} recently)` : '';
   return `${formatNumber(count.sinceStart)} ${what}${recent}`;
 }

@@ -179,7 +179,7 @@ export interface MemberEvidence {
    */
   readonly route: 'advertised' | 'configured' | 'none';
   readonly status: ProbeResult<MemberStatus>;
-  /** For a member that cannot be asked from this host: whether a member that responds is connected to it. */
+  /** For a member that cannot be reached from this host: whether a member that responds is connected to it. */
   readonly contact?: { readonly isConnected: boolean; readonly atMs: number } | undefined;
   /** The certificate from the TLS handshake. The value is undefined on a connection without TLS. */
   readonly certificate: ProbeResult<CertificateEvidence | undefined>;

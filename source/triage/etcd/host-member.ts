@@ -86,4 +86,4 @@ export function mayBeAccident({ host, clusterId }: ClusterEvidence): boolean {
 }
 
 export const accidentAdvice =
-  'If nobody has restored that cluster on purpose, it was begun by accident: stop it, and start the member of this host.';
+  'If nobody has restored that cluster on purpose, it was bootstrapped by accident: stop it, and start the member of this host.';

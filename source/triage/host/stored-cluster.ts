@@ -36,7 +36,7 @@ export async function readStoredCluster(
   const listed = log === undefined ? base.members : applyChanges(base, log, database);
   const members = listed.map((member) => addPublished(member, database, newer === database));
   if (members.length === 0 && (problems.length > 0 || log?.isComplete === false)) {
-    throw describeUnreadable(dataDirectory, problems[0] ?? 'its log is incomplete');
+    throw describeUnreadable(dataDirectory, problems[0] ?? 'its WAL is incomplete');
   }
   // An etcd that fails to start on an empty directory leaves an empty database.
   return log === undefined && members.length === 0 && (database?.revision ?? 0) <= 1

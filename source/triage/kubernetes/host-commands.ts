@@ -12,7 +12,7 @@ const showService = (unit: string): readonly TypedCommand[] => [
 ];
 
 /**
- * Commands that show why a part of the control plane does not run. They need no API server. Without a known
+ * Commands that show why a control plane component does not run. They need no API server. Without a known
  * host they are those of static pods, as kubeadm and most others use them.
  */
 export function showProgram(host: HostEvidence | undefined, program: string): readonly TypedCommand[] {

@@ -19,7 +19,7 @@ export function reportPage(report: Report): string {
   const { evidence, findings, commandFlags } = report;
   const shown = findings.filter((finding) => finding.severity !== 'ok' || isRemark(finding));
   return [
-    '# Report about an etcd cluster',
+    '# etcd cluster report',
     describeOrigin(report),
     '## Findings',
     ...shown.map((finding) => describeFinding(finding, commandFlags)),
@@ -48,9 +48,9 @@ const formatSentence = (text: string): string => markdownText(maskUrls(text));
 function describeOrigin({ atMs, evidence, connection }: Report): string {
   const cluster = evidence.clusterId === undefined ? 'unknown' : hexId(evidence.clusterId);
   return [
-    `- Made: ${new Date(atMs).toISOString()} by etcdscope ${formatCode(programVersion)}`,
+    `- Created: ${new Date(atMs).toISOString()} by etcdscope ${formatCode(programVersion)}`,
     `- Cluster: ${formatCode(cluster)}`,
-    `- Asked: ${connection.endpoints.map((endpoint) => formatCode(safeText(endpoint))).join(', ')} (found by ${formatCode(safeText(connection.source))})`,
+    `- Endpoints: ${connection.endpoints.map((endpoint) => formatCode(safeText(endpoint))).join(', ')} (found by ${formatCode(safeText(connection.source))})`,
     '- It holds no values, passwords or tokens. Addresses, names of members and paths of files are in it.',
   ].join('\n');
 }
@@ -90,7 +90,7 @@ function describeFigures(evidence: ClusterEvidence): readonly string[] {
     ? []
     : [
         '## Figures',
-        '99 of 100 writes and round trips did not take longer than these times.',
+        'The times of disk writes and round trips are p99.',
         markdownTable(['MEMBER', 'ABOUT', 'FIGURES'], rows),
       ];
 }
@@ -118,7 +118,7 @@ function describeSizes(sizes: Sizes | undefined): readonly string[] {
 }
 
 function describeHost({ system, processors, memoryBytes, etcd }: HostFacts): readonly string[] {
-  const host = `${formatCode(safeText(system))}, ${formatCount(processors, 'processor')}, ${byteSize(memoryBytes)} of memory.`;
+  const host = `${formatCode(safeText(system))}, ${formatCount(processors, 'CPU')}, ${byteSize(memoryBytes)} of memory.`;
   if (etcd === undefined) {
     return [host, 'Its files show no settings of etcd.'];
   }
@@ -141,7 +141,7 @@ function describeHost({ system, processors, memoryBytes, etcd }: HostFacts): rea
 
 function describeNotices({ notices }: Report): readonly string[] {
   return notices.length === 0
-    ? ['Nothing is known to have happened.']
+    ? ['No events are known.']
     : [
         markdownTable(
           ['TIME', 'FROM', 'WHAT'],

@@ -51,7 +51,7 @@ export async function saveReport(report: Report, { paths, isReplacing }: ReportF
 function describeReason(error: unknown): string {
   switch (errorCode(error)) {
     case 'EEXIST':
-      return 'somebody else made this file meanwhile; name another one';
+      return 'somebody else created this file meanwhile; name another one';
     case 'ENOENT':
       return 'its directory does not exist';
     case 'EACCES':

@@ -118,7 +118,7 @@ test('a running copy follows deletions that were compacted while it was paused',
   await copy.write('/other', 2);
   await copy.source.etcdctl('compact', '--physical', '24');
   copy.running.signal('SIGCONT');
-  await copy.running.see('5 written, 15 were equal');
+  await copy.running.see('5 written, 15 already equal');
   copy.running.signal('SIGINT');
   assert.equal((await copy.running.finished).code, 0);
   assert.equal(await copy.countOnTarget(), 15);

@@ -52,12 +52,12 @@ test("kops' story: the control files are gone, and etcd starts empty", async (t)
   await etcd.restart(['--initial-cluster-token=new-token']);
 
   const first = await runCommandWith(env, statusCommand, etcd);
-  assert.deepEqual([first.code, /was set up anew/u.test(first.stderr)], [1, true]);
+  assert.deepEqual([first.code, /was re-initialized/u.test(first.stderr)], [1, true]);
   const found = await triage();
   assert.equal(found.code, 2);
   assert.equal(
     found.finding?.title,
-    'the cluster was set up anew: the one before had revision 4, this one has 1',
+    'the cluster was re-initialized: the previous one had revision 4, this one has 1',
   );
   assert.match(
     found.finding?.next ?? '',

@@ -109,7 +109,7 @@ test('a member that runs, but cannot be reached from here, is not taken for lost
   const endpoints = etcd.endpoints.slice(0, 2).join();
   const { code, stderr } = await runProgram(['member', 'replace', 'm3', '--yes', '--endpoints', endpoints]);
   assert.equal(code, 1);
-  assert.match(stderr, /m3 runs: m\d.* from it\. Only this host does not reach it/u);
+  assert.match(stderr, /m3 runs: m\d.* from it\. Only this host cannot reach it/u);
   assert.match(await list(etcd), /, started, m3,/u);
 });
 

@@ -326,5 +326,5 @@ test('garbage at the metrics port leaves everything else as it was', async (t) =
     unknown.map(({ severity, title }) => [severity, title]),
     [['unknown', 'metrics of m1']],
   );
-  assert.match(unknown[0]?.evidence ?? '', /is not a page of etcd's metrics/u);
+  assert.match(unknown[0]?.evidence ?? '', /does not serve etcd's metrics/u);
 });

@@ -60,7 +60,7 @@ for (const version of etcdVersions) {
     });
     assert.deepEqual(
       problems(misled).map(({ title }) => title),
-      [`m1, m2 and m3 advertise ${m1}, which leads each client to its own host`],
+      [`m1, m2 and m3 advertise ${m1}, which points each client to its own host`],
     );
     assert.match(problems(misled)[0]?.next ?? '', /--advertise-client-urls/u);
   });

@@ -100,7 +100,7 @@ for (const version of ['3.4', '3.5', '3.6', '3.7'] as const) {
     const rescued = await run('rescue', '--yes', '-w', 'json');
     assert.equal(rescued.code, 0, rescued.stderr);
     assert.match(JSON.parse(rescued.stdout).next, /^systemctl start --no-block etcd$/mu);
-    assert.doesNotMatch(rescued.stderr, /may be missing|Raises the revision/u);
+    assert.doesNotMatch(rescued.stderr, /may be missing|Bumps the revision/u);
     assert.deepEqual([(await listKept(data)).length, (await listKept(wal)).length], [1, 1]);
     await start(`--wal-dir=${wal}`);
     const fresh = connect(t, etcd.endpoints[0]);
@@ -243,7 +243,7 @@ test('a rescue that is killed, interrupted or given bad data leaves the old data
   assert.deepEqual((await connect(t, etcd.endpoints[0]).kv.range(everyKey)).kvs, before.kvs);
 });
 
-test('a member with the only real data does not join a cluster that was begun by accident', async (t) => {
+test('a member with the only real data does not join a cluster that was bootstrapped by accident', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -258,7 +258,10 @@ test('a member with the only real data does not join a cluster that was begun by
   );
   const refused = await run('rejoin', '--yes');
   assert.equal(refused.code, 1);
-  assert.match(refused.stderr, /more than the cluster, so that cluster may have been begun by accident/u);
+  assert.match(
+    refused.stderr,
+    /more than the cluster, so that cluster may have been bootstrapped by accident/u,
+  );
   assert.deepEqual(await readdir(data), ['member']);
   assert.equal((await run('rejoin', '--yes', '--accept-loss')).code, 0);
   assert.equal((await listKept(data)).length, 1);

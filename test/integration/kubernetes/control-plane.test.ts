@@ -345,7 +345,7 @@ test('each fault of a control plane is found, also when no API server runs any m
       ['encryption', 'critical', /^secrets are encrypted with a key that the API server of this host lacks/u],
       ['values', 'critical', /^1 value cannot be decoded/u],
       ['controllers', 'critical', /^the scheduler had stopped 2\d m .*before the API server did/u],
-      ['webhooks', 'critical', /pods\.guard\.acme\.io cannot be asked/u],
+      ['webhooks', 'critical', /pods\.guard\.acme\.io cannot be called/u],
       ['webhooks', 'warning', /^objects of widgets\.acme\.io cannot be converted/u],
       ['nodes', 'critical', /^node worker-1 had not reported/u],
       ['system-pods', 'warning', /coredns.*CrashLoopBackOff/u],

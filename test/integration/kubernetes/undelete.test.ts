@@ -163,7 +163,7 @@ test('a deleted namespace comes back through kubectl apply as it was', async (t)
   const env = { XDG_STATE_HOME: api.directory };
   const { stderr } = await runCommandWith(env, undeleteCommand, etcd, '-n', 'shop', '--save', file);
   t.diagnostic(stderr);
-  assert.match(stderr, /Left out: .*replicaset.*Kubernetes makes them again/u);
+  assert.match(stderr, /Left out: .*replicaset.*Kubernetes recreates them/u);
   await api.kubectl(['apply', '-f', file]);
   assert.deepEqual(await readShop(api), before);
   // The volume was kept, and is freed for the new claim by the command in the remark.

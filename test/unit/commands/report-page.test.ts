@@ -43,5 +43,5 @@ test('names from a cluster are no markup in a report', () => {
   // A run of backticks begins code, and the next run of the same length ends it (CommonMark 6.1).
   const outside = page.replace(/(?<!`)(`+)(?!`)[\s\S]*?(?<!`)\1(?!`)/gu, '');
   assert.doesNotMatch(outside, /img|[<>[\]*@\\`]|x\.io|#12/u);
-  assert.deepEqual(page.match(/^# .*$/gmu), ['# Report about an etcd cluster']);
+  assert.deepEqual(page.match(/^# .*$/gmu), ['# etcd cluster report']);
 });

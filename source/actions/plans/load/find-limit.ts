@@ -74,7 +74,7 @@ export function findLimit(load: MeasuredLoad): LoadLimit {
 }
 
 const adviseElections = (elections: number): string =>
-  `the cluster lost its leader ${formatCount(elections, 'time')} under this load. A longer --election-timeout on all members outlasts such pauses, but then it also takes longer to replace a leader that is gone`;
+  `the cluster lost its leader ${formatCount(elections, 'time')} under this load. A longer --election-timeout on all members tolerates such pauses, but then it also takes longer to replace a leader that is gone`;
 
 /** How fast a member was, for any result. Safe text. */
 export function describeSpeed({
@@ -87,10 +87,10 @@ export function describeSpeed({
   const parts = [
     logMs === undefined
       ? ''
-      : `log ${shortDuration(logMs)}${logBeforeMs === undefined ? '' : ` (before ${shortDuration(logBeforeMs)})`}`,
-    databaseMs === undefined ? '' : `database ${shortDuration(databaseMs)}`,
+      : `WAL fsync ${shortDuration(logMs)}${logBeforeMs === undefined ? '' : ` (before ${shortDuration(logBeforeMs)})`}`,
+    databaseMs === undefined ? '' : `commit ${shortDuration(databaseMs)}`,
     roundTripMs === undefined ? '' : `round trips ${shortDuration(roundTripMs)}`,
-    processors === undefined ? '' : `${processors.toFixed(1)} processors`,
+    processors === undefined ? '' : `${processors.toFixed(1)} CPUs`,
   ].filter((part) => part !== '');
   return parts.length === 0 ? 'no metrics' : parts.join(', ');
 }
@@ -100,7 +100,7 @@ function findSlowestPart({ figures, members, path, isPassed }: MeasuredLoad): Lo
     return {
       part: 'this-host',
       text: `this host, not the cluster: etcdscope was busy for ${percent(figures.busy)} of the time`,
-      help: ['run the test on a host with a free processor, or take a smaller load'],
+      help: ['run the test on a host with an idle CPU, or choose a smaller load'],
     };
   }
   const disk = findSlowDisk(members);
@@ -127,13 +127,13 @@ function findSlowDisk(members: readonly MemberSpeed[]): LoadLimit | undefined {
   const isLogSlow = slow.some(({ logMs }) => isAbove(logMs, logMaxMs));
   return {
     part: 'disk',
-    text: `the disk of ${formatList(slow.map(({ name }) => name))}. etcd needs less than ${logMaxMs} ms for 99 of 100 writes to the log, and ${databaseMaxMs} ms for those to the database`,
+    text: `the disk of ${formatList(slow.map(({ name }) => name))}. etcd needs a p99 below ${logMaxMs} ms for WAL fsyncs, and below ${databaseMaxMs} ms for backend commits`,
     help: [
       'give etcd a faster disk (SSD), or one that no other program uses. No setting makes up for a slow one',
       ...(isLogSlow
-        ? ['put the log on a disk of its own: --wal-dir']
-        : ['write the database less often: a longer --backend-batch-interval than the usual 100ms']),
-      'if it must share the disk, let it go first: ionice -c2 -n0 -p $(pgrep -x etcd)',
+        ? ['put the WAL on a dedicated disk: --wal-dir']
+        : ['commit less often: a longer --backend-batch-interval than the default 100ms']),
+      'if it must share the disk, raise its I/O priority: ionice -c2 -n0 -p $(pgrep -x etcd)',
     ],
   };
 }
@@ -153,8 +153,8 @@ function findSlowNetwork({ medianMs }: LoadFigures, path: WritePath | undefined)
             `let ${nearest.name} lead, with etcdscope move-leader: it reaches a majority in ${shortDuration(nearest.roundTripMs)}`,
           ]
         : []),
-      'put the members nearer to each other, into one data centre',
-      'let the traffic of the peer port (2380) go before that of clients: tc, as in etcd’s tuning guide',
+      'put the members closer together, in one data center',
+      'prioritize peer traffic (port 2380) over client traffic: tc, as in etcd’s tuning guide',
       ...(roundTripMs > usualHeartbeatMs ? [adviseTimes(roundTripMs)] : []),
     ],
   };
@@ -165,7 +165,7 @@ const usualHeartbeatMs = 100;
 /** The heartbeat should be about a round trip, and the election timeout ten times as long. */
 function adviseTimes(roundTripMs: number): string {
   const heartbeatMs = Math.min(5_000, Math.ceil(roundTripMs / 10) * 10);
-  return `against needless elections, not for speed, start all members with --heartbeat-interval=${heartbeatMs} --election-timeout=${heartbeatMs * 10}`;
+  return `to avoid needless elections (it does not lower latency), start all members with --heartbeat-interval=${heartbeatMs} --election-timeout=${heartbeatMs * 10}`;
 }
 
 function findSlowWay({ medianMs }: LoadFigures, members: readonly MemberSpeed[]): LoadLimit | undefined {
@@ -174,7 +174,7 @@ function findSlowWay({ medianMs }: LoadFigures, members: readonly MemberSpeed[])
     ? undefined
     : {
         part: 'way',
-        text: `the way from this host to the members: they respond after ${shortDuration(idleMs)} even without load`,
+        text: `the network from this host to the members: they respond after ${shortDuration(idleMs)} even without load`,
         help: ['run the test on the host of a member'],
       };
 }
@@ -190,10 +190,10 @@ function judgeProcessors(members: readonly MemberSpeed[]): LoadLimit {
   }
   return {
     part: 'processors',
-    text: 'probably the processors, because disks and network are fast',
+    text: 'probably the CPU, because disks and network are fast',
     help: [
-      'give etcd a host of its own, or more processors: under heavy load it needs 8 to 16',
-      'let the processors run at full speed: the governor "performance"',
+      'give etcd a dedicated host, or more CPU cores: under heavy load it needs 8 to 16',
+      'set the CPU frequency governor to "performance"',
     ],
   };
 }

@@ -44,20 +44,20 @@ export function judgeFigures(figures: LoadFigures, { perSecond }: LoadSize): rea
   return [
     failure === undefined
       ? passCheck(
-          `${formatCount(figures.writes, 'write')}, none failed; half of them took up to ${shortDuration(figures.medianMs)}`,
+          `${formatCount(figures.writes, 'write')}, none failed; median latency ${shortDuration(figures.medianMs)}`,
         )
       : failCheck(`a write failed, and the test was ended: ${failure}`),
     judge(
       figures.perSecond / perSecond > passing.rate,
-      `${formatNumber(figures.perSecond)} writes a second; more than ${formatNumber(perSecond * passing.rate)} pass (${percent(passing.rate)} of the load)`,
+      `${formatNumber(figures.perSecond)} writes a second; more than ${formatNumber(perSecond * passing.rate)} are required (${percent(passing.rate)} of the load)`,
     ),
     judge(
       slowestMs <= passing.slowestMs,
-      `the slowest took ${shortDuration(slowestMs)}; up to ${passing.slowestMs} ms pass`,
+      `the slowest took ${shortDuration(slowestMs)}; the limit is ${passing.slowestMs} ms`,
     ),
     judge(
       deviationMs <= passing.deviationMs,
-      `standard deviation ${shortDuration(deviationMs)}; up to ${passing.deviationMs} ms pass`,
+      `standard deviation ${shortDuration(deviationMs)}; the limit is ${passing.deviationMs} ms`,
     ),
   ];
 }

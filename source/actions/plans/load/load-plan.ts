@@ -81,7 +81,7 @@ function describeExisting(prefix: string, { count, leftSeconds }: ExistingKeys):
   const keys = `there ${count === 1 ? 'is' : 'are'} ${formatCount(count, 'key')} below ${prefix} already`;
   return leftSeconds === undefined
     ? `${keys}; give another --prefix to check perf`
-    : `${keys}: another test runs, or one was cut off. etcd removes its keys by itself; try again in ${duration(leftSeconds * 1_000)}`;
+    : `${keys}: another test runs, or one was interrupted. etcd removes its keys by itself; try again in ${duration(leftSeconds * 1_000)}`;
 }
 
 /** The checks before the test, and again when it begins. */
@@ -106,7 +106,7 @@ const roomLimits = {
   much: usedMax,
   max: usedMax,
   action: 'test',
-  advice: 'take a smaller load or a shorter time, or free space first',
+  advice: 'choose a smaller load or a shorter duration, or free space first',
 };
 
 /** Fails when the test would fill a database, because etcd then refuses all writes. */

@@ -89,7 +89,12 @@ function explainOpening(error: unknown, endpoint: string): EtcdError {
     return error;
   }
   const detail = error instanceof Error ? error.message : String(error);
-  return new EtcdError('unreachable', `${endpoint} takes no more connections (${detail})`, detail, endpoint);
+  return new EtcdError(
+    'unreachable',
+    `${endpoint} accepts no more connections (${detail})`,
+    detail,
+    endpoint,
+  );
 }
 
 function closeAll(connections: readonly BulkConnection[]): void {

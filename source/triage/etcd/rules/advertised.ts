@@ -19,7 +19,7 @@ export function judgeAdvertised(evidence: ClusterEvidence): readonly Verdict[] {
     {
       severity: 'warning',
       ...buildSubject(names),
-      title: `${formatList(names)} ${isOne ? 'advertises' : 'advertise'} ${formatList(urls)}, which leads each client to its own host`,
+      title: `${formatList(names)} ${isOne ? 'advertises' : 'advertise'} ${formatList(urls)}, which points each client to its own host`,
       why: 'clients that use the member list, such as etcdscope, cannot reach members on other hosts',
       evidence: 'client URLs in the member list',
       next: `set --advertise-client-urls to the address of the member’s own host and restart it, one member at a time: ${commandsOf(evidence).restart}. Until then, name every member with --endpoints`,

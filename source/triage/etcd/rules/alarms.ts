@@ -102,12 +102,12 @@ function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
     ? `${owners} ${isOne ? 'is' : 'are'} out of space: writes are refused`
     : alarms.every((alarm) => isRemoved(evidence, alarm))
       ? 'a removed member left a NOSPACE alarm: writes are refused'
-      : `${owners} ${isOne ? 'has' : 'have'} room again, but NOSPACE is active: writes are refused`;
+      : `${owners} ${isOne ? 'has' : 'have'} space again, but NOSPACE is active: writes are refused`;
   // etcd refuses to compact while the CORRUPT alarm is active. NOSPACE comes last, because etcd 3.4 and 3.5
   // accept writes as soon as it is disarmed, even while CORRUPT is active.
   if (hasAlarm(evidence, 'CORRUPT')) {
     const rest = isFull ? 'compact, defragment, and disarm NOSPACE last' : 'disarm NOSPACE';
-    return { ...common, title, next: `first solve the CORRUPT alarm. Then ${rest}` };
+    return { ...common, title, next: `first resolve the CORRUPT alarm. Then ${rest}` };
   }
   const disarm = etcdscopeCommand('disarm');
   if (!isFull) {

@@ -51,9 +51,7 @@ function judgeAge(
     return [{ severity: 'ok', subject: wholeCluster, title, why: file, evidence: '', next: '' }];
   }
   const usual =
-    directory.usualGapMs === undefined
-      ? ''
-      : `; usually there is one every ${duration(directory.usualGapMs)}`;
+    directory.usualGapMs === undefined ? '' : `; the usual interval is ${duration(directory.usualGapMs)}`;
   return [
     {
       severity: 'warning',
@@ -61,7 +59,7 @@ function judgeAge(
       title: `the last good backup is ${age} old`,
       why: 'if the majority of the members is lost, so is everything that was written since',
       evidence: `${file}${usual}`,
-      next: 'save one now, and find out why there was none since: read the log of what saves them',
+      next: 'save one now, and find out why there was none since: read the log of the backup job',
       commands: [saveCommand(directory)],
     },
   ];

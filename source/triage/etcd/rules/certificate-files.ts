@@ -49,7 +49,7 @@ function judgeDates(
         title: isOne
           ? `${safeText(first.path)} ${judged.text}`
           : `${group.length} certificate files ${plural}`,
-        why: 'a certificate is refused outside its dates: the API server loses etcd, or the members lose each other',
+        why: 'a certificate is rejected outside its validity period: the API server cannot connect to etcd, or the members to each other',
         evidence: `${group.map(fileText).join('; ')}; by this machine’s clock`,
         ...(isOne && first.renewal !== undefined
           ? { next: first.renewal }
@@ -104,7 +104,7 @@ function summariseFiles({ certificates }: CertificateFilesEvidence, nowMs: numbe
   }
   const first = Math.min(...certificates.map(({ validToMs }) => validToMs));
   return reportOk(
-    `${formatCount(files, 'certificate file')} for ${duration(first - nowMs)} or longer`,
+    `${formatCount(files, 'certificate file')} valid for ${duration(first - nowMs)} or longer`,
     subject,
   );
 }

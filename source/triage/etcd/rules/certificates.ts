@@ -55,7 +55,7 @@ function judgeGroup(evidence: ClusterEvidence, group: readonly Served[]): readon
       severity: judged.severity,
       ...buildSubject(names),
       title: `certificate of ${formatList(names)} ${judged.text}`,
-      why: 'clients that check the certificate, such as Kubernetes, cannot connect outside its dates',
+      why: 'clients that verify the certificate, such as Kubernetes, cannot connect outside its validity period',
       evidence: `the served certificate is valid from ${formatValidity(first.certificate)}, by this machine’s clock`,
       ...suggestRenewal(commandsOf(evidence).renewal, 1, 'on its host, one member at a time: '),
     },
@@ -76,6 +76,6 @@ function summariseCertificates({ members, probedAtMs }: ClusterEvidence): Verdic
       : reportUnknown('certificates', 'no member responds');
   }
   return reportOk(
-    `${formatCount(ends.length, 'certificate')} for ${duration(Math.min(...ends) - probedAtMs)} or longer`,
+    `${formatCount(ends.length, 'certificate')} valid for ${duration(Math.min(...ends) - probedAtMs)} or longer`,
   );
 }

@@ -86,7 +86,7 @@ function judgeUndecided(evidence: ClusterEvidence): Verdict {
     title: `${others.length === 1 ? 'two' : others.length + 1} clusters respond, and none has a majority`,
     why: 'they hold different data, and etcdscope cannot decide which one is yours: it reads and changes nothing',
     evidence: [describeThisCluster(evidence), ...others.map(describeOtherCluster)].join('; '),
-    next: `${start}look at each of them alone, and continue with the one that has your data`,
+    next: `${start}inspect each of them alone, and continue with the one that has your data`,
     commands: [endpoint, ...others.map(({ answers }) => answers[0]?.endpoint ?? '')].map(commandForEndpoint),
   };
 }
@@ -102,9 +102,9 @@ function judgeLonely(evidence: ClusterEvidence): Verdict {
     severity: 'critical',
     subject: wholeCluster,
     title: `only ${names || 'one member'} responds, and its cluster does not include the others`,
-    why: 'it may have been set up again on its own, with a different database than the members that are down',
-    evidence: `${describeThisCluster(evidence)}; silent and not listed: ${formatList(silent) || 'the other endpoints'}`,
-    next: 'start the other members. To look at this one anyway',
+    why: 'it may have been re-initialized on its own, with a different database than the members that are down',
+    evidence: `${describeThisCluster(evidence)}; not responding and not listed: ${formatList(silent) || 'the other endpoints'}`,
+    next: 'start the other members. To inspect this one anyway',
     commands: [commandForEndpoint(all[0]?.member.endpoint ?? '')],
   };
 }

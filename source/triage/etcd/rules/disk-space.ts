@@ -41,7 +41,7 @@ export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict[] {
   const name = memberLabel(member);
   const isAlmostFull = freeBytes < 2 * walSegmentBytes;
   if (!isAlmostFull && freeBytes >= defragmentBytes) {
-    return [reportOk(`room on the disk of ${name}`)];
+    return [reportOk(`free space on the disk of ${name}`)];
   }
   return [
     {
@@ -49,12 +49,12 @@ export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict[] {
       subject: name,
       title: isAlmostFull
         ? `the disk of ${name} is almost full`
-        : `the disk of ${name} has no room for a copy of its database`,
+        : `the disk of ${name} has no space for a copy of its database`,
       why: isAlmostFull
-        ? 'etcd exits when a write fails, and does not start until there is room'
-        : 'a defragmentation needs that room, and so does a database that the leader sends',
+        ? 'etcd exits when a write fails, and does not start until there is free space'
+        : 'a defragmentation needs that space, and so does a Raft snapshot from the leader',
       evidence: `${byteSize(freeBytes)} free for ${safeText(directory)}`,
-      next: 'enlarge the file system, or remove other files from it, such as logs and old backups. Remove nothing below member/, and do not defragment before',
+      next: 'enlarge the file system, or remove other files from it, such as logs and old backups. Remove nothing below member/, and do not defragment until there is space',
       commands: [hostCommand('df', '-h', directory)],
     },
   ];

@@ -54,9 +54,9 @@ export function judgeDiskSpeed(evidence: ClusterEvidence): readonly Verdict[] {
       severity: slow.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
       ...buildSubject(names),
       title: `the ${names.length === 1 ? 'disk' : 'disks'} of ${formatList(names)} ${names.length === 1 ? 'is' : 'are'} slow`,
-      why: 'every write waits until a majority has it on the disk, and a leader with a slow disk loses the leadership',
-      evidence: `1 in 100 takes longer than this: ${slow.map(describeSlowWrites).join('; ')}`,
-      next: `check what else uses ${their} disk (column wa, on the host), and give ${them} an SSD that nothing else uses`,
+      why: 'every write waits for an fsync on a majority, and a leader with a slow disk loses its leadership',
+      evidence: `p99: ${slow.map(describeSlowWrites).join('; ')}`,
+      next: `check what else uses ${their} disk (I/O wait: column wa, on the host), and give ${them} an SSD that nothing else uses`,
       commands: [diskCheck],
     },
   ];
@@ -71,11 +71,11 @@ function findSlowWrites(of: MeasuredMember): readonly SlowWrites[] {
       : [];
   };
   return [
-    ...judge('fsync of the log', walFsync, fsyncWarningMs).map((writes) => ({
+    ...judge('WAL fsync', walFsync, fsyncWarningMs).map((writes) => ({
       ...writes,
       severity: isCritical(writes) ? ('critical' as const) : writes.severity,
     })),
-    ...judge('commit of the database', backendCommit, commitWarningMs),
+    ...judge('backend commit', backendCommit, commitWarningMs),
   ];
 }
 
@@ -96,7 +96,7 @@ function summarizeDisks(measured: readonly MeasuredMember[]): Verdict {
   );
   return times.length === 0
     ? reportUnknown('disk speed', 'nothing was written yet')
-    : reportOk(`disk writes within ${shortDuration(Math.max(...times))}`);
+    : reportOk(`disk p99 ${shortDuration(Math.max(...times))}`);
 }
 
 /** True when a write between the last two readings was slow. That is a reason to watch for a while. */

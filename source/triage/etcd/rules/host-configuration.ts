@@ -34,8 +34,8 @@ function judgeFormerMembers({ host, clusterId = 0n }: ClusterEvidence): readonly
         ? `split brain: ${runs} as a second cluster`
         : `${runs} in another cluster, without a quorum`,
       why: hasQuorum
-        ? 'both clusters take writes, and clients see different data at different endpoints'
-        : 'with more of its members, it would be a second cluster that takes writes',
+        ? 'both clusters accept writes, and clients see different data at different endpoints'
+        : 'with more of its members, it would be a second cluster that accepts writes',
       evidence: `this host’s --initial-cluster names ${formatList(names)}, of cluster ${hexId(otherId)} now; this is cluster ${hexId(clusterId)}`,
       next: `${hasQuorum ? 'decide which cluster has the right data, and stop the other. ' : ''}On each host that leaves its cluster: etcdscope rejoin`,
     };

@@ -113,13 +113,13 @@ function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advice {
     next:
       down.data === 'empty'
         ? `${describeEmpty(down)}. If the data is lost, join the member to the cluster again`
-        : `${caution}join the member to the cluster again. Its present data is kept aside`,
+        : `${caution}join the member to the cluster again. Its current data is moved aside and kept`,
     commands: [etcdscopeCommand('rejoin')],
   };
 }
 
 const describeEmpty = (down: DownMember): string =>
-  `do not start ${nameOf(down)} without its data: it could begin an empty cluster. Check that the disk of ${directoryOf(down)} is mounted`;
+  `do not start ${nameOf(down)} without its data: it could bootstrap an empty cluster. Check that the disk of ${directoryOf(down)} is mounted`;
 
 function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
   const commands = listStartCommands(down);

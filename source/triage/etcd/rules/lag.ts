@@ -87,7 +87,7 @@ function judgeLate(
     title: `${name} is ${formatCount(entries, 'entry', 'entries')} behind the leader${describeTrend(evidence, status, entries)}`,
     why: `only ${formatList([leader, ...upToDate].map((each) => memberLabel(each.member)))} can take over without delay if another member fails`,
     evidence: `index ${formatNumber(status.raftIndex)} against ${formatNumber(leader.status.raftIndex)}`,
-    next: `check the disk of ${name} first (column wa, on its host), then the network to ${memberLabel(leader.member)}`,
+    next: `check the disk of ${name} first (I/O wait: column wa, on its host), then the network to ${memberLabel(leader.member)}`,
     commands: [diskCheck],
   };
 }
@@ -103,7 +103,7 @@ function describeTrend(evidence: ClusterEvidence, status: MemberStatus, entries:
   if (entries === entriesBefore) {
     return '';
   }
-  return entries > entriesBefore ? ' and falling back' : ' and catching up';
+  return entries > entriesBefore ? ' and falling further behind' : ' and catching up';
 }
 
 export function judgeApplyLag(evidence: ClusterEvidence): readonly Verdict[] {
@@ -136,9 +136,9 @@ function judgeStaleIndex(name: string, status: MemberStatus, entries: number): V
     why:
       entries > applyLagCritical
         ? 'it refuses writes until one arrives through another member: etcdserver: too many requests'
-        : 'it received the whole database, and reports its old applied index until the next write',
+        : 'it received a Raft snapshot, and reports its old applied index until the next write',
     evidence: `revision ${formatNumber(status.revision)}, no member has a newer one; applied ${formatNumber(status.appliedIndex)} of ${formatNumber(status.raftIndex)}`,
-    next: 'nothing if clients write to the cluster. If it is idle, one write through another member solves it',
+    next: 'nothing if clients write to the cluster. If it is idle, one write through another member resolves it',
   };
 }
 
@@ -150,9 +150,9 @@ function judgeSlowApply(name: string, status: MemberStatus, entries: number): Ve
     title: `${name} has not applied ${formatCount(entries, 'committed entry', 'committed entries')}`,
     why: refuses
       ? 'above 5,000 a member refuses requests: etcdserver: too many requests'
-      : 'it serves older data than the others, and refuses requests when it is more than 5,000 behind',
+      : 'it serves stale data, and refuses requests when it is more than 5,000 behind',
     evidence: `applied ${formatNumber(status.appliedIndex)} of ${formatNumber(status.raftIndex)}`,
-    next: `check whether ${name} is being defragmented or serves large reads, then check its disk (column wa, on its host)`,
+    next: `check whether ${name} is being defragmented or serves large reads, then check its disk (I/O wait: column wa, on its host)`,
     commands: [diskCheck],
   };
 }

@@ -43,7 +43,7 @@ export function judgeLeader(evidence: ClusterEvidence): readonly Verdict[] {
       severity: 'warning',
       subject: memberLabel(member),
       title: `${memberLabel(member)} sees ${sees}, the others see ${name}`,
-      why: `a member that is cut off from the leader serves old data, and its clients’ watches and writes fail. It does not count for the quorum${isLast ? ': the next failure stops the cluster' : ''}`,
+      why: `a member that is cut off from the leader serves stale data, and its clients’ watches and writes fail. It does not count for the quorum${isLast ? ': the next failure stops the cluster' : ''}`,
       evidence: `term ${formatNumber(status.term)} on ${memberLabel(member)}, ${formatNumber(leader.term)} on the others`,
       next: `check the peer port (usually 2380) between ${memberLabel(member)} and ${name}, in both directions`,
     };
@@ -136,7 +136,7 @@ export function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdic
   const counted = probedAtMs - history.sinceMs < windowMs ? findElectionCount(evidence) : undefined;
   if (history.looks < 2 && counted === undefined) {
     return [
-      reportUnknown('leader stability', 'elections show only over several looks', 'keep the inspector open'),
+      reportUnknown('leader stability', 'elections show only over several probes', 'keep the inspector open'),
     ];
   }
   const all = history.leaderChanges.filter(({ atMs }) => probedAtMs - atMs <= windowMs);
@@ -168,7 +168,7 @@ export function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdic
 
 const causeOfElections = {
   why: 'each election stops writes for about a second. A slow disk or network causes them; nothing is wrong if a person or a program moved the leadership on purpose',
-  next: 'check the disk of each member first (column wa, on its host), then packet loss between them',
+  next: 'check the disk of each member first (I/O wait: column wa, on its host), then packet loss between them',
   commands: [diskCheck],
 };
 
@@ -218,7 +218,7 @@ function reportStableLeader({ history, probedAtMs }: ClusterEvidence): readonly 
   }
   const seenMs = probedAtMs - history.leader.sinceMs;
   return seenMs <= 0
-    ? [reportUnknown('leader stability', 'one look cannot tell')]
+    ? [reportUnknown('leader stability', 'one probe cannot tell')]
     : [reportOk(`no election in ${duration(Math.min(windowMs, seenMs))}`)];
 }
 

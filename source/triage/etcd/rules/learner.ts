@@ -52,7 +52,7 @@ function judgeOnlyLearners(evidence: ClusterEvidence): Verdict | undefined {
     severity: 'warning',
     subject: name,
     title: `connected only to a learner: ${name}`,
-    why: 'a learner serves only snapshots and reads that may be old. Without writes, watches and the member list, the cluster cannot be judged',
+    why: 'a learner serves only snapshots and serializable reads, which may be stale. Without writes, watches and the member list, the cluster cannot be judged',
     evidence: describeMissingResponse(evidence.membership) ?? '',
     next: `name the voting members with --endpoints. If ${name} is to become one of them, triage on those says when it is ready`,
   };

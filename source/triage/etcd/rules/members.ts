@@ -73,9 +73,9 @@ function reportNoTls(members: ClusterEvidence['members']): Verdict {
     severity: 'critical',
     subject: wholeCluster,
     title: 'no TLS connection to any member',
-    why: 'the members may be well, but nothing can be read or written from here',
+    why: 'the members may be healthy, but nothing can be read or written from here',
     evidence: messagesOf(members),
-    next: 'correct what the evidence names. etcdscope reads changed certificate files again; if you change its flags, start it again',
+    next: 'fix the TLS error that the evidence names. etcdscope reloads changed certificate files; if you change its flags, restart it',
   };
 }
 
@@ -134,9 +134,9 @@ function judgeCutOff(evidence: ClusterEvidence, message: string): Verdict {
     severity: 'warning',
     subject: wholeCluster,
     title: `no configured endpoint responds, but ${formatList(others.map(memberLabel))} ${others.length === 1 ? 'does' : 'do'}`,
-    why: 'keys and watches use only the configured endpoints: they stand still, although the cluster may be well',
+    why: 'keys and watches use only the configured endpoints: they are not updated, although the cluster may be healthy',
     evidence: safeText(message),
-    next: 'start etcdscope again with the endpoints that respond',
+    next: 'restart etcdscope with the endpoints that respond',
     commands: [{ program: 'etcdscope', words: [], endpoints: urls }],
   };
 }
@@ -147,7 +147,7 @@ function judgeStranger(stranger: Stranger, clusterId: bigint | undefined): Verdi
     severity: 'critical',
     subject: wholeCluster,
     title: `${endpoint} belongs to a member that is not in the member list`,
-    why: 'a removed member still serves old data to the clients that use it',
+    why: 'a removed member still serves stale data to the clients that use it',
     evidence: `member ${hexId(stranger.memberId)} of cluster ${hexId(clusterId ?? 0n)}`,
     next: `remove ${endpoint} from the clients’ endpoints`,
   };
@@ -159,7 +159,7 @@ function judgeDeadEndpoint({ endpoint: url, message }: DeadEndpoint): Verdict {
     severity: 'warning',
     subject: wholeCluster,
     title: `dead endpoint ${endpoint}`,
-    why: 'clients with this endpoint lose time on it, and have one endpoint less than it seems',
+    why: 'clients with this endpoint lose time on it, and have one endpoint fewer to fail over to',
     evidence: `no member advertises it; ${safeText(message)}`,
     next: `correct ${endpoint}, or remove it from the endpoints`,
   };
@@ -171,5 +171,5 @@ function reportOtherAddress(member: MemberEvidence): Verdict {
     member.clientUrls.length === 0
       ? 'it advertises no client URL'
       : 'its advertised URL cannot be reached from here';
-  return reportOk(`${name} is asked at ${safeText(member.endpoint ?? '')}: ${why}`, name);
+  return reportOk(`${name} is reached at ${safeText(member.endpoint ?? '')}: ${why}`, name);
 }

@@ -45,7 +45,7 @@ export function judgePeerConnections(evidence: ClusterEvidence): readonly Verdic
       title: `no connection between ${pairs.join(', and between ')}`,
       why: 'they still reach the leader. If it fails, they cannot elect another one together, and the cluster may stop',
       evidence: 'their metrics count no active peer connection (etcd_network_active_peers)',
-      next: 'check the peer port (usually 2380) between their hosts, in both directions: firewalls, routes, and the certificates of the peers',
+      next: 'check the peer port (usually 2380) between their hosts, in both directions: firewalls, routes, and the peer certificates',
     },
   ];
 }

@@ -46,7 +46,7 @@ export function judgePeerSpeed(evidence: ClusterEvidence): readonly Verdict[] {
   const slow = paths.filter(({ isSlow }) => isSlow);
   if (slow.length === 0) {
     const longest = Math.max(...paths.map(({ figures }) => figures.p99Ms));
-    return [reportOk(`round trips within ${shortDuration(longest)}`)];
+    return [reportOk(`peer RTT p99 ${shortDuration(longest)}`)];
   }
   // Both ends of a path measure it.
   const pairs = Map.groupBy(slow, ({ names }) => formatList(names));
@@ -59,8 +59,8 @@ export function judgePeerSpeed(evidence: ClusterEvidence): readonly Verdict[] {
       ...buildSubject([...new Set(slow.flatMap(({ names }) => names))].toSorted()),
       title: `the network between ${[...pairs.keys()].join(', and between ')} is slow`,
       why: 'every write waits for a round trip to a majority, and late heartbeats cause elections',
-      evidence: `round trip (99 of 100): ${times.join(', ')}`,
-      next: 'check the network between their hosts for load and lost packets. If they are that far apart, raise --heartbeat-interval to the round trip and --election-timeout to ten times that, on all members',
+      evidence: `round-trip time, p99: ${times.join(', ')}`,
+      next: 'check the network between their hosts for congestion and packet loss. If they are that far apart, raise --heartbeat-interval to the round-trip time and --election-timeout to ten times that, on all members',
     },
   ];
 }

@@ -33,8 +33,8 @@ export function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict[] {
     {
       severity: most >= filesCritical ? 'critical' : 'warning',
       ...buildSubject(names),
-      title: `${formatList(names)} ${names.length === 1 ? 'has' : 'have'} used ${percent(most)} of the open files that are allowed`,
-      why: 'each connection is an open file. At the limit a member accepts no clients, and cannot reach the others',
+      title: `${formatList(names)} ${names.length === 1 ? 'has' : 'have'} used ${percent(most)} of the limit on open files`,
+      why: 'each connection needs a file descriptor. At the limit a member accepts no clients, and cannot reach the others',
       evidence: scarce
         .map((each) => `${each.name} ${formatNumber(each.openFiles)} of ${formatNumber(each.openFilesMax)}`)
         .join(', '),
@@ -68,7 +68,7 @@ export function judgeMemory(evidence: ClusterEvidence): readonly Verdict[] {
       severity: 'warning',
       subject: here.name,
       title: `${here.name} uses ${percent(ownBytes / hostBytes)} of the memory of its host`,
-      why: 'when the memory is used up, the kernel kills a process, usually the largest',
+      why: 'when memory runs out, the OOM killer ends a process, usually the largest',
       evidence: `${byteSize(ownBytes)} of ${byteSize(hostBytes)}, without the database file`,
       next: 'find clients that read very many keys at once or keep many watches, and see what else runs on the host',
     },

@@ -25,15 +25,15 @@ export function judgeProposals(evidence: ClusterEvidence): readonly Verdict[] {
     return rate > failedPerSecondMax ? [{ name, failed, rate, recentMs }] : [];
   });
   if (failing.length === 0) {
-    return [reportOk('no failed writes')];
+    return [reportOk('no failed proposals')];
   }
   const rate = failing.reduce((sum, each) => sum + each.rate, 0);
   return [
     {
       severity: 'warning',
       ...buildSubject(failing.map(({ name }) => name)),
-      title: `${formatNumber(rate)} writes a second fail within the cluster`,
-      why: 'clients get errors, and cannot know whether their change was made: etcdserver: request timed out',
+      title: `${formatNumber(rate)} proposals fail per second`,
+      why: 'clients get errors, and cannot know whether their write was committed: etcdserver: request timed out',
       evidence: failing
         .map((each) => `${each.name} ${formatNumber(each.failed)} in the last ${duration(each.recentMs)}`)
         .join(', '),

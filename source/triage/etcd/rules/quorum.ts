@@ -140,14 +140,14 @@ function judgeByCount(evidence: ClusterEvidence, margin: Margin, message: string
 /** Returns ok even when members are missing, because another rule reports them. */
 function judgeSpare({ voters: all, answer, spare, unasked }: Margin): Verdict {
   if (unasked > 0) {
-    return reportUnknown('quorum margin', `${formatCount(unasked, 'voting member')} could not be asked`);
+    return reportUnknown('quorum margin', `${formatCount(unasked, 'voting member')} could not be probed`);
   }
   const margin = all === 1 ? '' : `, survives ${formatCount(spare, 'failure')}`;
   return reportOk(`quorum ${answer}/${all}${margin}`);
 }
 
 function describeAnswers(margin: Margin): string {
-  return `${margin.answer} of ${formatCount(margin.voters, 'voting member')} respond, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
+  return `${margin.answer} of ${formatCount(margin.voters, 'voting member')} ${margin.answer === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
 }
 
 export function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict[] {

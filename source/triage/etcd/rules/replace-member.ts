@@ -22,7 +22,7 @@ export function suggestReplacement(
   }
   if (member === findMemberOnHost(evidence) && !member.status.known && evidence.host?.isSource === true) {
     return {
-      next: `join ${memberLabel(member)} on this host to the cluster again. Its present data is kept aside`,
+      next: `join ${memberLabel(member)} on this host to the cluster again. Its current data is moved aside and kept`,
       commands: [etcdscopeCommand('rejoin')],
     };
   }

@@ -72,9 +72,9 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict[] 
       subject: wholeCluster,
       title:
         replacement === 'anew'
-          ? `the cluster was set up anew: the one before had revision ${before}, this one has ${now}`
+          ? `the cluster was re-initialized: the previous one had revision ${before}, this one has ${now}`
           : `the data went back from revision ${before} to ${now}`,
-      why: 'if nobody did this on purpose, data is lost although etcd is healthy: Kubernetes no longer knows its objects, and kubelets end pods that it does not know',
+      why: 'if nobody did this on purpose, data is lost although etcd is healthy: Kubernetes no longer knows its objects, and kubelets terminate pods that it does not know',
       evidence: `${earlier}; now cluster ${hexId(evidence.clusterId ?? 0n)} at revision ${now}`,
       next: `${older === undefined ? adviceWithoutData : describeOlderData(seen.olderData, evidence.probedAtMs)}${describeBackup(evidence)}. If it was restored or rebuilt on purpose, accept it with the last command`,
       commands: [
@@ -101,5 +101,5 @@ function describeOlderData(all: readonly OlderData[], nowMs: number): string {
     ({ path, revision, writtenAtMs }) =>
       `${safeText(path)} (revision ${formatNumber(revision)}, written ${duration(nowMs - writtenAtMs)} ago)`,
   );
-  return `stop the API servers, so that no more is lost. This host still has older data: ${places.join(', ')}. Look into it, then restore it`;
+  return `stop the API servers, so that no more is lost. This host still has older data: ${places.join(', ')}. Inspect it, then restore it`;
 }

@@ -110,7 +110,7 @@ function judgeHiddenVoters(evidence: ClusterEvidence, hidden: readonly MemberEvi
     severity: 'warning',
     ...buildSubject(hidden.map(memberLabel)),
     title: `${namesOf(hidden)} ${verb} not respond here, but ${reason}`,
-    why: `this host does not reach ${object}, which is usual behind a tunnel. So etcdscope cannot judge ${object}`,
+    why: `this host cannot reach ${object}, which is normal behind a tunnel. So etcdscope cannot judge ${object}`,
     evidence: messagesOf(hidden),
     next: `run etcdscope on a host that reaches ${urls}, or name more endpoints with --endpoints. If that does not help, check etcd on ${host}: ${status}; read its log: ${log}`,
   };
@@ -159,7 +159,7 @@ function judgeUntrusted(member: MemberEvidence): Verdict {
     severity: 'warning',
     subject: name,
     title: `no TLS connection to ${name}`,
-    why: 'it may run and vote, but clients that check certificates cannot use it',
+    why: 'it may run and vote, but clients that verify certificates cannot use it',
     evidence: messagesOf([member]),
     next: `compare its certificate and its --trusted-ca-file with those of the other members`,
   };
@@ -207,7 +207,7 @@ function judgeUnstarted(member: MemberEvidence, isLast: boolean): Verdict {
     title: `never started: the member added for ${safeText(member.peerUrls[0] ?? 'an unknown peer URL')}`,
     why: member.isLearner
       ? 'etcd accepts no other learner while it is there'
-      : `it counts for the quorum already: ${isLast ? 'the next failure stops the cluster' : 'the cluster survives one failure less'}`,
+      : `it counts for the quorum already: ${isLast ? 'the next failure stops the cluster' : 'the cluster survives one failure fewer'}`,
     evidence: `member ${id} has no name and no client URL`,
     ...(member.isLearner
       ? {

@@ -93,7 +93,7 @@ export function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict[] 
             `${name} took ${duration(Math.min(...slowMs))} to ${duration(Math.max(...slowMs))} in ${slowMs.length} of ${formatCount(probes, 'probe')}`,
         )
         .join('; '),
-      next: `check what keeps its host busy: disk (column wa), processors (column us) or memory (column si)`,
+      next: `check what keeps its host busy: I/O wait (column wa), CPU (column us) or swapping (column si)`,
       commands: [diskCheck],
     },
   ];

@@ -94,7 +94,7 @@ function judgeDowngrade(all: readonly Running[], { major, minor }: Version): Ver
     title: isBegun
       ? `a downgrade to ${goal} is under way`
       : `a downgrade to ${goal} is enabled, and no member runs ${goal} yet`,
-    why: `the cluster already works like ${goal}. Features of newer versions are off until the downgrade is finished or cancelled`,
+    why: `the cluster version is already ${goal}. Features of newer versions are off until the downgrade is finished or cancelled`,
     evidence: versionsText(all),
     next: isBegun
       ? `replace etcd on ${names} with the last ${goal} release, one member at a time, each healthy before the next. To go back instead, start the newer version on every member, then cancel`
@@ -114,7 +114,7 @@ function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): 
       ...common,
       title: `members run 3.${oldest} and 3.${newest}, which do not work together`,
       why: 'an upgrade that skips a minor version can stop the older members',
-      next: `take the members that run 3.${newest} back to 3.${oldest + 1}, and upgrade one minor version at a time`,
+      next: `roll the members that run 3.${newest} back to 3.${oldest + 1}, and upgrade one minor version at a time`,
     };
   }
   const first = patchBeforeUpgrade.get(oldest);
@@ -130,7 +130,7 @@ function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): 
   return {
     ...common,
     title: upgrade,
-    why: 'until the upgrade is finished, the cluster works like the older version and is harder to repair',
+    why: 'until the upgrade is finished, the cluster version stays the older one, and the cluster is harder to repair',
     next: `upgrade ${namesOf(behind)} to 3.${newest}, one member at a time, each healthy before the next`,
   };
 }
@@ -186,7 +186,7 @@ function judgeSame(all: readonly Running[]): Verdict {
   const first = patchBeforeUpgrade.get(oldest);
   const isEarly = first !== undefined && all.some(({ version }) => version.patch < first.patch);
   const hints = [
-    ...(oldest <= endOfLifeMinor ? [`3.${oldest} gets no more fixes: plan an upgrade`] : []),
+    ...(oldest <= endOfLifeMinor ? [`3.${oldest} is end of life: plan an upgrade`] : []),
     ...(isEarly ? [`upgrade to 3.${oldest}.${first.patch} or later before 3.${oldest + 1}`] : []),
   ];
   return reportOk(`version ${formatList(versions)}${hints.length === 0 ? '' : ` (${hints.join('; ')})`}`);

@@ -65,7 +65,7 @@ export async function readLog(
   }
   const { metadata, changes, commitIndex } = scan;
   if (metadata === undefined) {
-    throw damage ?? new ExpectedError(`the log in ${directory} is empty`);
+    throw damage ?? new ExpectedError(`the WAL in ${directory} is empty`);
   }
   const isComplete = first >= 0 && damage === undefined;
   return { clusterId: metadata.clusterID, memberId: metadata.nodeID, changes, commitIndex, isComplete };

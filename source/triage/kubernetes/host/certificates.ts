@@ -24,7 +24,7 @@ const users: readonly (readonly [name: RegExp, user: string])[] = [
 
 const describeUser = (path: string): string => {
   const name = path.slice(path.lastIndexOf('/') + 1);
-  return users.find(([pattern]) => pattern.test(name))?.[1] ?? 'a part of the control plane';
+  return users.find(([pattern]) => pattern.test(name))?.[1] ?? 'a control plane component';
 };
 
 const kubeletCertificates = '/var/lib/kubelet/pki/kubelet-client-current.pem';
@@ -56,7 +56,7 @@ export async function readHostCertificates(
   return {
     certificates: found.map(({ path, certificate }) => ({
       path,
-      user: certificate.ca ? 'everything that this authority signed' : describeUser(path),
+      user: certificate.ca ? 'everything that this CA signed' : describeUser(path),
       isAuthority: certificate.ca,
       validFromMs: Date.parse(certificate.validFrom),
       validToMs: Date.parse(certificate.validTo),

@@ -1,4 +1,4 @@
-/** Reads why a part of the control plane has ended. */
+/** Reads why a control plane component has ended. */
 
 import type { HostReader } from './host-reader.js';
 

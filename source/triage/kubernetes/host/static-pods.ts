@@ -85,7 +85,7 @@ function describeProblem(file: Awaited<ReturnType<HostReader['readYaml']>>): str
     return file.problem;
   }
   const isPod = file.kind !== 'yaml' || itemsOf(findYamlValue(file.value, 'spec', 'containers')).length > 0;
-  return isPod ? undefined : 'it is no pod with containers';
+  return isPod ? undefined : 'it is not a Pod with containers';
 }
 
 async function judgePod(

@@ -20,7 +20,7 @@ export function judgeApiServer(evidence: KubernetesEvidence): readonly Verdict[]
   }
   const alive = aliveApiServers.items.length;
   if (alive === 0 && systemLeases.items.length + nodeLeases.items.length === 0) {
-    const why = aliveApiServers.problem ?? 'etcd holds no sign of life of one';
+    const why = aliveApiServers.problem ?? 'etcd holds no lease of one';
     return [reportUnknown('whether an API server runs', safeText(why))];
   }
   const silent = judgeSilentServers(evidence);
@@ -43,15 +43,14 @@ function describeLastWrite({ systemLeases, nodeLeases, probedAtMs }: KubernetesE
 function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdict {
   const { host, probedAtMs } = evidence;
   const pod = host?.staticPods.find((each) => each.program === program);
-  const sign =
-    evidence.aliveApiServers.problem === undefined ? ['etcd holds no sign of life of an API server'] : [];
+  const sign = evidence.aliveApiServers.problem === undefined ? ['etcd holds no lease of an API server'] : [];
   const isFoundHere = pod !== undefined && pod.state.kind !== 'there';
   const place = host?.isMaster === true ? 'on this host' : 'on a master';
   return {
     severity: 'critical',
     subject: wholeCluster,
     title: `no API server has run for ${duration(probedAtMs - stoppedAtMs)}`,
-    why: 'kubectl does not respond, and nothing is started, repaired or moved; containers that run continue. All other findings are of the time when it stopped',
+    why: 'kubectl does not respond, and no pod is scheduled, replaced or updated; running containers continue. All other findings describe the time when it stopped',
     evidence: [
       `the last lease was renewed at ${clockTime(stoppedAtMs)}`,
       ...sign,
@@ -71,9 +70,9 @@ function reportCutOff(evidence: KubernetesEvidence, cutOffAtMs: number): Verdict
     severity: 'critical',
     subject: wholeCluster,
     title: `the API server runs, but no node or controller has reached it for ${duration(evidence.probedAtMs - cutOffAtMs)}`,
-    why: 'neither nodes nor controllers can work with it: nothing is started, repaired or moved. All other findings are of the time when that began',
-    evidence: `it renews its own sign of life in etcd, and all other leases were last renewed at ${clockTime(cutOffAtMs)} or before`,
-    next: 'see whether certificates expired, whether the address that nodes use leads to it, and whether a webhook refuses leases; its log says whom it refuses',
+    why: 'neither nodes nor controllers can work with it: no pod is scheduled, replaced or updated. All other findings describe the time when that began',
+    evidence: `it renews its own lease in etcd, and all other leases were last renewed at ${clockTime(cutOffAtMs)} or before`,
+    next: 'see whether certificates expired, whether the address that nodes use leads to it, and whether a webhook rejects Lease updates; its log shows the rejected clients',
     commands: [
       ...(kind === undefined || kind === 'kubeadm'
         ? [hostCommand('kubeadm', 'certs', 'check-expiration')]

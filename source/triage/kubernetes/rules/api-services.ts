@@ -30,7 +30,7 @@ export function judgeApiServices(evidence: KubernetesEvidence): readonly Verdict
   return [
     reportOk(
       away.length === 0
-        ? `${formatCount(items.length, 'aggregated API')} can be asked`
+        ? `${formatCount(items.length, 'aggregated API')} available`
         : `${formatCount(away.length, 'new aggregated API')} ${away.length === 1 ? 'does' : 'do'} not respond yet`,
     ),
   ];
@@ -52,12 +52,12 @@ function report(group: readonly ApiServiceEvidence[], evidence: KubernetesEviden
       severity: 'warning',
       subject: safeText(serviceText(first.service)),
       title: `${group.length === 1 ? 'aggregated API' : `${group.length} aggregated APIs`} ${formatNames(names)} ${group.length === 1 ? 'does' : 'do'} not respond`,
-      why: 'its kinds cannot be used, no namespace can be deleted, and kubectl is slow or complains',
+      why: 'its resources cannot be used, no namespace can be deleted, and kubectl is slow or reports discovery errors',
       evidence:
         backend === undefined
           ? safeText(first.available?.message || first.available?.reason || 'it is not available')
           : describeBackend(backend),
-      next: `see why its pods are not ready; if its program was removed, delete what is left of it (${describeNeed(evidence)})`,
+      next: `see why its pods are not ready; if it was uninstalled, delete its APIService (${describeNeed(evidence)})`,
       commands: [
         showPods(first.service.namespace),
         ...(backend?.state === 'no-service'

@@ -50,12 +50,12 @@ function report(
       severity: 'warning',
       subject: formatNames(group.map(({ name }) => safeText(name))),
       title: `${formatCount(group.length, 'certificate request')} ${verb} for ${isApproved ? 'the signer' : 'an approval'}`,
-      why: effects[first.signer] ?? 'the user or program that asked cannot work without the certificate',
-      evidence: `${formatNames(requesters)} asked the signer ${safeText(first.signer)}, up to ${duration(longest)} ago`,
+      why: effects[first.signer] ?? 'the requestor cannot work without the certificate',
+      evidence: `${formatNames(requesters)} requested a certificate from the signer ${safeText(first.signer)}, up to ${duration(longest)} ago`,
       next: isApproved
         ? isOwnSigner
-          ? 'on the master where the controller manager works, see in its log why it signs nothing'
-          : 'see whether the program that signs them works'
+          ? 'on the master with the active controller manager, see in its log why it signs nothing'
+          : 'check the controller that signs them'
         : `approve each one that you expect, and no other (${describeNeed(evidence)})`,
       commands: isApproved
         ? isOwnSigner

@@ -22,11 +22,15 @@ const controllers: Readonly<Record<string, Controller>> = {
     severity: 'critical',
     why: 'lost pods are not replaced, endpoints not updated, certificates not signed, and namespaces not deleted',
   },
-  'kube-scheduler': { what: 'scheduler', severity: 'critical', why: 'new pods get no node and stay Pending' },
+  'kube-scheduler': {
+    what: 'scheduler',
+    severity: 'critical',
+    why: 'new pods are not scheduled and stay Pending',
+  },
   'cloud-controller-manager': {
     what: 'cloud controller manager',
     severity: 'warning',
-    why: 'new nodes stay closed to pods, and load balancers are not updated',
+    why: 'new nodes keep the uninitialized taint, and load balancers are not updated',
   },
 };
 

@@ -65,7 +65,7 @@ function judgeGroup(
         group.length === 1
           ? `${safeText(first.path)} ${judged.text}`
           : `${group.length} certificates of Kubernetes ${plural}`,
-      why: `outside its dates a certificate is refused, and this stops working: ${formatNames(users)}`,
+      why: `a certificate is rejected outside its validity period, and this stops working: ${formatNames(users)}`,
       evidence: `${formatNames(group.map(describe))}; by this machine’s clock`,
       ...(role === 'kubelet' && host.kind === 'kubeadm'
         ? renewKubelet(host.node)
@@ -85,7 +85,7 @@ function findRenewal(role: Role, host: HostEvidence): Renewal {
   switch (role) {
     case 'authority':
       return {
-        text: 'an authority is not renewed but replaced, and then everything that it signed: plan it with the documentation of your installation',
+        text: 'a CA is not renewed but rotated, and then everything that it signed: plan it with the documentation of your installation',
       };
     case 'kubelet':
       return {
@@ -135,5 +135,5 @@ function summarise(certificates: readonly HostCertificate[], nowMs: number): rea
   }
   const first = Math.min(...certificates.map(({ validToMs }) => validToMs));
   const count = formatCount(certificates.length, 'certificate');
-  return [reportOk(`${count} of Kubernetes for ${duration(first - nowMs)} or longer`, thisHost)];
+  return [reportOk(`${count} of Kubernetes valid for ${duration(first - nowMs)} or longer`, thisHost)];
 }

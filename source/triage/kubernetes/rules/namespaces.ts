@@ -50,7 +50,7 @@ function report(
     severity: 'warning',
     subject: formatNames(names),
     title: `${count} been Terminating for ${duration(longest)}`,
-    why: 'its name cannot be used again, and what is left in it may continue to run and cost',
+    why: 'its name cannot be used again, and what is left in it may continue to run and incur costs',
     ...cause,
   };
 }
@@ -75,7 +75,7 @@ function findCause(namespace: NamespaceEvidence, isManagerAway: boolean): Cause 
   if (finalizers !== undefined && isProtectionOnly(finalizers)) {
     return {
       evidence,
-      next: 'end the pods that still use these objects: Kubernetes then removes its finalizer by itself. Removed by hand, it leaves pods with volumes that are gone',
+      next: 'delete the pods that still use these objects: Kubernetes then removes its finalizer by itself. Removed by hand, it leaves pods with volumes that are gone',
       commands: [
         etcdscopeCommand('kube', 'get', 'pods', '-n', namespace.name),
         ...showResources(namespace.name, remaining ?? ''),
@@ -85,28 +85,28 @@ function findCause(namespace: NamespaceEvidence, isManagerAway: boolean): Cause 
   if (finalizers !== undefined) {
     return {
       evidence,
-      next: 'start the program that removes the finalizer of these objects. Only if it is gone permanently, remove the finalizer from each of them, because what it cleans up outside of the cluster stays',
+      next: 'start the controller that removes the finalizer of these objects. Only if it is gone permanently, remove the finalizer from each of them, because what it cleans up outside of the cluster stays',
       commands: showResources(namespace.name, remaining ?? ''),
     };
   }
   if (discovery !== undefined) {
     return {
       evidence,
-      next: 'repair the API that cannot be asked, or delete its APIService if its program was removed',
+      next: 'repair the unavailable API, or delete its APIService if it was uninstalled',
       commands: [etcdscopeCommand('kube', 'get', 'apiservices')],
     };
   }
   if (details.length > 0) {
     return {
       evidence,
-      next: 'see what keeps these objects',
+      next: 'see what blocks the deletion of these objects',
       commands: showResources(namespace.name, remaining ?? ''),
     };
   }
   return namespace.finalizers.length > 0
     ? {
         evidence: `it waits for ${formatNames(namespace.finalizers.map(safeText))}`,
-        next: 'start the program that removes this finalizer of the namespace',
+        next: 'start the controller that removes this finalizer of the namespace',
         commands: [],
       }
     : {

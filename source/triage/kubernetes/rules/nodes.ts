@@ -57,11 +57,11 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
         ? `no node ${verb} reported for ${duration(first)}${before}`
         : `${silent.length === 1 ? `node ${names[0]}` : `${silent.length} of ${all} nodes`} ${verb} not reported for ${duration(first)}${before}`,
       why: isAll
-        ? 'Kubernetes does not know which pods run, and moves none'
-        : `${silent.length === 1 ? 'its' : 'their'} pods may be gone or cut off; after five minutes they are started on other nodes, if their volumes allow it`,
+        ? 'Kubernetes does not know which pods run, and evicts none'
+        : `${silent.length === 1 ? 'its' : 'their'} pods may be gone or cut off; after five minutes they are evicted and replaced on other nodes, if their volumes allow it`,
       evidence: `no new renewal of the ${silent.length === 1 ? 'lease' : 'leases'} of ${formatNames(names)} is in etcd`,
       next: isAll
-        ? 'all at once is rarely the nodes: check the address and the certificate that kubelets use for the API server, then read the log of one'
+        ? 'when all fail at once, the cause is rarely in the nodes: check the address and the certificate that kubelets use for the API server, then read the log of one'
         : `on ${silent.length === 1 ? names[0] : 'these hosts'}, see whether the machine and its kubelet run`,
       commands: showKubelet(evidence.host),
     },
@@ -96,12 +96,12 @@ function judgeReadiness(silent: readonly LeaseEvidence[], evidence: KubernetesEv
       subject: formatNames(names),
       title: `${group.length === 1 ? `node ${names[0]}` : `${group.length} nodes`} ${group.length === 1 ? 'is' : 'are'} ${isReady ? `short of ${what}` : 'not ready'}`,
       why: isReady
-        ? 'pods are evicted from it, and it gets no new ones'
-        : 'it gets no new pods, and services send nothing to its pods',
+        ? 'pods are evicted from it, and no new ones are scheduled there'
+        : 'no pods are scheduled on it, and Services send no traffic to its pods',
       evidence: isReady ? `reported by ${formatNames(names)}` : `${formatNames(names)}: ${what}`,
       ...(/network|cni/iu.test(what)
         ? {
-            next: `see whether a pod of the network plugin runs on ${names[0]}`,
+            next: `see whether a pod of the network plugin (CNI) runs on ${names[0]}`,
             commands: [showPodsOn(group[0]?.node.name ?? '')],
           }
         : { next: `on ${names[0]}, read the log of the kubelet`, commands: showKubelet(evidence.host) }),

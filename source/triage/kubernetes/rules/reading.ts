@@ -8,7 +8,7 @@ import { formatNames } from '../finding.js';
 
 function listReadings(evidence: KubernetesEvidence): Readonly<Record<string, Reading<unknown>>> {
   return {
-    'signs of life of API servers': evidence.aliveApiServers,
+    'leases of API servers': evidence.aliveApiServers,
     'leases of kube-system': evidence.systemLeases,
     'leases of nodes': evidence.nodeLeases,
     nodes: evidence.nodes,

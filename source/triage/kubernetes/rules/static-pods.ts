@@ -105,8 +105,8 @@ function describeLackedFiles(
       ? rewriteKubeconfig(program.replace('kube-', ''), node)
       : {
           next: files.some((file) => authority.test(file.path))
-            ? 'copy it from another master or a backup. Do not make a new authority or key: nothing in the cluster would trust it'
-            : 'copy it from a backup, or make it again with the tool that set up this host',
+            ? 'copy it from another master or a backup. Do not create a new CA or key: nothing in the cluster would trust it'
+            : 'copy it from a backup, or regenerate it with the tool that provisioned this host',
         }),
   };
 }

@@ -17,7 +17,7 @@ export function judgeValues({ damaged, objectsDecoded }: KubernetesEvidence): re
       severity: 'critical',
       subject: 'cluster',
       title: `${formatCount(damaged.length, 'value')} cannot be decoded`,
-      why: 'one such value makes the API server refuse the whole list: kubectl fails for all objects of the kind, and so do the controllers that need them',
+      why: 'one such value makes the API server fail the whole list: kubectl fails for all objects of the kind, and so do the controllers that need them',
       evidence: `${formatNames(damaged.map(({ key }) => keyText(toBytes(key))))}: ${safeText(first.problem)}`,
       next: 'find all of them; the output says how to repair each',
       commands: [etcdscopeCommand('damaged')],
@@ -45,12 +45,12 @@ export function judgeEncryption({ encryptionKeys, host }: KubernetesEvidence): r
       severity: 'critical',
       subject: thisHost,
       title: `${resources} are encrypted with ${isOne ? 'a key' : 'keys'} that the API server of this host lacks`,
-      why: 'one object that it cannot decrypt makes the API server refuse the whole list, and most controllers stop',
+      why: 'one object that it cannot decrypt makes the API server fail the whole list, and most controllers stop',
       evidence:
         encryption.path === undefined
           ? `the ${isOne ? 'key is' : 'keys are'} ${keys}; the API server runs without --encryption-provider-config`
           : `the ${isOne ? 'key is' : 'keys are'} ${keys}; ${safeText(encryption.path)} does not have ${isOne ? 'it' : 'them'}`,
-      next: 'copy the encryption configuration from another master or a backup. Never make a new key of the same name',
+      next: 'copy the encryption configuration from another master or a backup. Never generate a new key with the same name',
     },
   ];
 }

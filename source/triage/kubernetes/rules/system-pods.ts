@@ -14,7 +14,7 @@ export function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict[
   if (pods.length === 0) {
     return evidence.pods.read === 0
       ? []
-      : [reportOk(`${formatCount(evidence.pods.read, 'system pod')} well`)];
+      : [reportOk(`${formatCount(evidence.pods.read, 'system pod')} healthy`)];
   }
   // Pods of one workload have the same problem. A message may name the pod, and so differ.
   const groups = Map.groupBy(pods, (pod) => `${pod.namespace}/${workloadOf(pod.name)} ${pod.status}`);
@@ -36,14 +36,14 @@ function reportPods(group: readonly PodEvidence[]): Verdict {
   const state = safeText(status);
   const details = [
     message,
-    lastEnd === '' ? '' : `container ${container} ended: ${lastEnd}`,
+    lastEnd === '' ? '' : `container ${container} terminated: ${lastEnd}`,
     restarts === 0 ? '' : `${formatCount(restarts, 'restart')} so far`,
   ].filter((part) => part !== '');
   return {
     severity: 'warning',
     subject: formatNames(names),
     title: `${group.length === 1 ? `${safeText(namespace)}/${names[0]}` : `${group.length} pods of ${safeText(namespace)}/${safeText(workloadOf(name))}`} ${describeState(state, group.length)}`,
-    why: 'pods of this namespace do work that the whole cluster needs, such as names, networks and volumes',
+    why: 'pods of this namespace do work that the whole cluster needs, such as DNS, networking and storage',
     evidence: details.length === 0 ? `its status is ${state}` : safeText(details.join('; ')),
     ...advise(first),
   };
@@ -57,7 +57,7 @@ function advise(pod: PodEvidence): Pick<Verdict, 'next' | 'commands'> {
   const showObject = etcdscopeCommand('kube', 'get', 'pod', name, '-n', namespace, '-o', 'yaml');
   if (node === '') {
     return {
-      next: 'no node has taken it: solve what the evidence says; its tolerations and requests are in the object',
+      next: 'it is not scheduled: fix what the evidence says; its tolerations and requests are in the object',
       commands: [showObject],
     };
   }
@@ -76,7 +76,7 @@ function advise(pod: PodEvidence): Pick<Verdict, 'next' | 'commands'> {
   const selector = `--field-selector=involvedObject.name=${name}`;
   return {
     next: imageFaults.test(status)
-      ? `see whether the image exists, and whether ${host} can reach its registry and log in there; its events say what failed`
+      ? `see whether the image exists, and whether ${host} can reach its registry and authenticate there; its events say what failed`
       : `its events say what it waits for, such as a volume, a Secret or the network of ${host}`,
     commands: [etcdscopeCommand('kube', 'get', 'events', '-n', namespace, selector), showObject],
   };

@@ -17,7 +17,7 @@ export function judgeWebhooks(evidence: KubernetesEvidence): readonly Verdict[] 
   const verdicts = [...groups.values()].flatMap((group) => judgeService(group, evidence));
   const all = [...verdicts, ...judgeConversions(evidence)];
   const count = webhooks.items.length + conversions.items.length;
-  return all.length > 0 || count === 0 ? all : [reportOk(`${formatCount(count, 'webhook')} can be asked`)];
+  return all.length > 0 || count === 0 ? all : [reportOk(`${formatCount(count, 'webhook')} available`)];
 }
 
 /** The service when it certainly has no endpoint that is ready. */
@@ -67,8 +67,10 @@ function judgeService(group: readonly WebhookEvidence[], evidence: KubernetesEvi
   const asks = (change: Change): boolean =>
     group.some((webhook) => !webhook.isSelective && isAsked(webhook, change, evidence));
   const effects = [
-    ...(asks(renewLease) ? ['no node can renew its lease, so all nodes count as lost'] : []),
-    ...(asks(createPod(namespace)) ? ['its own pods cannot be created without it, so it cannot heal'] : []),
+    ...(asks(renewLease) ? ['no node can renew its lease, so all nodes become NotReady'] : []),
+    ...(asks(createPod(namespace))
+      ? ['its own pods cannot be created without it, so it cannot recover']
+      : []),
     ...(asks(createPod('kube-system')) && namespace !== 'kube-system'
       ? ['no pod of kube-system can be created']
       : []),
@@ -79,8 +81,8 @@ function judgeService(group: readonly WebhookEvidence[], evidence: KubernetesEvi
     {
       severity: effects.length > 0 ? 'critical' : 'warning',
       subject: safeText(serviceText(first.service)),
-      title: `${isOne ? 'webhook' : `${names.length} webhooks`} ${formatNames(names)} cannot be asked: changes are refused`,
-      why: [`the API server refuses ${describeResources(group)} until the webhook responds`, ...effects].join(
+      title: `${isOne ? 'webhook' : `${names.length} webhooks`} ${formatNames(names)} cannot be called: changes are rejected`,
+      why: [`the API server rejects ${describeResources(group)} until the webhook responds`, ...effects].join(
         '; ',
       ),
       evidence: `${describeBackend(backend)}; failurePolicy is Fail`,
@@ -95,8 +97,8 @@ const patchesMax = 3;
 function describeNext({ state }: BackendEvidence, isDeadlock: boolean, evidence: KubernetesEvidence): string {
   const needsApi = describeNeed(evidence);
   return state === 'no-service'
-    ? `if its program was removed, delete the configuration, too; until then let changes pass without it (${needsApi})`
-    : `see why its pods are not ready. ${isDeadlock ? 'They may need' : 'If they need'} the webhook itself to start: let changes pass without it until they run, then set Fail again (${needsApi})`;
+    ? `if it was uninstalled, delete its configuration, too; until then set failurePolicy to Ignore (${needsApi})`
+    : `see why its pods are not ready. ${isDeadlock ? 'They may need' : 'If they need'} the webhook itself to start: set failurePolicy to Ignore until they run, then set Fail again (${needsApi})`;
 }
 
 /** Said of steps with kubectl. */
@@ -108,7 +110,7 @@ export const describeNeed = (evidence: KubernetesEvidence): string =>
 function describeResources(group: readonly WebhookEvidence[]): string {
   const resources = [...new Set(group.flatMap(({ rules }) => rules.flatMap((rule) => rule.resources)))];
   return resources.some((resource) => resource.startsWith('*'))
-    ? 'changes of any kind that it asks the webhook about'
+    ? 'all changes that match the rules of the webhook'
     : `changes of ${formatNames(resources.map(safeText))}`;
 }
 
@@ -139,7 +141,7 @@ function judgeConversions(evidence: KubernetesEvidence): readonly Verdict[] {
         evidence: `${describeBackend(backend)}; it is the conversion webhook of ${group.length === 1 ? 'this kind' : 'these kinds'}`,
         next:
           backend.state === 'no-service'
-            ? 'its program was probably removed, and its kinds are left over: install it again, or delete them when their objects are not needed any more'
+            ? 'its operator was probably uninstalled, and its CRDs are left over: install it again, or delete them when their objects are not needed any more'
             : 'see why its pods are not ready',
         commands: [showPods(first.service.namespace)],
       },

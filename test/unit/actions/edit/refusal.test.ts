@@ -22,21 +22,21 @@ describe('a refused change', () => {
   test('names the kubectl command for a Kubernetes object', () => {
     assert.equal(
       reasonOf('put', { key: podKey, value: pod }, false),
-      'Kubernetes keeps this key: use kubectl -n default edit pod web-1.',
+      'Kubernetes manages this key: use kubectl -n default edit pod web-1.',
     );
     assert.equal(
       reasonOf('delete', { key: widgetKey, value: widget }, false),
-      'Kubernetes keeps this key: use kubectl -n default delete widgets.acme.io w.',
+      'Kubernetes manages this key: use kubectl -n default delete widgets.acme.io w.',
     );
     assert.equal(
       reasonOf('put', { key: bytes('/registry/minions/n1'), value: undefined }, false),
-      'Kubernetes keeps this key: use kubectl edit nodes n1.',
+      'Kubernetes manages this key: use kubectl edit nodes n1.',
     );
   });
 
   test('names the API server when kubectl has no command for it', () => {
     const books = { key: bytes('/registry/ranges/serviceips'), value: undefined };
-    assert.match(reasonOf('put', books, false) ?? '', /^Kubernetes keeps this key: /u);
+    assert.match(reasonOf('put', books, false) ?? '', /^Kubernetes manages this key: /u);
     assert.match(
       reasonOf('delete', { key: bytes('compact_rev_key'), value: bytes('41') }, false) ?? '',
       /leave it to the API server/u,
@@ -50,11 +50,11 @@ describe('a refused change', () => {
     const otherKey = bytes('/a/k8s/acme.io/widgets/default/w');
     assert.equal(
       reasonOf('edit', { key: otherKey, value: widget }, false),
-      'Kubernetes keeps this key: use kubectl -n default edit widgets.acme.io w.',
+      'Kubernetes manages this key: use kubectl -n default edit widgets.acme.io w.',
     );
     assert.equal(
       reasonOf('delete', { key: bytes('/a/k8s/pods/default/web-1'), value: pod }, false),
-      'Kubernetes keeps this key: use kubectl -n default delete pod web-1.',
+      'Kubernetes manages this key: use kubectl -n default delete pod web-1.',
     );
   });
 
@@ -63,7 +63,7 @@ describe('a refused change', () => {
     assert.equal(reasonOf('delete', { key: podKey, value: pod }, true), undefined);
     assert.equal(
       reasonOf('edit', { key: podKey, value: pod }, true),
-      'Kubernetes keeps this key as protobuf, which cannot be written from text: use kubectl -n default edit pod web-1.',
+      'Kubernetes stores this key as protobuf, which cannot be written from text: use kubectl -n default edit pod web-1.',
     );
   });
 

@@ -56,7 +56,7 @@ test('two of five are left: the newer one is rescued, and all others join it', (
       ...['m1', 'm3', 'm4', 'm5'].map((name) => `${name}: etcdscope rejoin https://10.0.0.242:2380`),
     ],
   );
-  assert.match(guide.first[0] ?? '', /Perhaps it is this host that is cut off/u);
+  assert.match(guide.first[0] ?? '', /This host may be partitioned from the others/u);
 });
 
 test('a member is stopped only after a dry run, and started only after the rescue', () => {

@@ -158,7 +158,7 @@ for (const size of sizes) {
       await screen.press('return');
       await settleUntil(screen, 'Report ─ written');
       const page = await readFile(join(directory, 'help.md'), 'utf8');
-      assert.match(page, /^# Report about an etcd cluster/u);
+      assert.match(page, /^# etcd cluster report/u);
       await screen.press('return');
       await screen.type(':report ~/help');
       await screen.press('return');

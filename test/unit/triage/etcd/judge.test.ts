@@ -646,7 +646,7 @@ test('raft lag: says whether it grows or shrinks against the look before', () =>
     const history = { ...calm, samples: [{ ...first, members: before }, last] };
     return findingsOf(clusterOf(members, { history }), 'raft-lag')[0]?.title ?? '';
   };
-  assert.match(title(5_000), /6,000 entries behind the leader and falling back/);
+  assert.match(title(5_000), /6,000 entries behind the leader and falling further behind/);
   assert.match(title(7_000), /and catching up/);
   assert.doesNotMatch(title(6_000), /falling|catching/);
 });
@@ -721,7 +721,7 @@ test('versions: upgrades and downgrades are distinguished, and mixed patch relea
     versionsOf(['banana']).map(({ severity }) => severity),
     ['unknown'],
   );
-  assert.match(titles(['3.4.23'])[0] ?? '', /3\.4 gets no more fixes/);
+  assert.match(titles(['3.4.23'])[0] ?? '', /3\.4 is end of life/);
 });
 
 test('versions: the release that etcd requires before 3.6 comes before any further upgrade', () => {
@@ -753,7 +753,7 @@ test('versions: releases that can corrupt data, by the last patch that does', ()
   // The last release with each bug, and the first without it, are those of etcd's changelogs.
   for (const [bug, members, last, fixed] of [
     [/after an interrupted one/u, 1, '3.4.3', '3.4.4'],
-    [/restarts while auth is on/u, 3, '3.4.7', '3.4.8'],
+    [/restarts while auth is enabled/u, 3, '3.4.7', '3.4.8'],
     [/saves a Raft snapshot/u, 1, '3.4.7', '3.4.8'],
     [/single voting member/u, 1, '3.4.20', '3.4.21'],
     [/single voting member/u, 1, '3.5.4', '3.5.5'],
@@ -860,7 +860,7 @@ test('certificate files: judged only on a host of the cluster, by the first to e
     );
   assert.deepEqual(
     judged(fileOf('/a', 31), fileOf('/b', 400)).map(({ severity, title }) => [severity, title]),
-    [['ok', '2 certificate files for 31 d or longer']],
+    [['ok', '2 certificate files valid for 31 d or longer']],
   );
   const [worst, soon] = judged(
     fileOf('/ca', 400),
