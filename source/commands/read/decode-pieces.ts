@@ -1,5 +1,5 @@
 import { isKubernetesProtobuf, protobufEnd } from '../../kubernetes/codec/envelope.js';
-import { isJson } from '../../kubernetes/codec/json.js';
+import { tryParseJson } from '../../kubernetes/codec/json.js';
 
 /** One value of an input that may have several. */
 export interface Piece {
@@ -33,7 +33,9 @@ function findExpectedEnd(bytes: Buffer, start: number): number | undefined {
     return protobufEnd(bytes, start);
   }
   const end = findLineEnd(bytes, start);
-  return bytes[start] !== 0x7b || isJson(bytes.toString('utf8', start, end)) ? end : undefined;
+  return bytes[start] !== 0x7b || tryParseJson(bytes.toString('utf8', start, end)) !== undefined
+    ? end
+    : undefined;
 }
 
 /** The end of a value that begins at `start`: the line feed before a key or another value, or before the end. */
@@ -155,7 +157,8 @@ function readBase64Value(text: string): Buffer | undefined {
   }
   const value = Buffer.from(text, 'base64');
   // Other texts can begin like base64 of JSON.
-  const isValue = beginsValue(value, 0) && (value[0] !== 0x7b || isJson(value.toString()));
+  const isValue =
+    beginsValue(value, 0) && (value[0] !== 0x7b || tryParseJson(value.toString()) !== undefined);
   return isValue ? value : undefined;
 }
 

@@ -1,12 +1,22 @@
+/** Turns the structural diff of two values into a flat list of changed leaves. */
+
 import { isCbor } from '../../kubernetes/codec/cbor.js';
 import { describeValue, type KubeObject } from '../../kubernetes/codec/describe.js';
-import { type Change, diffObjects, pathText } from '../../kubernetes/codec/diff.js';
+import { type Change, diffObjects, type PathPart, pathText } from '../../kubernetes/codec/diff.js';
 import { isKubernetesProtobuf } from '../../kubernetes/codec/envelope.js';
+import { parseVerbatimJson } from '../../kubernetes/codec/json.js';
 import { objectYaml } from '../../kubernetes/codec/object-text.js';
 import { compactJson } from '../../kubernetes/codec/print-json.js';
 import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
 import { isList, isMap, type KubeTree } from '../../kubernetes/codec/tree.js';
-import type { LeafChange } from './json-leaves.js';
+
+/** A changed value at a path such as `spec.containers[0].image`. */
+export interface LeafChange {
+  readonly path: string;
+  /** JSON text, so that numbers of any size are exact. Undefined when the leaf did not exist. */
+  readonly before: string | undefined;
+  readonly after: string | undefined;
+}
 
 /** The differences between two stored Kubernetes objects. Those of `metadata.managedFields` come last. */
 export interface ObjectChanges {
@@ -23,28 +33,108 @@ export function decodeObject(value: Uint8Array): KubeObject | undefined {
 
 const isBinaryObject = (value: Uint8Array): boolean => isKubernetesProtobuf(value) || isCbor(value);
 
-/** Lists the leaves of a part that was added or removed. */
-function leavesOf(path: Change['path'], tree: KubeTree): readonly (readonly [path: string, text: string])[] {
-  if (isMap(tree) && tree.size > 0) {
-    return [...tree].flatMap(([name, member]) => leavesOf([...path, { kind: 'member', name }], member));
-  }
-  if (isList(tree) && tree.some((item) => isMap(item) || isList(item))) {
-    return tree.flatMap((item, at) => leavesOf([...path, { kind: 'item', name: String(at) }], item));
-  }
-  return [[pathText(path), compactJson(tree)]];
+type Path = readonly PathPart[];
+
+/** How paths and leaves are written. `diff -w json` prints both notations, so they must not change. */
+interface Notation {
+  /** True for a list that counts as one leaf. */
+  isWholeList(list: readonly KubeTree[]): boolean;
+  pathText(path: Path): string;
+  leafText(leaf: KubeTree): string;
 }
 
-function leafChanges({ path, before, after }: Change): readonly LeafChange[] {
-  if (before !== undefined && after !== undefined) {
-    return [{ path: pathText(path), before: compactJson(before), after: compactJson(after) }];
+const objectNotation: Notation = {
+  isWholeList: (list) => !list.some((item) => isMap(item) || isList(item)),
+  pathText,
+  leafText: compactJson,
+};
+
+const jsonNotation: Notation = {
+  isWholeList: (list) => list.length === 0,
+  pathText: (path) => path.map(jsonPathPart).join('').replace(/^\./, ''),
+  leafText: (leaf) => (typeof leaf === 'string' ? leaf : compactJson(leaf)),
+};
+
+function jsonPathPart({ kind, name }: PathPart): string {
+  if (kind === 'item') {
+    return `[${name}]`;
   }
-  const old = before === undefined ? [] : leavesOf(path, before);
-  const now = after === undefined ? [] : leavesOf(path, after);
-  return [
-    ...old.map(([place, text]) => ({ path: place, before: text, after: undefined })),
-    ...now.map(([place, text]) => ({ path: place, before: undefined, after: text })),
-  ];
+  return /^[A-Za-z_][\w-]*$/.test(name) ? `.${name}` : `[${JSON.stringify(name)}]`;
 }
+
+function isLeaf(tree: KubeTree | undefined, notation: Notation): tree is KubeTree {
+  return isMap(tree) ? tree.size === 0 : isList(tree) ? notation.isWholeList(tree) : tree !== undefined;
+}
+
+function* listLeaves(
+  path: Path,
+  tree: KubeTree | undefined,
+  notation: Notation,
+): Generator<readonly [string, string]> {
+  if (isMap(tree) && tree.size > 0) {
+    for (const [name, member] of tree) {
+      yield* listLeaves([...path, { kind: 'member', name }], member, notation);
+    }
+  } else if (isList(tree) && !notation.isWholeList(tree)) {
+    for (const [index, item] of tree.entries()) {
+      yield* listLeaves([...path, { kind: 'item', name: String(index) }], item, notation);
+    }
+  } else if (tree !== undefined) {
+    yield [notation.pathText(path), notation.leafText(tree)];
+  }
+}
+
+/** A leaf that replaces a leaf is one change. Otherwise each removed and each added leaf is one. */
+function* flattenChanges(changes: readonly Change[], notation: Notation): Generator<LeafChange> {
+  for (const { path, before, after } of changes) {
+    if (isLeaf(before, notation) && isLeaf(after, notation)) {
+      yield {
+        path: notation.pathText(path),
+        before: notation.leafText(before),
+        after: notation.leafText(after),
+      };
+      continue;
+    }
+    for (const [place, text] of listLeaves(path, before, notation)) {
+      yield { path: place, before: text, after: undefined };
+    }
+    for (const [place, text] of listLeaves(path, after, notation)) {
+      yield { path: place, before: undefined, after: text };
+    }
+  }
+}
+
+/** JSON with more changes, or longer paths in all, is compared line by line. */
+const leavesMax = 20_000;
+const pathCharactersMax = 4_000_000;
+
+/**
+ * Compares two JSON objects or lists by the source text of their leaves, so `1.0` differs from `1`. Empty when
+ * only the layout or the order of names differs. Undefined for other texts, duplicate names and huge changes.
+ */
+export function jsonChanges(before: string, after: string): readonly LeafChange[] | undefined {
+  const [old, now] = [before, after].map((text) =>
+    /^\s*[{[]/.test(text) ? parseVerbatimJson(text) : undefined,
+  );
+  if (old === undefined || now === undefined) {
+    return undefined;
+  }
+  const { changes, isWhole } = diffObjects(old, now, { isPositional: true, changesMax: leavesMax });
+  const leaves: LeafChange[] = [];
+  let pathCharacters = 0;
+  for (const leaf of flattenChanges(changes, jsonNotation)) {
+    pathCharacters += leaf.path.length;
+    if (!isWhole || leaves.push(leaf) > leavesMax || pathCharacters > pathCharactersMax) {
+      return undefined;
+    }
+  }
+  return moveToEnd(leaves, (leaf) => leaf.before === undefined);
+}
+
+const moveToEnd = (
+  leaves: readonly LeafChange[],
+  isLast: (leaf: LeafChange) => boolean,
+): readonly LeafChange[] => [...leaves.filter((leaf) => !isLast(leaf)), ...leaves.filter(isLast)];
 
 const isOfManagers = ({ path }: LeafChange): boolean => path.startsWith('metadata.managedFields');
 
@@ -61,12 +151,8 @@ export function objectChanges(before: Uint8Array, after: Uint8Array): ObjectChan
     return undefined;
   }
   const { changes, isWhole } = diffObjects(old.tree, now.tree);
-  const leaves = changes.flatMap(leafChanges);
-  if (leaves.length === 0) {
-    return undefined;
-  }
-  const ordered = [...leaves.filter((leaf) => !isOfManagers(leaf)), ...leaves.filter(isOfManagers)];
-  return { changes: ordered, isWhole };
+  const leaves = [...flattenChanges(changes, objectNotation)];
+  return leaves.length === 0 ? undefined : { changes: moveToEnd(leaves, isOfManagers), isWhole };
 }
 
 /** Prints an object as YAML. Undefined when the value is no binary object, or is too large to print. */

@@ -15,6 +15,9 @@ export interface ObjectSummary {
   readonly writer: string | undefined;
 }
 
+/** Equal trees can come from different bytes: `1.0` and `1`, another order of names, another encoding. */
+export const sameFields = 'same fields, different bytes';
+
 /** Limits that keep a summary on one line. */
 const wordsMax = 5;
 const restMax = 3;
@@ -137,7 +140,7 @@ function describeUpdate(before: KubeObject, after: KubeObject): readonly string[
   const facets = facetsOf(after.objectKind);
   const { changes } = diffObjects(before.tree, after.tree);
   if (changes.length === 0) {
-    return ['written again, unchanged'];
+    return [sameFields];
   }
   const words = [
     ...describeDeletion(before.tree, after.tree),
@@ -175,19 +178,17 @@ function describeCreation({ objectKind, tree }: KubeObject): readonly string[] {
     .slice(0, wordsMax);
 }
 
-/** Describes a change of JSON that is no Kubernetes object. `isHidden` leaves the values out. */
+/** Describes a change of JSON that is no Kubernetes object; empty for equal trees. `isHidden` omits the values. */
 export function summariseJson(before: KubeTree, after: KubeTree, isHidden: boolean): readonly string[] {
   const { changes } = diffObjects(before, after);
   const words = changes.slice(0, restMax).map((change) => describeChange(change, isHidden));
-  if (changes.length === 0) {
-    return ['written again, unchanged'];
-  }
   return changes.length > restMax ? [...words, `+${changes.length - restMax} more`] : words;
 }
 
 /**
  * Describes in one line what happened to an object. `before` is undefined when the object was created, or
- * when its earlier state is not known. For a deleted object, `after` is its last state.
+ * when its earlier state is not known. For a deleted object, `after` is its last state. The caller
+ * handles a write of identical bytes.
  */
 export function summariseObject(before: KubeObject | undefined, after: KubeObject): ObjectSummary {
   const isSameKind = before?.objectKind === after.objectKind;

@@ -3,8 +3,13 @@ import { prettyJson } from '../../base/text/pretty-json.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { type ByteChanges, byteChanges } from './byte-changes.js';
 import { type Hunk, hunksOf, linesOf } from './hunks.js';
-import { jsonChanges, type LeafChange } from './json-leaves.js';
-import { type ObjectChanges, objectChanges, protobufText } from './object-changes.js';
+import {
+  jsonChanges,
+  type LeafChange,
+  type ObjectChanges,
+  objectChanges,
+  protobufText,
+} from './object-changes.js';
 import { cutToDifference, fitChangedLines, summariseLines, summariseText } from './summarise-text.js';
 
 /** The difference between two values of a key, in the form that shows it best. */

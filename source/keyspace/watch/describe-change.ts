@@ -5,7 +5,7 @@ import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.j
 import { isSecret, isSecretKind } from '../../kubernetes/codec/mask.js';
 import { isSecretKey } from '../../kubernetes/codec/registry-key.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
-import { summariseJson, summariseObject } from '../history/summarise-object.js';
+import { sameFields, summariseJson, summariseObject } from '../history/summarise-object.js';
 import { describeDiff, diffValues } from '../history/value-diff.js';
 import type { ChangeWords, LoggedChange } from './log-entry.js';
 
@@ -40,6 +40,13 @@ function describeWrite(change: LoggedChange): ChangeWords | undefined {
   if (isPossiblySecret(change, after)) {
     return undefined;
   }
+  if (
+    change.before !== undefined &&
+    change.after !== undefined &&
+    Buffer.compare(change.before, change.after) === 0
+  ) {
+    return toChangeWords(['written again, unchanged']);
+  }
   if (after?.kind === 'object') {
     // Without the previous value, an update would read as if all of it were new.
     if (change.type === 'updated' && before?.kind !== 'object') {
@@ -49,19 +56,14 @@ function describeWrite(change: LoggedChange): ChangeWords | undefined {
     return toChangeWords(words, writer);
   }
   if (after?.kind === 'text' && before?.kind === 'text') {
-    return toChangeWords([describeTextChange(change)]);
+    return toChangeWords([describeDiff(diffValues(change.before, change.after))]);
   }
   if (after?.kind !== 'json' || before?.kind !== 'json') {
     return undefined;
   }
   const isHidden = isSecretKind(textAt(after.tree, 'kind'));
-  return toChangeWords(summariseJson(before.tree, after.tree, isHidden));
-}
-
-/** Returns `280→310`, or the first line that changed. */
-function describeTextChange({ before, after }: LoggedChange): string {
-  const diff = diffValues(before, after);
-  return diff.kind === 'same' ? 'written again, unchanged' : describeDiff(diff);
+  const words = summariseJson(before.tree, after.tree, isHidden);
+  return toChangeWords(words.length === 0 ? [sameFields] : words);
 }
 
 /**

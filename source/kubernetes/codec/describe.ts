@@ -12,7 +12,7 @@ import {
   readEnvelope,
 } from './envelope.js';
 import { allFieldsOf, type FieldSelection } from './field-selection.js';
-import { JsonError, parseJson } from './json.js';
+import { tryParseJson } from './json.js';
 import { kindMessage } from './schema.js';
 import { isMap, type KubeMap, type KubeTree, textAt } from './tree.js';
 
@@ -106,17 +106,7 @@ function describeProtobuf(bytes: Buffer, selection: FieldSelection | undefined):
  * counts as text.
  */
 function jsonOf(text: string): KubeTree | undefined {
-  if (!/^[ \n\r\t]*[{[]/.test(text)) {
-    return undefined;
-  }
-  try {
-    return parseJson(text);
-  } catch (error) {
-    if (error instanceof JsonError) {
-      return undefined;
-    }
-    throw error;
-  }
+  return /^[ \n\r\t]*[{[]/.test(text) ? tryParseJson(text) : undefined;
 }
 
 function describePlain(bytes: Buffer): KubeValue {

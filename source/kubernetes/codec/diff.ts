@@ -22,7 +22,7 @@ export interface Difference {
 }
 
 /** More changes would help no reader, and a list can have a hundred thousand endpoints. */
-const changesMax = 2_000;
+const usualChangesMax = 2_000;
 
 /**
  * Members that tell the items of a list apart, like the merge keys of the Kubernetes API. The first set that
@@ -54,10 +54,7 @@ function keyText(value: KubeTree | undefined): string | undefined {
 }
 
 /** Names the items by these members. Undefined when an item has no name, or two have the same. */
-function nameItemsBy(
-  items: readonly KubeTree[],
-  members: readonly string[],
-): ReadonlyMap<string, KubeTree> | undefined {
+function nameItemsBy(items: readonly KubeTree[], members: readonly string[]): KubeMap | undefined {
   const named = new Map<string, KubeTree>();
   for (const item of items) {
     if (!isMap(item)) {
@@ -76,70 +73,78 @@ function nameItemsBy(
   return named;
 }
 
-function isSame(one: KubeTree, other: KubeTree): boolean {
-  if (isMap(one) && isMap(other)) {
-    return (
-      one.size === other.size && [...one].every(([name, value]) => isSameOrAbsent(value, other.get(name)))
-    );
-  }
-  if (isList(one) && isList(other)) {
-    return one.length === other.length && one.every((item, index) => isSameOrAbsent(item, other[index]));
-  }
-  return Object.is(one, other);
-}
+const isSameList = (one: readonly KubeTree[], other: readonly KubeTree[]): boolean =>
+  one.length === other.length && one.every((item, index) => Object.is(item, other[index]));
 
-function isSameOrAbsent(one: KubeTree, other: KubeTree | undefined): boolean {
-  return other !== undefined && isSame(one, other);
+export interface DiffOptions {
+  /** Compares all lists index by index, for JSON that does not follow the conventions of Kubernetes. */
+  readonly isPositional?: boolean;
+  readonly changesMax?: number;
 }
 
 class Comparison {
   readonly changes: Change[] = [];
   isWhole = true;
+  readonly #options: DiffOptions;
+  /** The path of the values being compared. It is copied only for a change. */
+  readonly #path: PathPart[] = [];
 
-  compare(before: KubeTree | undefined, after: KubeTree | undefined, path: readonly PathPart[]): void {
+  constructor(options: DiffOptions) {
+    this.#options = options;
+  }
+
+  compare(before: KubeTree | undefined, after: KubeTree | undefined): void {
     if (isMap(before) && isMap(after)) {
-      this.#members(before, after, path);
+      this.#compareChildren('member', before, after);
     } else if (isList(before) && isList(after)) {
-      this.#items(before, after, path);
-    } else if (before === undefined || after === undefined || !isSame(before, after)) {
-      this.#add({ path, before, after });
+      this.#compareLists(before, after);
+    } else if (!Object.is(before, after)) {
+      this.#add(before, after);
     }
   }
 
-  #add(change: Change): void {
-    if (this.changes.length < changesMax) {
-      this.changes.push(change);
+  #add(before: KubeTree | undefined, after: KubeTree | undefined, ...more: readonly PathPart[]): void {
+    if (this.changes.length < (this.#options.changesMax ?? usualChangesMax)) {
+      this.changes.push({ path: [...this.#path, ...more], before, after });
     } else {
       this.isWhole = false;
     }
   }
 
-  #members(before: KubeMap, after: KubeMap, path: readonly PathPart[]): void {
+  #compareChildren(kind: PathPart['kind'], before: KubeMap, after: KubeMap): void {
     for (const name of new Set([...before.keys(), ...after.keys()])) {
-      this.compare(before.get(name), after.get(name), [...path, { kind: 'member', name }]);
+      this.#path.push({ kind, name });
+      this.compare(before.get(name), after.get(name));
+      this.#path.pop();
     }
   }
 
-  #items(before: readonly KubeTree[], after: readonly KubeTree[], path: readonly PathPart[]): void {
-    if (before.every(isScalar) && after.every(isScalar)) {
-      if (!isSame(before, after)) {
-        this.#add({ path, before, after });
-      }
-      return;
+  #compareLists(before: readonly KubeTree[], after: readonly KubeTree[]): void {
+    if (this.#options.isPositional === true) {
+      this.#compareChildren('item', nameItemsByIndex(before), nameItemsByIndex(after));
+    } else if (!before.every(isScalar) || !after.every(isScalar)) {
+      const [old, now] = nameItems(before, after);
+      this.#compareChildren('item', old, now);
+      this.#compareOrder(old, now);
+    } else if (!isSameList(before, after)) {
+      this.#add(before, after);
     }
-    const [old, now] = nameItems(before, after);
-    for (const name of new Set([...old.keys(), ...now.keys()])) {
-      this.compare(old.get(name), now.get(name), [...path, { kind: 'item', name }]);
+  }
+
+  /** Matching by name hides a new order, which matters for init containers and environment variables. */
+  #compareOrder(before: KubeMap, after: KubeMap): void {
+    const old = [...before.keys()].filter((name) => after.has(name));
+    const now = [...after.keys()].filter((name) => before.has(name));
+    if (!isSameList(old, now)) {
+      this.#add(old, now, { kind: 'item', name: '(order)' });
     }
   }
 }
 
-type NamedItems = ReadonlyMap<string, KubeTree>;
+const nameItemsByIndex = (items: readonly KubeTree[]): KubeMap =>
+  new Map(items.map((item, index) => [String(index), item]));
 
-function nameItems(
-  before: readonly KubeTree[],
-  after: readonly KubeTree[],
-): readonly [NamedItems, NamedItems] {
+function nameItems(before: readonly KubeTree[], after: readonly KubeTree[]): readonly [KubeMap, KubeMap] {
   for (const members of itemKeys) {
     const old = nameItemsBy(before, members);
     const now = old === undefined ? undefined : nameItemsBy(after, members);
@@ -147,19 +152,17 @@ function nameItems(
       return [old, now];
     }
   }
-  const nameItemsByIndex = (items: readonly KubeTree[]): NamedItems =>
-    new Map(items.map((item, index) => [String(index), item]));
   return [nameItemsByIndex(before), nameItemsByIndex(after)];
 }
 
 /**
- * Finds the differences between two objects, in the order of the older one. Lists of objects are compared
- * item by item, matched by name, type or another member that tells them apart, so one more container is one
- * change. Lists of plain values are compared as a whole.
+ * Finds the differences between two trees, in the order of the older one. By default, the items of a list of
+ * objects are matched by name, type or another merge key, so one more container is one change, and lists of
+ * scalars are compared as a whole. Equal trees can come from different bytes.
  */
-export function diffObjects(before: KubeTree, after: KubeTree): Difference {
-  const comparison = new Comparison();
-  comparison.compare(before, after, []);
+export function diffObjects(before: KubeTree, after: KubeTree, options: DiffOptions = {}): Difference {
+  const comparison = new Comparison(options);
+  comparison.compare(before, after);
   return { changes: comparison.changes, isWhole: comparison.isWhole };
 }
 

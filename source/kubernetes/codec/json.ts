@@ -1,7 +1,7 @@
+/** A JSON parser that keeps large integers exact. */
+
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { KubeTree } from './tree.js';
-
-/** A JSON parser that keeps large integers exact. */
 
 /** The text is not JSON, or exceeds a limit. `message` says why. */
 export class JsonError extends ExpectedError {
@@ -12,6 +12,8 @@ export class JsonError extends ExpectedError {
 const depthMax = 500;
 /** The largest number of digits of an integer that fits a double. Go accepts no longer ones either. */
 const digitsMax = 309;
+/** A tree takes many times the memory of its text, and the callers of the verbatim parser can do without it. */
+const verbatimValuesMax = 100_000;
 
 const numberPattern = /-?(?:0|[1-9]\d*)(?<fraction>\.\d+)?(?<exponent>[eE][+-]?\d+)?/y;
 const blankPattern = /[ \n\r\t]*/y;
@@ -38,10 +40,13 @@ const loneSurrogate = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\
 
 class Parser {
   readonly #text: string;
+  readonly #isVerbatim: boolean;
   #at = 0;
+  #values = 0;
 
-  constructor(text: string) {
+  constructor(text: string, isVerbatim: boolean) {
     this.#text = text;
+    this.#isVerbatim = isVerbatim;
   }
 
   parseDocument(): KubeTree {
@@ -85,17 +90,21 @@ class Parser {
     if (depth > depthMax) {
       throw new JsonError(`the JSON is nested deeper than ${depthMax} levels`);
     }
-    this.#blanks();
-    switch (this.#text.charAt(this.#at)) {
-      case '{':
-        return this.#object(depth);
-      case '[':
-        return this.#array(depth);
-      case '"':
-        return this.#string();
-      default:
-        return this.#scalar();
+    this.#values += 1;
+    if (this.#isVerbatim && this.#values > verbatimValuesMax) {
+      throw new JsonError(`the JSON has more than ${verbatimValuesMax} values`);
     }
+    this.#blanks();
+    const start = this.#at;
+    const first = this.#text.charAt(start);
+    if (first === '{') {
+      return this.#object(depth);
+    }
+    if (first === '[') {
+      return this.#array(depth);
+    }
+    const scalar = first === '"' ? this.#string() : this.#scalar();
+    return this.#isVerbatim ? this.#text.slice(start, this.#at) : scalar;
   }
 
   #object(depth: number): KubeTree {
@@ -107,6 +116,9 @@ class Parser {
     do {
       this.#blanks();
       const name = this.#string();
+      if (this.#isVerbatim && members.has(name)) {
+        throw new JsonError(`a duplicate name before character ${this.#at}`);
+      }
       this.#needs(':');
       members.set(name, this.#value(depth + 1));
     } while (this.#takes(','));
@@ -199,16 +211,28 @@ class Parser {
  * @throws JsonError when the text is not JSON, or is nested too deep.
  */
 export function parseJson(text: string): KubeTree {
-  return new Parser(text).parseDocument();
+  return new Parser(text, false).parseDocument();
 }
 
-export function isJson(text: string): boolean {
+/**
+ * Parses JSON into a tree whose scalars are all strings: their source text, such as `1.0` or `"\u0061"`.
+ * Undefined when `parseJson` would throw, when a duplicate name would hide a value, and for huge trees.
+ */
+export function parseVerbatimJson(text: string): KubeTree | undefined {
+  return tryParse(text, true);
+}
+
+/** Like `parseJson`, but returns undefined where that throws. */
+export function tryParseJson(text: string): KubeTree | undefined {
+  return tryParse(text, false);
+}
+
+function tryParse(text: string, isVerbatim: boolean): KubeTree | undefined {
   try {
-    parseJson(text);
-    return true;
+    return new Parser(text, isVerbatim).parseDocument();
   } catch (error) {
     if (error instanceof JsonError) {
-      return false;
+      return undefined;
     }
     throw error;
   }

@@ -154,7 +154,7 @@ function objectRows(
   const rows = others.flatMap((change) => limitRows(changeRows(change, columns), valueLinesMax));
   const folded = `~ metadata.managedFields, ${formatCount(managers.length, 'change')}: M shows them`;
   return [
-    ...(changes.length === 0 ? [[span('Written again, unchanged.', 'dim')]] : rows),
+    ...(changes.length === 0 ? [[span('The fields are the same, but the bytes differ.', 'dim')]] : rows),
     ...(managers.length === 0 ? [] : [[span(folded, 'dim')]]),
     ...(isWhole ? [] : [[span('There are more differences than are shown.', 'warning')]]),
   ];
@@ -184,7 +184,9 @@ const textOf = (bytes: Uint8Array | undefined): string => new TextDecoder().deco
 function plainRows({ before, after }: ComparedValues, columns: number): readonly Row[] {
   if (isPlainText(before) && isPlainText(after)) {
     const rows = textRows(textOf(before), textOf(after), columns);
-    return rows.length > 0 ? rows : [[span('Written again, unchanged.', 'dim')]];
+    if (rows.length > 0) {
+      return rows;
+    }
   }
   return diffLines(diffValues(before, after), columns - 2).map((line) => [
     span(safeLine(line.replace(/^-/, '−')), plainSigns[line[0] ?? '']),
@@ -219,6 +221,10 @@ export function differenceRows(
   const isHidden = isMasked && [old, now].some((object) => object !== undefined && !isSecret(object));
   if (isHidden) {
     return [maskedRow];
+  }
+  const isRewritten = before !== undefined && after !== undefined && Buffer.compare(before, after) === 0;
+  if (isRewritten && (old !== undefined || !isMasked)) {
+    return [[span('Written again, unchanged.', 'dim')]];
   }
   const isObject = (old !== undefined || before === undefined) && (now !== undefined || after === undefined);
   if (isObject && old !== undefined && now !== undefined) {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { differenceRows } from '../../../../source/inspector/watch/view/difference-rows.js';
 import { describeChange } from '../../../../source/keyspace/watch/describe-change.js';
 import type { LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
 import { change } from '../../../support/inspector/changes.js';
@@ -33,6 +34,33 @@ describe('the words of a change', () => {
   test('are those of any JSON', () => {
     assert.equal(words(json({ rate: 200 }), json({ rate: 500, burst: 9 })), 'rate 200→500 · +burst 9');
     assert.equal(words(json([1]), json([1])), 'written again, unchanged');
+  });
+
+  test('call a value unchanged only if its bytes are', () => {
+    assert.equal(words(map('on'), map('on')), 'written again, unchanged');
+    const typed = '"apiVersion":"acme.io/v1","kind":"Widget",';
+    for (const [before, after] of [
+      ['{"a":1.0}', '{"a":1}'],
+      ['{"a":1,"b":2}', '{"b":2,"a":1}'],
+      ['{"a":1,"a":2}', '{"a":2}'],
+      ['{"a":9007199254740993.0}', '{"a":9007199254740992.0}'],
+      ['{"a":9007199254740993}', '{"a":9007199254740992}'],
+      ['{"l":[{"name":"a"},{"name":"b"}]}', '{"l":[{"name":"b"},{"name":"a"}]}'],
+      [`{${typed}"a":1.0}`, `{${typed}"a":1}`],
+      ['x\n', 'x'],
+    ] as const) {
+      const values = { before: Buffer.from(before), after: Buffer.from(after) };
+      const rows = differenceRows(values, 80, { isMasked: false, showsManagers: false });
+      for (const text of [
+        words(values.before, values.after) ?? '',
+        rows
+          .flat()
+          .map((part) => part.text)
+          .join(''),
+      ]) {
+        assert.doesNotMatch(text, /^$|unchanged|values are the same/, `${before} → ${after}`);
+      }
+    }
   });
 
   test('are what a text was and is, or the first of its lines that is another', () => {

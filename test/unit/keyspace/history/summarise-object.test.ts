@@ -148,7 +148,7 @@ describe('a change in words', () => {
   });
 
   test('that only touched unimportant fields', () => {
-    assert.equal(told('ConfigMap', { data: {} }, { data: {} }), 'written again, unchanged');
+    assert.equal(told('ConfigMap', { data: {} }, { data: {} }), 'same fields, different bytes');
     const managed = (time: string): Fields => ({ metadata: { managedFields: [{ manager: 'm', time }] } });
     assert.equal(told('ConfigMap', managed('1'), managed('2')), 'bookkeeping only');
   });

@@ -108,9 +108,26 @@ describe('a diff of values', () => {
         '+ list[0]: "p"',
       ],
     );
-    assert.deepEqual(lines('{"a.b":{"c d":[]}}', '{"a.b":{"c d":[null]}}'), [
-      '- ["a.b"]["c d"]: []',
-      '+ ["a.b"]["c d"][0]: null',
+    assert.deepEqual(lines('{"a.b":{"c d":[]}}', '{"a.b":{"c d":[null]}}'), ['+ ["a.b"]["c d"][0]: null']);
+  });
+
+  test('of JSON shows leaves that parse to the same value, also next to another change', () => {
+    assert.deepEqual(lines('{"a":1.0,"b":"\\u0078","c":1}', '{"a":1,"b":"x","c":2}'), [
+      '~ a: 1.0 → 1',
+      '~ b: "\\u0078" → "x"',
+      '~ c: 1 → 2',
+    ]);
+    assert.deepEqual(lines('{"a":1,"b":"1"}', '{"a":{"x":"y"},"b":1}'), [
+      '- a: 1',
+      '~ b: "1" → 1',
+      '+ a.x: "y"',
+    ]);
+    assert.deepEqual(lines('{"a":1,"a":2}', '{"a":2}'), [
+      '@@ -1,4 +1,3 @@',
+      ' {',
+      '-  "a": 1,',
+      '   "a": 2',
+      ' }',
     ]);
   });
 
@@ -128,21 +145,25 @@ describe('a diff of values', () => {
     assert.match(lines(deep('1'), deep('2'))[0] ?? '', /^@@/);
   });
 
-  test('of JSON that is too large to compare by leaf compares its indented lines', () => {
-    const rows = (changed: number): string =>
-      JSON.stringify(Array.from({ length: 12_000 }, (_, at) => ({ at, is: at === changed ? 'new' : 'old' })));
-    assert.deepEqual(lines(rows(-1), rows(7_000)), [
-      '@@ -28001,7 +28001,7 @@',
-      '   },',
-      '   {',
-      '     "at": 7000,',
-      '-    "is": "old"',
-      '+    "is": "new"',
-      '   },',
-      '   {',
-      '     "at": 7001,',
-    ]);
-    assert.deepEqual(lines(rows(1), `${rows(1)} `).slice(0, 1), ['@@ -1,1 +1,1 @@']);
+  test('of large JSON names a few changed leaves, and compares indented lines for very many', () => {
+    const rows = (isNew: (at: number) => boolean): string =>
+      JSON.stringify(Array.from({ length: 24_000 }, (_, at) => ({ at, is: isNew(at) ? 'new' : 'old' })));
+    const old = rows(() => false);
+    assert.deepEqual(
+      lines(
+        old,
+        rows((at) => at === 7_000),
+      ),
+      ['~ [7000].is: "old" → "new"'],
+    );
+    assert.deepEqual(
+      lines(
+        old,
+        rows(() => true),
+      ).slice(1, 5),
+      [' [', '   {', '     "at": 0,', '-    "is": "old"'],
+    );
+    assert.deepEqual(lines(old, `${old} `).slice(0, 1), ['@@ -1,1 +1,1 @@']);
   });
 
   test('of bytes says where they differ', () => {

@@ -28,13 +28,14 @@ describe('the diff of objects', () => {
     test(`${before} → ${after}`, () => assert.deepEqual(changes(before, after), expected));
   }
 
-  test('matches containers by name, whatever their order', () => {
+  test('matches containers by name, and reports their new order apart', () => {
     const before = '{"containers":[{"name":"app","image":"a:1"},{"name":"proxy","image":"p:1"}]}';
     const after =
       '{"containers":[{"name":"log","image":"l:1"},{"name":"proxy","image":"p:1"},{"name":"app","image":"a:2"}]}';
     assert.deepEqual(changes(before, after), [
       'containers[app].image "a:1" "a:2"',
       'containers[log] - {"image":"l:1","name":"log"}',
+      'containers[(order)] ["app","proxy"] ["proxy","app"]',
     ]);
   });
 
@@ -48,7 +49,7 @@ describe('the diff of objects', () => {
         '{"p":[{"port":53,"protocol":"TCP"},{"port":53,"protocol":"UDP"}]}',
         '{"p":[{"port":53,"protocol":"UDP","nodePort":3},{"port":53,"protocol":"TCP"}]}',
       ),
-      ['p[53/UDP].nodePort - 3'],
+      ['p[53/UDP].nodePort - 3', 'p[(order)] ["53/TCP","53/UDP"] ["53/UDP","53/TCP"]'],
     );
     assert.deepEqual(
       changes(
