@@ -12,3 +12,8 @@ export function listWindow(top: number, selected: number, length: number, rows: 
   const first = Math.max(0, Math.min(topMax, reaching));
   return { top: first, end: Math.min(length, first + Math.max(0, rows)) };
 }
+
+/** Returns the nearest index that a list of this length has; 0 for an empty list. */
+export function clampIndex(index: number, length: number): number {
+  return Math.max(0, Math.min(length - 1, index));
+}

@@ -4,6 +4,7 @@ import type { MaintenancePlan, PlanResult } from '../../actions/plans/plan.js';
 import { listRecoverySteps } from '../../actions/plans/recovery-guide.js';
 import type { RunEvent, RunResult } from '../../actions/plans/run.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
+import { clampIndex } from '../../base/text/list-window.js';
 import { noCommandFlags } from '../../triage/etcd/typed-command.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
@@ -27,7 +28,7 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
     case 'cursor-moved':
       return step({
         ...state,
-        cursor: Math.max(0, Math.min(actionItems.length - 1, state.cursor + event.by)),
+        cursor: clampIndex(state.cursor + event.by, actionItems.length),
       });
     case 'action-chosen':
       return chooseAction(state);

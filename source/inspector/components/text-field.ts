@@ -1,5 +1,6 @@
 import { graphemes } from '../../base/text/graphemes.js';
 import type { KeyPress } from '../keymap/binding.js';
+import { findListStep, isNavigationKey } from '../keymap/list-bindings.js';
 
 /** Key handling of one-line text fields. */
 
@@ -10,6 +11,7 @@ export interface TypingHandlers<Event> {
   readonly onLeave: () => readonly Event[];
   /** Moves the selection in the list below the field, by rows. */
   readonly onMove?: (by: number) => readonly Event[];
+  readonly pageSize?: number;
 }
 
 function dropLastCharacter(text: string): string {
@@ -26,6 +28,10 @@ export function createTypingHandler<Event>(
   handlers: TypingHandlers<Event>,
 ): (key: KeyPress) => readonly Event[] {
   return (key) => {
+    const by = isNavigationKey(key) ? findListStep(key, handlers.pageSize) : undefined;
+    if (by !== undefined) {
+      return handlers.onMove?.(by) ?? [];
+    }
     switch (key.name) {
       case 'return':
         return handlers.onEnter();
@@ -33,10 +39,6 @@ export function createTypingHandler<Event>(
         return handlers.onLeave();
       case 'backspace':
         return text === '' ? handlers.onLeave() : handlers.onText(dropLastCharacter(text));
-      case 'up':
-        return handlers.onMove?.(-1) ?? [];
-      case 'down':
-        return handlers.onMove?.(1) ?? [];
       case 'ctrl+u':
         return handlers.onText('');
       default:

@@ -1,5 +1,6 @@
 // Switching to another cluster: the list of clusters, the connection attempt, the password.
 
+import { clampIndex } from '../../base/text/list-window.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -113,7 +114,7 @@ function moveCursor(state: ContextsState, by: number): ContextsStep {
   if (dialog?.kind !== 'choosing') {
     return step(state);
   }
-  const cursor = Math.max(0, Math.min(dialog.choices.length - 1, dialog.cursor + by));
+  const cursor = clampIndex(dialog.cursor + by, dialog.choices.length);
   return step({ ...state, dialog: { ...dialog, cursor } });
 }
 

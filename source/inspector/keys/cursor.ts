@@ -1,7 +1,7 @@
 // Cursor and scrolling of the tree. Every step that may move rows ends in `settleCursor`.
 
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
-import { listWindow } from '../../base/text/list-window.js';
+import { clampIndex, listWindow } from '../../base/text/list-window.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';
 import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
@@ -102,7 +102,7 @@ function placeCursor(before: KeysState, after: KeysState): KeysState {
   const state = followArrivals(before, after);
   const count = rowCount(state.tree);
   if (isAwaited(state)) {
-    return { ...state, top: Math.max(0, Math.min(state.top, count - 1)) };
+    return { ...state, top: clampIndex(state.top, count) };
   }
   if (count === 0) {
     return { ...state, cursor: undefined, top: 0 };
@@ -175,8 +175,7 @@ export function settleCursor(
 
 /** Moves the cursor to the row at an index, or to the nearest one. */
 export function moveCursorTo(state: KeysState, index: number): KeysState {
-  const last = rowCount(state.tree) - 1;
-  const row = rowAt(state.tree, Math.max(0, Math.min(last, index)));
+  const row = rowAt(state.tree, clampIndex(index, rowCount(state.tree)));
   return row === undefined ? state : { ...state, cursor: rowName(row) };
 }
 

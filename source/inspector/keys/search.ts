@@ -1,6 +1,7 @@
 // Search for keys: first through the loaded ones, then, after the user agrees to the cost, on the server.
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { clampIndex } from '../../base/text/list-window.js';
 import type { SearchExtent, SearchOptions, SearchReport } from '../../keyspace/search/key-search.js';
 
 /** A key or a directory that matches the search. */
@@ -111,7 +112,7 @@ export function withMatches(
 }
 
 export function moveMatchSelection(search: KeysSearch, by: number): KeysSearch {
-  const selected = Math.max(0, Math.min(search.matches.length - 1, search.selected + by));
+  const selected = clampIndex(search.selected + by, search.matches.length);
   return { ...search, selected };
 }
 

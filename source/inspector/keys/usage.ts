@@ -1,4 +1,5 @@
 import { fromBytes } from '../../base/bytes/byte-string.js';
+import { clampIndex } from '../../base/text/list-window.js';
 import type { UsageProgress, UsageRow } from '../../keyspace/search/usage.js';
 import type { UsageBy, UsageQuery } from '../../keyspace/search/usage-survey.js';
 
@@ -42,8 +43,7 @@ function weight({ group, estimate }: UsageRow, { sortBy }: KeysUsage): number {
 }
 
 export function moveUsageSelection(usage: KeysUsage, by: number): KeysUsage {
-  const last = Math.max(0, (usage.rows?.length ?? 0) - 1);
-  return { ...usage, selected: Math.max(0, Math.min(last, usage.selected + by)) };
+  return { ...usage, selected: clampIndex(usage.selected + by, usage.rows?.length ?? 0) };
 }
 
 /**

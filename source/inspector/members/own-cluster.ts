@@ -1,3 +1,4 @@
+import { clampIndex } from '../../base/text/list-window.js';
 import type { Order, OwnMember, ProcessOrder } from '../../local/cluster/own-members.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Intent } from '../state/intent.js';
@@ -147,7 +148,7 @@ const findFirstDrill = (own: OwnState): number =>
 
 function moveDialog(own: OwnState, dialog: OwnDialog, by: number): OwnDialog {
   const count = dialog.kind === 'drills' ? drills.length : own.members.length - 1;
-  return { ...dialog, cursor: Math.max(0, Math.min(count - 1, dialog.cursor + by)) };
+  return { ...dialog, cursor: clampIndex(dialog.cursor + by, count) };
 }
 
 /** The members at the other ends of the network that the dialog shows. */

@@ -1,6 +1,7 @@
 /** State of the Members pane: when to look at the cluster again, and what has changed since. */
 
 import type { MemberChange } from '../../actions/plans/member-change.js';
+import { clampIndex } from '../../base/text/list-window.js';
 import type { ClusterEvidence, ClusterHistory, DataCheck, LeaderChange } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/etcd/finding.js';
 import { judgeCluster, worstSeverity } from '../../triage/etcd/judge.js';
@@ -265,7 +266,7 @@ function summarizeAnswers({ members }: ClusterEvidence): string | undefined {
 }
 
 function clampCursor({ evidence }: MembersState, cursor: number): number {
-  return Math.max(0, Math.min((evidence?.members.length ?? 1) - 1, cursor));
+  return clampIndex(cursor, evidence?.members.length ?? 0);
 }
 
 /** Returns notices about changes that the operator should not miss in any pane. */

@@ -1,7 +1,7 @@
 /** Reducer of the Objects pane: which table is open, and which of its rows are shown. */
 
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
-import { listWindow } from '../../base/text/list-window.js';
+import { clampIndex, listWindow } from '../../base/text/list-window.js';
 import { tableOf } from '../../kubernetes/objects/tables/table.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -411,8 +411,7 @@ function reduceOpen(state: ObjectsState, open: OpenTable, event: OpenEvent): Obj
       return step(failed, [], isLost ? [{ type: 'moment-lost', revision: moment.revision }] : []);
     }
     case 'row-moved': {
-      const last = Math.max(0, open.shown.length - 1);
-      const cursorIndex = Math.max(0, Math.min(last, open.cursorIndex + event.by));
+      const cursorIndex = clampIndex(open.cursorIndex + event.by, open.shown.length);
       return showSelected(placeCursor(state, { ...open, cursorIndex, cursor: open.shown[cursorIndex]?.key }));
     }
     case 'object-entered':

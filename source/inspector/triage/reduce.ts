@@ -1,5 +1,6 @@
 /** State of the Triage pane: findings, the selected one, and the comparison of all data. */
 
+import { clampIndex } from '../../base/text/list-window.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
 import { type Finding, isRemark, joinUnknown } from '../../triage/etcd/finding.js';
 import { worstSeverity } from '../../triage/etcd/judge.js';
@@ -323,7 +324,7 @@ function isWorse(one: Severity, other: Severity): boolean {
 }
 
 function clampCursor(state: TriageState, cursor: number): number {
-  return Math.max(0, Math.min(listItems(state).length - 1, cursor));
+  return clampIndex(cursor, listItems(state).length);
 }
 
 function toggleSelected(state: TriageState): ReadonlySet<string> {

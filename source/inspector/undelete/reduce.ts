@@ -4,6 +4,7 @@ import type { PlanResult } from '../../actions/plans/plan.js';
 import type { FoundKeys } from '../../actions/undelete/find-lost.js';
 import type { Restoration } from '../../actions/undelete/restore-objects.js';
 import type { UndeleteTarget } from '../../actions/undelete/target.js';
+import { clampIndex } from '../../base/text/list-window.js';
 import { byteSize } from '../../base/text/quantities.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
@@ -127,7 +128,7 @@ export const reduceUndelete: Reduce<UndeleteState, UndeleteEvent, UndeleteEffect
 };
 
 const moveCursor = ({ choices, cursor }: Extract<UndeleteDialog, { kind: 'choosing' }>, by: number): number =>
-  Math.max(0, Math.min(choices.length - 1, cursor + by));
+  clampIndex(cursor + by, choices.length);
 
 function beginChoice(state: UndeleteState, choices: readonly UndeleteChoice[]): UndeleteStep {
   const [only] = choices;

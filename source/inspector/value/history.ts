@@ -1,6 +1,7 @@
 // The history of one key: its revisions, newest first, and the diffs between them.
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { clampIndex } from '../../base/text/list-window.js';
 import { byteSize } from '../../base/text/quantities.js';
 import type { HistoryEnd, HistoryStep } from '../../keyspace/history/key-history.js';
 import { diffLines, diffValues } from '../../keyspace/history/value-diff.js';
@@ -67,7 +68,7 @@ export function reducePast(
     case 'history-failed':
       return { ...past, failure: event.reason };
     case 'history-moved': {
-      const at = Math.max(0, Math.min(past.steps.length - 1, past.at + event.by));
+      const at = clampIndex(past.at + event.by, past.steps.length);
       return at === past.at ? past : { ...past, at };
     }
     case 'history-compared':

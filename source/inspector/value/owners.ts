@@ -1,6 +1,7 @@
 // Going from a Kubernetes object to its owner.
 
 import { toBytes } from '../../base/bytes/byte-string.js';
+import { clampIndex } from '../../base/text/list-window.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { type OwnerReference, type Owners, ownersOf } from '../../kubernetes/codec/owners.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
@@ -109,8 +110,7 @@ export function reduceOwners(state: ValueState, event: OwnerEvent): OwnerStep {
         createWarning(`The owners could not be read: ${safeText(event.reason)}`),
       );
     case 'owner-moved': {
-      const last = owners.references.length - 1;
-      const selected = Math.max(0, Math.min(last, owners.selected + event.by));
+      const selected = clampIndex(owners.selected + event.by, owners.references.length);
       return step({ ...state, owners: { ...owners, selected } });
     }
     case 'owner-chosen':

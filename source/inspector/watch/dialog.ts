@@ -1,3 +1,4 @@
+import { clampIndex } from '../../base/text/list-window.js';
 import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
 import {
   type ChangeRates,
@@ -85,13 +86,12 @@ export function topCursor({ table, selected }: TopDialog): number {
 }
 
 export function moveTopCursor(dialog: TopDialog, by: number): TopDialog {
-  const last = Math.max(0, dialog.table.rows.length - 1);
-  const cursor = Math.max(0, Math.min(last, topCursor(dialog) + by));
+  const cursor = clampIndex(topCursor(dialog) + by, dialog.table.rows.length);
   return { ...dialog, selected: dialog.table.rows[cursor]?.name };
 }
 
 export function moveNoiseCursor(dialog: NoiseDialog, by: number): NoiseDialog {
-  return { ...dialog, cursor: Math.max(0, Math.min(noiseRules.length - 1, dialog.cursor + by)) };
+  return { ...dialog, cursor: clampIndex(dialog.cursor + by, noiseRules.length) };
 }
 
 /** Switches the rule under the cursor on or off. */

@@ -276,8 +276,6 @@ export const reduceWatch: Reduce<WatchState, WatchEvent, WatchEffect> = (state, 
       return step(state.pause === undefined ? pauseLog(state) : { ...state, pause: undefined });
     case 'log-moved':
       return step(moveSelection(state, event.by));
-    case 'log-oldest':
-      return step(moveSelection(state, Number.NEGATIVE_INFINITY));
     case 'log-followed':
       return step({ ...state, pause: undefined });
     case 'filter-begun':

@@ -75,7 +75,6 @@ export type WatchEvent =
   | { readonly type: 'watch-resized'; readonly rows: number }
   | { readonly type: 'pause-toggled' }
   | { readonly type: 'log-moved'; readonly by: number }
-  | { readonly type: 'log-oldest' }
   | { readonly type: 'log-followed' }
   | { readonly type: 'filter-begun' }
   | { readonly type: 'filter-typed'; readonly text: string }

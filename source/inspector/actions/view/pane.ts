@@ -22,6 +22,7 @@ import { reclaimableBytes } from '../../../triage/etcd/rules/storage.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
 import { labelledRows, paragraph, resultRows } from '../../components/plan-rows.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';
+import { listBindings } from '../../keymap/list-bindings.js';
 import { type ActionId, actionItems } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { dialogView } from './dialog.js';
@@ -46,11 +47,8 @@ function explainDisabled({ isWritable, isPast, isFile, cursor }: ActionsState): 
   return isWritable ? undefined : readOnlyReason;
 }
 
-const moveCursor = (by: number) => (): readonly ActionsEvent[] => [{ type: 'cursor-moved', by }];
-
 const bindings: readonly Binding<ActionsState, ActionsEvent>[] = [
-  { keys: ['up', 'k'], action: 'actions.up', description: 'previous action', run: moveCursor(-1) },
-  { keys: ['down', 'j'], action: 'actions.down', description: 'next action', run: moveCursor(1) },
+  ...listBindings<ActionsState, ActionsEvent>('actions', { move: (by) => ({ type: 'cursor-moved', by }) }),
   {
     keys: ['return'],
     action: 'actions.plan',

@@ -4,6 +4,7 @@ import { dialogRoom } from '../../components/dialog.js';
 import { type Binding, type KeyPress, offeredBindings } from '../../keymap/binding.js';
 import { findBinding, pressesOf } from '../../keymap/key-press.js';
 import { isForeignLetter, latinPress } from '../../keymap/latin-keys.js';
+import { defaultPageSize, findListStep, isNavigationKey } from '../../keymap/list-bindings.js';
 import {
   type AppEvent,
   type AppState,
@@ -74,16 +75,6 @@ export function runPaneBinding<Id extends PaneId>(
   return runBinding(state, id, pane.bindings, press) ?? [];
 }
 
-/** The lines by which each key scrolls a dialog. */
-const scrollSteps: Readonly<Record<string, number>> = {
-  up: -1,
-  down: 1,
-  pageup: -10,
-  pagedown: 10,
-  home: Number.NEGATIVE_INFINITY,
-  end: Number.POSITIVE_INFINITY,
-};
-
 /**
  * Returns by how many lines a key scrolls a dialog that is longer than the screen. While there are unread
  * lines, return scrolls, too, so that a plan cannot be confirmed before its end was shown.
@@ -93,9 +84,9 @@ function findScrollStep(state: AppState, press: KeyPress): number | undefined {
     return undefined;
   }
   if (press.name === 'return') {
-    return isUnread(state) ? scrollSteps['pagedown'] : undefined;
+    return isUnread(state) ? defaultPageSize : undefined;
   }
-  return scrollSteps[press.name];
+  return isNavigationKey(press) ? findListStep(press) : undefined;
 }
 
 function handleDialogKey<Id extends DialogHostId>(
@@ -111,18 +102,9 @@ function handleDialogKey<Id extends DialogHostId>(
   return typeIntoField(state, id, press) ?? runBinding(state, id, bindings, press) ?? scrollByLetter(press);
 }
 
-/** Letters that scroll a dialog, unless the dialog uses them itself. */
-const letterSteps: Readonly<Record<string, number>> = {
-  k: -1,
-  j: 1,
-  'ctrl+u': -10,
-  'ctrl+d': 10,
-  g: Number.NEGATIVE_INFINITY,
-  G: Number.POSITIVE_INFINITY,
-};
-
+/** The other list keys scroll a dialog, unless the dialog uses them itself. */
 function scrollByLetter(press: KeyPress): readonly AppEvent[] {
-  const by = letterSteps[press.name];
+  const by = findListStep(press);
   return by === undefined ? [] : [{ to: 'ui', event: { type: 'dialog-scrolled', by } }];
 }
 

@@ -6,6 +6,7 @@ import { helpPage } from '../../components/help-page.js';
 import { noticesPage } from '../../components/notice.js';
 import { type ReaderPage, readerRoom } from '../../components/reader.js';
 import type { KeyPress } from '../../keymap/binding.js';
+import { findListStep, pagerKeys } from '../../keymap/list-bindings.js';
 import type { AppEvent, AppState } from '../../state/app.js';
 import type { ReaderPageId } from '../../ui/reduce.js';
 import { keySections } from './help.js';
@@ -27,33 +28,6 @@ export function readerPage(state: AppState, page: ReaderPageId): ReaderPage {
   }
 }
 
-/** Returns by how many lines a key scrolls; `page` is the number of visible lines. */
-function findScrollStep({ name }: KeyPress, page: number): number | undefined {
-  switch (name) {
-    case 'up':
-    case 'k':
-      return -1;
-    case 'down':
-    case 'j':
-      return 1;
-    case 'pageup':
-    case 'ctrl+u':
-      return -page;
-    case 'pagedown':
-    case 'ctrl+d':
-    case 'space':
-      return page;
-    case 'home':
-    case 'g':
-      return Number.NEGATIVE_INFINITY;
-    case 'end':
-    case 'G':
-      return Number.POSITIVE_INFINITY;
-    default:
-      return undefined;
-  }
-}
-
 /** The lines that a screen reader gets at once. A longer step would skip some. */
 const pageMax = 20;
 
@@ -61,7 +35,8 @@ const closingKeys = ['?', '!', 'escape', 'q', 'return'];
 
 /** Returns the events of a key press while a page is open: the key scrolls or closes it. */
 export function handleReaderKey({ ui }: Pick<AppState, 'ui'>, press: KeyPress): readonly AppEvent[] {
-  const by = findScrollStep(press, Math.min(pageMax, readerRoom(ui.columns, ui).rows));
+  const pageSize = Math.min(pageMax, readerRoom(ui.columns, ui).rows);
+  const by = pagerKeys.includes(press.name) ? pageSize : findListStep(press, pageSize);
   if (by !== undefined) {
     return [{ to: 'ui', event: { type: 'reader-scrolled', by } }];
   }

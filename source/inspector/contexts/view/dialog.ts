@@ -9,6 +9,7 @@ import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';
+import { listBindings } from '../../keymap/list-bindings.js';
 import type { ClusterChoice, ContextsDialog, ContextsEvent, ContextsState } from '../reduce.js';
 
 type ContextsDialogView = DialogModel<ContextsState, ContextsEvent>;
@@ -30,12 +31,9 @@ const createChooseBinding = (hint: string): ContextsBinding => ({
   run: () => [{ type: 'cluster-chosen' }],
 });
 
-const moveCursor = (by: number) => (): readonly ContextsEvent[] => [{ type: 'cursor-moved', by }];
-
 const choosingBindings: readonly ContextsBinding[] = [
   createChooseBinding('connect'),
-  { keys: ['up', 'k'], action: 'contexts.up', description: 'up', run: moveCursor(-1) },
-  { keys: ['down', 'j'], action: 'contexts.down', description: 'down', run: moveCursor(1) },
+  ...listBindings<ContextsState, ContextsEvent>('contexts', { move: (by) => ({ type: 'cursor-moved', by }) }),
   createLeaveBinding('stay here'),
 ];
 

@@ -2,14 +2,12 @@
 
 import { offeredSeparators } from '../../../keyspace/tree/separator.js';
 import type { Binding } from '../../keymap/binding.js';
+import { listBindings } from '../../keymap/list-bindings.js';
 import { cursorRow } from '../cursor.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { sortOrders } from '../sort.js';
 
 type KeysBinding = Binding<KeysState, KeysEvent>;
-
-/** Further than any tree is long. The cursor stops at the first row. */
-const toTheEnd = Number.MAX_SAFE_INTEGER;
 
 const explainNoDirectory = (state: KeysState): string | undefined => {
   const row = cursorRow(state);
@@ -35,19 +33,6 @@ const nextOf = <Item extends string>(items: readonly [Item, ...Item[]], item: It
 
 const explainNoSearchText = ({ search }: KeysState): string | undefined =>
   search === undefined || search.text === '' ? 'Press / and type a part of a key first.' : undefined;
-
-const createMoveBinding = (
-  keys: readonly string[],
-  action: string,
-  description: string,
-  by: (rows: number) => number,
-) =>
-  ({
-    keys,
-    action,
-    description,
-    run: ({ rows }) => [{ type: 'cursor-moved', by: by(rows) }],
-  }) satisfies KeysBinding;
 
 export const keysBindings: readonly KeysBinding[] = [
   {
@@ -147,15 +132,14 @@ export const keysBindings: readonly KeysBinding[] = [
     description: 'split keys at another separator: / : . or none',
     run: ({ tree }) => [{ type: 'separator-chosen', separator: nextOf(offeredSeparators, tree.separator) }],
   },
-  createMoveBinding(['up', 'k'], 'keys.up', 'up', () => -1),
-  createMoveBinding(['down', 'j'], 'keys.down', 'down', () => 1),
-  createMoveBinding(['pageup', 'ctrl+u'], 'keys.page-up', 'a page up', (rows) => -rows),
-  createMoveBinding(['pagedown', 'ctrl+d'], 'keys.page-down', 'a page down', (rows) => rows),
-  createMoveBinding(['g', 'home'], 'keys.first', 'to the first row', () => -toTheEnd),
-  {
-    keys: ['G', 'end'],
-    action: 'keys.last',
-    description: 'to the end of this directory; reads all of it',
-    run: () => [{ type: 'end-wanted' }],
-  },
+  ...listBindings<KeysState, KeysEvent>('keys', {
+    move: (by) => ({ type: 'cursor-moved', by }),
+    pageSize: ({ rows }) => rows,
+    overrides: {
+      last: {
+        description: 'to the end of this directory; reads all of it',
+        run: () => [{ type: 'end-wanted' }],
+      },
+    },
+  }),
 ];

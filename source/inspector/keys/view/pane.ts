@@ -127,13 +127,14 @@ export const keysPane: PaneModel<KeysState, KeysEvent> = {
   bindings: keysBindings,
   view,
   dialog: (state, size) => usageDialog(state, size) ?? searchDialog(state, size),
-  typing: ({ search }) =>
+  typing: ({ search, rows }) =>
     search?.isTyping === true
       ? createTypingHandler<KeysEvent>(search.text, {
           onText: (text) => [{ type: 'search-typed', text }],
           onEnter: () => [{ type: 'search-entered' }],
           onLeave: () => [{ type: 'search-left' }],
           onMove: (by) => [{ type: 'cursor-moved', by }],
+          pageSize: rows,
         })
       : null,
   createResizeEvent: ({ rows }) => ({ type: 'keys-resized', rows }),

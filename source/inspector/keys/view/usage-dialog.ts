@@ -11,6 +11,7 @@ import type { UsageProgress, UsageRow } from '../../../keyspace/search/usage.js'
 import type { UsageQuery } from '../../../keyspace/search/usage-survey.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
+import { listBindings } from '../../keymap/list-bindings.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { findInnerQuestion, type KeysUsage } from '../usage.js';
 import { bytesText } from './rows.js';
@@ -130,8 +131,6 @@ function progressText(progress: UsageProgress | undefined, isCounted: boolean): 
   }
 }
 
-const moveSelection = (by: number) => (): readonly KeysEvent[] => [{ type: 'usage-moved', by }];
-
 const explainNoPlace = ({ usage }: KeysState): string | undefined =>
   usage?.rows?.[usage.selected]?.group.path === undefined
     ? 'This row is spread over several directories.'
@@ -142,8 +141,6 @@ const explainNoInnerUsage = ({ usage }: KeysState): string | undefined =>
 
 const explainNoFailure = ({ usage }: KeysState): string | undefined =>
   usage?.failure === undefined ? 'Nothing failed.' : undefined;
-
-const pageRows = 10;
 
 const bindings: readonly KeysBinding[] = [
   {
@@ -177,20 +174,7 @@ const bindings: readonly KeysBinding[] = [
     disabled: explainNoFailure,
     run: () => [{ type: 'usage-retried' }],
   },
-  { keys: ['up', 'k'], action: 'keys.usage-up', description: 'up', run: moveSelection(-1) },
-  { keys: ['down', 'j'], action: 'keys.usage-down', description: 'down', run: moveSelection(1) },
-  {
-    keys: ['pageup', 'ctrl+u'],
-    action: 'keys.usage-page-up',
-    description: 'a page up',
-    run: moveSelection(-pageRows),
-  },
-  {
-    keys: ['pagedown', 'ctrl+d'],
-    action: 'keys.usage-page-down',
-    description: 'a page down',
-    run: moveSelection(pageRows),
-  },
+  ...listBindings<KeysState, KeysEvent>('keys.usage', { move: (by) => ({ type: 'usage-moved', by }) }),
   {
     keys: ['escape'],
     action: 'keys.usage-leave',

@@ -9,6 +9,7 @@ import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { tableHeading, tableRow } from '../../components/table.js';
 import type { Binding } from '../../keymap/binding.js';
+import { listBindings } from '../../keymap/list-bindings.js';
 import type { ShownFile } from '../../state/session.js';
 import type { MembersEvent, MembersState } from '../reduce.js';
 import { changeBindings } from './changes.js';
@@ -20,11 +21,8 @@ import { describeDrillKey, drillRows } from './own/drill.js';
 import { cutRows } from './own/processes.js';
 import { memberCells } from './table.js';
 
-const moveCursor = (by: number) => (): readonly MembersEvent[] => [{ type: 'cursor-moved', by }];
-
 const bindings: readonly Binding<MembersState, MembersEvent>[] = [
-  { keys: ['up', 'k'], action: 'members.up', description: 'previous member', run: moveCursor(-1) },
-  { keys: ['down', 'j'], action: 'members.down', description: 'next member', run: moveCursor(1) },
+  ...listBindings<MembersState, MembersEvent>('members', { move: (by) => ({ type: 'cursor-moved', by }) }),
   {
     keys: ['return'],
     action: 'members.details',

@@ -1,14 +1,12 @@
 // Key bindings of the Objects pane, as data. Footer, help and docs come from them.
 
 import type { Binding } from '../../keymap/binding.js';
+import { listBindings, pagerKeys } from '../../keymap/list-bindings.js';
 import { hasPods } from '../query.js';
 import { nextColumnsSkipped } from '../reduce.js';
 import { type ObjectsEvent, type ObjectsState, selectedRow } from '../state.js';
 
 type ObjectsBinding = Binding<ObjectsState, ObjectsEvent>;
-
-/** Further than any table is long. The cursor stops at the first or last row. */
-const toTheEnd = Number.MAX_SAFE_INTEGER;
 
 const explainNoObject = (state: ObjectsState): string | undefined =>
   selectedRow(state) === undefined ? 'No object is selected.' : undefined;
@@ -65,18 +63,6 @@ const isArranged = ({
   readonly filter: string;
   readonly onlyUnhealthy: boolean;
 }): boolean => filter !== '' || onlyUnhealthy;
-
-const createMoveBinding = (
-  keys: readonly string[],
-  action: string,
-  description: string,
-  by: (rows: number) => number,
-): ObjectsBinding => ({
-  keys,
-  action,
-  description,
-  run: ({ rows }) => [{ type: 'row-moved', by: by(rows) }],
-});
 
 export const objectsBindings: readonly ObjectsBinding[] = [
   {
@@ -234,10 +220,9 @@ export const objectsBindings: readonly ObjectsBinding[] = [
         : { type: 'table-left' },
     ],
   },
-  createMoveBinding(['up', 'k'], 'objects.up', 'up', () => -1),
-  createMoveBinding(['down', 'j'], 'objects.down', 'down', () => 1),
-  createMoveBinding(['pageup', 'ctrl+u'], 'objects.page-up', 'a page up', (rows) => -rows),
-  createMoveBinding(['pagedown', 'ctrl+d', 'space'], 'objects.page-down', 'a page down', (rows) => rows),
-  createMoveBinding(['g', 'home'], 'objects.first', 'to the first row', () => -toTheEnd),
-  createMoveBinding(['G', 'end'], 'objects.last', 'to the last row', () => toTheEnd),
+  ...listBindings<ObjectsState, ObjectsEvent>('objects', {
+    move: (by) => ({ type: 'row-moved', by }),
+    pageSize: ({ rows }) => rows,
+    overrides: { 'page-down': { keys: pagerKeys } },
+  }),
 ];

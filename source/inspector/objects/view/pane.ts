@@ -181,13 +181,14 @@ export const objectsPane: PaneModel<ObjectsState, ObjectsEvent> = {
   bindings: objectsBindings,
   view,
   dialog: descriptionDialog,
-  typing: ({ open }) =>
+  typing: ({ open, rows }) =>
     open?.isTyping === true
       ? createTypingHandler<ObjectsEvent>(open.arrangement.filter, {
           onText: (text) => [{ type: 'object-filter-typed', text }],
           onEnter: () => [{ type: 'object-filter-entered' }],
           onLeave: () => [{ type: 'object-filter-left' }],
           onMove: (by) => [{ type: 'row-moved', by }],
+          pageSize: rows,
         })
       : null,
   createResizeEvent: ({ rows, columns }) => ({ type: 'objects-resized', rows, columns }),

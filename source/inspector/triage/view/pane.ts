@@ -15,6 +15,7 @@ import { comparisonCost } from '../../../triage/etcd/rules/data.js';
 import { type CommandFlags, commandText } from '../../../triage/etcd/typed-command.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import type { Binding } from '../../keymap/binding.js';
+import { listBindings } from '../../keymap/list-bindings.js';
 import {
   type Comparison,
   findingKey,
@@ -27,8 +28,6 @@ import {
   type TriageState,
 } from '../reduce.js';
 
-const moveCursor = (by: number) => (): readonly TriageEvent[] => [{ type: 'cursor-moved', by }];
-
 /** Scrolls a finding that is longer than the pane, then goes to the next one. Up goes back the same way. */
 const moveDown = (state: TriageState): readonly TriageEvent[] =>
   selectVisiblePart(state, state.room).isCutOff
@@ -37,6 +36,18 @@ const moveDown = (state: TriageState): readonly TriageEvent[] =>
 
 const moveUp = ({ scrolled }: TriageState): readonly TriageEvent[] =>
   scrolled > 0 ? [{ type: 'finding-scrolled', by: -1 }] : [{ type: 'cursor-moved', by: -1 }];
+
+/** Findings differ in height. Counts those that fill the pane from the cursor on, in one direction. */
+function countFindingsOnPage(state: TriageState, direction: -1 | 1): number {
+  const items = itemsOf(state, state.room.columns);
+  const ahead = direction > 0 ? items.slice(state.cursor) : items.slice(0, state.cursor).toReversed();
+  let freeRows = state.room.rows;
+  const fitting = ahead.filter(({ length }) => {
+    freeRows -= length;
+    return freeRows >= 0;
+  });
+  return Math.max(1, fitting.length);
+}
 
 const explainNothingToOpen = (state: TriageState): string | undefined =>
   listItems(state).every(({ finding }) => finding === undefined) ? 'There is no finding to open.' : undefined;
@@ -50,15 +61,15 @@ function explainNoComparison({ comparison, evidence }: TriageState): string | un
 }
 
 const bindings: readonly Binding<TriageState, TriageEvent>[] = [
-  { keys: ['up', 'k'], action: 'triage.up', description: 'previous finding', run: moveUp },
-  {
-    keys: ['down', 'j'],
-    action: 'triage.down',
-    description: 'scroll a long finding, then go to the next one',
-    run: moveDown,
-  },
-  { keys: ['home', 'g'], action: 'triage.first', description: 'worst finding', run: moveCursor(-1_000) },
-  { keys: ['end', 'G'], action: 'triage.last', description: 'last finding', run: moveCursor(1_000) },
+  ...listBindings<TriageState, TriageEvent>('triage', {
+    move: (by) => ({ type: 'cursor-moved', by }),
+    pageSize: countFindingsOnPage,
+    overrides: {
+      up: { run: moveUp },
+      down: { description: 'scroll a long finding, then go to the next one', run: moveDown },
+      first: { description: 'to the worst finding' },
+    },
+  }),
   {
     keys: ['return', 'space'],
     action: 'triage.toggle',

@@ -13,6 +13,7 @@ import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';
+import { listBindings } from '../../keymap/list-bindings.js';
 import {
   countKeys,
   type FoundDeletion,
@@ -43,18 +44,7 @@ const createSearchBinding = (hint: string): UndeleteBinding => ({
 
 const choosingBindings: readonly UndeleteBinding[] = [
   createSearchBinding('look for it'),
-  {
-    keys: ['up', 'k'],
-    action: 'undelete.up',
-    description: 'up',
-    run: () => [{ type: 'cursor-moved', by: -1 }],
-  },
-  {
-    keys: ['down', 'j'],
-    action: 'undelete.down',
-    description: 'down',
-    run: () => [{ type: 'cursor-moved', by: 1 }],
-  },
+  ...listBindings<UndeleteState, UndeleteEvent>('undelete', { move: (by) => ({ type: 'cursor-moved', by }) }),
   createLeaveBinding('cancel'),
 ];
 

@@ -2,6 +2,7 @@
 
 import { listFormats } from '../../../keyspace/values/document.js';
 import type { Binding } from '../../keymap/binding.js';
+import { listBindings, pagerKeys } from '../../keymap/list-bindings.js';
 import { explainNoDelete, explainNoEdit, explainNoUndelete, explainNoUndo } from '../edit.js';
 import { explainNoKubectl } from '../kubectl.js';
 import { findLostKey } from '../lost-key.js';
@@ -242,19 +243,6 @@ const changeBindings: readonly ValueBinding[] = [
   },
 ];
 
-const createScrollBinding = (
-  keys: readonly string[],
-  action: string,
-  description: string,
-  by: (rows: number) => number,
-) =>
-  ({
-    keys,
-    action,
-    description,
-    run: ({ view }) => [{ type: 'value-scrolled', by: by(view.viewport.rows) }],
-  }) satisfies ValueBinding;
-
 export const valueBindings: readonly ValueBinding[] = [
   {
     keys: ['f'],
@@ -302,15 +290,13 @@ export const valueBindings: readonly ValueBinding[] = [
   ...foldBindings,
   ...kubeBindings,
   ...changeBindings,
-  createScrollBinding(['up', 'k'], 'value.up', 'a line up', () => -1),
-  createScrollBinding(['down', 'j'], 'value.down', 'a line down', () => 1),
-  createScrollBinding(['pageup', 'ctrl+u'], 'value.page-up', 'a page up', (rows) => -rows),
-  createScrollBinding(['pagedown', 'ctrl+d', 'space'], 'value.page-down', 'a page down', (rows) => rows),
-  {
-    keys: ['g', 'home'],
-    action: 'value.start',
-    description: 'to the start',
-    run: () => [{ type: 'value-start' }],
-  },
-  { keys: ['G', 'end'], action: 'value.end', description: 'to the end', run: () => [{ type: 'value-end' }] },
+  ...listBindings<ValueState, ValueEvent>('value', {
+    move: (by) => ({ type: 'value-scrolled', by }),
+    pageSize: ({ view }) => view.viewport.rows,
+    overrides: {
+      'page-down': { keys: pagerKeys },
+      first: { action: 'value.start', description: 'to the start', run: () => [{ type: 'value-start' }] },
+      last: { action: 'value.end', description: 'to the end', run: () => [{ type: 'value-end' }] },
+    },
+  }),
 ];

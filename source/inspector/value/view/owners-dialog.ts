@@ -7,13 +7,12 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import type { Binding } from '../../keymap/binding.js';
+import { listBindings } from '../../keymap/list-bindings.js';
 import type { OwnerSearch } from '../owner-search.js';
 import { fateText, ownerName } from '../owners.js';
 import type { ValueEvent, ValueState } from '../state.js';
 
 type OwnersBinding = Binding<ValueState, ValueEvent>;
-
-const moveSelection = (by: number) => (): readonly ValueEvent[] => [{ type: 'owner-moved', by }];
 
 const bindings: readonly OwnersBinding[] = [
   {
@@ -23,8 +22,7 @@ const bindings: readonly OwnersBinding[] = [
     hint: 'go there',
     run: () => [{ type: 'owner-chosen' }],
   },
-  { keys: ['up', 'k'], action: 'value.owner-up', description: 'up', run: moveSelection(-1) },
-  { keys: ['down', 'j'], action: 'value.owner-down', description: 'down', run: moveSelection(1) },
+  ...listBindings<ValueState, ValueEvent>('value.owners', { move: (by) => ({ type: 'owner-moved', by }) }),
   {
     keys: ['escape'],
     action: 'value.leave-owners',

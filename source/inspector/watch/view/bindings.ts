@@ -1,5 +1,6 @@
 import { isFiltering } from '../../../keyspace/watch/filter.js';
 import type { Binding } from '../../keymap/binding.js';
+import { listBindings } from '../../keymap/list-bindings.js';
 import { currentChange } from '../selection.js';
 import type { WatchEvent, WatchState } from '../state.js';
 
@@ -103,40 +104,16 @@ export const watchBindings: readonly WatchBinding[] = [
     hint: 'watch all',
     run: () => [{ type: 'watch-prefix', prefix: new Uint8Array() }],
   },
-  {
-    keys: ['up', 'k'],
-    action: 'watch.up',
-    description: 'go to an older change',
-    run: () => [{ type: 'log-moved', by: -1 }],
-  },
-  {
-    keys: ['down', 'j'],
-    action: 'watch.down',
-    description: 'go to a newer change',
-    run: () => [{ type: 'log-moved', by: 1 }],
-  },
-  {
-    keys: ['pageup', 'ctrl+u'],
-    action: 'watch.page-up',
-    description: 'a page of older changes',
-    run: ({ rows }) => [{ type: 'log-moved', by: -rows }],
-  },
-  {
-    keys: ['pagedown', 'ctrl+d'],
-    action: 'watch.page-down',
-    description: 'a page of newer changes',
-    run: ({ rows }) => [{ type: 'log-moved', by: rows }],
-  },
-  {
-    keys: ['g', 'home'],
-    action: 'watch.oldest',
-    description: 'go to the oldest change that is kept',
-    run: () => [{ type: 'log-oldest' }],
-  },
-  {
-    keys: ['G', 'end'],
-    action: 'watch.follow',
-    description: 'follow the newest change',
-    run: () => [{ type: 'log-followed' }],
-  },
+  ...listBindings<WatchState, WatchEvent>('watch', {
+    move: (by) => ({ type: 'log-moved', by }),
+    pageSize: ({ rows }) => rows,
+    overrides: {
+      first: { action: 'watch.oldest', description: 'go to the oldest change that is kept' },
+      last: {
+        action: 'watch.follow',
+        description: 'follow the newest change',
+        run: () => [{ type: 'log-followed' }],
+      },
+    },
+  }),
 ];

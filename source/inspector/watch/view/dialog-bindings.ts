@@ -1,4 +1,5 @@
 import type { Binding } from '../../keymap/binding.js';
+import { listBindings } from '../../keymap/list-bindings.js';
 import type { WatchEvent, WatchState } from '../state.js';
 import { explainNoDeletion } from './bindings.js';
 
@@ -75,18 +76,7 @@ export const changeBindings: readonly WatchBinding[] = [
 ];
 
 export const noiseBindings: readonly WatchBinding[] = [
-  {
-    keys: ['up', 'k'],
-    action: 'watch.noise.up',
-    description: 'the rule above',
-    run: () => [{ type: 'noise-moved', by: -1 }],
-  },
-  {
-    keys: ['down', 'j'],
-    action: 'watch.noise.down',
-    description: 'the rule below',
-    run: () => [{ type: 'noise-moved', by: 1 }],
-  },
+  ...listBindings<WatchState, WatchEvent>('watch.noise', { move: (by) => ({ type: 'noise-moved', by }) }),
   {
     keys: ['space', 'return'],
     action: 'watch.noise.switch',
@@ -126,18 +116,7 @@ export const topBindings: readonly WatchBinding[] = [
     hint: 'sort',
     run: () => [{ type: 'top-changed', what: 'order' }],
   },
-  {
-    keys: ['up', 'k'],
-    action: 'watch.top.up',
-    description: 'a row up',
-    run: () => [{ type: 'top-moved', by: -1 }],
-  },
-  {
-    keys: ['down', 'j'],
-    action: 'watch.top.down',
-    description: 'a row down',
-    run: () => [{ type: 'top-moved', by: 1 }],
-  },
+  ...listBindings<WatchState, WatchEvent>('watch.top', { move: (by) => ({ type: 'top-moved', by }) }),
   {
     keys: ['return'],
     action: 'watch.top.choose',

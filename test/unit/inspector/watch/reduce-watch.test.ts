@@ -94,13 +94,13 @@ describe('the watch pane paused', () => {
 
   test('goes to the oldest change that is kept', () => {
     const watch = watching(30, 10);
-    watch.send({ type: 'log-oldest' });
+    watch.send({ type: 'log-moved', by: Number.NEGATIVE_INFINITY });
     assert.deepEqual([watch.shown(), watch.state().pause?.selected], [[20, 21, 22, 23], 20]);
   });
 
   test('moves on to what is kept when its lines are dropped, and follows when all of them are', () => {
     const watch = watching(10, 10);
-    watch.send({ type: 'log-oldest' });
+    watch.send({ type: 'log-moved', by: Number.NEGATIVE_INFINITY });
     watch.push(6);
     assert.deepEqual([watch.shown(), watch.state().pause?.selected], [[6, 7, 8, 9], 6]);
     watch.push(6);
@@ -109,7 +109,11 @@ describe('the watch pane paused', () => {
 
   test('does nothing on an empty log', () => {
     const watch = watching(0);
-    watch.send({ type: 'pause-toggled' }, { type: 'log-moved', by: -1 }, { type: 'log-oldest' });
+    watch.send(
+      { type: 'pause-toggled' },
+      { type: 'log-moved', by: -1 },
+      { type: 'log-moved', by: Number.NEGATIVE_INFINITY },
+    );
     assert.equal(watch.state().pause, undefined);
     assert.deepEqual(reduceWatch(watch.state(), { type: 'change-revealed' }).intents, []);
   });

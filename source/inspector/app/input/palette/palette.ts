@@ -1,5 +1,6 @@
 /** The command palette that `:` opens: its keys and its lines. */
 
+import { clampIndex } from '../../../../base/text/list-window.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { PaletteContent } from '../../../components/palette.js';
 import { createTypingHandler } from '../../../components/text-field.js';
@@ -76,31 +77,25 @@ function completeText(state: AppState): readonly AppEvent[] {
 }
 
 function moveSelection(state: AppState, by: number): readonly AppEvent[] {
-  const last = Math.max(0, suggestionsFor(state).length - 1);
-  const selected = Math.max(0, Math.min(last, (state.ui.palette?.selected ?? 0) + by));
+  const selected = clampIndex((state.ui.palette?.selected ?? 0) + by, suggestionsFor(state).length);
   return [toUi({ type: 'palette-moved', selected })];
 }
 
-const pageRows = 8;
+const pageSize = 8;
 
 /** Returns the events of a key press while the palette is open. The palette takes all keys. */
 export function handlePaletteKey(state: AppState, press: KeyPress): readonly AppEvent[] {
   const text = state.ui.palette?.text ?? '';
-  switch (press.name) {
-    case 'tab':
-      return completeText(state);
-    case 'pageup':
-      return moveSelection(state, -pageRows);
-    case 'pagedown':
-      return moveSelection(state, pageRows);
-    default:
-      return createTypingHandler<AppEvent>(text, {
-        onText: (next) => typeText(state, next),
-        onEnter: () => runSelected(state, text),
-        onLeave: () => [toUi({ type: 'palette-left' })],
-        onMove: (by) => moveSelection(state, by),
-      })(press);
+  if (press.name === 'tab') {
+    return completeText(state);
   }
+  return createTypingHandler<AppEvent>(text, {
+    onText: (next) => typeText(state, next),
+    onEnter: () => runSelected(state, text),
+    onLeave: () => [toUi({ type: 'palette-left' })],
+    onMove: (by) => moveSelection(state, by),
+    pageSize,
+  })(press);
 }
 
 function lineOf(state: AppState, { line, command, isRecent }: Suggestion) {

@@ -5,6 +5,7 @@ import { span } from '../../../../base/text/rows.js';
 import type { DialogModel, PaneSize } from '../../../components/pane-model.js';
 import { paragraph } from '../../../components/plan-rows.js';
 import type { Binding } from '../../../keymap/binding.js';
+import { listBindings } from '../../../keymap/list-bindings.js';
 import { drills } from '../../drills.js';
 import { explainNoDrill, listOthers, type OwnDialog, type OwnState } from '../../own-cluster.js';
 import type { MembersEvent, MembersState } from '../../reduce.js';
@@ -12,20 +13,9 @@ import type { MembersEvent, MembersState } from '../../reduce.js';
 type MembersDialog = DialogModel<MembersState, MembersEvent>;
 type MembersBinding = Binding<MembersState, MembersEvent>;
 
-const moveBindings: readonly MembersBinding[] = [
-  {
-    keys: ['up', 'k'],
-    action: 'own.up',
-    description: 'up',
-    run: () => [{ type: 'own-dialog-moved', by: -1 }],
-  },
-  {
-    keys: ['down', 'j'],
-    action: 'own.down',
-    description: 'down',
-    run: () => [{ type: 'own-dialog-moved', by: 1 }],
-  },
-];
+const moveBindings = listBindings<MembersState, MembersEvent>('own', {
+  move: (by) => ({ type: 'own-dialog-moved', by }),
+});
 
 const leave: MembersBinding = {
   keys: ['escape'],
