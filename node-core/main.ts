@@ -55,6 +55,8 @@ export interface NodeIo {
   readonly links?: PeerLinks;
   /** Asks the operator before new data is made next to earlier data. Without it, the member starts. */
   readonly confirm?: Confirm | undefined;
+  /** Makes the sentence about the error that ends the member. The default is the error's message. */
+  readonly explain?: (error: unknown) => string;
 }
 
 /** Time for open calls to finish when the member stops. */
@@ -94,7 +96,7 @@ export async function runNode(
       // The member was stopped before it served, which is no failure.
       return 0;
     }
-    io.stderr.write(`etcdscope node: ${errorMessage(error)}\n`);
+    io.stderr.write(`etcdscope node: ${(io.explain ?? errorMessage)(error)}\n`);
     return 1;
   }
 }

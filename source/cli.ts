@@ -1,7 +1,10 @@
 /** Finds the command, runs it, and turns its failure into a message and an exit code. */
 
-import { explainError } from './base/errors/explain-error.js';
+import { writeSync } from 'node:fs';
+import { debugLog } from './base/debug/debug-log.js';
+import { explainDefect, explainError } from './base/errors/explain-error.js';
 import { programVersion } from './base/version.js';
+import { describeCommandLine, startDebugLog } from './commands/debug-flag.js';
 import { inspectFlags } from './commands/inspect-flags.js';
 import { areAllKnown, findCommandName, parseArguments } from './commands/parse.js';
 import { commandEntries, findCommand, loadCommands, loadInspector } from './commands/registry.js';
@@ -19,11 +22,28 @@ const failureExitCode = 1;
 /** Runs one command line. @returns the exit code; never rejects. */
 export async function main(argv: readonly string[]): Promise<number> {
   const io = processIo();
+  exitOnUnhandledError('uncaughtException');
+  exitOnUnhandledError('unhandledRejection');
   try {
-    return await runCommandLine(argv, io);
+    return await runCommandLine(await startDebugLog(argv, io), io);
   } catch (error) {
     return reportError(error, io);
   }
+}
+
+/** Replaces Node's stack trace by one sentence. The process ends at once, because its state is unknown. */
+function exitOnUnhandledError(event: 'uncaughtException' | 'unhandledRejection'): void {
+  process.on(event, (error: unknown) => {
+    // The inspector listens, too, while it has the terminal. It reports the error after restoring that.
+    if (process.listenerCount(event) > 1) {
+      return;
+    }
+    try {
+      writeSync(process.stderr.fd, `etcdscope: ${explainDefect(error)}\n`);
+    } finally {
+      process.exit(failureExitCode);
+    }
+  });
 }
 
 /** Runs one command line. @returns the exit code. Rejects with the errors that `main` reports. */
@@ -31,10 +51,15 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
   const { name, rest } = await chooseCommand(argv);
   const command = await loadCommand(name);
   if (command.raw === true) {
+    debugLog?.event('command', { name: command.name, arguments: rest.length });
     return command.run({ operands: [], flags: new Map(), rest, io });
   }
   const specs = [...command.flags, ...(command.connects ? connectionFlags : []), ...informationFlags];
   const { operands, flags, repeated } = parseArguments(rest, specs);
+  debugLog?.event('command', describeCommandLine(command, specs, { operands, flags }));
+  if (flags.has('debug')) {
+    throw new UsageError('--debug takes one file, once: --debug FILE');
+  }
   if (flags.has('version')) {
     await write(io.stdout, `etcdscope ${programVersion}\n`);
     return 0;
@@ -122,6 +147,8 @@ async function reportError(error: unknown, io: CommandIo): Promise<number> {
   }
   const { reason } = io.signal;
   if (reason instanceof Stopped) {
+    debugLog?.event('stopped', { reason: reason.message === '' ? 'output closed' : reason.message });
+    debugLog?.error('error', error);
     const text = reason.message === '' ? '' : `etcdscope: ${reason.message}\n`;
     await write(io.stderr, text).catch(() => undefined);
     return reason.exitCode;

@@ -33,5 +33,11 @@ function summarize(error: unknown): string {
     error instanceof Error ? `${error.name}: ${error.message}` : isObject ? 'an object' : String(error);
   const [line = ''] = maskUrls(what).split('\n', 1);
   const shown = line.length > shownCharactersMax ? `${line.slice(0, shownCharactersMax)}…` : line;
-  return error instanceof Error ? shown : `thrown: ${shown}`;
+  return error instanceof Error ? shown + locate(error) : `thrown: ${shown}`;
+}
+
+/** Names the file and position that threw: a defect may not recur under `--debug`. */
+function locate({ stack = '' }: Error): string {
+  const [, position] = /^ {4}at (?!.*\bnode:).*?([^/\\\s(]+:\d+:\d+)\)?$/mu.exec(stack) ?? [];
+  return position === undefined ? '' : `, at ${position}`;
 }

@@ -6,10 +6,12 @@ import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Flag, FlagKind } from '../../../node-core/config/flags.js';
 import { PeerLinks } from '../../../node-core/peers/peer-links.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import { cutWord } from '../../local/cluster/member-process.js';
 import { removeTemporaryData } from '../../local/temporary-data.js';
-import { exampleSection } from '../program/help.js';
+import { exampleSection, flagSection } from '../program/help.js';
 import type { Command, CommandIo, FlagSpec, Invocation } from '../shared/command.js';
+import { debugFlag } from '../shared/information-flags.js';
 import { write } from '../shared/output/write.js';
 import { createConfirm } from './confirm-new-data.js';
 
@@ -109,10 +111,14 @@ async function runBundledServer(
     stdout: io.stdout,
     signal,
     links,
+    explain: explainError,
     confirm: createConfirm({ ...io, signal }),
   });
   if (rest.some((word) => helpFlags.includes(word))) {
-    await write(io.stdout, `\n${exampleSection(nodeCommand.examples)}\n`);
+    await write(
+      io.stdout,
+      `\n${flagSection('Flags of etcdscope', [debugFlag], io.stdout.columns)}\n\n${exampleSection(nodeCommand.examples)}\n`,
+    );
   }
   return code;
 }

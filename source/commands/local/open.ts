@@ -1,6 +1,7 @@
 /** `etcdscope open`: the inspector on a backup. */
 
 import { dirname } from 'node:path';
+import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import {
   damageVariable,
@@ -88,7 +89,7 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
     );
     return 0;
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = explainError(error);
     // Messages about damage name the page, and the others the file.
     await report({ failure: safeText(message.includes(path) ? message : `${path}: ${message}`) });
     return 1;

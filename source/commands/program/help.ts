@@ -73,7 +73,7 @@ const wrapBelow = (head: string, text: string, columns = Number.POSITIVE_INFINIT
   ...wrap(text, Math.max(1, columns - indentBelow)).map((line) => `${' '.repeat(indentBelow)}${line}`),
 ];
 
-function flagSection(title: string, flags: readonly FlagSpec[], columns: number | undefined): string {
+export function flagSection(title: string, flags: readonly FlagSpec[], columns: number | undefined): string {
   return `${title}\n${formatTable(
     flags.map((flag) => [flagHead(flag), flagText(flag)]),
     columns,

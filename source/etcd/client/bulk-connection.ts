@@ -2,6 +2,7 @@
 
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { debugLog } from '../../base/debug/debug-log.js';
 import type { BulkConnection } from './api.js';
 import type { EndpointAddress } from './endpoint-address.js';
 import {
@@ -93,6 +94,7 @@ class Http2Connection implements BulkConnection {
     socket.on('error', () => socket.destroy());
     socket.on('close', () => this.#endAll());
     socket.write(buildPreface());
+    debugLog?.event('bulk-open', { endpoint: target.address.endpoint });
   }
 
   call(path: string, message: Uint8Array, end: (isAnswered: boolean) => void): void {
@@ -253,6 +255,14 @@ class Http2Connection implements BulkConnection {
 
   #endAll(): void {
     this.#isEnded = true;
+    // A load test sends too many requests for a line each. Its streams have the odd numbers.
+    debugLog?.event('bulk-end', {
+      endpoint: this.#target.address.endpoint,
+      requests: (this.#nextStream - 1) / 2,
+      unfinished: this.#open.size,
+      sent: this.#socket.bytesWritten,
+      received: this.#socket.bytesRead,
+    });
     const calls = [...this.#open.values(), ...this.#waiting.splice(0)];
     this.#open.clear();
     for (const { end } of calls) {

@@ -2,6 +2,7 @@
 
 import { AuthService } from '../../../proto/generated/etcdserverpb.js';
 import type { MethodDefinition } from '../../../proto/wire.js';
+import { debugLog } from '../../base/debug/debug-log.js';
 import type { UserCredentials } from '../connect/options.js';
 import type { CallOptions, Endpoint } from './api.js';
 import { type Attempt, attemptUnaryCall, callMetadata } from './attempt.js';
@@ -107,6 +108,9 @@ export class Caller {
     try {
       return await this.#callInTime(policy, options, send);
     } catch (error) {
+      if (error instanceof EtcdError) {
+        debugLog?.event('call-failed', { call: policy.verb, endpoint: error.endpoint, kind: error.kind });
+      }
       const isPlain = policy === grantsPolicy || options.unexplained === true;
       throw isPlain || !(error instanceof EtcdError) ? error : await this.explainRefusal(error);
     }
@@ -192,7 +196,7 @@ export class Caller {
 
   async #sendUntilAnswered<Response>(send: Send<Response>, state: CallState): Promise<Response> {
     let lastError: EtcdError | undefined;
-    for (;;) {
+    for (let attempt = 1; ; attempt += 1) {
       const at = await this.#pick(state, lastError);
       const sentMs = this.#parts.environment.nowMs();
       const outcome = await this.#attempt(at, send, state);
@@ -203,6 +207,12 @@ export class Caller {
       if (!(await this.#mayTryAgain(at, sentMs, outcome, state))) {
         throw lastError;
       }
+      debugLog?.event('retry', {
+        call: state.policy.verb,
+        attempt,
+        endpoint: at.endpoint,
+        kind: lastError.kind,
+      });
     }
   }
 

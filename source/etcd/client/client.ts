@@ -2,10 +2,12 @@
 
 import { setMaxListeners } from 'node:events';
 import { type ChannelOptions, Client as GrpcClient, logVerbosity, setLogVerbosity } from '@grpc/grpc-js';
+import { debugLog } from '../../base/debug/debug-log.js';
 import type { ConnectOptions } from '../connect/options.js';
 import type { Endpoint, EtcdClient } from './api.js';
 import { authApi } from './auth.js';
 import { openBulkConnection } from './bulk-connection.js';
+import { logCalls } from './call-log.js';
 import { Caller } from './caller.js';
 import { channelCredentials } from './channel-credentials.js';
 import { checkOptions } from './check-options.js';
@@ -56,6 +58,14 @@ const idleTimeoutMs = 2 ** 31 - 1;
 export function createEtcdClient(options: ConnectOptions, environment: ClientEnvironment): EtcdClient {
   checkOptions(options);
   setLogVerbosity(logVerbosity.NONE);
+  debugLog?.event('client', {
+    endpoints: options.endpoints.join(),
+    'other-members': options.otherMembers?.join(),
+    tls: describeTls(options),
+    login: options.user === undefined ? 'none' : 'password',
+    'dial-timeout-ms': options.dialTimeoutMs,
+    'command-timeout-ms': options.commandTimeoutMs,
+  });
   const dialer = new Dialer(options, environment);
   const closing = new AbortController();
   const closed = closing.signal;
@@ -112,6 +122,16 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
   };
 }
 
+function describeTls({ tls }: ConnectOptions): string | undefined {
+  const used = { ca: tls?.ca, 'client-certificate': tls?.certificate, 'skip-verify': tls?.skipVerify };
+  return (
+    tls &&
+    Object.entries(used)
+      .flatMap(([name, value]) => (value ? name : []))
+      .join()
+  );
+}
+
 /** Connects to endpoints, always with the same certificates and timeouts. */
 class Dialer {
   readonly #options: ConnectOptions;
@@ -132,11 +152,10 @@ class Dialer {
       dialTimeoutMs: this.#options.dialTimeoutMs,
       environment: this.#environment,
       open: () =>
-        new GrpcClient(
-          channelTarget(address),
-          channelCredentials(address, this.#secure),
-          this.#channelOptions(),
-        ),
+        new GrpcClient(channelTarget(address), channelCredentials(address, this.#secure), {
+          ...this.#channelOptions(),
+          ...(debugLog && { callInvocationTransformer: logCalls(debugLog, endpoint) }),
+        }),
       diagnose: () => this.#diagnose(address),
       onChange,
     });

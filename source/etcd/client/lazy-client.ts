@@ -1,5 +1,6 @@
 /** Keeps the gRPC code out of the inspector's start. */
 
+import { debugLog } from '../../base/debug/debug-log.js';
 import type { ConnectOptions } from '../connect/options.js';
 import type {
   ConnectionState,
@@ -136,6 +137,7 @@ class LazyClient implements EtcdClient {
       this.#notifyListeners(client.connection);
       return client;
     } catch (error) {
+      debugLog?.error('error', error);
       const failure = asEtcdError(error);
       this.#connection = { kind: 'down', error: failure, sinceMs: this.#nowMs() };
       this.#notifyListeners(this.#connection);

@@ -1,4 +1,5 @@
 import { connectivityState, type Client as GrpcClient } from '@grpc/grpc-js';
+import { debugLog } from '../../base/debug/debug-log.js';
 import type { Endpoint } from './api.js';
 import type { EndpointAddress } from './endpoint-address.js';
 import type { ClientEnvironment } from './environment.js';
@@ -72,6 +73,7 @@ export class Link {
   }
 
   #connect(): void {
+    debugLog?.event('dial', { endpoint: this.endpoint });
     const client = this.#parts.open();
     this.#client = client;
     this.#stopTimer = this.#parts.environment.after(this.#parts.dialTimeoutMs, () => this.#giveUp(client));
@@ -101,12 +103,14 @@ export class Link {
   #becomeReady(client: GrpcClient): void {
     this.#stopTimer();
     this.#readySinceMs = this.#parts.environment.nowMs();
+    debugLog?.event('connected', { endpoint: this.endpoint });
     this.#become({ kind: 'ready', client });
   }
 
   #lose(client: GrpcClient): void {
     this.#discard(client);
     const lasted = this.#parts.environment.nowMs() - this.#readySinceMs;
+    debugLog?.event('disconnected', { endpoint: this.endpoint, ms: lasted });
     if (lasted >= steadyAfterMs) {
       this.#pauseMs = 0;
     }
@@ -123,6 +127,7 @@ export class Link {
       if (this.#closed) {
         return;
       }
+      debugLog?.event('dial-failed', { endpoint: this.endpoint, kind: error?.kind, reason: error?.detail });
       if (error !== undefined) {
         this.#become({ kind: 'failed', error });
       }

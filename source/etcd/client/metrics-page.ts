@@ -7,6 +7,7 @@ import { pipeline } from 'node:stream';
 import { checkServerIdentity, connect as connectTls } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { debugLog, msSince } from '../../base/debug/debug-log.js';
 import type { EndpointAddress } from './endpoint-address.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
 import { sanitizeText } from './sanitize-text.js';
@@ -31,6 +32,7 @@ export async function readMetricsPage(
   signal: AbortSignal | undefined,
 ): Promise<string> {
   const url = `${address.endpoint.replace(/\/$/u, '')}/metrics`;
+  const startMs = performance.now();
   const timeout = AbortSignal.timeout(timeoutMs);
   const request = requestHttp({
     host: address.host,
@@ -45,11 +47,14 @@ export async function readMetricsPage(
   request.end();
   try {
     const [response] = (await once(request, 'response')) as [IncomingMessage];
-    return await readText(response);
+    const text = await readText(response);
+    debugLog?.event('http', { url, ms: msSince(startMs), received: Buffer.byteLength(text), outcome: 'ok' });
+    return text;
   } catch (error) {
     const { kind, message } = timeout.aborted
       ? new PageFailure('timeout', `did not respond within ${timeoutMs / 1000} s`)
       : describeError(error);
+    debugLog?.event('http', { url, ms: msSince(startMs), outcome: kind, reason: message });
     throw new EtcdError(kind, `${url} ${message}`, message, address.endpoint);
   } finally {
     request.destroy();

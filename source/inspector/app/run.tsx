@@ -334,7 +334,7 @@ export function openInspector(
   const { stdin, stdout } = options;
   const lender = new TerminalLender();
   const sessions = new Sessions(options, lender, end);
-  const runtime = new Runtime(sessions.createServices());
+  const runtime = new Runtime(sessions.createServices(), (error) => end({ kind: 'fault', error }));
   const settings = options.settingsStore?.settings ?? defaultSettings;
   runtime.dispatch({ to: 'ui', event: { type: 'settings-changed', settings } });
   const app = <App runtime={runtime} environment={options.environment} onSuspender={lender.setSuspend} />;
@@ -430,23 +430,26 @@ export async function runInspector(options: InspectorOptions): Promise<number> {
     }
   });
   let interruption: Interruption | undefined;
+  let reason: string | undefined;
   let unfinished: string | undefined;
   try {
     const inspector = openInspector(options, end);
     lender = inspector.lender;
     interruption = await ended;
+    // This also logs a defect, so it comes before the steps that the defect may break.
+    reason = interruption && describeInterruption(interruption);
     unfinished = describeUnfinishedStep(inspector.runtime.getState());
     await inspector.close();
+  } catch (error) {
+    restoreTerminal(stdin, stdout);
+    interruption = { kind: 'fault', error };
+    reason = describeInterruption(interruption);
   } finally {
     unguard();
   }
   await options.onExit?.();
-  if (unfinished !== undefined) {
-    stderr.write(`${safeText(unfinished)}\n`);
+  for (const sentence of [unfinished, reason].filter((each) => each !== undefined)) {
+    stderr.write(`${safeText(sentence)}\n`);
   }
-  if (interruption === undefined) {
-    return 0;
-  }
-  stderr.write(`${safeText(describeInterruption(interruption))}\n`);
-  return exitCodeOf(interruption);
+  return interruption === undefined ? 0 : exitCodeOf(interruption);
 }

@@ -77,6 +77,7 @@ const secondMs = 1_000;
  */
 export class Runtime {
   #services: Services;
+  readonly #onDefect: ((error: unknown) => void) | undefined;
   readonly #listeners = new Set<() => void>();
   readonly #waiting: WaitingEvent[] = [];
   /** The latest run in each slot. */
@@ -88,8 +89,13 @@ export class Runtime {
   #isStopped = false;
   #stopFollowingConnection: () => void = () => {};
 
-  constructor(services: Services) {
+  /**
+   * @param onDefect gets what a reducer or the start of an effect throws. Without it `dispatch` throws, and an
+   * effect that dispatches would take that for its own failure.
+   */
+  constructor(services: Services, onDefect?: (error: unknown) => void) {
     this.#services = services;
+    this.#onDefect = onDefect;
   }
 
   readonly getState = (): AppState => this.#state;
@@ -142,6 +148,11 @@ export class Runtime {
     this.#isDispatching = true;
     try {
       this.#drain();
+    } catch (error) {
+      if (this.#onDefect === undefined) {
+        throw error;
+      }
+      this.#onDefect(error);
     } finally {
       this.#isDispatching = false;
     }

@@ -7,6 +7,7 @@ import { request as requestPlain } from 'node:http';
 import { request as requestSecure } from 'node:https';
 import { connect } from 'node:net';
 import { decodeMemberJson } from '../../../node-core/storage/membership/member-json.js';
+import { debugLog, msSince } from '../../base/debug/debug-log.js';
 import { errorCode } from '../../base/files/error-code.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { parseEndpointUrl } from '../../etcd/connect/endpoint.js';
@@ -90,38 +91,44 @@ export async function readPeerRevision(url: string, options: PeerOptions): Promi
 
 const bodyLengthMax = 64 * 1024;
 
-function get(
+async function get(
   url: string,
   path: string,
   body: string,
   { tls, timeoutMs, signal }: PeerOptions,
 ): Promise<{ readonly clusterId: string; readonly body: string } | undefined> {
-  return new Promise<{ readonly clusterId: string; readonly body: string } | undefined>((resolve) => {
-    const options = {
-      ...tls,
-      agent: false,
-      headers: { 'content-length': body.length },
-      signal: AbortSignal.any([...(signal ? [signal] : []), AbortSignal.timeout(timeoutMs)]),
-    };
-    const sent = (url.startsWith('https:') ? requestSecure : requestPlain)(
-      new URL(path, url),
-      options,
-      (response) => {
-        let text = '';
-        response.setEncoding('latin1').on('data', (piece: string) => {
-          text = (text + piece).slice(0, bodyLengthMax);
-        });
-        response.once('error', () => resolve(undefined));
-        response.once('end', () =>
-          resolve(
-            response.statusCode === 200
-              ? { clusterId: String(response.headers['x-etcd-cluster-id']), body: text }
-              : undefined,
-          ),
-        );
-      },
-    );
-    sent.on('error', () => resolve(undefined)).end(body);
-    // A key that does not fit its certificate is thrown at once.
-  }).catch(() => undefined);
+  const startMs = performance.now();
+  const page = await new Promise<{ readonly clusterId: string; readonly body: string } | undefined>(
+    (resolve) => {
+      const options = {
+        ...tls,
+        agent: false,
+        headers: { 'content-length': body.length },
+        signal: AbortSignal.any([...(signal ? [signal] : []), AbortSignal.timeout(timeoutMs)]),
+      };
+      const sent = (url.startsWith('https:') ? requestSecure : requestPlain)(
+        new URL(path, url),
+        options,
+        (response) => {
+          let text = '';
+          response.setEncoding('latin1').on('data', (piece: string) => {
+            text = (text + piece).slice(0, bodyLengthMax);
+          });
+          response.once('error', () => resolve(undefined));
+          response.once('end', () =>
+            resolve(
+              response.statusCode === 200
+                ? { clusterId: String(response.headers['x-etcd-cluster-id']), body: text }
+                : undefined,
+            ),
+          );
+        },
+      );
+      sent.on('error', () => resolve(undefined)).end(body);
+      // A key that does not fit its certificate is thrown at once.
+    },
+  ).catch(() => undefined);
+  const outcome = page === undefined ? 'failed' : 'ok';
+  debugLog?.event('http', { url: url + path, ms: msSince(startMs), received: page?.body.length, outcome });
+  return page;
 }

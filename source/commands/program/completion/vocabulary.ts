@@ -10,7 +10,7 @@ import { inspectFlags } from '../../inspect-flags.js';
 import type { CommandIo, FlagValues } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
 import { connectionFlags } from '../../shared/connection-flags.js';
-import { informationFlags } from '../../shared/information-flags.js';
+import { debugFlag, informationFlags } from '../../shared/information-flags.js';
 import type { ProgramCommands } from '../program-commands.js';
 import type { Suggestion, TypedCommand, Vocabulary } from './complete.js';
 
@@ -44,7 +44,7 @@ async function describeCommand(name: string, commands: ProgramCommands): Promise
     return undefined;
   }
   const flags = command.loadRawFlags === undefined ? command.flags : await command.loadRawFlags();
-  const others = command.raw === true ? [] : informationFlags;
+  const others = command.raw === true ? [debugFlag] : informationFlags;
   return {
     operands: command.raw === true ? '' : command.operands,
     flags: [...flags, ...(command.connects ? connectionFlags : []), ...others],

@@ -1,4 +1,5 @@
 import { writeSync } from 'node:fs';
+import { explainDefect } from '../../../base/errors/explain-error.js';
 import { mouseOffSequence } from '../input/mouse/reports.js';
 import { restoreTitleSequence } from './sequences.js';
 
@@ -104,16 +105,8 @@ export function describeInterruption(interruption: Interruption): string {
     case 'file-unreadable':
       return `etcdscope: ${interruption.reason}`;
     case 'fault':
-      return `etcdscope stopped because of a bug: ${describeFault(interruption.error)}. Please report it.`;
+      return `etcdscope: ${explainDefect(interruption.error)}.`;
   }
-}
-
-function describeFault(error: unknown): string {
-  if (!(error instanceof Error)) {
-    return String(error);
-  }
-  const [, where] = /\(?(?:file:\/\/)?[^\s(]*?([^/\s(]+:\d+:\d+)\)?$/m.exec(error.stack ?? '') ?? [];
-  return `${error.name}: ${error.message}${where === undefined ? '' : ` (${where})`}`;
 }
 
 /** The source of signals and uncaught errors: a process. */

@@ -108,7 +108,7 @@ describe('the end of the inspector', () => {
         host.emit(event, new TypeError('x is \x1b[31mnot\x1b[0m there')),
       );
       assert.equal(ended.code, 70);
-      assert.match(ended.said, /^etcdscope stopped because of a bug: TypeError: x is \\x1b\[31mnot/);
+      assert.match(ended.said, /^etcdscope: internal error \(TypeError: x is \\x1b\[31mnot/);
       assert.match(ended.said, /terminal\.test\.ts:\d+:\d+/, 'it says where');
       assert.equal(ended.said.split('\n').length, 2);
     }
@@ -167,7 +167,7 @@ describe('the terminal guard', () => {
     ];
     for (const interruption of interruptions) {
       assert.notEqual(exitCodeOf(interruption), 0);
-      assert.match(describeInterruption(interruption), /^etcdscope .*\.$/);
+      assert.match(describeInterruption(interruption), /^etcdscope:? .*\.$/);
     }
   });
 });
