@@ -1,4 +1,5 @@
 import { createContext, use, useRef, useSyncExternalStore } from 'react';
+import { InvariantError } from '../../base/errors/invariant-error.js';
 import type { AppState } from '../state/app.js';
 
 export interface Store {
@@ -18,7 +19,7 @@ export function useAppState<Selected>(
 ): Selected {
   const store = use(StoreContext);
   if (store === undefined) {
-    throw new Error('useAppState needs a StoreContext above it');
+    throw new InvariantError('useAppState needs a StoreContext above it');
   }
   const last = useRef<{ readonly selected: Selected }>(undefined);
   return useSyncExternalStore(store.subscribe, () => {
