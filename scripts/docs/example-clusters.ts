@@ -241,11 +241,11 @@ function withHashes(hashes: readonly number[]): ClusterEvidence {
 }
 
 function withOtherCluster(insteadOf: bigint | undefined, name: string): ClusterEvidence {
-  const answers = [{ endpoint: 'https://10.9.9.9:2379', revision: 2, insteadOf }];
+  const responses = [{ endpoint: 'https://10.9.9.9:2379', revision: 2, insteadOf }];
   const strayed = silentMember(3, 'other-cluster');
   const members = insteadOf === undefined ? membersOf(3) : [memberOf(1), memberOf(2), strayed];
   return clusterOf(members, {
-    otherClusters: [{ clusterId: clusterId + 1n, memberNames: [name], answers }],
+    otherClusters: [{ clusterId: clusterId + 1n, memberNames: [name], responses }],
   });
 }
 

@@ -104,9 +104,9 @@ export async function startFileServer(options: FileServerOptions): Promise<FileS
 
 function readReports(child: ChildProcess, { path, onProgress }: FileServerOptions): Promise<FileContents> {
   return new Promise((resolve, reject) => {
-    let lastWords = '';
+    let lastLogLine = '';
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      lastWords = (lastWords + text).slice(-500);
+      lastLogLine = (lastLogLine + text).slice(-500);
     });
     child.once('error', (error) =>
       reject(new ExpectedError(`the file's server could not be started: ${error.message}`)),
@@ -116,7 +116,7 @@ function readReports(child: ChildProcess, { path, onProgress }: FileServerOption
         new ExpectedError(
           crashSignals.has(killed)
             ? `reading ${path} crashed with ${killed}, so its database is probably damaged: use another copy, or a backup`
-            : `the file's server exited early (${killed ?? code}): ${lastWords.trim()}`,
+            : `the file's server exited early (${killed ?? code}): ${lastLogLine.trim()}`,
         ),
       ),
     );

@@ -48,15 +48,15 @@ const canRun = (path: string): Promise<boolean> =>
   );
 
 /** The restored copy, and what a server makes of it. */
-const roomFactor = 2.5;
+const spaceFactor = 2.5;
 const memoryBytesMax = 256 * 1024 ** 2;
 
 /**
  * A trial on a master must not take the disk or the memory from its etcd.
  * @returns a sentence if the temporary directory has no room for it
  */
-export async function findLackOfRoom(databaseBytes: number): Promise<string | undefined> {
-  const needed = databaseBytes * roomFactor;
+export async function findLackOfSpace(databaseBytes: number): Promise<string | undefined> {
+  const needed = databaseBytes * spaceFactor;
   const { freeBytes, isInMemory } = await readFreeSpace(tmpdir());
   if (freeBytes < needed) {
     return `${tmpdir()} has ${byteSize(freeBytes)} free, and the drill needs ${byteSize(needed)}: set TMPDIR to a directory on a larger disk`;
@@ -109,7 +109,7 @@ async function readMember(member: ThrowAwayMember, options: TrialOptions): Promi
   }
 }
 
-const askEveryMs = 200;
+const pollMs = 200;
 
 /** Waits as long as the member runs: a large database takes minutes. @returns its version */
 async function waitUntilReady(
@@ -129,6 +129,6 @@ async function waitUntilReady(
     if (status !== undefined && status.leader !== 0n) {
       return status.version;
     }
-    await pause(askEveryMs, undefined, { signal }).catch(() => undefined);
+    await pause(pollMs, undefined, { signal }).catch(() => undefined);
   }
 }

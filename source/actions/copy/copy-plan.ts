@@ -58,8 +58,8 @@ export function planCopy(facts: CopyFacts, copy: CopyStep['copy']): PlanResult {
         passCheck('source and target are two clusters'),
         ...(facts.writeLimit === undefined ? [] : [failCheck(facts.writeLimit)]),
         ...checkTarget(facts),
-        ...findRespondingMembers(evidence).map((answer) =>
-          checkQuotaRoom(answer, estimateGrowth(facts), roomLimits),
+        ...findRespondingMembers(evidence).map((responding) =>
+          checkQuotaRoom(responding, estimateGrowth(facts), roomLimits),
         ),
         ...(facts.isKubernetes ? kubernetesCautions : []),
       ],

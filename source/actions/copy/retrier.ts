@@ -12,9 +12,9 @@ export interface RetrierPorts {
 }
 
 /** Failures that end by themselves, such as an election or a member that restarts. */
-const passingErrors: ReadonlySet<EtcdErrorKind> = new Set(['unreachable', 'timeout', 'no-leader']);
+const transientErrors: ReadonlySet<EtcdErrorKind> = new Set(['unreachable', 'timeout', 'no-leader']);
 
-const repeatAfterMs = 1_000;
+const retryDelayMs = 1_000;
 const giveUpMs = 10 * 60_000;
 /** After control-C the operator waits. */
 const giveUpStoppedMs = 10_000;
@@ -31,20 +31,20 @@ export class Retrier {
   async call<T>(call: () => Promise<T>): Promise<T> {
     const { nowMs, pause, onWait, stop } = this.#ports;
     const startMs = nowMs();
-    let isRepeated = false;
+    let isRetry = false;
     for (;;) {
       try {
         return await call();
       } catch (error) {
-        const isPassing = error instanceof EtcdError && passingErrors.has(error.kind);
-        if (!isPassing || nowMs() - startMs > (stop.aborted ? giveUpStoppedMs : giveUpMs)) {
+        const isTransient = error instanceof EtcdError && transientErrors.has(error.kind);
+        if (!isTransient || nowMs() - startMs > (stop.aborted ? giveUpStoppedMs : giveUpMs)) {
           throw error;
         }
-        if (!isRepeated) {
-          isRepeated = true;
+        if (!isRetry) {
+          isRetry = true;
           await onWait(safeText(error.message));
         }
-        await pause(repeatAfterMs);
+        await pause(retryDelayMs);
       }
     }
   }

@@ -10,7 +10,7 @@ interface WaitingPorts {
   pause(ms: number): Promise<void>;
 }
 
-const lookAgainMs = 1_000;
+const pollMs = 1_000;
 
 /**
  * Waits until a new member runs and has caught up. It waits without a limit, because somebody may have to set
@@ -35,6 +35,6 @@ export async function awaitMember(
         }
         onProgress({ waitsFor: state.text, ratio: state.ratio });
     }
-    await pause(lookAgainMs);
+    await pause(pollMs);
   }
 }

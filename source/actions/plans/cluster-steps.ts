@@ -99,7 +99,7 @@ function hashText(response: HashKVResponse | undefined): string {
  * Refusals that pass by themselves soon after another change. etcd refuses a change until all members have
  * been connected for five seconds, and a promotion until the leader has heard from the learner.
  */
-const passingRefusal = /unhealthy cluster|in sync with leader/u;
+const transientRefusal = /unhealthy cluster|in sync with leader/u;
 const triesMax = 15;
 const tryAgainMs = 1_000;
 
@@ -113,7 +113,7 @@ export async function changeMembership(
     try {
       return await changeOnce(step, client);
     } catch (error) {
-      if (!(error instanceof EtcdError && passingRefusal.test(error.message))) {
+      if (!(error instanceof EtcdError && transientRefusal.test(error.message))) {
         throw error;
       }
       if (left === 0) {

@@ -16,7 +16,7 @@ import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
 import { confirmationFor } from './confirmation.js';
 import { type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';
-import { checkDefragment, checkDiskRoom, checkReclaimableSpace } from './plan-checks.js';
+import { checkDefragment, checkDiskSpace, checkReclaimableSpace } from './plan-checks.js';
 
 type DefragmentStep = Extract<PlanStep, { kind: 'defragment' | 'move-leader' }>;
 
@@ -81,7 +81,7 @@ export function planDefragment(facts: DefragmentFacts, members: 'all' | Readonly
       sameAs: steps.map(etcdctlCommand),
       checks: [
         ...checkDefragment(evidence),
-        ...checkDiskRoom(evidence, steps),
+        ...checkDiskSpace(evidence, steps),
         ...checkReclaimableSpace(evidence, ids),
       ],
       undo: 'Cannot be undone, but no data is lost.',
@@ -114,14 +114,14 @@ function planSteps(
   chosen: readonly RespondingMember[],
 ): readonly DefragmentStep[] {
   const leader = findRespondingLeader(evidence);
-  return chosen.flatMap((answer): readonly DefragmentStep[] => {
-    const member = toPlanMember(answer);
+  return chosen.flatMap((responding): readonly DefragmentStep[] => {
+    const member = toPlanMember(responding);
     const defragment: DefragmentStep = {
       kind: 'defragment',
       member,
-      pauseMs: defragmentPauseMs(answer.status),
+      pauseMs: defragmentPauseMs(responding.status),
     };
-    const successor = answer.status === leader?.status ? findSuccessor(evidence, answer) : undefined;
+    const successor = responding.status === leader?.status ? findSuccessor(evidence, responding) : undefined;
     return successor === undefined
       ? [defragment]
       : [{ kind: 'move-leader', from: member, to: successor }, defragment];
@@ -153,9 +153,9 @@ function describeEffects(
   const largest = Math.max(...chosen.map(({ status }) => status.dbSizeInUse ?? status.dbSize));
   const who =
     chosen.length === 1 ? formatList(chosen.map(({ member }) => memberLabel(member))) : 'Each member';
-  const freed = chosen.map((answer) => {
-    const bytes = reclaimableBytes(answer);
-    return `${memberLabel(answer.member)} ${bytes === undefined ? 'unknown' : byteSize(bytes)}`;
+  const freed = chosen.map((responding) => {
+    const bytes = reclaimableBytes(responding);
+    return `${memberLabel(responding.member)} ${bytes === undefined ? 'unknown' : byteSize(bytes)}`;
   });
   return [
     ...(steps.length > 1 ? [`${describeOrder(steps)}.`] : []),

@@ -18,9 +18,9 @@ import { defragmentPauseMs } from './defragment-plan.js';
 import { type PlanCheck, type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';
 import {
   cautionCheck,
-  checkAnswers,
   checkCorruptAlarm,
   checkQuorum,
+  checkResponding,
   failCheck,
   passCheck,
 } from './plan-checks.js';
@@ -102,7 +102,7 @@ export function checkDisarm(
 ): readonly PlanCheck[] {
   const common = checkQuorum(evidence);
   return kind === 'CORRUPT'
-    ? [...common, checkAnswers(evidence)]
+    ? [...common, checkResponding(evidence)]
     : [...common, checkCorruptFirst(evidence), ...checkRoom(evidence, isReclaimed)];
 }
 
@@ -121,10 +121,10 @@ const nearlyFullRatio = 0.8;
 
 /** Checks every member, because each of them can raise the alarm. */
 function checkRoom(evidence: ClusterEvidence, isReclaimed: boolean): readonly PlanCheck[] {
-  return evidence.members.map((member) => checkMemberRoom(member, isReclaimed));
+  return evidence.members.map((member) => checkMemberQuota(member, isReclaimed));
 }
 
-function checkMemberRoom(member: MemberEvidence, isReclaimed: boolean): PlanCheck {
+function checkMemberQuota(member: MemberEvidence, isReclaimed: boolean): PlanCheck {
   const name = memberLabel(member);
   if (!member.status.known) {
     return cautionCheck(`${name} does not respond: it may still be full`);

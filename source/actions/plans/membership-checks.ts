@@ -44,9 +44,9 @@ export function checkMembership(evidence: ClusterEvidence, step: MembershipStep)
 /** The voting members before and after one of them leaves. */
 interface Removal {
   readonly voters: number;
-  readonly answer: number;
+  readonly responding: number;
   readonly left: number;
-  readonly leftAnswer: number;
+  readonly leftResponding: number;
   readonly needed: number;
 }
 
@@ -56,9 +56,9 @@ function measureRemoval(evidence: ClusterEvidence, id: bigint): Removal {
   const count = (members: readonly MemberEvidence[]) => countSupporters(evidence, members);
   return {
     voters: voters.length,
-    answer: count(voters),
+    responding: count(voters),
     left: left.length,
-    leftAnswer: count(left),
+    leftResponding: count(left),
     needed: quorumSize(left.length),
   };
 }
@@ -71,15 +71,15 @@ function countSupporters(evidence: ClusterEvidence, members: readonly MemberEvid
 
 /** Says what a removal does to the quorum, as `2 of 3 voters respond; removing m3 leaves 2 of 2; …`. */
 function describeRemoval({ id, name }: PlanMember, evidence: ClusterEvidence): string {
-  const { voters, answer, left, leftAnswer, needed } = measureRemoval(evidence, id);
-  const spare = leftAnswer - needed;
+  const { voters, responding, left, leftResponding, needed } = measureRemoval(evidence, id);
+  const spare = leftResponding - needed;
   const then =
     spare < 0
       ? `${needed} ${needed === 1 ? 'is' : 'are'} needed`
       : spare === 0
         ? 'then none may fail'
         : `then ${spare} may fail`;
-  return `${answer} of ${voters} voters respond; removing ${name} leaves ${leftAnswer} of ${left}; ${then}`;
+  return `${responding} of ${voters} voters respond; removing ${name} leaves ${leftResponding} of ${left}; ${then}`;
 }
 
 function checkRemoval(evidence: ClusterEvidence, planned: PlanMember): readonly PlanCheck[] {
@@ -88,13 +88,13 @@ function checkRemoval(evidence: ClusterEvidence, planned: PlanMember): readonly 
   if (member === undefined || member.isLearner) {
     return [passCheck(`${name} has no vote`)];
   }
-  const { left, leftAnswer, needed } = measureRemoval(evidence, id);
+  const { left, leftResponding, needed } = measureRemoval(evidence, id);
   if (left === 0) {
     return [failCheck(`${name} is the only voting member`)];
   }
   const arithmetic = describeRemoval(planned, evidence);
   return [
-    leftAnswer >= needed ? passCheck(arithmetic) : failCheck(arithmetic),
+    leftResponding >= needed ? passCheck(arithmetic) : failCheck(arithmetic),
     ...checkIsLost(evidence, member),
   ];
 }

@@ -60,7 +60,7 @@ export function checkDefragment(evidence: ClusterEvidence): readonly PlanCheck[]
 }
 
 /** Fails when this host's member is to be defragmented, and its disk has no room for the copy: etcd would exit. */
-export function checkDiskRoom(evidence: ClusterEvidence, steps: readonly PlanStep[]): readonly PlanCheck[] {
+export function checkDiskSpace(evidence: ClusterEvidence, steps: readonly PlanStep[]): readonly PlanCheck[] {
   const disk = findDataDisk(evidence);
   if (
     disk === undefined ||
@@ -81,7 +81,7 @@ export function checkDiskRoom(evidence: ClusterEvidence, steps: readonly PlanSte
 /** The other voters must run. For one that cannot be reached from this host, its peer connection shows that. */
 function checkRunning(evidence: ClusterEvidence): readonly PlanCheck[] {
   const connected = findVoters(evidence).filter(({ contact }) => contact?.isConnected === true);
-  const others = checkAnswers({
+  const others = checkResponding({
     ...evidence,
     members: evidence.members.filter((each) => !connected.includes(each)),
   });
@@ -125,7 +125,7 @@ function checkSpace(evidence: ClusterEvidence): PlanCheck {
     : passCheck('no NOSPACE alarm');
 }
 
-export function checkAnswers(evidence: ClusterEvidence): PlanCheck {
+export function checkResponding(evidence: ClusterEvidence): PlanCheck {
   if (!evidence.membership.known) {
     return failCheck(`the members are not known: ${describeMissingResponse(evidence.membership)}`);
   }
@@ -168,8 +168,10 @@ function checkLag(evidence: ClusterEvidence): PlanCheck {
   const voting = { ...evidence, members: findVoters(evidence) };
   const leader = findLeader(findRespondingMembers(voting).map(({ status }) => status));
   // `checkRunning` has a caution for a leader that cannot be reached from this host.
-  const isLeaderUnasked = voting.members.some(({ id, contact }) => id === leader?.id && contact?.isConnected);
-  const verdicts = [...(isLeaderUnasked ? [] : judgeRaftLag(voting)), ...judgeApplyLag(voting)];
+  const isLeaderUnprobed = voting.members.some(
+    ({ id, contact }) => id === leader?.id && contact?.isConnected,
+  );
+  const verdicts = [...(isLeaderUnprobed ? [] : judgeRaftLag(voting)), ...judgeApplyLag(voting)];
   const bad = verdicts.find(({ severity }) => severity !== 'ok');
   return bad === undefined ? passCheck('no lag') : failCheck(bad.title);
 }

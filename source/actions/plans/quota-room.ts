@@ -19,10 +19,10 @@ interface RoomLimits {
 }
 
 /** Checks that a member has room for data, because etcd refuses all writes once its database is full. */
-export function checkQuotaRoom(answer: RespondingMember, growth: number, limits: RoomLimits): PlanCheck {
-  const name = memberLabel(answer.member);
-  const use = measureQuotaUse(answer);
-  const { dbSize, dbSizeInUse = dbSize, quota } = answer.status;
+export function checkQuotaRoom(responding: RespondingMember, growth: number, limits: RoomLimits): PlanCheck {
+  const name = memberLabel(responding.member);
+  const use = measureQuotaUse(responding);
+  const { dbSize, dbSizeInUse = dbSize, quota } = responding.status;
   if (use === undefined) {
     return quota.kind === 'none'
       ? passCheck(`${name} has no quota`)

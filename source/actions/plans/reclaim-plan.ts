@@ -30,7 +30,7 @@ import {
   refuseFile,
   refusePlan,
 } from './plan.js';
-import { cautionCheck, checkDefragment, checkDiskRoom, failCheck, passCheck } from './plan-checks.js';
+import { cautionCheck, checkDefragment, checkDiskSpace, failCheck, passCheck } from './plan-checks.js';
 
 /** The snapshot that is saved before anything is dropped. */
 export type SnapshotChoice =
@@ -114,7 +114,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResul
       sameAs: [],
       checks: [
         ...(changes.length === 0 ? checkDisarm(evidence, 'NOSPACE') : checkDefragment(evidence)),
-        ...checkDiskRoom(evidence, steps),
+        ...checkDiskSpace(evidence, steps),
         ...checkSnapshot(evidence, snapshot, changes),
       ],
       undo:
@@ -177,7 +177,7 @@ type DefragmentSteps = { readonly kind: 'steps'; readonly steps: readonly PlanSt
 function planDefragmentation(facts: ReclaimFacts, isCompacted: boolean): DefragmentSteps {
   const voting = findRespondingMembers(facts.evidence).filter(({ member }) => !member.isLearner);
   const largestBytes = Math.max(...voting.map(({ status }) => status.dbSize));
-  const chosen = voting.filter((answer) => isCompacted || isFragmented(answer, largestBytes));
+  const chosen = voting.filter((responding) => isCompacted || isFragmented(responding, largestBytes));
   if (chosen.length === 0) {
     return { kind: 'steps', steps: [] };
   }
@@ -195,15 +195,15 @@ const sameSizePart = 0.9;
  * do not say so, because a member counts the pages that a compaction freed only at its next write. There a
  * large file is one that was not defragmented yet. `largestBytes` is the largest file of all members.
  */
-function isFragmented(answer: RespondingMember, largestBytes: number): boolean {
-  const { status } = answer;
+function isFragmented(responding: RespondingMember, largestBytes: number): boolean {
+  const { status } = responding;
   if (status.alarms.some(({ alarm }) => alarm === 'NOSPACE')) {
-    const use = measureQuotaUse(answer);
+    const use = measureQuotaUse(responding);
     return use === undefined || use.assumed
       ? status.dbSize >= largestBytes * sameSizePart
       : use.ratio >= nearlyFullPart;
   }
-  const free = reclaimableBytes(answer) ?? status.dbSize;
+  const free = reclaimableBytes(responding) ?? status.dbSize;
   return free >= fragmentedMinBytes && free >= status.dbSize * fragmentedMinPart;
 }
 
@@ -264,15 +264,15 @@ function describeDefragment(evidence: ClusterEvidence, steps: readonly PlanStep[
 
 /** Returns a text a member, such as `m1: 2.1 GB, 99 % of its quota, 400 MB free inside`. */
 function describeFiles(evidence: ClusterEvidence): readonly string[] {
-  return findRespondingMembers(evidence).map((answer) => {
-    const use = measureQuotaUse(answer);
-    const free = reclaimableBytes(answer);
+  return findRespondingMembers(evidence).map((responding) => {
+    const use = measureQuotaUse(responding);
+    const free = reclaimableBytes(responding);
     const parts = [
-      byteSize(answer.status.dbSize),
+      byteSize(responding.status.dbSize),
       ...(use === undefined || use.assumed ? [] : [`${percent(use.ratio)} of its quota`]),
       ...(free === undefined ? [] : [`${byteSize(free)} free inside`]),
     ];
-    return `${memberLabel(answer.member)}: ${parts.join(', ')}`;
+    return `${memberLabel(responding.member)}: ${parts.join(', ')}`;
   });
 }
 

@@ -40,16 +40,16 @@ export interface RecoveryGuide {
 
 export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags): RecoveryGuide {
   const margin = measureMargin(evidence);
-  const answers = `${margin.answer} of ${formatCount(margin.voters, 'voting member')} ${margin.answer === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
+  const counts = `${margin.responding} of ${formatCount(margin.voters, 'voting member')} ${margin.responding === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
   const best = findNewestMember(evidence);
   const common = { members: describeMembers(evidence, best), best: best && memberLabel(best.member) };
   const without = findClusterWithoutHost(evidence);
   const rejoin = without === undefined ? [] : [describeWayToRejoin(without, flags)];
   if (evidence.quorumRead.known) {
-    const title = `nothing has to be recovered: a quorum works together (${answers})`;
+    const title = `nothing has to be recovered: a quorum works together (${counts})`;
     const needsTriage =
       rejoin.length === 0 &&
-      (margin.answer < margin.voters || (evidence.host?.formerMembers ?? []).length > 0);
+      (margin.responding < margin.voters || (evidence.host?.formerMembers ?? []).length > 0);
     const triage = `Not every member is part of it: ${commandText(etcdscopeCommand('triage'), flags)}`;
     const first = [...(mayBeAccident(evidence) ? [accidentAdvice] : []), ...(needsTriage ? [triage] : [])];
     return {
@@ -60,14 +60,14 @@ export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags)
       ways: rejoin.length > 0 ? rejoin : describeWaysBack(evidence),
     };
   }
-  const doubt = findDoubt(evidence, best, answers);
+  const doubt = findDoubt(evidence, best, counts);
   if (doubt !== undefined) {
     return { ...common, quorum: 'unknown', ...doubt, ways: rejoin };
   }
   return {
     ...common,
     quorum: best === undefined ? 'unknown' : 'lost',
-    title: best === undefined ? 'no member responds' : `the quorum is lost: ${answers}`,
+    title: best === undefined ? 'no member responds' : `the quorum is lost: ${counts}`,
     first: describeFirstSteps(evidence),
     ways: describeWays(evidence, best?.member, flags),
   };
@@ -98,7 +98,7 @@ function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | 
 function findDoubt(
   evidence: ClusterEvidence,
   best: RespondingMember | undefined,
-  answers: string,
+  counts: string,
 ): Pick<RecoveryGuide, 'title' | 'first'> | undefined {
   const wait = 'Do not recover anything yet.';
   if (evidence.isUndecided || evidence.otherClusters.length > 0) {
@@ -115,23 +115,23 @@ function findDoubt(
   );
   if (led !== undefined) {
     return {
-      title: `${memberLabel(led.member)} has a leader, but no read was served (${answers})`,
+      title: `${memberLabel(led.member)} has a leader, but no read was served (${counts})`,
       first: [
         `${wait} Run this again in a few seconds. If that stays so, the cluster works: run etcdscope triage on another host.`,
       ],
     };
   }
-  const unasked = findVoters(evidence).filter(({ status }) => !status.known && mayBeHealthy(status.why));
+  const unprobed = findVoters(evidence).filter(({ status }) => !status.known && mayBeHealthy(status.why));
   const { spare } = measureMargin(evidence);
-  if (unasked.length > 0 && spare + unasked.length >= 0) {
+  if (unprobed.length > 0 && spare + unprobed.length >= 0) {
     return {
-      title: `${formatList(unasked.map(memberLabel))} could not be probed, and may have a quorum`,
+      title: `${formatList(unprobed.map(memberLabel))} could not be probed, and may have a quorum`,
       first: [`${wait} Run etcdscope triage: here it says why, and on their hosts it shows their health.`],
     };
   }
   if (best !== undefined && !isQuorumLost(evidence)) {
     return {
-      title: `enough members respond (${answers}), but they do not agree on a leader`,
+      title: `enough members respond (${counts}), but they do not agree on a leader`,
       first: [
         `${wait} Read the log on their hosts: ${commandsOf(evidence).log}`,
         'Check that the members reach each other on the peer port, usually 2380.',

@@ -27,7 +27,7 @@ import {
   type PlanMember,
   type PlanStep,
 } from './plan.js';
-import { checkCompact, checkDefragment, checkDiskRoom, checkWrite } from './plan-checks.js';
+import { checkCompact, checkDefragment, checkDiskSpace, checkWrite } from './plan-checks.js';
 import { describeRestoredKeys } from './restore-keys-step.js';
 import { joinSizes, performStep, type SizeChange, type StepOutcome, type StepReport } from './steps.js';
 import { type WriteOutcome, writeAction, writeDetails } from './write-step.js';
@@ -288,7 +288,7 @@ function checkStep(
     case 'load-test':
       return checkLoad(evidence, step);
     case 'defragment':
-      return [...checkDefragment(evidence), ...checkDiskRoom(evidence, [step])];
+      return [...checkDefragment(evidence), ...checkDiskSpace(evidence, [step])];
     case 'move-leader':
       return movesForDefragment.has(action) ? checkDefragment(evidence) : checkLeaderMove(evidence, step.to);
     case 'write':

@@ -15,7 +15,7 @@ import { raftLag, raftLagWarning } from '../../triage/etcd/rules/lag.js';
 export type SnapshotSource =
   | {
       readonly kind: 'member';
-      readonly answer: RespondingMember;
+      readonly responding: RespondingMember;
       readonly endpoint: string;
       /** The reason why the newest changes may be missing, as a clause. Undefined when all is healthy. */
       readonly doubt: string | undefined;
@@ -53,7 +53,7 @@ export function chooseSnapshotSource(evidence: ClusterEvidence): SnapshotSource 
   }
   return {
     kind: 'member',
-    answer: chosen,
+    responding: chosen,
     endpoint: chosen.member.endpoint,
     doubt: isSure ? undefined : 'no healthy majority responds, so the newest changes may be missing',
   };

@@ -61,8 +61,8 @@ function buildTransaction(step: WriteStep): Partial<TxnRequest> {
     target: CompareTarget.MOD,
     modRevision: step.before?.modRevision ?? 0,
   });
-  const look = RequestOp.create({ requestRange: RangeRequest.create({ key }) });
-  return { compare: [compare], success: [buildWriteRequest(step)], failure: [look] };
+  const read = RequestOp.create({ requestRange: RangeRequest.create({ key }) });
+  return { compare: [compare], success: [buildWriteRequest(step)], failure: [read] };
 }
 
 function buildWriteRequest({ key, value, lease }: WriteStep): RequestOp {

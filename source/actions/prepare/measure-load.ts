@@ -30,21 +30,21 @@ export class LoadMeter {
 
   /** Call it right before the test. */
   async begin(): Promise<void> {
-    this.#before = await this.#look();
+    this.#before = await this.#collect();
   }
 
   /** Call it right after the test. */
   async judge(step: LoadStep, figures: LoadFigures): Promise<JudgedLoad> {
-    const after = await this.#look();
-    const looks = [this.#before ?? after, after] as const;
+    const after = await this.#collect();
+    const probes = [this.#before ?? after, after] as const;
     const checks = judgeFigures(figures, step);
     const isPassed = failedChecks(checks).length === 0;
-    const speeds = measureSpeeds(...looks);
-    const limit = findLimit({ figures, members: speeds, path: measureWritePath(...looks), isPassed });
+    const speeds = measureSpeeds(...probes);
+    const limit = findLimit({ figures, members: speeds, path: measureWritePath(...probes), isPassed });
     return { step, figures, checks, isPassed, limit, speeds };
   }
 
-  async #look(): Promise<ClusterEvidence> {
+  async #collect(): Promise<ClusterEvidence> {
     const evidence = await collectPlanEvidence(this.#ports);
     const withHost = await addHostReport(evidence, undefined, this.#ports.readHost);
     return this.#metrics.addMetrics(withHost, { isNow: true });

@@ -51,8 +51,8 @@ export async function prepareCompact(
   target: CompactTarget,
   contextName: string,
 ): Promise<PlanResult> {
-  const look = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
-  const evidence = (await ports.addBackups?.(look)) ?? look;
+  const probe = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
+  const evidence = (await ports.addBackups?.(probe)) ?? probe;
   const oldestRevision = await findOldestRevision(ports, evidence);
   const dated = await dateTarget(ports, target);
   return 'reason' in dated ? dated : planCompact({ evidence, oldestRevision, contextName }, dated);
@@ -130,8 +130,8 @@ async function chooseSnapshot(
 }
 
 export async function prepareDefragment(ports: PlanningPorts, contextName: string): Promise<PlanResult> {
-  const [limits, look] = await Promise.all([ports.client.auth.limits(), collectPlanEvidence(ports)]);
-  const evidence = await addHostReport(look, undefined, ports.readHost);
+  const [limits, probe] = await Promise.all([ports.client.auth.limits(), collectPlanEvidence(ports)]);
+  const evidence = await addHostReport(probe, undefined, ports.readHost);
   return planDefragment({ evidence, contextName, limits }, 'all');
 }
 
@@ -156,8 +156,8 @@ export async function collectMembershipFacts(
   ports: MembershipPorts,
   contextName: string,
 ): Promise<MembershipFacts> {
-  const [look, log] = await Promise.all([collectPlanEvidence(ports), ports.readAuditLog()]);
-  const evidence = await addMetrics(ports, await addHostReport(look, undefined, ports.readHost));
+  const [probe, log] = await Promise.all([collectPlanEvidence(ports), ports.readAuditLog()]);
+  const evidence = await addMetrics(ports, await addHostReport(probe, undefined, ports.readHost));
   const remembered = findRememberedMembers(log, evidence.clusterId ?? 0n);
   return { evidence, contextName, remembered };
 }

@@ -57,12 +57,12 @@ export async function findClusterToJoin(
   const member = await locateStoppedMember(ports, request);
   const situation = await probeUntilLed(member, request.peerUrl, ports);
   const led = situation.others.filter(({ hasLeader }) => hasLeader);
-  const unasked = situation.others.filter((each) => isRunning(each) && each.endpoint === undefined);
+  const unprobed = situation.others.filter((each) => isRunning(each) && each.endpoint === undefined);
   if (led.length === 0) {
     throw new RescueError(
-      unasked.length === 0
+      unprobed.length === 0
         ? 'no other member has a leader, so there is no cluster to join: start the rescued member first, name a member of it (etcdscope rejoin PEER_URL), or run etcdscope recover'
-        : `${namesOf(unasked)}: etcd runs there, but does not serve this client: run etcdscope triage`,
+        : `${namesOf(unprobed)}: etcd runs there, but does not serve this client: run etcdscope triage`,
     );
   }
   if (new Set(led.map(({ clusterId }) => clusterId)).size > 1) {

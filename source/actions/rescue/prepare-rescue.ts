@@ -9,7 +9,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { openUnpacked } from '../../etcd/snapshots/unpack.js';
-import { findLackOfRoom } from '../../local/trial-restore.js';
+import { findLackOfSpace } from '../../local/trial-restore.js';
 import { type DataStep, type PlanResult, refusePlan } from '../plans/plan.js';
 import { failCheck } from '../plans/plan-checks.js';
 import { buildRescuedData } from './build-rescued.js';
@@ -88,7 +88,7 @@ async function collectAndPlan(request: RescueRequest, ports: RescuePorts): Promi
   const source = snapshot?.facts ?? ownData;
   const databaseBytes = snapshot?.bytes ?? measureDatabase(directories);
   const seenRevision = Math.max(ownData?.revision ?? 0, await recallRevision(member.peerUrls, ports));
-  const lack = await findLackOfRoom(databaseBytes);
+  const lack = await findLackOfSpace(databaseBytes);
   const facts: RescueFacts = {
     situation,
     obstacle: findObstacle(situation, { isSnapshot, revision: source?.revision }),

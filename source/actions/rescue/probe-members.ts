@@ -8,7 +8,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { isLoopbackUrl } from '../../etcd/connect/endpoint.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
-import { askStatus, responseTimeoutMs } from '../../triage/collect/status.js';
+import { requestStatus, responseTimeoutMs } from '../../triage/collect/status.js';
 import { sharesUrl } from '../../triage/host/merge-members.js';
 import {
   type PeerTls,
@@ -83,16 +83,16 @@ export async function probeMember(
   const isOnThisHost = isLocal || peerUrls.every(isLoopbackUrl);
   // A password must not be sent without TLS if the operator has asked for TLS.
   const needsTls = client.endpoints.some((url) => url.startsWith('https:'));
-  const canAsk = (url: string): boolean =>
+  const canProbe = (url: string): boolean =>
     (isOnThisHost || !isLoopbackUrl(url)) && (!needsTls || url.startsWith('https:'));
-  const clientUrls = member.clientUrls.filter(canAsk);
+  const clientUrls = member.clientUrls.filter(canProbe);
   const options = { tls: ports.peerTls, timeoutMs: responseTimeoutMs(client), signal };
   const urls = [...peerUrls, ...clientUrls];
   const states = await Promise.all(urls.map((url) => probePort(url, options.timeoutMs)));
   const isOpen = (url: string): boolean => states[urls.indexOf(url)] === 'open';
   const port = (['open', 'closed'] as const).find((state) => states.includes(state)) ?? 'unreachable';
   const silent = { label, member, port, hasLeader: false } as const;
-  const served = await askAny(clientUrls.filter(isOpen), ports);
+  const served = await requestAnyStatus(clientUrls.filter(isOpen), ports);
   const peerUrl = peerUrls.find(isOpen);
   const cluster =
     served === undefined && peerUrl !== undefined ? await readPeerCluster(peerUrl, options) : undefined;
@@ -102,8 +102,8 @@ export async function probeMember(
   }
   // This host may know no client URL of the member, or an old one.
   const advertised = cluster.members.find((each) => sharesUrl(each.peerUrls, peerUrls))?.clientUrls ?? [];
-  const elsewhere = await askAny(
-    advertised.filter((url) => canAsk(url) && !clientUrls.includes(url)),
+  const elsewhere = await requestAnyStatus(
+    advertised.filter((url) => canProbe(url) && !clientUrls.includes(url)),
     ports,
   );
   if (elsewhere?.clusterId === cluster.clusterId) {
@@ -115,9 +115,9 @@ export async function probeMember(
 }
 
 /** Returns the status at the first of these client URLs that responds. */
-async function askAny(endpoints: readonly string[], { client, nowMs, signal }: ProbePorts) {
+async function requestAnyStatus(endpoints: readonly string[], { client, nowMs, signal }: ProbePorts) {
   const responses = endpoints.map(async (endpoint) => {
-    const status = await askStatus(client, endpoint, nowMs, signal);
+    const status = await requestStatus(client, endpoint, nowMs, signal);
     if (!status.known) {
       return [];
     }

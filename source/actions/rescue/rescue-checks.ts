@@ -122,7 +122,7 @@ export function checkOthers(situation: Situation): readonly PlanCheck[] {
   }
   const closed = others.filter(({ port }) => port === 'closed');
   const unreachable = others.filter(({ port }) => port === 'unreachable');
-  const untold = others.filter((each) => isRunning(each) && each.revision === undefined);
+  const withoutRevision = others.filter((each) => isRunning(each) && each.revision === undefined);
   const caution = (members: readonly ProbedMember[], text: string) =>
     members.length === 0 ? [] : [cautionCheck(`${namesOf(members)}: ${text}`)];
   return [
@@ -135,7 +135,7 @@ export function checkOthers(situation: Situation): readonly PlanCheck[] {
       unreachable,
       'unreachable. If only this host is cut off, the cluster still works there, and you would have two',
     ),
-    ...caution(untold, 'runs, but does not report its revision, so it may have newer data'),
+    ...caution(withoutRevision, 'runs, but does not report its revision, so it may have newer data'),
   ];
 }
 

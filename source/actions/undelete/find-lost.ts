@@ -253,8 +253,8 @@ async function findExisting(
   { reads, signal }: LostPorts,
 ): Promise<ReadonlySet<ByteString>> {
   const requests = keys.map((key) => ({ key: toBytes(key), revision, countOnly: true }));
-  const answers = await readRanges(requests, reads, signal);
-  return new Set(keys.filter((_, index) => (answers[index]?.count ?? 0) > 0));
+  const responses = await readRanges(requests, reads, signal);
+  return new Set(keys.filter((_, index) => (responses[index]?.count ?? 0) > 0));
 }
 
 /** Returns undefined when there is more than fits. */

@@ -23,8 +23,8 @@ export async function findLastRevisions(
       revision: middle(present, absent),
       countOnly: true,
     }));
-    const answers = await readRanges(requests, reads, signal);
-    const existed = new Map(wide.map((each, index) => [each, (answers[index]?.count ?? 0) > 0]));
+    const responses = await readRanges(requests, reads, signal);
+    const existed = new Map(wide.map((each, index) => [each, (responses[index]?.count ?? 0) > 0]));
     known = known.map((each) => {
       const revision = middle(each.present, each.absent);
       const isThere = existed.get(each);

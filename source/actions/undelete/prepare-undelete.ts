@@ -54,8 +54,8 @@ async function findLivingLeases(
 ): Promise<ReadonlySet<bigint>> {
   const ids = [...new Set(lost.map((each) => each.lease))].filter((id) => id !== 0n).slice(0, leasesMax);
   const options = signal === undefined ? {} : { signal };
-  const answers = await Promise.all(ids.map((id) => lease.timeToLive({ id }, options)));
-  return new Set(ids.filter((_, index) => (answers[index]?.ttl ?? 0) > 0));
+  const responses = await Promise.all(ids.map((id) => lease.timeToLive({ id }, options)));
+  return new Set(ids.filter((_, index) => (responses[index]?.ttl ?? 0) > 0));
 }
 
 /** An object that was marked for deletion is deleted again as soon as it is back. */

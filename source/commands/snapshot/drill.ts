@@ -6,7 +6,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { ArchiveError, DamagedPackingError } from '../../etcd/snapshots/errors.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { type Digest, isSameDigest, readDigest, withServedData } from '../../local/served-data.js';
-import { findEtcdProgram, findLackOfRoom, type Trial, tryRestore } from '../../local/trial-restore.js';
+import { findEtcdProgram, findLackOfSpace, type Trial, tryRestore } from '../../local/trial-restore.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { createPrinter, type Result } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
@@ -35,7 +35,7 @@ export async function runDrill(invocation: Invocation, path: string): Promise<nu
   try {
     const etcd = flags.has('etcd') ? await findEtcdProgram(io.env['PATH']) : undefined;
     outcome = await withSnapshot(path, io, async (file) => {
-      const lack = await findLackOfRoom(file.database.size);
+      const lack = await findLackOfSpace(file.database.size);
       if (lack !== undefined) {
         throw new ArchiveError(lack);
       }

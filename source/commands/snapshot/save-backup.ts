@@ -62,7 +62,7 @@ export async function runSaveBackup(invocation: Invocation, directory: string): 
       throw new ArchiveError(`no backup was saved: ${source.reason}.`);
     }
     await removeAbandonedDrafts(directory, io.now());
-    await requireSpace(directory, source.answer.status.dbSize);
+    await requireSpace(directory, source.responding.status.dbSize);
     const saved = await saveChecked(client, source, directory, invocation);
     const backups = await listBackups(directory);
     const ahead = findBackupsAhead(backups, saved);
@@ -81,7 +81,7 @@ export async function runSaveBackup(invocation: Invocation, directory: string): 
     // Triage then knows where to look. Without a home directory it has to be told.
     await local.rememberBackups(evidence, resolve(directory)).catch(() => undefined);
     await createPrinter(invocation).print(
-      describeBackup({ saved, member: memberLabel(source.answer.member), removal, problems }),
+      describeBackup({ saved, member: memberLabel(source.responding.member), removal, problems }),
     );
     return problems.length === 0 ? 0 : needsLook;
   });
@@ -147,12 +147,12 @@ async function requireSpace(directory: string, neededBytes: number): Promise<voi
 /** The backup gets its name only when all of it was read again. Otherwise nothing is left. */
 async function saveChecked(
   client: EtcdClient,
-  { answer, endpoint }: Extract<SnapshotSource, { kind: 'member' }>,
+  { responding, endpoint }: Extract<SnapshotSource, { kind: 'member' }>,
   directory: string,
   invocation: Invocation,
 ): Promise<Saved> {
   const { io } = invocation;
-  const clusterId = answer.status.clusterId;
+  const clusterId = responding.status.clusterId;
   const savedAtMs = Math.floor(io.now() / 1000) * 1000;
   const draft = join(directory, formatDraftName({ clusterId, savedAtMs }, randomUUID()));
   const progress = new ProgressLine(io);

@@ -8,7 +8,7 @@ export class LocalMember {
   readonly #onChange: () => void;
   #process: MemberProcess | undefined;
   #state: ProcessState = 'stopped';
-  #lastWords = '';
+  #exitReason = '';
   #cutUrls: readonly string[] = [];
   #isClosed = false;
 
@@ -31,7 +31,7 @@ export class LocalMember {
 
   /** Says how the process ended, if nobody asked for that. */
   get obituary(): string | undefined {
-    return this.#state === 'ended' ? `the local member ${this.name} ${this.#lastWords}` : undefined;
+    return this.#state === 'ended' ? `the local member ${this.name} ${this.#exitReason}` : undefined;
   }
 
   /** @throws MemberStartError, unless the member was stopped meanwhile */
@@ -117,7 +117,7 @@ export class LocalMember {
 
   #noteEnd(how: string): void {
     this.#process = undefined;
-    this.#lastWords = how;
+    this.#exitReason = how;
     const asked = { stopping: 'stopped', killed: 'killed' } as const;
     this.#setState(this.#state === 'stopping' || this.#state === 'killed' ? asked[this.#state] : 'ended');
   }

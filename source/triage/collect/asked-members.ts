@@ -32,7 +32,7 @@ export function callOptions({ client, signal }: ProbeContext): CallOptions {
 }
 
 /** Reasons that concern only the member that was asked, so that another member may still respond. */
-const reasonsToAskOthers: ReadonlySet<ProbeFailureReason> = new Set([
+const retryReasons: ReadonlySet<ProbeFailureReason> = new Set([
   'unreachable',
   'timeout',
   'other-cluster',
@@ -45,15 +45,15 @@ const reasonsToAskOthers: ReadonlySet<ProbeFailureReason> = new Set([
  * Returns the first response, unless the member that was asked is down, cannot serve or belongs to another cluster. Then it
  * asks all `others` in parallel.
  */
-export async function askOthersIfNeeded<T>(
-  answer: ProbeResult<T>,
+export async function retryOnOthers<T>(
+  result: ProbeResult<T>,
   others: readonly MemberEvidence[],
   ask: (at: { readonly endpoint: string }) => Promise<T>,
 ): Promise<ProbeResult<T>> {
-  if (answer.known || !reasonsToAskOthers.has(answer.why.reason)) {
-    return answer;
+  if (result.known || !retryReasons.has(result.why.reason)) {
+    return result;
   }
   const endpoints = others.flatMap(({ endpoint }) => endpoint ?? []);
-  const answers = await Promise.all(endpoints.map((endpoint) => captureResult(ask({ endpoint }))));
-  return answers.find(({ known }) => known) ?? answers[0] ?? answer;
+  const results = await Promise.all(endpoints.map((endpoint) => captureResult(ask({ endpoint }))));
+  return results.find(({ known }) => known) ?? results[0] ?? result;
 }

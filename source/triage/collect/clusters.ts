@@ -8,8 +8,11 @@ import { buildProbeFailure, captureResult } from './status.js';
 
 /** Separates the members of the cluster that is looked at from those of other clusters. */
 
-export function askList(look: ProbeContext, at: CallOptions = {}): Promise<etcd.MemberListResponse> {
-  return look.client.cluster.memberList({ linearizable: false }, { ...callOptions(look), ...at });
+export function requestMemberList(
+  context: ProbeContext,
+  at: CallOptions = {},
+): Promise<etcd.MemberListResponse> {
+  return context.client.cluster.memberList({ linearizable: false }, { ...callOptions(context), ...at });
 }
 
 /** The cluster of the first member that responded. It is used when there is no member list. */
@@ -17,7 +20,7 @@ export function findFirstCluster(asked: readonly { readonly member: MemberEviden
   return asked.flatMap(({ member: { status } }) => (status.known ? [status.value.clusterId] : []))[0];
 }
 
-export function buildOtherClusterAnswer(endpoint: string, clusterId: bigint): ProbeResult<never> {
+export function buildOtherClusterResult(endpoint: string, clusterId: bigint): ProbeResult<never> {
   return buildProbeFailure('other-cluster', `${endpoint} responds for another cluster, ${hexId(clusterId)}`);
 }
 
@@ -25,25 +28,25 @@ export function buildOtherClusterAnswer(endpoint: string, clusterId: bigint): Pr
 export function keepToCluster(member: MemberEvidence, clusterId: bigint | undefined): MemberEvidence {
   const { status, endpoint = '' } = member;
   return status.known && status.value.clusterId !== clusterId
-    ? { ...member, route: 'none', status: buildOtherClusterAnswer(endpoint, status.value.clusterId) }
+    ? { ...member, route: 'none', status: buildOtherClusterResult(endpoint, status.value.clusterId) }
     : member;
 }
 
 /** Finds the other clusters among the responses, with the names of their members. */
 export function findOtherClusters(
-  look: ProbeContext,
-  answers: readonly EndpointResult[],
+  context: ProbeContext,
+  results: readonly EndpointResult[],
   members: readonly MemberEvidence[],
   clusterId: bigint | undefined,
 ): Promise<readonly OtherCluster[]> {
-  const foreign = answers.flatMap(({ endpoint, status }) =>
+  const foreign = results.flatMap(({ endpoint, status }) =>
     status.known && status.value.clusterId !== clusterId ? [{ endpoint, status: status.value }] : [],
   );
   const ids = [...new Set(foreign.map(({ status }) => status.clusterId))];
   return Promise.all(
     ids.map((id) =>
       readOtherCluster(
-        look,
+        context,
         id,
         foreign.filter(({ status }) => status.clusterId === id),
         members,
@@ -52,25 +55,25 @@ export function findOtherClusters(
   );
 }
 
-interface ForeignAnswer {
+interface ForeignResponse {
   readonly endpoint: string;
   readonly status: MemberStatus;
 }
 
 async function readOtherCluster(
-  look: ProbeContext,
+  context: ProbeContext,
   clusterId: bigint,
-  answers: readonly ForeignAnswer[],
+  results: readonly ForeignResponse[],
   members: readonly MemberEvidence[],
 ): Promise<OtherCluster> {
-  const endpoint = answers[0]?.endpoint ?? '';
-  const list = await captureResult(askList(look, { endpoint, anyCluster: true }));
+  const endpoint = results[0]?.endpoint ?? '';
+  const list = await captureResult(requestMemberList(context, { endpoint, anyCluster: true }));
   const listed = list.known ? list.value.members.map(({ id, name }) => name || hexId(id)) : [];
-  const answered = answers.map(({ status }) => hexId(status.memberId));
+  const respondingIds = results.map(({ status }) => hexId(status.memberId));
   return {
     clusterId,
-    memberNames: listed.length > 0 ? listed : [...new Set(answered)],
-    answers: answers.map(({ endpoint: url, status }) => ({
+    memberNames: listed.length > 0 ? listed : [...new Set(respondingIds)],
+    responses: results.map(({ endpoint: url, status }) => ({
       endpoint: url,
       revision: status.revision,
       insteadOf: members.find(

@@ -30,8 +30,8 @@ const diskWatchMs = 10_000;
  */
 export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<ClusterEvidence> {
   const collectOnce = async (previous: ClusterEvidence | undefined) => {
-    const look = await collectEvidence(ports.client, previous, ports.nowMs, ports.signal);
-    return addHostReport(look, previous, ports.readHost);
+    const probe = await collectEvidence(ports.client, previous, ports.nowMs, ports.signal);
+    return addHostReport(probe, previous, ports.readHost);
   };
   let evidence = await collectOnce(undefined);
   const metrics = new MetricsReader(ports);
@@ -42,7 +42,7 @@ export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<Clus
     (evidence.clusterId !== undefined || evidence.durationMs < responseTimeoutMs(ports.client));
   const mayContinue = () => !ports.signal.aborted && isQuick();
   const measuring = mayContinue() ? probeLatency(ports, evidence, latencyWindowMs) : [];
-  while (mayContinue() && evidence.history.looks < probeCount) {
+  while (mayContinue() && evidence.history.probes < probeCount) {
     await ports.pause(pauseMs);
     evidence = await collectOnce(evidence);
   }

@@ -14,7 +14,7 @@ import type {
 } from '../etcd/evidence.js';
 import { findRespondingMembers, type RespondingMember } from '../etcd/responding-members.js';
 import type { ProbeContext } from './asked-members.js';
-import { askStatus, captureResult } from './status.js';
+import { captureResult, requestStatus } from './status.js';
 
 /** A member's status, read twice. */
 interface Reading {
@@ -32,7 +32,7 @@ interface Reading {
  * before it reads the index. A suspicion therefore counts only if a second reading rules that out.
  */
 export async function findRevisionConflict(
-  look: ProbeContext,
+  context: ProbeContext,
   members: readonly MemberEvidence[],
 ): Promise<readonly bigint[]> {
   const known = members.flatMap((member) =>
@@ -43,7 +43,7 @@ export async function findRevisionConflict(
   }
   const readings = await Promise.all(
     known.map(async ({ member, first }) => {
-      const again = await askStatus(look.client, member.endpoint ?? '', look.nowMs, look.signal);
+      const again = await requestStatus(context.client, member.endpoint ?? '', context.nowMs, context.signal);
       return again.known ? [{ member, first, second: again.value }] : [];
     }),
   );
@@ -99,7 +99,7 @@ export async function compareData(
   const members: HashedMember[] = [];
   for (const [index, each] of all.entries()) {
     ports.report(each.member, index, all.length);
-    const hash = await captureResult(askHash(ports, each, revision));
+    const hash = await captureResult(requestHash(ports, each, revision));
     if (ports.signal?.aborted === true) {
       return undefined;
     }
@@ -108,7 +108,7 @@ export async function compareData(
   return { comparedAtMs: ports.nowMs(), revision, members };
 }
 
-async function askHash(
+async function requestHash(
   { client, signal }: ComparisonPorts,
   { member, status }: RespondingMember,
   revision: number,

@@ -16,17 +16,17 @@ import type {
 import { extendHistory } from '../etcd/history.js';
 import { advertisesLoopback, isInconclusive, mayBeHealthy } from '../etcd/responding-members.js';
 import {
-  askOthersIfNeeded,
   callOptions,
   type EndpointResult,
   type Listed,
   type ProbeContext,
+  retryOnOthers,
 } from './asked-members.js';
-import { buildOtherClusterAnswer, findFirstCluster, findOtherClusters, keepToCluster } from './clusters.js';
+import { buildOtherClusterResult, findFirstCluster, findOtherClusters, keepToCluster } from './clusters.js';
 import { findRevisionConflict } from './compare-data.js';
 import { listMembers, recallMembers } from './member-list.js';
 import { addPeerContact } from './peer-contact.js';
-import { askStatus, buildProbeFailure, captureResult, responseTimeoutMs } from './status.js';
+import { buildProbeFailure, captureResult, requestStatus, responseTimeoutMs } from './status.js';
 
 /**
  * Looks at the whole cluster once. It reads the member list from any member, asks every member for its status
@@ -41,28 +41,28 @@ export async function collectEvidence(
   signal?: AbortSignal,
   rereadsCertificates = false,
 ): Promise<ClusterEvidence> {
-  const look: ProbeContext = { client, previous, nowMs, signal, rereadsCertificates };
+  const context: ProbeContext = { client, previous, nowMs, signal, rereadsCertificates };
   const probedAtMs = nowMs();
-  const reading = captureResult(readWithQuorum(look));
-  const list = await listMembers(look);
+  const reading = captureResult(readWithQuorum(context));
+  const list = await listMembers(context);
   const { members: listed, sources } = list.known
     ? { members: list.value.members, sources: ['cluster'] as const }
-    : await recallMembers(look);
+    : await recallMembers(context);
   const knownId = list.known ? list.value.clusterId : previous?.clusterId;
-  const { asked, answers } = await askEveryone(look, listed, knownId);
+  const { asked, results } = await probeAllMembers(context, listed, knownId);
   const clusterId = knownId ?? findFirstCluster(asked);
   const members = await addPeerContact(
-    look,
+    context,
     asked.map(({ member }) => keepToCluster(member, clusterId)),
   );
-  const answering = members.filter(({ status }) => status.known);
+  const responding = members.filter(({ status }) => status.known);
   return {
     probedAtMs,
     durationMs: nowMs() - probedAtMs,
     clusterId,
     otherClusters: await findOtherClusters(
-      look,
-      [...answers, ...asked.flatMap((each) => each.answers)],
+      context,
+      [...results, ...asked.flatMap((each) => each.results)],
       members,
       clusterId,
     ),
@@ -70,16 +70,16 @@ export async function collectEvidence(
     membership: list.known ? { known: true, value: 'listed' } : list,
     members,
     knownFrom: sources,
-    strangers: list.known ? findStrangers(answers, listed, clusterId) : [],
-    deadEndpoints: list.known ? findDeadEndpoints(answers, members) : [],
-    cutOff: list.known && list.value.isUndecided ? undefined : describeCutOff(look, answering),
+    strangers: list.known ? findStrangers(results, listed, clusterId) : [],
+    deadEndpoints: list.known ? findDeadEndpoints(results, members) : [],
+    cutOff: list.known && list.value.isUndecided ? undefined : describeCutOff(context, responding),
     quorumRead: preferVoterFailure(
-      await askOthersIfNeeded(await reading, answering, ({ endpoint }) =>
-        readWithQuorum(look, { endpoint, anyCluster: true }),
+      await retryOnOthers(await reading, responding, ({ endpoint }) =>
+        readWithQuorum(context, { endpoint, anyCluster: true }),
       ),
       members,
     ),
-    revisionConflict: await findRevisionConflict(look, members),
+    revisionConflict: await findRevisionConflict(context, members),
     history: extendHistory(previous, { atMs: probedAtMs, members }),
   };
 }
@@ -97,9 +97,9 @@ function preferVoterFailure(
 
 function describeCutOff(
   { client: { connection } }: ProbeContext,
-  answering: readonly MemberEvidence[],
+  responding: readonly MemberEvidence[],
 ): string | undefined {
-  return connection.kind === 'down' && answering.length > 0 ? connection.error.message : undefined;
+  return connection.kind === 'down' && responding.length > 0 ? connection.error.message : undefined;
 }
 
 const healthKey = new TextEncoder().encode('health');
@@ -108,12 +108,12 @@ const healthKey = new TextEncoder().encode('health');
  * Makes the read that `etcdctl endpoint health` makes. If etcd refuses the key, the read still counts,
  * because etcd checks permissions after the quorum has confirmed the read.
  */
-async function readWithQuorum(look: ProbeContext, at = {}): Promise<QuorumRead> {
-  const { client, nowMs } = look;
-  const askedMs = nowMs();
-  const options = { ...callOptions(look), unexplained: true, ...at };
+async function readWithQuorum(context: ProbeContext, at = {}): Promise<QuorumRead> {
+  const { client, nowMs } = context;
+  const sentMs = nowMs();
+  const options = { ...callOptions(context), unexplained: true, ...at };
   const response = await client.kv.range({ key: healthKey, countOnly: true }, options).catch(ignoreRefusal);
-  return { latencyMs: nowMs() - askedMs, revision: response?.header?.revision };
+  return { latencyMs: nowMs() - sentMs, revision: response?.header?.revision };
 }
 
 function ignoreRefusal(error: unknown): undefined {
@@ -123,25 +123,25 @@ function ignoreRefusal(error: unknown): undefined {
 }
 
 /** A member, and the responses at the URLs that it advertises. */
-interface Asked {
+interface ProbedMember {
   readonly member: MemberEvidence;
-  readonly answers: readonly EndpointResult[];
+  readonly results: readonly EndpointResult[];
 }
 
-async function askEveryone(
-  look: ProbeContext,
+async function probeAllMembers(
+  context: ProbeContext,
   listed: readonly Listed[],
   clusterId: bigint | undefined,
-): Promise<{ readonly asked: readonly Asked[]; readonly answers: readonly EndpointResult[] }> {
+): Promise<{ readonly asked: readonly ProbedMember[]; readonly results: readonly EndpointResult[] }> {
   const advertised = new Set(listed.flatMap(({ clientUrls }) => clientUrls.map(normalizeUrl)));
-  const others = needsEndpoints(look)
-    ? look.client.endpoints.filter((endpoint) => !advertised.has(normalizeUrl(endpoint)))
+  const others = needsEndpoints(context)
+    ? context.client.endpoints.filter((endpoint) => !advertised.has(normalizeUrl(endpoint)))
     : [];
-  const asking = others.map((endpoint) => askEndpoint(look, endpoint));
+  const pending = others.map((endpoint) => probeEndpoint(context, endpoint));
   const members = listed.map((member) =>
-    askMember(look, member, asking, clusterId, advertisesLoopback(member, listed)),
+    probeMember(context, member, pending, clusterId, advertisesLoopback(member, listed)),
   );
-  return { asked: await Promise.all(members), answers: await Promise.all(asking) };
+  return { asked: await Promise.all(members), results: await Promise.all(pending) };
 }
 
 /**
@@ -159,30 +159,32 @@ function needsEndpoints({ previous }: ProbeContext): boolean {
   return previous.members.some(({ route }) => route !== 'advertised');
 }
 
-async function askEndpoint(look: ProbeContext, endpoint: string): Promise<EndpointResult> {
-  return { endpoint, status: await askStatus(look.client, endpoint, look.nowMs, look.signal) };
+async function probeEndpoint(context: ProbeContext, endpoint: string): Promise<EndpointResult> {
+  return { endpoint, status: await requestStatus(context.client, endpoint, context.nowMs, context.signal) };
 }
 
-async function askMember(
-  look: ProbeContext,
+async function probeMember(
+  context: ProbeContext,
   listed: Listed,
-  asking: readonly Promise<EndpointResult>[],
+  pending: readonly Promise<EndpointResult>[],
   clusterId: bigint | undefined,
   isMisleading: boolean,
-): Promise<Asked> {
-  const urls = listed.clientUrls.filter((url) => canBeAsked(look, url));
-  const advertised = await Promise.all(urls.map((endpoint) => askEndpoint(look, endpoint)));
-  const direct = advertised.find((answer) => isMember(answer, listed, clusterId));
+): Promise<ProbedMember> {
+  const urls = listed.clientUrls.filter((url) => canProbe(context, url));
+  const advertised = await Promise.all(urls.map((endpoint) => probeEndpoint(context, endpoint)));
+  const direct = advertised.find((result) => isMember(result, listed, clusterId));
   const indirect =
-    direct ?? (await Promise.all(asking)).find((answer) => isMember(answer, listed, clusterId));
+    direct ?? (await Promise.all(pending)).find((result) => isMember(result, listed, clusterId));
   const found = indirect ?? advertised[0];
   const route = chooseRoute(direct, indirect);
   const isLost = found === undefined || (isMisleading && route === 'none');
   const status = isLost
-    ? buildNotAskedAnswer(listed, isMisleading)
+    ? buildNotProbedResult(listed, isMisleading)
     : statusOf(found, route !== 'none', clusterId);
   const endpoint = found?.endpoint;
-  const before = look.previous?.members.find((member) => member.id !== undefined && member.id === listed.id);
+  const before = context.previous?.members.find(
+    (member) => member.id !== undefined && member.id === listed.id,
+  );
   const id = listed.id ?? (status.known ? status.value.memberId : undefined);
   const member = {
     ...listed,
@@ -191,10 +193,10 @@ async function askMember(
     endpoint,
     route,
     status,
-    ...(await readCertificate(look, endpoint, isReached(status), before)),
+    ...(await readCertificate(context, endpoint, isReached(status), before)),
     metrics: buildProbeFailure('not-asked', 'its metrics were not read'),
   };
-  return { member, answers: isMisleading ? [] : advertised };
+  return { member, results: isMisleading ? [] : advertised };
 }
 
 function chooseRoute(
@@ -230,7 +232,7 @@ function isMember({ status }: EndpointResult, { id }: Listed, clusterId: bigint 
  * False for a URL without TLS when the configured endpoints use TLS: passwords and tokens must not be sent in
  * the clear.
  */
-function canBeAsked({ client }: ProbeContext, url: string): boolean {
+function canProbe({ client }: ProbeContext, url: string): boolean {
   return isSecure(url) || !client.endpoints.some(isSecure);
 }
 
@@ -238,7 +240,7 @@ function isSecure(url: string): boolean {
   return /^https:/i.test(url);
 }
 
-function buildNotAskedAnswer(
+function buildNotProbedResult(
   { id, name, clientUrls: [url] }: Listed,
   isMisleading: boolean,
 ): ProbeResult<never> {
@@ -271,7 +273,7 @@ function statusOf(
     return status;
   }
   return clusterId !== undefined && status.value.clusterId !== clusterId
-    ? buildOtherClusterAnswer(endpoint, status.value.clusterId)
+    ? buildOtherClusterResult(endpoint, status.value.clusterId)
     : buildProbeFailure('unreachable', `${endpoint} leads to another member from here`);
 }
 
@@ -283,36 +285,36 @@ const certificateAgeMaxMs = 10 * 60_000;
 const endingAgeMaxMs = 30_000;
 const endingMs = 30 * 86_400_000;
 
-function isOutdated(look: ProbeContext, { certificate, certificateAtMs }: MemberEvidence): boolean {
-  const nowMs = look.nowMs();
+function isOutdated(context: ProbeContext, { certificate, certificateAtMs }: MemberEvidence): boolean {
+  const nowMs = context.nowMs();
   const ageMs = nowMs - (certificateAtMs ?? Number.NEGATIVE_INFINITY);
   const isEnding =
     certificate.known && certificate.value !== undefined && certificate.value.validToMs - nowMs < endingMs;
-  return look.rereadsCertificates || ageMs >= (isEnding ? endingAgeMaxMs : certificateAgeMaxMs);
+  return context.rereadsCertificates || ageMs >= (isEnding ? endingAgeMaxMs : certificateAgeMaxMs);
 }
 
 async function readCertificate(
-  look: ProbeContext,
+  context: ProbeContext,
   endpoint: string | undefined,
-  answers: boolean,
+  results: boolean,
   before: MemberEvidence | undefined,
 ): Promise<Pick<MemberEvidence, 'certificate' | 'certificateAtMs'>> {
   const known = before === undefined || !before.certificate.known ? undefined : before;
   const isCurrent =
-    known !== undefined && known.endpoint === endpoint && known.status.known && !isOutdated(look, known);
-  if (known !== undefined && (!answers || isCurrent)) {
+    known !== undefined && known.endpoint === endpoint && known.status.known && !isOutdated(context, known);
+  if (known !== undefined && (!results || isCurrent)) {
     return { certificate: known.certificate, certificateAtMs: known.certificateAtMs };
   }
-  if (!answers || endpoint === undefined) {
+  if (!results || endpoint === undefined) {
     return {
       certificate: buildProbeFailure('not-asked', 'the member does not respond'),
       certificateAtMs: undefined,
     };
   }
-  return { certificate: await askCertificate(look, endpoint), certificateAtMs: look.nowMs() };
+  return { certificate: await fetchCertificate(context, endpoint), certificateAtMs: context.nowMs() };
 }
 
-async function askCertificate(
+async function fetchCertificate(
   { client, signal }: ProbeContext,
   endpoint: string,
 ): Promise<ProbeResult<CertificateEvidence | undefined>> {
@@ -322,12 +324,12 @@ async function askCertificate(
 }
 
 function findStrangers(
-  answers: readonly EndpointResult[],
+  results: readonly EndpointResult[],
   listed: readonly Listed[],
   clusterId: bigint | undefined,
 ): readonly Stranger[] {
   const ids = new Set(listed.map(({ id }) => id));
-  return answers.flatMap(({ endpoint, status }) =>
+  return results.flatMap(({ endpoint, status }) =>
     status.known && status.value.clusterId === clusterId && !ids.has(status.value.memberId)
       ? [{ endpoint, memberId: status.value.memberId }]
       : [],
@@ -339,13 +341,13 @@ function findStrangers(
  * may be another name for that member.
  */
 function findDeadEndpoints(
-  answers: readonly EndpointResult[],
+  results: readonly EndpointResult[],
   members: readonly MemberEvidence[],
 ): readonly DeadEndpoint[] {
   if (!members.every(({ status }) => status.known)) {
     return [];
   }
-  return answers.flatMap(({ endpoint, status }) =>
+  return results.flatMap(({ endpoint, status }) =>
     status.known || isInconclusive(status.why) ? [] : [{ endpoint, message: status.why.message }],
   );
 }

@@ -4,26 +4,26 @@ import type * as etcd from '../../../proto/generated/etcdserverpb.js';
 import { compareNaturally } from '../../base/text/natural-order.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
 import type { ProbeFailureReason, ProbeResult } from '../etcd/evidence.js';
-import { askOthersIfNeeded, type Listed, type ProbeContext } from './asked-members.js';
-import { askList } from './clusters.js';
-import { askStatus, buildProbeFailure, captureResult } from './status.js';
+import { type Listed, type ProbeContext, retryOnOthers } from './asked-members.js';
+import { requestMemberList } from './clusters.js';
+import { buildProbeFailure, captureResult, requestStatus } from './status.js';
 
 /** `etcd grpc-proxy` lists the proxies, which have no ids, instead of the members. */
 const proxyMessage =
   'a gRPC proxy responds, which does not list the members: name their own URLs with --endpoints';
 
 /** Reads the member list of any member. That needs no leader, so it works when it is needed most. */
-export async function listMembers(look: ProbeContext): Promise<ProbeResult<Listing>> {
-  const before = look.previous?.members.filter(({ status }) => status.known) ?? [];
-  const answer = await askOthersIfNeeded(await captureResult(askList(look)), before, (at) =>
-    askList(look, at),
+export async function listMembers(context: ProbeContext): Promise<ProbeResult<Listing>> {
+  const before = context.previous?.members.filter(({ status }) => status.known) ?? [];
+  const result = await retryOnOthers(await captureResult(requestMemberList(context)), before, (at) =>
+    requestMemberList(context, at),
   );
-  if (answer.known) {
-    return answer.value.members.some(({ id }) => id === 0n)
+  if (result.known) {
+    return result.value.members.some(({ id }) => id === 0n)
       ? buildProbeFailure('not-supported', proxyMessage)
-      : { known: true, value: listingOf(answer.value, false) };
+      : { known: true, value: listingOf(result.value, false) };
   }
-  return (await listDirectly(look, answer.why.reason)) ?? answer;
+  return (await listDirectly(context, result.why.reason)) ?? result;
 }
 
 function listingOf({ header, members }: etcd.MemberListResponse, isUndecided: boolean): Listing {
@@ -36,29 +36,29 @@ function listingOf({ header, members }: etcd.MemberListResponse, isUndecided: bo
  * between clusters. It takes the cluster with the most members. That does not mean that this is the real one.
  */
 async function listDirectly(
-  look: ProbeContext,
+  context: ProbeContext,
   reason: ProbeFailureReason,
 ): Promise<ProbeResult<Listing> | undefined> {
-  const known = await look.client.readKnownMembers?.();
+  const known = await context.client.readKnownMembers?.();
   if (known === undefined && reason !== 'other-cluster') {
     return undefined;
   }
-  const asking = [...new Set([...look.client.endpoints, ...(known?.clientUrls ?? [])])].map(
+  const pending = [...new Set([...context.client.endpoints, ...(known?.clientUrls ?? [])])].map(
     async (endpoint) => {
-      const answer = await captureResult(askList(look, { endpoint, anyCluster: true }));
-      if (!answer.known) {
+      const result = await captureResult(requestMemberList(context, { endpoint, anyCluster: true }));
+      if (!result.known) {
         return [];
       }
       const recognition =
-        known === undefined || look.client.endpoints.includes(endpoint)
+        known === undefined || context.client.endpoints.includes(endpoint)
           ? 'own'
-          : await recognize(look, known, endpoint, answer.value);
+          : await recognize(context, known, endpoint, result.value);
       return recognition === 'unrelated' || recognition === 'superseded'
         ? []
-        : [listingOf(answer.value, recognition === 'breakaway')];
+        : [listingOf(result.value, recognition === 'breakaway')];
     },
   );
-  const lists = (await Promise.all(asking)).flat();
+  const lists = (await Promise.all(pending)).flat();
   const [largest] = lists.toSorted((a, b) => b.members.length - a.members.length);
   const isUndecided =
     reason === 'other-cluster' ||
@@ -67,13 +67,13 @@ async function listDirectly(
 }
 
 async function recognize(
-  look: ProbeContext,
+  context: ProbeContext,
   known: KnownMembers,
   endpoint: string,
   { members }: etcd.MemberListResponse,
 ) {
   // The header of a member list has no revision.
-  const status = await askStatus(look.client, endpoint, look.nowMs, look.signal);
+  const status = await requestStatus(context.client, endpoint, context.nowMs, context.signal);
   const peerUrls = members.flatMap(({ peerURLs }) => peerURLs);
   if (!status.known) {
     return 'unrelated';

@@ -24,7 +24,7 @@ const slackMs = 500;
 
 /** The metrics of one member. */
 interface Known {
-  readonly answer: ProbeResult<MemberMetrics>;
+  readonly result: ProbeResult<MemberMetrics>;
   /** The readings so far, the oldest first. A failure does not end them. */
   readonly readings: readonly MetricsReading[];
   readonly dueMs: number;
@@ -47,10 +47,10 @@ export class MetricsReader {
    */
   async addMetrics(
     evidence: ClusterEvidence,
-    { isNow = false, patience }: { readonly isNow?: boolean; readonly patience?: Promise<unknown> } = {},
+    { isNow = false, deadline }: { readonly isNow?: boolean; readonly deadline?: Promise<unknown> } = {},
   ): Promise<ClusterEvidence> {
     const all = Promise.all(evidence.members.map((member) => this.#update(evidence, member, isNow)));
-    await (patience === undefined ? all : Promise.race([all, patience]));
+    await (deadline === undefined ? all : Promise.race([all, deadline]));
     return { ...evidence, members: evidence.members.map((member) => this.#attach(member)) };
   }
 
@@ -61,7 +61,7 @@ export class MetricsReader {
     }
     const known = this.#known.get(id);
     const isDue =
-      known === undefined || (isNow && known.answer.known) || known.dueMs <= this.#ports.nowMs() + slackMs;
+      known === undefined || (isNow && known.result.known) || known.dueMs <= this.#ports.nowMs() + slackMs;
     const running = this.#running.get(id);
     if (running !== undefined || !isDue) {
       return running ?? Promise.resolve();
@@ -76,21 +76,21 @@ export class MetricsReader {
   /** Asks the URL that responded last time first. */
   async #read(id: bigint, urls: readonly string[]): Promise<void> {
     const before = this.#known.get(id);
-    const last = before?.answer.known === true ? before.answer.value.url : undefined;
+    const last = before?.result.known === true ? before.result.value.url : undefined;
     const ordered = urls.toSorted((one, other) => Number(other === last) - Number(one === last));
     const reasons: string[] = [];
     for (const url of ordered) {
-      const answer = await this.#readPage(url, id);
-      if (answer.known) {
-        const metrics = summarizeReadings(url, answer.value, before?.readings ?? []);
-        const dueMs = answer.value.atMs + everyMs;
-        this.#known.set(id, { answer: { known: true, value: metrics }, readings: metrics.readings, dueMs });
+      const result = await this.#readPage(url, id);
+      if (result.known) {
+        const metrics = summarizeReadings(url, result.value, before?.readings ?? []);
+        const dueMs = result.value.atMs + everyMs;
+        this.#known.set(id, { result: { known: true, value: metrics }, readings: metrics.readings, dueMs });
         return;
       }
-      reasons.push(answer.why.message);
+      reasons.push(result.why.message);
     }
     this.#known.set(id, {
-      answer: buildProbeFailure('failed', reasons.join('; ')),
+      result: buildProbeFailure('failed', reasons.join('; ')),
       readings: before?.readings ?? [],
       dueMs: this.#ports.nowMs() + retryMs,
     });
@@ -118,17 +118,17 @@ export class MetricsReader {
     if (!status.known) {
       return { ...member, metrics: buildProbeFailure('not-asked', 'the member does not respond') };
     }
-    const answer = id === undefined ? undefined : this.#known.get(id)?.answer;
-    if (answer === undefined) {
+    const result = id === undefined ? undefined : this.#known.get(id)?.result;
+    if (result === undefined) {
       return member;
     }
-    return answer.known
+    return result.known
       ? {
           ...member,
-          metrics: answer,
-          status: { known: true, value: completeStatus(status.value, answer.value) },
+          metrics: result,
+          status: { known: true, value: completeStatus(status.value, result.value) },
         }
-      : { ...member, metrics: answer };
+      : { ...member, metrics: result };
   }
 }
 

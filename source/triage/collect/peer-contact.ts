@@ -17,27 +17,27 @@ const startingMs = 30_000;
 
 /** Adds `contact` to those members. One without a connection counts as unreachable. */
 export async function addPeerContact(
-  look: ProbeContext,
+  context: ProbeContext,
   members: readonly MemberEvidence[],
 ): Promise<readonly MemberEvidence[]> {
-  const isUnasked = (member: MemberEvidence): boolean =>
+  const isUnprobed = (member: MemberEvidence): boolean =>
     member.route === 'none' && advertisesLoopback(member, members);
   const witness = members.find(({ status }) => status.known);
-  if (witness === undefined || !members.some(isUnasked)) {
+  if (witness === undefined || !members.some(isUnprobed)) {
     return members;
   }
   let reading: Promise<MetricsReading | undefined> | undefined;
   const findContact = async ({ id }: MemberEvidence): Promise<MemberEvidence['contact']> => {
-    const before = look.previous?.members.find((each) => each.id === id)?.contact;
-    if (before !== undefined && look.nowMs() - before.atMs < contactAgeMaxMs) {
+    const before = context.previous?.members.find((each) => each.id === id)?.contact;
+    if (before !== undefined && context.nowMs() - before.atMs < contactAgeMaxMs) {
       return before;
     }
-    reading ??= readMetrics(look, witness);
+    reading ??= readMetrics(context, witness);
     return judgeContact(await reading, id);
   };
   return Promise.all(
     members.map(async (member) => {
-      const contact = isUnasked(member) ? await findContact(member) : undefined;
+      const contact = isUnprobed(member) ? await findContact(member) : undefined;
       const message = `${witness.name} has no peer connection to it, and it cannot be reached from this host`;
       return contact === undefined
         ? member
@@ -51,11 +51,11 @@ export async function addPeerContact(
 }
 
 async function readMetrics(
-  look: ProbeContext,
+  context: ProbeContext,
   { id, endpoint = '' }: MemberEvidence,
 ): Promise<MetricsReading | undefined> {
-  const page = await captureResult(look.client.metricsPage(endpoint, callOptions(look)));
-  const reading = page.known ? readMetricsPage(page.value, look.nowMs()) : undefined;
+  const page = await captureResult(context.client.metricsPage(endpoint, callOptions(context)));
+  const reading = page.known ? readMetricsPage(page.value, context.nowMs()) : undefined;
   return reading?.memberId === id ? reading : undefined;
 }
 

@@ -1,7 +1,7 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { ClusterEvidence, LatencyRound } from '../etcd/evidence.js';
 import { findRespondingMembers } from '../etcd/responding-members.js';
-import { askStatus } from './status.js';
+import { requestStatus } from './status.js';
 
 export interface LatencyPorts {
   readonly client: EtcdClient;
@@ -29,7 +29,7 @@ export async function probeLatency(
   const probeAll = async (): Promise<LatencyRound> => {
     const atMs = ports.nowMs();
     const probes = targets.map(async ({ id, endpoint }) => {
-      const status = await askStatus(ports.client, endpoint, ports.nowMs, ports.signal);
+      const status = await requestStatus(ports.client, endpoint, ports.nowMs, ports.signal);
       // A timeout is a lower bound of the latency. Other failures say nothing about it.
       const counts = status.known ? status.value.memberId === id : status.why.reason === 'timeout';
       return counts ? [{ id, latencyMs: ports.nowMs() - atMs }] : [];

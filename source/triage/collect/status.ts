@@ -11,14 +11,14 @@ import type {
   QuotaEvidence,
 } from '../etcd/evidence.js';
 
-const shortestAnswerMs = 1_500;
+const timeoutMinMs = 1_500;
 
 /**
  * The time limit for each request of a look, in milliseconds. A look makes up to three requests in a row,
  * which together fit into `--command-timeout`. A higher value there helps when members are slow.
  */
 export function responseTimeoutMs({ commandTimeoutMs }: EtcdClient): number {
-  return Math.max(shortestAnswerMs, 0.3 * commandTimeoutMs);
+  return Math.max(timeoutMinMs, 0.3 * commandTimeoutMs);
 }
 
 const reasons: Readonly<Record<EtcdErrorKind, ProbeFailureReason>> = {
@@ -61,24 +61,24 @@ export async function captureResult<T>(call: Promise<T>): Promise<ProbeResult<T>
 }
 
 /** Asks the member at `endpoint` for its status, whichever cluster it belongs to. */
-export async function askStatus(
+export async function requestStatus(
   client: EtcdClient,
   endpoint: string,
   nowMs: () => number,
   signal?: AbortSignal,
 ): Promise<ProbeResult<MemberStatus>> {
-  const askedMs = nowMs();
+  const sentMs = nowMs();
   const options = {
     endpoint,
     timeoutMs: responseTimeoutMs(client),
     anyCluster: true,
     ...(signal === undefined ? {} : { signal }),
   };
-  const answer = await captureResult(client.maintenance.status(options));
-  if (!answer.known) {
-    return answer;
+  const result = await captureResult(client.maintenance.status(options));
+  if (!result.known) {
+    return result;
   }
-  const { header } = answer.value;
+  const { header } = result.value;
   if (header === undefined) {
     return buildProbeFailure('failed', `${endpoint} sent a status without a header`);
   }
@@ -86,9 +86,9 @@ export async function askStatus(
   return {
     known: true,
     value: {
-      ...readStatus(answer.value, header),
+      ...readStatus(result.value, header),
       respondedAtMs,
-      latencyMs: respondedAtMs - askedMs,
+      latencyMs: respondedAtMs - sentMs,
       connectedSinceMs: client.connectedSinceMs(endpoint),
     },
   };

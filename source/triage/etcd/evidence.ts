@@ -292,7 +292,7 @@ export interface OtherCluster {
   /** The names in its member list, or the ids of the members that responded when it returned no list. */
   readonly memberNames: readonly string[];
   /** The endpoints that responded for it. */
-  readonly answers: readonly OtherClusterAnswer[];
+  readonly responses: readonly OtherClusterResponse[];
 }
 
 /** The hashes of all members' data at one revision. */
@@ -318,7 +318,7 @@ export interface DataHash {
   readonly compactRevision: number;
 }
 
-export interface OtherClusterAnswer {
+export interface OtherClusterResponse {
   readonly endpoint: string;
   readonly revision: number;
   /**
@@ -338,7 +338,7 @@ export interface DeadEndpoint {
 export interface ClusterHistory {
   /** Wall time of the first look. */
   readonly sinceMs: number;
-  readonly looks: number;
+  readonly probes: number;
   /** The leader that was seen last. Undefined until one was seen. */
   readonly leader: LeaderSeen | undefined;
   readonly leaderChanges: readonly LeaderChange[];

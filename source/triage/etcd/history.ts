@@ -33,13 +33,13 @@ export interface Before {
 }
 
 /** Adds one look to the history: what changed since the previous look, and the figures of this one. */
-export function extendHistory(before: Before | undefined, look: MembersProbe): ClusterHistory {
-  const statuses = look.members.flatMap((member) => (member.status.known ? [member.status.value] : []));
+export function extendHistory(before: Before | undefined, probe: MembersProbe): ClusterHistory {
+  const statuses = probe.members.flatMap((member) => (member.status.known ? [member.status.value] : []));
   const history = before?.history;
-  const leader = updateLeader(history?.leader, statuses, look.atMs);
+  const leader = updateLeader(history?.leader, statuses, probe.atMs);
   return {
-    sinceMs: history?.sinceMs ?? look.atMs,
-    looks: (history?.looks ?? 0) + 1,
+    sinceMs: history?.sinceMs ?? probe.atMs,
+    probes: (history?.probes ?? 0) + 1,
     leader,
     leaderChanges: appendBounded(
       history?.leaderChanges,
@@ -48,16 +48,16 @@ export function extendHistory(before: Before | undefined, look: MembersProbe): C
     ),
     memberChanges: appendBounded(
       history?.memberChanges,
-      findMemberChanges(before?.members, look),
+      findMemberChanges(before?.members, probe),
       changesMax,
     ),
     reconnections: appendBounded(
       history?.reconnections,
-      findReconnections(before?.members ?? [], look),
+      findReconnections(before?.members ?? [], probe),
       changesMax,
     ),
-    samples: appendBounded(history?.samples, sampleOf(look, statuses), samplesMax),
-    sizes: appendBounded(history?.sizes, sizesOf(history?.sizes.at(-1), look, statuses), sizesMax),
+    samples: appendBounded(history?.samples, sampleOf(probe, statuses), samplesMax),
+    sizes: appendBounded(history?.sizes, sizesOf(history?.sizes.at(-1), probe, statuses), sizesMax),
   };
 }
 
@@ -98,7 +98,7 @@ function isInconclusiveMember({ status }: MemberEvidence): boolean {
 
 function findMemberChanges(
   earlier: readonly MemberEvidence[] | undefined,
-  look: MembersProbe,
+  probe: MembersProbe,
 ): readonly MemberChange[] {
   if (earlier === undefined) {
     return [];
@@ -106,12 +106,12 @@ function findMemberChanges(
   const indexById = (members: readonly MemberEvidence[]) =>
     new Map(members.flatMap((member) => (member.id === undefined ? [] : [[member.id, member] as const])));
   const was = indexById(earlier);
-  const is = indexById(look.members);
+  const is = indexById(probe.members);
   if (was.size === 0) {
     return [];
   }
   const buildMemberChange = (member: MemberEvidence, what: MemberChange['what']): MemberChange => ({
-    atMs: look.atMs,
+    atMs: probe.atMs,
     id: member.id ?? 0n,
     name: memberLabel(member),
     what,
@@ -140,7 +140,7 @@ function findMemberChanges(
 }
 
 /** Finds members that were restarted between two looks, and so were never seen to be down. */
-function findReconnections(earlier: readonly MemberEvidence[], look: MembersProbe): readonly Reconnection[] {
+function findReconnections(earlier: readonly MemberEvidence[], probe: MembersProbe): readonly Reconnection[] {
   const connectionsOf = (members: readonly MemberEvidence[]) =>
     members.flatMap(({ id, status }) =>
       id !== undefined && status.known && status.value.connectedSinceMs !== undefined
@@ -148,13 +148,13 @@ function findReconnections(earlier: readonly MemberEvidence[], look: MembersProb
         : [],
     );
   const was = new Map(connectionsOf(earlier));
-  return connectionsOf(look.members)
+  return connectionsOf(probe.members)
     .filter(([id, sinceMs]) => was.has(id) && was.get(id) !== sinceMs)
-    .map(([id]) => ({ atMs: look.atMs, id }));
+    .map(([id]) => ({ atMs: probe.atMs, id }));
 }
 
 /** Returns no sample when no member responded, so that the gap is not mistaken for zeros. */
-function sampleOf(look: MembersProbe, statuses: readonly MemberStatus[]): readonly Sample[] {
+function sampleOf(probe: MembersProbe, statuses: readonly MemberStatus[]): readonly Sample[] {
   if (statuses.length === 0) {
     return [];
   }
@@ -165,7 +165,7 @@ function sampleOf(look: MembersProbe, statuses: readonly MemberStatus[]): readon
     raftIndex: status.raftIndex,
     dbSize: status.dbSize,
   }));
-  return [{ atMs: look.atMs, revision: Math.max(...statuses.map(({ revision }) => revision)), members }];
+  return [{ atMs: probe.atMs, revision: Math.max(...statuses.map(({ revision }) => revision)), members }];
 }
 
 /** Returns the sizes of this look if the last ones are old enough. */

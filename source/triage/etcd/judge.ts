@@ -14,7 +14,7 @@ import { judgeHostConfiguration } from './rules/host-configuration.js';
 import { judgeApplyLag, judgeRaftLag } from './rules/lag.js';
 import { judgeLeader, judgeLeaderStability } from './rules/leader.js';
 import { judgeLearner } from './rules/learner.js';
-import { judgeEndpoints, judgeMemberErrors, judgeMembersAnswer } from './rules/members.js';
+import { judgeEndpoints, judgeMemberErrors, judgeMemberResponses } from './rules/members.js';
 import { judgeMetrics } from './rules/metrics.js';
 import { judgePeerConnections } from './rules/peer-connections.js';
 import { judgePeerSpeed } from './rules/peer-speed.js';
@@ -41,7 +41,7 @@ const rules: Readonly<Record<RuleId, Rule>> = {
   'disk-space': judgeDiskSpace,
   alarms: judgeAlarms,
   data: judgeData,
-  'member-answers': judgeMembersAnswer,
+  'member-answers': judgeMemberResponses,
   endpoints: judgeEndpoints,
   'peer-connections': judgePeerConnections,
   'raft-lag': judgeRaftLag,
@@ -69,9 +69,9 @@ const ruleIds = Object.keys(rules) as readonly RuleId[];
 
 /** Runs all rules on the evidence and returns their findings, worst first. */
 export function judgeCluster(evidence: ClusterEvidence): readonly Finding[] {
-  const isAnswered = findRespondingMembers(evidence).length > 0;
+  const hasResponse = findRespondingMembers(evidence).length > 0;
   const findings = ruleIds.flatMap((rule) =>
-    rules[rule](evidence).map((verdict) => ({ rule, ...(isAnswered ? verdict : shortenUnknown(verdict)) })),
+    rules[rule](evidence).map((verdict) => ({ rule, ...(hasResponse ? verdict : shortenUnknown(verdict)) })),
   );
   return sortWorstFirst(findings);
 }

@@ -130,8 +130,8 @@ export function isUnstarted({ status }: MemberEvidence): boolean {
 }
 
 /** The reason for a missing response, as one safe sentence. Undefined when there is a response. */
-export function describeMissingResponse(answer: ProbeResult<unknown>): string | undefined {
-  return answer.known ? undefined : safeText(answer.why.message);
+export function describeMissingResponse(result: ProbeResult<unknown>): string | undefined {
+  return result.known ? undefined : safeText(result.why.message);
 }
 
 /**

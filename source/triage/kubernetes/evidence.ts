@@ -248,7 +248,7 @@ export interface StaticPodEvidence {
     | { readonly kind: 'not-understood'; readonly problem: string }
     | { readonly kind: 'lacks-files'; readonly files: readonly MissingFile[] };
   /** The last line with which it ended, from its log; undefined when it runs, or nothing was found. */
-  readonly lastWords?: string | undefined;
+  readonly lastLogLine?: string | undefined;
 }
 
 export interface MissingFile {

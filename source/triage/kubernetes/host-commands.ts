@@ -33,9 +33,9 @@ export function showProgram(host: HostEvidence | undefined, program: string): re
 }
 
 /** The program’s last words on this host, as a part of the evidence. Empty if it did not end by itself. */
-export function describeLastWords(host: HostEvidence | undefined, program: string): readonly string[] {
-  const lastWords = host?.staticPods.find((pod) => pod.program === program)?.lastWords;
-  return lastWords === undefined ? [] : [`its log on this host ends with: ${safeText(lastWords)}`];
+export function describeLastLogLine(host: HostEvidence | undefined, program: string): readonly string[] {
+  const lastLogLine = host?.staticPods.find((pod) => pod.program === program)?.lastLogLine;
+  return lastLogLine === undefined ? [] : [`its log on this host ends with: ${safeText(lastLogLine)}`];
 }
 
 /** Commands that show why a kubelet does not report. */

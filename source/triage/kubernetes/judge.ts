@@ -14,7 +14,7 @@ import { judgeControllers } from './rules/controllers.js';
 import { judgeHostCertificates } from './rules/host-certificates.js';
 import { judgeNamespaces } from './rules/namespaces.js';
 import { judgeNodes } from './rules/nodes.js';
-import { isBlind, judgeReading } from './rules/reading.js';
+import { isUnreadable, judgeReading } from './rules/reading.js';
 import { judgeStaticPods } from './rules/static-pods.js';
 import { judgeEncryption, judgeValues } from './rules/stored-values.js';
 import { judgeSystemPods } from './rules/system-pods.js';
@@ -55,5 +55,5 @@ export function kubernetesExitCode(
   evidence: KubernetesEvidence,
   findings: readonly KubernetesFinding[],
 ): TriageExitCode {
-  return exitCodes[isBlind(evidence) ? 'unknown' : worstKubernetesSeverity(findings)];
+  return exitCodes[isUnreadable(evidence) ? 'unknown' : worstKubernetesSeverity(findings)];
 }

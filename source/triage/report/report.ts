@@ -85,10 +85,10 @@ export interface ReportPorts {
 /** Collects what triage has not read yet. What cannot be read is missing, because the cluster may be down. */
 export async function collectReport(subject: ReportSubject, ports: ReportPorts): Promise<Report> {
   const { evidence } = subject;
-  const isAnswering = findRespondingMembers(evidence).length > 0;
+  const isResponding = findRespondingMembers(evidence).length > 0;
   const [sizes, events, actions] = await Promise.all([
-    isAnswering ? readSizes(ports) : undefined,
-    isAnswering ? readEvents(ports) : [],
+    isResponding ? readSizes(ports) : undefined,
+    isResponding ? readEvents(ports) : [],
     readAuditNotices(ports.auditPath, evidence.clusterId, ports.nowMs()),
   ]);
   ports.signal.throwIfAborted();

@@ -179,7 +179,7 @@ for (const version of etcdVersions) {
       last = await look(client, last);
     }
     assert.equal(indexOf(last), indexOf(start));
-    assert.equal(last.history.looks, 6);
+    assert.equal(last.history.probes, 6);
   });
 
   test(`etcd ${version}: the certificate as served, and its expiry`, async (t) => {

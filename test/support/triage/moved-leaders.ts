@@ -52,19 +52,19 @@ async function moveEachLeader(
       await pause(pauseMs);
     }
   })();
-  const seeCalm = (looks: number) =>
+  const seeCalm = (probes: number) =>
     eventually('all members respond, and one leads', () => {
       const isCalm = evidence?.members.every(
         ({ status }) => status.known && status.value.leader !== undefined,
       );
-      return isCalm === true && (evidence?.history.looks ?? 0) > looks && evidence;
+      return isCalm === true && (evidence?.history.probes ?? 0) > probes && evidence;
     });
   try {
     let seen = await seeCalm(1);
     for (let count = 0; count < 3; count++) {
       const leader = seen.members.findIndex(({ id }) => id === seen.history.leader?.id);
       await move(etcd, etcd.endpoints.indexOf(seen.members[leader]?.clientUrls[0] ?? ''));
-      seen = await seeCalm(seen.history.looks + 1);
+      seen = await seeCalm(seen.history.probes + 1);
     }
     assert.ok(seen.history.leaderChanges.length >= 2, 'leadership moved');
     const stability = judgeCluster(seen).find(({ rule }) => rule === 'leader-stability');

@@ -107,7 +107,7 @@ function findSlowestPart({ figures, members, path, isPassed }: MeasuredLoad): Lo
   if (isPassed) {
     return disk ?? { part: 'none', text: describeNoLimit(members), help: [] };
   }
-  return findSlowNetwork(figures, path) ?? findSlowWay(figures, members) ?? disk ?? judgeProcessors(members);
+  return findSlowNetwork(figures, path) ?? findSlowWay(figures, members) ?? disk ?? judgeCpu(members);
 }
 
 const describeNoLimit = (members: readonly MemberSpeed[]): string =>
@@ -180,7 +180,7 @@ function findSlowWay({ medianMs }: LoadFigures, members: readonly MemberSpeed[])
 }
 
 /** Disks and networks are measured, so what is left is known only if they were. */
-function judgeProcessors(members: readonly MemberSpeed[]): LoadLimit {
+function judgeCpu(members: readonly MemberSpeed[]): LoadLimit {
   if (members.every(({ logMs }) => logMs === undefined)) {
     return {
       part: 'unknown',

@@ -1,7 +1,7 @@
 import { formatCount, formatNumber, percent, shortDuration } from '../../../base/text/quantities.js';
 import type { PlanCheck } from '../plan.js';
 import { failCheck, passCheck } from '../plan-checks.js';
-import { type LoadSize, passing } from './load-size.js';
+import { type LoadSize, passCriteria } from './load-size.js';
 
 /** The figures of a load test. Times are in milliseconds. */
 export interface LoadFigures {
@@ -48,16 +48,16 @@ export function judgeFigures(figures: LoadFigures, { perSecond }: LoadSize): rea
         )
       : failCheck(`a write failed, and the test was ended: ${failure}`),
     judge(
-      figures.perSecond / perSecond > passing.rate,
-      `${formatNumber(figures.perSecond)} writes a second; more than ${formatNumber(perSecond * passing.rate)} are required (${percent(passing.rate)} of the load)`,
+      figures.perSecond / perSecond > passCriteria.rate,
+      `${formatNumber(figures.perSecond)} writes a second; more than ${formatNumber(perSecond * passCriteria.rate)} are required (${percent(passCriteria.rate)} of the load)`,
     ),
     judge(
-      slowestMs <= passing.slowestMs,
-      `the slowest took ${shortDuration(slowestMs)}; the limit is ${passing.slowestMs} ms`,
+      slowestMs <= passCriteria.slowestMs,
+      `the slowest took ${shortDuration(slowestMs)}; the limit is ${passCriteria.slowestMs} ms`,
     ),
     judge(
-      deviationMs <= passing.deviationMs,
-      `standard deviation ${shortDuration(deviationMs)}; the limit is ${passing.deviationMs} ms`,
+      deviationMs <= passCriteria.deviationMs,
+      `standard deviation ${shortDuration(deviationMs)}; the limit is ${passCriteria.deviationMs} ms`,
     ),
   ];
 }

@@ -11,7 +11,7 @@ import {
 import { listPlanMembers } from '../compact-plan.js';
 import { confirmationFor } from '../confirmation.js';
 import { type LoadStep, type PlanCheck, type PlanResult, refusePlan } from '../plan.js';
-import { checkAnswers, checkWrite } from '../plan-checks.js';
+import { checkResponding, checkWrite } from '../plan-checks.js';
 import { checkQuotaRoom } from '../quota-room.js';
 import type { LoadOptions } from './load-options.js';
 import { loadSizes, valueBytes } from './load-size.js';
@@ -86,7 +86,7 @@ function describeExisting(prefix: string, { count, leftSeconds }: ExistingKeys):
 
 /** The checks before the test, and again when it begins. */
 export function checkLoad(evidence: ClusterEvidence, step: LoadStep): readonly PlanCheck[] {
-  return [...checkWrite(evidence, false), checkAnswers(evidence), ...checkRoom(evidence, step)];
+  return [...checkWrite(evidence, false), checkResponding(evidence), ...checkRoom(evidence, step)];
 }
 
 /** The size of a write in the database, with its deletion. A page of 4 kB has room for two. */
@@ -111,7 +111,7 @@ const roomLimits = {
 
 /** Fails when the test would fill a database, because etcd then refuses all writes. */
 function checkRoom(evidence: ClusterEvidence, step: LoadStep): readonly PlanCheck[] {
-  return findRespondingMembers(evidence).map((answer) =>
-    checkQuotaRoom(answer, estimateGrowth(step).bytes, roomLimits),
+  return findRespondingMembers(evidence).map((responding) =>
+    checkQuotaRoom(responding, estimateGrowth(step).bytes, roomLimits),
   );
 }

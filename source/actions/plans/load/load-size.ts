@@ -22,4 +22,4 @@ export const keyBytes = 256;
 export const valueBytes = 1_024;
 
 /** A load passes with more than this part of its rate, and at most these times. */
-export const passing = { rate: 0.9, slowestMs: 500, deviationMs: 100 } as const;
+export const passCriteria = { rate: 0.9, slowestMs: 500, deviationMs: 100 } as const;

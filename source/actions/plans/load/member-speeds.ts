@@ -76,7 +76,7 @@ function measureBetween(
     logBeforeMs: measureTime(undefined, first?.walFsync, 0.99),
     databaseMs: measureTime(first?.backendCommit, last?.backendCommit, 0.99),
     roundTripMs: roundTrips.length === 0 ? undefined : Math.max(...roundTrips),
-    processors: measureProcessors(first, last),
+    processors: measureCpu(first, last),
     elections: Math.max(0, (last?.leaderChanges ?? 0) - (first?.leaderChanges ?? last?.leaderChanges ?? 0)),
   };
 }
@@ -93,10 +93,7 @@ function measureRoundTrip(
   return measureTime(find(first), find(last), share) ?? measureTime(undefined, find(last), share);
 }
 
-function measureProcessors(
-  first: MetricsReading | undefined,
-  last: MetricsReading | undefined,
-): number | undefined {
+function measureCpu(first: MetricsReading | undefined, last: MetricsReading | undefined): number | undefined {
   const [before, after] = [first?.processorSeconds, last?.processorSeconds];
   const seconds = first === undefined || last === undefined ? 0 : (last.atMs - first.atMs) / 1_000;
   return before === undefined || after === undefined || seconds <= 0 || after < before

@@ -121,12 +121,12 @@ class LoadRun {
   readonly #leases: TestLeases;
   readonly #times: Float64Array;
   readonly #startedMs = performance.now();
-  #answers = 0;
+  #responses = 0;
   #sent = 0;
   /** Writes that are due, but wait until another one is answered. */
   #queued = 0;
   #underWay = 0;
-  #answeredMs = performance.now();
+  #respondedMs = performance.now();
   #hasFailed = false;
 
   constructor(step: LoadStep, ports: LoadPorts, connections: readonly BulkConnection[], leases: TestLeases) {
@@ -150,7 +150,7 @@ class LoadRun {
       this.#queued = isBroken ? 0 : Math.min(writers, this.#queued + dueNow - due);
       due = dueNow;
       this.#sendQueued();
-      onProgress({ writes: this.#answers, elapsedMs });
+      onProgress({ writes: this.#responses, elapsedMs });
       if (isOver && (this.#underWay === 0 || this.#isSilent() || this.#hasFailed)) {
         break;
       }
@@ -158,14 +158,14 @@ class LoadRun {
     }
     const { utilization } = performance.eventLoopUtilization(loopBefore);
     return {
-      ...measureTimes(this.#times.subarray(0, this.#answers), this.#answeredMs - this.#startedMs),
+      ...measureTimes(this.#times.subarray(0, this.#responses), this.#respondedMs - this.#startedMs),
       failure: await this.#explainFailure(),
       busy: utilization,
     };
   }
 
   #isSilent(): boolean {
-    return this.#underWay > 0 && performance.now() - this.#answeredMs > silenceMaxMs;
+    return this.#underWay > 0 && performance.now() - this.#respondedMs > silenceMaxMs;
   }
 
   #sendQueued(): void {
@@ -185,15 +185,15 @@ class LoadRun {
     this.#sent += 1;
     this.#underWay += 1;
     const sentMs = performance.now();
-    connection?.call(KVService.put.path, request, (isAnswered) => {
+    connection?.call(KVService.put.path, request, (hasResponse) => {
       this.#underWay -= 1;
-      if (!isAnswered) {
+      if (!hasResponse) {
         this.#hasFailed = true;
         return;
       }
-      this.#answeredMs = performance.now();
-      this.#times[this.#answers] = this.#answeredMs - sentMs;
-      this.#answers += 1;
+      this.#respondedMs = performance.now();
+      this.#times[this.#responses] = this.#respondedMs - sentMs;
+      this.#responses += 1;
       this.#sendQueued();
     });
   }

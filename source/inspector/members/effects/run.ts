@@ -60,10 +60,10 @@ async function addMetrics(
   isNow: boolean,
 ): Promise<ClusterEvidence> {
   let stopWaiting = () => {};
-  const patience = new Promise<void>((resolve) => {
+  const deadline = new Promise<void>((resolve) => {
     stopWaiting = services.after(metricsPatienceMs, resolve);
   });
-  const complete = await metricsReader(services).addMetrics(evidence, { isNow, patience });
+  const complete = await metricsReader(services).addMetrics(evidence, { isNow, deadline });
   stopWaiting();
   return complete;
 }

@@ -127,20 +127,20 @@ function hasRoom(evidence: ClusterEvidence, { memberId }: AlarmEvidence): boolea
 }
 
 function findFullMembers(evidence: ClusterEvidence) {
-  return findRespondingMembers(evidence).filter((answer) => {
-    const use = measureQuotaUse(answer);
+  return findRespondingMembers(evidence).filter((responding) => {
+    const use = measureQuotaUse(responding);
     return use !== undefined && !use.assumed && use.ratio >= fullRatio;
   });
 }
 
 /** Returns a text such as `quota used: m1 98 % of 2.1 GB`, with each member whose quota is known. */
 function describeQuotaUse(evidence: ClusterEvidence): readonly string[] {
-  const uses = findRespondingMembers(evidence).flatMap((answer) => {
-    const use = measureQuotaUse(answer);
+  const uses = findRespondingMembers(evidence).flatMap((responding) => {
+    const use = measureQuotaUse(responding);
     if (use === undefined || use.assumed) {
       return [];
     }
-    return `${labelOf(evidence, answer.status.memberId)} ${percent(use.ratio)} of ${byteSize(use.bytes)}`;
+    return `${labelOf(evidence, responding.status.memberId)} ${percent(use.ratio)} of ${byteSize(use.bytes)}`;
   });
   return uses.length === 0 ? [] : [`quota used: ${uses.join(', ')}`];
 }

@@ -28,8 +28,8 @@ const suggestDecision: Pick<Verdict, 'next' | 'commands'> = {
 };
 
 /** The members of this cluster that answer for the other one. */
-function findStrays({ members }: ClusterEvidence, { answers }: OtherCluster): readonly MemberEvidence[] {
-  const ids = new Set(answers.map(({ insteadOf }) => insteadOf));
+function findStrays({ members }: ClusterEvidence, { responses }: OtherCluster): readonly MemberEvidence[] {
+  const ids = new Set(responses.map(({ insteadOf }) => insteadOf));
   return members.filter(({ id }) => id !== undefined && ids.has(id));
 }
 
@@ -60,8 +60,8 @@ function lossText(evidence: ClusterEvidence, isOne: boolean): string {
 }
 
 function judgeForeign(evidence: ClusterEvidence, other: OtherCluster): Verdict {
-  const endpoints = formatList(other.answers.map(({ endpoint }) => safeText(endpoint)));
-  const isOne = other.answers.length === 1;
+  const endpoints = formatList(other.responses.map(({ endpoint }) => safeText(endpoint)));
+  const isOne = other.responses.length === 1;
   return {
     severity: 'critical',
     subject: wholeCluster,
@@ -87,7 +87,9 @@ function judgeUndecided(evidence: ClusterEvidence): Verdict {
     why: 'they hold different data, and etcdscope cannot decide which one is yours: it reads and changes nothing',
     evidence: [describeThisCluster(evidence), ...others.map(describeOtherCluster)].join('; '),
     next: `${start}inspect each of them alone, and continue with the one that has your data`,
-    commands: [endpoint, ...others.map(({ answers }) => answers[0]?.endpoint ?? '')].map(commandForEndpoint),
+    commands: [endpoint, ...others.map(({ responses }) => responses[0]?.endpoint ?? '')].map(
+      commandForEndpoint,
+    ),
   };
 }
 
@@ -120,11 +122,11 @@ function describeThisCluster(evidence: ClusterEvidence): string {
   const members = evidence.members.map(memberLabel);
   const by = all.map(({ member }) => memberLabel(member));
   const revision = Math.max(0, ...all.map(({ status }) => status.revision));
-  const answeredBy = by.length === members.length ? '' : `, reported by ${formatList(by)}`;
-  return `cluster ${hexId(evidence.clusterId ?? 0n)} of ${formatList(members)} (revision ${formatNumber(revision)})${answeredBy}`;
+  const reportedBy = by.length === members.length ? '' : `, reported by ${formatList(by)}`;
+  return `cluster ${hexId(evidence.clusterId ?? 0n)} of ${formatList(members)} (revision ${formatNumber(revision)})${reportedBy}`;
 }
 
-function describeOtherCluster({ clusterId, memberNames, answers }: OtherCluster): string {
-  const revision = Math.max(0, ...answers.map((answer) => answer.revision));
+function describeOtherCluster({ clusterId, memberNames, responses }: OtherCluster): string {
+  const revision = Math.max(0, ...responses.map((responding) => responding.revision));
   return `cluster ${hexId(clusterId)} of ${formatList(memberNames.map((name) => safeText(name)))} (revision ${formatNumber(revision)})`;
 }

@@ -134,7 +134,7 @@ function findDefragmentations({ history, members }: ClusterEvidence, id: bigint)
 export function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict[] {
   const { history, probedAtMs } = evidence;
   const counted = probedAtMs - history.sinceMs < windowMs ? findElectionCount(evidence) : undefined;
-  if (history.looks < 2 && counted === undefined) {
+  if (history.probes < 2 && counted === undefined) {
     return [
       reportUnknown('leader stability', 'elections show only over several probes', 'keep the inspector open'),
     ];

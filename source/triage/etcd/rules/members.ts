@@ -13,11 +13,11 @@ import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from './ho
 import { hasQuorum, isQuorumLost, measureMargin } from './quorum.js';
 import { hasBadDates, judgeSilentMembers, messagesOf, namesOf } from './silent-members.js';
 
-export function judgeMembersAnswer(evidence: ClusterEvidence): readonly Verdict[] {
+export function judgeMemberResponses(evidence: ClusterEvidence): readonly Verdict[] {
   const { members, probedAtMs } = evidence;
   if (members.every(isUnreached)) {
     const isExplained = members.length > 0 && members.every((member) => hasBadDates(member, probedAtMs));
-    return isExplained ? [] : reportNoAnswers(evidence);
+    return isExplained ? [] : reportNoResponses(evidence);
   }
   const down = findDownMember(evidence);
   const silent = members.filter(
@@ -45,7 +45,7 @@ function isUnreached({ status }: MemberEvidence): boolean {
 }
 
 /** The title does not say that the cluster is down, because a broken network looks the same from here. */
-function reportNoAnswers(evidence: ClusterEvidence): readonly Verdict[] {
+function reportNoResponses(evidence: ClusterEvidence): readonly Verdict[] {
   const { members } = evidence;
   const commands = commandsOf(evidence);
   const isTls = members.every(({ status }) => !status.known && status.why.reason === 'tls');

@@ -25,22 +25,22 @@ import { promotionCommand } from './repair-commands.js';
 interface Margin {
   readonly voters: number;
   /** Those that answer, and are not cut off from the others. */
-  readonly answer: number;
+  readonly responding: number;
   readonly needed: number;
   /** The number of voters that may still fail. Negative when fewer response than a quorum needs. */
   readonly spare: number;
   /** Voters that could not be asked and may be well. */
-  readonly unasked: number;
+  readonly unprobed: number;
 }
 
 export function measureMargin(evidence: ClusterEvidence): Margin {
   const all = findVoters(evidence);
-  const answer = all.filter(isRunning).length - findCutOffVoters(evidence).length;
+  const responding = all.filter(isRunning).length - findCutOffVoters(evidence).length;
   const needed = quorumSize(all.length);
-  const unasked = all.filter(
+  const unprobed = all.filter(
     ({ status, contact }) => !status.known && mayBeHealthy(status.why) && contact === undefined,
   ).length;
-  return { voters: all.length, answer, needed, spare: answer - needed, unasked };
+  return { voters: all.length, responding, needed, spare: responding - needed, unprobed };
 }
 
 /**
@@ -76,12 +76,12 @@ const cannotServe: ReadonlySet<string> = new Set(['no-leader', 'timeout', 'unrea
  */
 export function isQuorumLost(evidence: ClusterEvidence): boolean {
   const { quorumRead } = evidence;
-  const { answer, spare, unasked } = measureMargin(evidence);
+  const { responding, spare, unprobed } = measureMargin(evidence);
   // A failed read says nothing about members that were not asked, unless a member that runs has failed it.
   return (
     spare < 0 &&
     !quorumRead.known &&
-    ((answer > 0 && cannotServe.has(quorumRead.why.reason)) || spare + unasked < 0)
+    ((responding > 0 && cannotServe.has(quorumRead.why.reason)) || spare + unprobed < 0)
   );
 }
 
@@ -113,7 +113,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
       ? `quorum is lost: ${names} ${silent.length === 1 ? 'does' : 'do'} not respond`
       : 'linearizable reads are not served',
     why: 'every write and every linearizable read needs a quorum, and fails',
-    evidence: `${describeAnswers(margin)}; ${message}`,
+    evidence: `${describeResponding(margin)}; ${message}`,
     ...(isLost
       ? suggestWithoutQuorum(evidence, others.length === 0 ? '' : start)
       : { next: `find out why the members do not agree on a leader. Read the log on their hosts: ${log}` }),
@@ -124,7 +124,7 @@ function judgeWorking(margin: Margin): Verdict {
   if (margin.spare < 0) {
     return reportUnknown(
       'quorum margin',
-      `linearizable reads work, although ${describeAnswers(margin)}: some members run but cannot be reached from here`,
+      `linearizable reads work, although ${describeResponding(margin)}: some members run but cannot be reached from here`,
       'run etcdscope on a host that can reach every client URL',
     );
   }
@@ -132,22 +132,22 @@ function judgeWorking(margin: Margin): Verdict {
 }
 
 function judgeByCount(evidence: ClusterEvidence, margin: Margin, message: string): Verdict {
-  return margin.spare + margin.unasked < 0
+  return margin.spare + margin.unprobed < 0
     ? reportFailedReads(evidence, margin, message)
     : judgeSpare(margin);
 }
 
 /** Returns ok even when members are missing, because another rule reports them. */
-function judgeSpare({ voters: all, answer, spare, unasked }: Margin): Verdict {
-  if (unasked > 0) {
-    return reportUnknown('quorum margin', `${formatCount(unasked, 'voting member')} could not be probed`);
+function judgeSpare({ voters: all, responding, spare, unprobed }: Margin): Verdict {
+  if (unprobed > 0) {
+    return reportUnknown('quorum margin', `${formatCount(unprobed, 'voting member')} could not be probed`);
   }
   const margin = all === 1 ? '' : `, survives ${formatCount(spare, 'failure')}`;
-  return reportOk(`quorum ${answer}/${all}${margin}`);
+  return reportOk(`quorum ${responding}/${all}${margin}`);
 }
 
-function describeAnswers(margin: Margin): string {
-  return `${margin.answer} of ${formatCount(margin.voters, 'voting member')} ${margin.answer === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
+function describeResponding(margin: Margin): string {
+  return `${margin.responding} of ${formatCount(margin.voters, 'voting member')} ${margin.responding === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
 }
 
 export function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict[] {

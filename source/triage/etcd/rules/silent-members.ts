@@ -25,9 +25,9 @@ export function judgeSilentMembers(
   silent: readonly MemberEvidence[],
 ): readonly Verdict[] {
   const unstarted = silent.filter(isUnstarted);
-  const unasked = silent.filter(({ status }) => !status.known && isInconclusive(status.why));
+  const unprobed = silent.filter(({ status }) => !status.known && isInconclusive(status.why));
   const untrusted = silent.filter(({ status }) => !status.known && status.why.reason === 'tls');
-  const down = silent.filter((member) => ![...unstarted, ...unasked, ...untrusted].includes(member));
+  const down = silent.filter((member) => ![...unstarted, ...unprobed, ...untrusted].includes(member));
   // If the quorum is lost, the finding about it names these members.
   const downVoters = isQuorumLost(evidence) ? [] : down.filter(({ isLearner }) => !isLearner);
   const downLearners = down.filter(({ isLearner }) => isLearner);
@@ -39,7 +39,7 @@ export function judgeSilentMembers(
     ...(downLearners.length === 0 ? [] : [judgeDownLearners(downLearners, commandsOf(evidence))]),
     ...untrusted.filter((member) => !hasBadDates(member, evidence.probedAtMs)).map(judgeUntrusted),
     ...unstarted.map((member) => judgeUnstarted(member, measureMargin(evidence).spare === 0)),
-    ...[...Map.groupBy(unasked, reasonOf).values()].map(judgeUnasked),
+    ...[...Map.groupBy(unprobed, reasonOf).values()].map(judgeUnprobed),
   ];
 }
 
@@ -50,13 +50,13 @@ export const namesOf = (members: readonly MemberEvidence[]): string => formatLis
 
 /** The reasons why these members gave no response. Reasons that differ only in the endpoint appear once. */
 export function messagesOf(members: readonly MemberEvidence[]): string {
-  const answers = members.map((member) => ({
+  const results = members.map((member) => ({
     member,
     message: describeMissingResponse(member.status)?.replace(/\.$/u, '') ?? '',
   }));
   const endpoints = members.flatMap(({ endpoint }) => endpoint ?? []);
   const causeOf = (message: string) => endpoints.reduce((rest, url) => rest.replaceAll(url, ''), message);
-  const byCause = Map.groupBy(answers, ({ message }) => causeOf(message));
+  const byCause = Map.groupBy(results, ({ message }) => causeOf(message));
   const causes = [...byCause.values()].map(([first, ...others]) => {
     const message = first?.message ?? '';
     const isOfEndpoint = others.some((other) => other.message !== message);
@@ -185,7 +185,7 @@ const adviceByReason: Readonly<Partial<Record<ProbeFailureReason, string>>> = {
   'not-asked': 'name an endpoint that leads to it with --endpoints',
 };
 
-function judgeUnasked(members: readonly MemberEvidence[]): Verdict {
+function judgeUnprobed(members: readonly MemberEvidence[]): Verdict {
   const names = namesOf(members);
   const [first] = members;
   const reason = first === undefined ? undefined : reasonOf(first);

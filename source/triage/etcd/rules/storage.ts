@@ -76,13 +76,15 @@ export function judgeQuota(evidence: ClusterEvidence): readonly Verdict[] {
     return [];
   }
   const commands = commandsOf(evidence);
-  const filling = all.flatMap((answer) => {
-    const use = measureQuotaUse(answer);
-    return use === undefined || use.ratio < quotaWarning ? [] : [{ answer, use }];
+  const filling = all.flatMap((responding) => {
+    const use = measureQuotaUse(responding);
+    return use === undefined || use.ratio < quotaWarning ? [] : [{ responding, use }];
   });
   const unknown = all
-    .filter((answer) => measureQuotaUse(answer) === undefined && answer.status.quota.kind !== 'none')
-    .map((answer) => reportUnknownQuota(answer, memberLabel(answer.member), commands));
+    .filter(
+      (responding) => measureQuotaUse(responding) === undefined && responding.status.quota.kind !== 'none',
+    )
+    .map((responding) => reportUnknownQuota(responding, memberLabel(responding.member), commands));
   const soonest = findSoonestFull(evidence, all);
   const isSoon = soonest !== undefined && soonest.growth.leftMs < soonMs;
   const notable = [
@@ -97,7 +99,7 @@ export function judgeQuota(evidence: ClusterEvidence): readonly Verdict[] {
 const soonMs = 4 * 3_600_000;
 
 interface SoonFull {
-  readonly answer: RespondingMember;
+  readonly responding: RespondingMember;
   readonly growth: Growth;
   readonly quotaBytes: number;
 }
@@ -107,21 +109,21 @@ function findSoonestFull(
   { history }: ClusterEvidence,
   all: readonly RespondingMember[],
 ): SoonFull | undefined {
-  const growing = all.flatMap((answer): readonly SoonFull[] => {
-    const use = measureQuotaUse(answer);
-    const growth = use?.assumed === false ? forecastFull(history, answer, use.bytes) : undefined;
-    return use === undefined || growth === undefined ? [] : [{ answer, growth, quotaBytes: use.bytes }];
+  const growing = all.flatMap((responding): readonly SoonFull[] => {
+    const use = measureQuotaUse(responding);
+    const growth = use?.assumed === false ? forecastFull(history, responding, use.bytes) : undefined;
+    return use === undefined || growth === undefined ? [] : [{ responding, growth, quotaBytes: use.bytes }];
   });
   return growing.toSorted((one, other) => one.growth.leftMs - other.growth.leftMs)[0];
 }
 
-function reportSoonFull(evidence: ClusterEvidence, { answer, growth, quotaBytes }: SoonFull): Verdict {
+function reportSoonFull(evidence: ClusterEvidence, { responding, growth, quotaBytes }: SoonFull): Verdict {
   return {
     severity: 'warning',
     subject: wholeCluster,
     title: `the quota will be full in ${roughTime(growth.leftMs)}`,
     why: 'when the quota is full the cluster refuses writes until space is freed by hand',
-    evidence: `${memberLabel(answer.member)} grew by ${byteSize(growth.grownBytes)} in ${duration(growth.watchedMs)}, and has ${byteSize(answer.status.dbSize)} of ${byteSize(quotaBytes)}`,
+    evidence: `${memberLabel(responding.member)} grew by ${byteSize(growth.grownBytes)} in ${duration(growth.watchedMs)}, and has ${byteSize(responding.status.dbSize)} of ${byteSize(quotaBytes)}`,
     next: `${describeMissingFirst(evidence)}find out what writes so much with the Watch pane, see what uses the space, and free some`,
     commands: freeSpaceCommands(evidence),
   };
@@ -139,7 +141,7 @@ function hasNoSpaceAlarm(all: readonly RespondingMember[]): boolean {
 }
 
 interface Filling {
-  readonly answer: RespondingMember;
+  readonly responding: RespondingMember;
   readonly use: QuotaUse;
 }
 
@@ -150,20 +152,20 @@ function judgeFilling(
   { quota }: EtcdCommands,
   soonest: SoonFull | undefined,
 ): Verdict {
-  const names = formatList(filling.map(({ answer }) => memberLabel(answer.member)));
+  const names = formatList(filling.map(({ responding }) => memberLabel(responding.member)));
   const most = Math.max(...filling.map(({ use }) => use.ratio));
   const isAssumed = filling.every(({ use }) => use.assumed);
   const isFull = filling.some(({ use }) => use.ratio >= fullRatio && !use.assumed);
   const [have, their] = filling.length === 1 ? ['has', 'its'] : ['have', 'their'];
   return {
     severity: isFull ? 'critical' : 'warning',
-    ...buildSubject(filling.map(({ answer }) => memberLabel(answer.member))),
+    ...buildSubject(filling.map(({ responding }) => memberLabel(responding.member))),
     title: `${names} ${isAssumed ? 'may have' : have} used ${percent(most)} of ${their} quota`,
     why: 'when the quota is full the cluster refuses writes until space is freed by hand',
     evidence: `${filling
       .map(
-        ({ answer, use }) =>
-          `${memberLabel(answer.member)} ${byteSize(answer.status.dbSize)} of ${quotaText(use)}`,
+        ({ responding, use }) =>
+          `${memberLabel(responding.member)} ${byteSize(responding.status.dbSize)} of ${quotaText(use)}`,
       )
       .join(', ')}${forecastText(soonest)}`,
     next: `${describeMissingFirst(evidence)}see what uses the space, and free some. Raise the quota only after that, to 8 GB at most (${quota})`,
@@ -190,7 +192,7 @@ function reportUnknownQuota({ status }: RespondingMember, name: string, commands
 
 function summariseQuota(all: readonly RespondingMember[], soonest: SoonFull | undefined): Verdict {
   const [fullest] = all
-    .flatMap((answer) => measureQuotaUse(answer) ?? [])
+    .flatMap((responding) => measureQuotaUse(responding) ?? [])
     .toSorted((one, other) => other.ratio - one.ratio || Number(one.assumed) - Number(other.assumed));
   return fullest === undefined
     ? reportOk('no quota set')
@@ -219,9 +221,11 @@ export function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict[
   if (hasNoSpaceAlarm(all)) {
     return [];
   }
-  const known = all.flatMap((answer) => {
-    const bytes = reclaimableBytes(answer);
-    return bytes === undefined ? [] : [{ answer, bytes, ratio: ratioOf(bytes, answer.status.dbSize) }];
+  const known = all.flatMap((responding) => {
+    const bytes = reclaimableBytes(responding);
+    return bytes === undefined
+      ? []
+      : [{ responding, bytes, ratio: ratioOf(bytes, responding.status.dbSize) }];
   });
   const notReported = all.length - known.length;
   if (known.length === 0 || notReported > 0) {
@@ -235,14 +239,15 @@ export function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict[
   }
   const total = bad.reduce((sum, { bytes }) => sum + bytes, 0);
   const figures = bad.map(
-    ({ answer, bytes, ratio }) => `${memberLabel(answer.member)} ${byteSize(bytes)} (${percent(ratio)})`,
+    ({ responding, bytes, ratio }) =>
+      `${memberLabel(responding.member)} ${byteSize(bytes)} (${percent(ratio)})`,
   );
   return [
     {
       severity: 'warning',
       ...(bad.length === all.length
         ? { subject: wholeCluster }
-        : buildSubject(bad.map(({ answer }) => memberLabel(answer.member)))),
+        : buildSubject(bad.map(({ responding }) => memberLabel(responding.member)))),
       title: `the database is fragmented: ${byteSize(total)} can be freed`,
       why: 'the quota counts the whole file, with its free pages. A member with a smaller file also starts faster',
       evidence: figures.join(', '),

@@ -41,9 +41,9 @@ export function judgeVersions(evidence: ClusterEvidence): readonly Verdict[] {
   if (all.length === 0) {
     return [reportUnknown('versions', 'no member returned its status')];
   }
-  const running = all.flatMap((answer): readonly Running[] => {
-    const version = parseVersion(answer.status.version);
-    return version === undefined ? [] : [{ ...answer, version }];
+  const running = all.flatMap((responding): readonly Running[] => {
+    const version = parseVersion(responding.status.version);
+    return version === undefined ? [] : [{ ...responding, version }];
   });
   const unreadable = all.find(({ status }) => parseVersion(status.version) === undefined);
   if (unreadable !== undefined) {

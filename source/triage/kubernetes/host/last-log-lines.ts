@@ -21,7 +21,7 @@ interface LogEnd {
  * Returns the line with which a static pod's program ended the last time, from the log that the kubelet keeps.
  * Undefined when it continues, or its log has no such line.
  */
-export async function findLastWords(host: HostReader, program: string): Promise<string | undefined> {
+export async function findLastLogLine(host: HostReader, program: string): Promise<string | undefined> {
   const pods = (await host.list(logs)).filter((name) => name.split('_')[1]?.startsWith(`${program}-`));
   const ends = await Promise.all(pods.map((pod) => readNewestEnd(host, `${logs}/${pod}/${program}`)));
   const [newest] = ends

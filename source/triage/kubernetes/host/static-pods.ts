@@ -5,7 +5,7 @@ import { manifestDirectory } from '../../../etcd/connect/discovery/static-pod.js
 import { findYamlValue, itemsOf, textOf } from '../../../etcd/connect/discovery/yaml/yaml-value.js';
 import type { HostKind, MissingFile, StaticPodEvidence } from '../evidence.js';
 import type { HostReader } from './host-reader.js';
-import { findLastWords } from './last-log-lines.js';
+import { findLastLogLine } from './last-log-lines.js';
 import { findProgram, type ManifestProgram } from './manifest.js';
 
 export const apiServer = 'kube-apiserver';
@@ -105,12 +105,12 @@ async function judgePod(
     return [{ program, path, state: { kind: 'not-understood', problem } }];
   }
   const files = found === undefined ? [] : await findMissingFiles(host, found);
-  const lastWords = await findLastWords(host, program);
+  const lastLogLine = await findLastLogLine(host, program);
   return [
     {
       program,
       path,
-      lastWords,
+      lastLogLine,
       state: files.length === 0 ? { kind: 'there' } : { kind: 'lacks-files', files },
     },
   ];

@@ -15,7 +15,7 @@ export interface Change {
 }
 
 /** True when the API server asks the webhook before it accepts the change. */
-export function isAsked(
+export function matchesRequest(
   webhook: WebhookEvidence,
   change: Change,
   { namespaces }: Pick<KubernetesEvidence, 'namespaces'>,

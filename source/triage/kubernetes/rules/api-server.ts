@@ -7,7 +7,7 @@ import { hostCommand } from '../../etcd/typed-command.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
-import { describeLastWords, showProgram } from '../host-commands.js';
+import { describeLastLogLine, showProgram } from '../host-commands.js';
 
 const program = 'kube-apiserver';
 
@@ -54,7 +54,7 @@ function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdi
     evidence: [
       `the last lease was renewed at ${clockTime(stoppedAtMs)}`,
       ...sign,
-      ...describeLastWords(host, program),
+      ...describeLastLogLine(host, program),
     ].join('; '),
     next: isFoundHere
       ? `first do what the finding about ${program} on this host says, then see whether it starts`

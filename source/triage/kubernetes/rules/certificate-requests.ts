@@ -11,7 +11,7 @@ import { showProgram } from '../host-commands.js';
 import { describeNeed } from './webhooks.js';
 
 /** Requests of kubelets are approved within seconds where that is automatic. */
-const patienceMs = 300_000;
+const gracePeriodMs = 300_000;
 
 const effects: Readonly<Record<string, string>> = {
   'kubernetes.io/kubelet-serving': 'kubectl logs and exec, and metrics, may fail for a node that waits',
@@ -22,7 +22,7 @@ const effects: Readonly<Record<string, string>> = {
 export function judgeCertificateRequests(evidence: KubernetesEvidence): readonly Verdict[] {
   const { judgedAtMs } = findClusterTime(evidence);
   const waiting = evidence.certificateRequests.items.filter(
-    ({ createdAtMs, approvedAtMs }) => judgedAtMs - (approvedAtMs ?? createdAtMs) > patienceMs,
+    ({ createdAtMs, approvedAtMs }) => judgedAtMs - (approvedAtMs ?? createdAtMs) > gracePeriodMs,
   );
   const groups = Map.groupBy(
     waiting,

@@ -6,7 +6,7 @@ import { reportOk, type Verdict } from '../../etcd/finding.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import type { KubernetesEvidence, LeaseEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
-import { describeLastWords, showProgram } from '../host-commands.js';
+import { describeLastLogLine, showProgram } from '../host-commands.js';
 
 interface Controller {
   /** As the subject of a title. */
@@ -74,7 +74,7 @@ function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): reado
       why,
       evidence: [
         holder === '' ? 'its lease has no holder' : `the last one ran on ${holder}`,
-        ...describeLastWords(evidence.host, lease.name),
+        ...describeLastLogLine(evidence.host, lease.name),
       ].join('; '),
       next: `on ${holder === '' ? 'each master' : holder}, see why it does not run`,
       commands: showProgram(evidence.host, lease.name),

@@ -11,13 +11,13 @@ import { formatNames } from '../finding.js';
 import { isControllerSilent } from './controllers.js';
 
 /** The controller manager tries again every few seconds to minutes; a large namespace takes some time. */
-const patienceMs = 300_000;
+const gracePeriodMs = 300_000;
 
 /** Reports namespaces that hang in Terminating, and what they wait for. */
 export function judgeNamespaces(evidence: KubernetesEvidence): readonly Verdict[] {
   const { judgedAtMs } = findClusterTime(evidence);
   const hanging = evidence.namespaces.items.filter(
-    ({ deletedAtMs }) => deletedAtMs !== undefined && judgedAtMs - deletedAtMs > patienceMs,
+    ({ deletedAtMs }) => deletedAtMs !== undefined && judgedAtMs - deletedAtMs > gracePeriodMs,
   );
   // Without the controller manager nothing is deleted, and its own finding says so.
   const isManagerAway = isControllerSilent('kube-controller-manager', evidence);

@@ -40,5 +40,5 @@ export function judgeReading(evidence: KubernetesEvidence): readonly Verdict[] {
 }
 
 /** True when etcd answered nothing at all. */
-export const isBlind = (evidence: KubernetesEvidence): boolean =>
+export const isUnreadable = (evidence: KubernetesEvidence): boolean =>
   Object.values(listReadings(evidence)).every(({ problem, read }) => problem !== undefined && read === 0);

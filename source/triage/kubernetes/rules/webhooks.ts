@@ -8,7 +8,7 @@ import { serviceText } from '../backends.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { BackendEvidence, KubernetesEvidence, ServiceName, WebhookEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
-import { type Change, isAsked } from './admission.js';
+import { type Change, matchesRequest } from './admission.js';
 
 /** Reports webhooks that refuse every change because their service has no endpoint. */
 export function judgeWebhooks(evidence: KubernetesEvidence): readonly Verdict[] {
@@ -64,14 +64,14 @@ function judgeService(group: readonly WebhookEvidence[], evidence: KubernetesEvi
     return [];
   }
   const { namespace } = first.service;
-  const asks = (change: Change): boolean =>
-    group.some((webhook) => !webhook.isSelective && isAsked(webhook, change, evidence));
+  const matches = (change: Change): boolean =>
+    group.some((webhook) => !webhook.isSelective && matchesRequest(webhook, change, evidence));
   const effects = [
-    ...(asks(renewLease) ? ['no node can renew its lease, so all nodes become NotReady'] : []),
-    ...(asks(createPod(namespace))
+    ...(matches(renewLease) ? ['no node can renew its lease, so all nodes become NotReady'] : []),
+    ...(matches(createPod(namespace))
       ? ['its own pods cannot be created without it, so it cannot recover']
       : []),
-    ...(asks(createPod('kube-system')) && namespace !== 'kube-system'
+    ...(matches(createPod('kube-system')) && namespace !== 'kube-system'
       ? ['no pod of kube-system can be created']
       : []),
   ];

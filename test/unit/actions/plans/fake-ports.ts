@@ -17,7 +17,7 @@ export interface FakePorts extends MaintenancePorts {
 
 interface Script {
   /** The evidence of each look in turn. The last one repeats. */
-  readonly looks: readonly [ClusterEvidence, ...ClusterEvidence[]];
+  readonly probes: readonly [ClusterEvidence, ...ClusterEvidence[]];
   /** A test throws here to make the member refuse. */
   readonly onDefragment?: (endpoint: string) => void;
   readonly auditError?: Error;
@@ -27,7 +27,7 @@ export function fakePorts(script: Script): FakePorts {
   const calls: string[] = [];
   const auditLines: string[] = [];
   let nowMs = probedAtMs;
-  const looks = [...script.looks];
+  const probes = [...script.probes];
   const audit: AuditLog = {
     path: '/state/etcdscope/audit.log',
     append: async (line) => {
@@ -41,12 +41,12 @@ export function fakePorts(script: Script): FakePorts {
   const ports: FakePorts = {
     calls,
     auditLines,
-    now: script.looks[0],
+    now: script.probes[0],
     audit,
     actor: { user: 'root', sudoUser: 'alice', host: 'master-1', processId: 42 },
     client: fakeClient(calls, () => ports.now, script.onDefragment ?? (() => {})),
     collect: async () => {
-      ports.now = looks.shift() ?? ports.now;
+      ports.now = probes.shift() ?? ports.now;
       return ports.now;
     },
     nowMs: () => nowMs,

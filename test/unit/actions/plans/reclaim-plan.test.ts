@@ -134,7 +134,7 @@ test('only root may do it, and that is said before anything is confirmed', () =>
 
 test('a member that stays full ends the run at once and keeps the alarm', async () => {
   const planned = planIn(plan(three(defragmented), { oldest: newest - 10_000 }));
-  const ports = fakePorts({ looks: [three(full)] });
+  const ports = fakePorts({ probes: [three(full)] });
   const result = await runPlan(planned, ports, new AbortController().signal, () => {});
   assert.equal(result.outcome, 'failed');
   assert.match(result.message, /m1 uses 100 % of its quota: delete keys .*\. Run it again to resume/);

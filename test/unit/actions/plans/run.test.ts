@@ -41,7 +41,7 @@ test('members are defragmented one after the other, leadership moves before the 
   const plan = defragmentPlan(three(1));
   // The first looks are those before m2, before m3 and before the move. After it m1 still leads for a moment,
   // then m2.
-  const ports = fakePorts({ looks: [three(1), three(1), three(1), three(1), three(2)] });
+  const ports = fakePorts({ probes: [three(1), three(1), three(1), three(1), three(2)] });
   const result = await runPlan(plan, ports, never, ignore);
   assert.equal(result.message, 'done: Defragment 3 members');
   assert.equal(result.outcome, 'done');
@@ -61,7 +61,7 @@ test('members are defragmented one after the other, leadership moves before the 
 
 test('leadership that has moved by itself is not moved again', async () => {
   const plan = defragmentPlan(three(1));
-  const ports = fakePorts({ looks: [three(1), three(1), three(3)] });
+  const ports = fakePorts({ probes: [three(1), three(1), three(3)] });
   const result = await runPlan(plan, ports, never, ignore);
   assert.equal(result.outcome, 'done');
   assert.equal(result.steps[2]?.message, 'm1 is not the leader any more');
@@ -71,7 +71,7 @@ test('leadership that has moved by itself is not moved again', async () => {
 test('the space that a member freed is reported, and is in the audit log with user, place and action', async () => {
   const plan = planIn(planDefragment({ evidence: three(1), contextName: 'prod-a' }, new Set([memberId(3)])));
   const ports = fakePorts({
-    looks: [three(1)],
+    probes: [three(1)],
     onDefragment: () => {
       ports.now = three(1, compacted);
     },
@@ -120,7 +120,7 @@ test('a member that comes back within 15 s of the confirmation is not replaced',
     const [first = three(1), ...later] = [...Array.from({ length: seconds }, () => away), three(1)];
     const { outcome, message, steps } = await runPlan(
       plan,
-      fakePorts({ looks: [first, ...later] }),
+      fakePorts({ probes: [first, ...later] }),
       never,
       ignore,
     );
@@ -136,13 +136,13 @@ test('only a plain removal takes out a member that runs again', async () => {
   const evidence = clusterOf([memberOf(1), memberOf(2), lost]);
   const plan = planIn(planReplacement({ evidence, contextName: 'c', remembered: [] }, lost, undefined));
   const countAttempts = async (action: MaintenancePlan['action']) =>
-    (await runPlan({ ...plan, action }, fakePorts({ looks: [three(1)] }), never, ignore)).steps.length;
+    (await runPlan({ ...plan, action }, fakePorts({ probes: [three(1)] }), never, ignore)).steps.length;
   assert.deepEqual([await countAttempts('rejoin'), await countAttempts('remove-member')], [0, 1]);
 });
 
 test('the next member waits until the last one is healthy again, and no longer than a minute', async () => {
   const sick = clusterOf([withStatus(1, fragmented), silentMember(2), withStatus(3, fragmented)]);
-  const recovers = fakePorts({ looks: [three(1), sick, sick, three(1), three(1), three(2)] });
+  const recovers = fakePorts({ probes: [three(1), sick, sick, three(1), three(1), three(2)] });
   assert.equal((await runPlan(defragmentPlan(three(1)), recovers, never, ignore)).outcome, 'done');
   assert.deepEqual(recovers.calls.slice(0, 6), [
     'audit',
@@ -153,7 +153,7 @@ test('the next member waits until the last one is healthy again, and no longer t
     'defragment https://10.0.0.243:2379',
   ]);
 
-  const stays = fakePorts({ looks: [three(1), sick] });
+  const stays = fakePorts({ probes: [three(1), sick] });
   const obstacles = new Set<string | undefined>();
   const result = await runPlan(defragmentPlan(three(1)), stays, never, (event) => {
     if (event.type === 'step-checking') {
@@ -169,7 +169,7 @@ test('the next member waits until the last one is healthy again, and no longer t
 
 test('a stopped run finishes the current step and begins no other', async () => {
   const stop = new AbortController();
-  const ports = fakePorts({ looks: [three(1)], onDefragment: () => stop.abort() });
+  const ports = fakePorts({ probes: [three(1)], onDefragment: () => stop.abort() });
   const result = await runPlan(defragmentPlan(three(1)), ports, stop.signal, ignore);
   assert.equal(result.outcome, 'stopped');
   assert.equal(result.message, 'stopped as asked, after 1 of 4 steps');
@@ -177,7 +177,7 @@ test('a stopped run finishes the current step and begins no other', async () => 
   assert.equal(ports.auditLines.length, 2);
 
   const early = new AbortController();
-  const untouched = fakePorts({ looks: [three(1)] });
+  const untouched = fakePorts({ probes: [three(1)] });
   const before = await runPlan(defragmentPlan(three(1)), untouched, early.signal, (event) => {
     if (event.type === 'step-checking') {
       early.abort();
@@ -188,7 +188,7 @@ test('a stopped run finishes the current step and begins no other', async () => 
 
 test('a step that fails ends the run, and the failure is audited', async () => {
   const ports = fakePorts({
-    looks: [three(1)],
+    probes: [three(1)],
     onDefragment: (endpoint) => {
       throw new EtcdError('timeout', `defragment at ${endpoint} got no response`, '', endpoint);
     },
@@ -203,7 +203,7 @@ test('a step that fails ends the run, and the failure is audited', async () => {
 
 test('nothing is done when the audit log cannot be written', async () => {
   const auditError = new AuditError('the audit log /state/etcdscope/audit.log cannot be written');
-  const ports = fakePorts({ looks: [three(1)], auditError });
+  const ports = fakePorts({ probes: [three(1)], auditError });
   const result = await runPlan(defragmentPlan(three(1)), ports, never, ignore);
   assert.equal(result.outcome, 'failed');
   assert.match(result.message, /cannot be written/);
@@ -211,7 +211,7 @@ test('nothing is done when the audit log cannot be written', async () => {
 });
 
 test('a step that was done but cannot be audited is reported as such, and ends the run', async () => {
-  const ports = fakePorts({ looks: [three(1)] });
+  const ports = fakePorts({ probes: [three(1)] });
   const { append } = ports.audit;
   const audit = {
     ...ports.audit,
@@ -227,17 +227,17 @@ test('a step that was done but cannot be audited is reported as such, and ends t
 
 test('nothing is done to another cluster, nor to a member that has become leader', async () => {
   const plan = defragmentPlan(three(1));
-  const other = fakePorts({ looks: [{ ...three(1), clusterId: clusterId + 1n }] });
+  const other = fakePorts({ probes: [{ ...three(1), clusterId: clusterId + 1n }] });
   const elsewhere = await runPlan(plan, other, never, ignore);
   assert.match(elsewhere.message, /another cluster responds/);
   assert.ok(!other.calls.some((call) => call.startsWith('defragment')));
 
-  const silent = fakePorts({ looks: [{ ...three(1), clusterId: undefined }] });
+  const silent = fakePorts({ probes: [{ ...three(1), clusterId: undefined }] });
   const unheard = await runPlan(plan, silent, never, ignore);
   assert.match(unheard.message, /no member responds/);
   assert.ok(!silent.calls.some((call) => call.startsWith('defragment')));
 
-  const moved = fakePorts({ looks: [three(2)] });
+  const moved = fakePorts({ probes: [three(2)] });
   const result = await runPlan(plan, moved, never, ignore);
   assert.match(result.message, /m2 is the leader now: plan again/);
   assert.ok(!moved.calls.some((call) => call.startsWith('defragment')));
@@ -247,7 +247,7 @@ test('nothing is done when the endpoint of a member now reaches another one', as
   const evidence = clusterOf([memberOf(1, { ...withStatus(1, fragmented), id: memberId(1) })]);
   const plan = defragmentPlan(evidence);
   const replaced = clusterOf([memberOf(1, withStatus(1, { ...fragmented, memberId: memberId(7) }))]);
-  const ports = fakePorts({ looks: [replaced] });
+  const ports = fakePorts({ probes: [replaced] });
   const result = await runPlan(plan, ports, never, ignore);
   assert.equal(result.outcome, 'failed');
   assert.match(result.message, /now reaches member .*nothing was done to it/);
@@ -256,7 +256,7 @@ test('nothing is done when the endpoint of a member now reaches another one', as
 
 test('a plan whose checks do not pass is not run', async () => {
   const plan = defragmentPlan(clusterOf([withStatus(1, {}), withStatus(2, {}), silentMember(3)]));
-  const ports = fakePorts({ looks: [three(1)] });
+  const ports = fakePorts({ probes: [three(1)] });
   assert.equal((await runPlan(plan, ports, never, ignore)).outcome, 'failed');
   assert.deepEqual(ports.calls, []);
 });
@@ -266,7 +266,7 @@ test('compaction waits until the work is done, and reports its progress', async 
     { evidence: three(1), oldestRevision: { known: true, value: 29_000_000 }, contextName: 'prod-a' },
     { kind: 'revision', revision: 29_243_467 },
   );
-  const ports = fakePorts({ looks: [three(1)] });
+  const ports = fakePorts({ probes: [three(1)] });
   const events: RunEvent['type'][] = [];
   const result = await runPlan(planIn(planned), ports, never, ({ type }) => events.push(type));
   assert.equal(result.outcome, 'done');

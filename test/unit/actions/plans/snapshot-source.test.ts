@@ -17,7 +17,7 @@ function choose(evidence: ClusterEvidence): string {
   const source = chooseSnapshotSource(evidence);
   return source.kind === 'none'
     ? source.reason
-    : `${source.answer.member.name}${source.doubt === undefined ? '' : '?'}`;
+    : `${source.responding.member.name}${source.doubt === undefined ? '' : '?'}`;
 }
 
 const noQuorum = {

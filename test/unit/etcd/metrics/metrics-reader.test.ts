@@ -77,12 +77,12 @@ test('a failure is one sentence, is not repeated at each look, and does not end 
 test('a page that does not come delays nothing once patience has ended', async () => {
   const { cluster, reader } = start();
   cluster.answer = 'silence';
-  const evidence = await cluster.look(reader, { patience: Promise.resolve() });
+  const evidence = await cluster.look(reader, { deadline: Promise.resolve() });
   assert.deepEqual(knownIn(evidence), [false, false, false]);
   assert.deepEqual(
     evidence.members.map(({ status }) => status.known),
     [true, true, true],
   );
-  await cluster.look(reader, { patience: Promise.resolve() });
+  await cluster.look(reader, { deadline: Promise.resolve() });
   assert.deepEqual(cluster.asked, [], 'one question at a time');
 });

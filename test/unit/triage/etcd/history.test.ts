@@ -12,9 +12,9 @@ import {
 } from '../../../support/triage/cluster-evidence.js';
 
 /** The history after a series of looks, two seconds apart. */
-function afterLooks(looks: readonly (readonly MemberEvidence[])[]): Before['history'] {
+function afterProbes(probes: readonly (readonly MemberEvidence[])[]): Before['history'] {
   let before: Before | undefined;
-  for (const [index, members] of looks.entries()) {
+  for (const [index, members] of probes.entries()) {
     before = { history: extendHistory(before, { atMs: index * 2_000, members }), members };
   }
   assert.ok(before);
@@ -25,14 +25,14 @@ const ledBy = (leader: number, term: number) =>
   [1, 2, 3].map((ordinal) => withStatus(ordinal, { leader: memberId(leader), term }));
 
 test('a leader that stays is never reported as a change', () => {
-  const history = afterLooks([membersOf(3), membersOf(3), membersOf(3)]);
-  assert.equal(history.looks, 3);
+  const history = afterProbes([membersOf(3), membersOf(3), membersOf(3)]);
+  assert.equal(history.probes, 3);
   assert.deepEqual(history.leader, { id: memberId(1), term: 36, sinceMs: 0 });
   assert.deepEqual(history.leaderChanges, []);
 });
 
 test('a new leader is a change, and so is the same leader in a new term; the passed terms are counted', () => {
-  const history = afterLooks([ledBy(1, 36), ledBy(2, 38), ledBy(2, 39)]);
+  const history = afterProbes([ledBy(1, 36), ledBy(2, 38), ledBy(2, 39)]);
   assert.deepEqual(history.leaderChanges, [
     { atMs: 2_000, from: memberId(1), to: memberId(2), terms: 2 },
     { atMs: 4_000, from: memberId(2), to: memberId(2), terms: 1 },
@@ -41,13 +41,13 @@ test('a new leader is a change, and so is the same leader in a new term; the pas
 
 test('a leader not seen for a while is the same leader when it is seen again', () => {
   const leaderless = [1, 2, 3].map((ordinal) => withStatus(ordinal, { leader: undefined }));
-  const history = afterLooks([ledBy(1, 36), leaderless, ledBy(1, 36)]);
+  const history = afterProbes([ledBy(1, 36), leaderless, ledBy(1, 36)]);
   assert.deepEqual(history.leaderChanges, []);
   assert.equal(history.leader?.sinceMs, 0);
 });
 
 test('members that fall silent, come back, join or leave are reported', () => {
-  const history = afterLooks([
+  const history = afterProbes([
     membersOf(3),
     [memberOf(1), memberOf(2), silentMember(3)],
     membersOf(3),
@@ -72,7 +72,7 @@ test('members that fall silent, come back, join or leave are reported', () => {
 
 test('a look without any response leaves a gap in the samples, not a zero', () => {
   const silent = [silentMember(1), silentMember(2), silentMember(3)];
-  const history = afterLooks([membersOf(3), silent, membersOf(3)]);
+  const history = afterProbes([membersOf(3), silent, membersOf(3)]);
   assert.deepEqual(
     history.samples.map(({ atMs }) => atMs),
     [0, 4_000],
@@ -81,14 +81,14 @@ test('a look without any response leaves a gap in the samples, not a zero', () =
 
 test('a member that responds over a new connection was restarted, though it was never seen to be down', () => {
   const connected = (sinceMs: number) => [memberOf(1), withStatus(2, { connectedSinceMs: sinceMs })];
-  const history = afterLooks([connected(0), connected(0), connected(3_000), connected(3_000)]);
+  const history = afterProbes([connected(0), connected(0), connected(3_000), connected(3_000)]);
   assert.deepEqual(history.reconnections, [{ atMs: 4_000, id: memberId(2) }]);
   assert.deepEqual(history.memberChanges, []);
 });
 
 test('lists stay bounded', () => {
-  const looks = Array.from({ length: 400 }, (_, index) => ledBy(1 + (index % 2), 36 + index));
-  const history = afterLooks(looks);
+  const probes = Array.from({ length: 400 }, (_, index) => ledBy(1 + (index % 2), 36 + index));
+  const history = afterProbes(probes);
   assert.equal(history.samples.length, 300);
   assert.equal(history.leaderChanges.length, 50);
   assert.equal(history.samples.at(-1)?.atMs, 399 * 2_000);

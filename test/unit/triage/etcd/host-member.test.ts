@@ -45,7 +45,7 @@ const clusters: Readonly<Record<string, ClusterEvidence>> = {
       {
         clusterId: 5n,
         memberNames: ['m3'],
-        answers: [{ endpoint: 'https://m3:2379', revision: 9, insteadOf: memberId(3) }],
+        responses: [{ endpoint: 'https://m3:2379', revision: 9, insteadOf: memberId(3) }],
       },
     ],
   }),

@@ -186,7 +186,7 @@ test('leader stability: one look is not enough; two elections in ten minutes war
     });
   const severity = (agesMs: readonly number[]) => severitiesOf(withChanges(agesMs), 'leader-stability')[0];
   assert.equal(
-    severitiesOf(clusterOf(members, { history: { ...calm, looks: 1 } }), 'leader-stability')[0],
+    severitiesOf(clusterOf(members, { history: { ...calm, probes: 1 } }), 'leader-stability')[0],
     'unknown',
   );
   assert.equal(severity([]), 'ok');
@@ -259,8 +259,8 @@ test('response times: a member that is slow for several looks, against the other
   const members = membersOf(3);
   const calm = calmHistory(members);
   /** `looks` has the response times of the three members for each look. */
-  const severity = (looks: readonly (readonly number[])[]) => {
-    const samples = looks.map((latencies, look) => ({
+  const severity = (probes: readonly (readonly number[])[]) => {
+    const samples = probes.map((latencies, look) => ({
       atMs: probedAtMs + look * 2_000,
       revision: 1,
       members: latencies.map((latencyMs, index) => ({
@@ -806,7 +806,7 @@ test('certificates: 30 days warn, 7 days and expired are critical, no TLS is ok,
 
 test('endpoints: one of another cluster is critical, a detour to a member is mentioned', () => {
   const answer = { endpoint: 'https://10.9.9.9:2379', revision: 2, insteadOf: undefined };
-  const other = { clusterId: clusterId + 1n, memberNames: ['x1'], answers: [answer] };
+  const other = { clusterId: clusterId + 1n, memberNames: ['x1'], responses: [answer] };
   const foreign = clusterOf(membersOf(3), { otherClusters: [other] });
   assert.match(
     findingsOf(foreign, 'endpoints')[0]?.title ?? '',

@@ -57,7 +57,7 @@ const clusters: readonly ClusterEvidence[] = [
       {
         clusterId: clusterId + 1n,
         memberNames: ['m3'],
-        answers: [{ endpoint: 'https://10.0.0.243:2379', revision: 7, insteadOf: memberId(3) }],
+        responses: [{ endpoint: 'https://10.0.0.243:2379', revision: 7, insteadOf: memberId(3) }],
       },
     ],
   }),

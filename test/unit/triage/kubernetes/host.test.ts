@@ -113,7 +113,7 @@ test('the last words of a program come from its newest log, and only when it end
   // A line of kube-scheduler 1.34 whose kubeconfig is missing.
   const last = String.raw`E1222 21:26:50.036528   17144 run.go:72] "command failed" err="stat \"/nope\": no such file or directory"`;
   const wordsOf = async (more: Readonly<Record<string, string>>) =>
-    (await look({ ...files, ...more }))?.staticPods[0]?.lastWords;
+    (await look({ ...files, ...more }))?.staticPods[0]?.lastLogLine;
   assert.equal(await wordsOf({}), 'Error: unknown flag: --old');
   const ended = { [`${logs}/10.log`]: `2026-11-21T10:05:00.1Z stderr F ${last}\n` };
   assert.equal(await wordsOf(ended), 'stat "/nope": no such file or directory');
