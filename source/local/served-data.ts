@@ -74,6 +74,6 @@ export async function readDigest(client: EtcdClient, revision: number, signal: A
   const newest = await client.maintenance.hashKv(0, options);
   const { hash } =
     newest.header?.revision === revision ? newest : await client.maintenance.hashKv(revision, options);
-  // A lease of a backup may end meanwhile, which makes a new revision.
+  // A lease of a backup may expire meanwhile, which makes a new revision.
   return { revision: Math.min(revision, counted.revision), keys: counted.keys, hash };
 }

@@ -53,7 +53,7 @@ const memoryBytesMax = 256 * 1024 ** 2;
 
 /**
  * A trial on a master must not take the disk or the memory from its etcd.
- * @returns a sentence if the temporary directory has no room for it
+ * @returns a sentence if the temporary directory has no space for it
  */
 export async function findLackOfSpace(databaseBytes: number): Promise<string | undefined> {
   const needed = databaseBytes * spaceFactor;

@@ -26,7 +26,7 @@ export interface CopyMark {
   readonly begun: number;
 }
 
-/** @param write names the transaction, so that a lost answer can be made up for */
+/** @param write names the transaction, so that a retry can tell whether it was applied */
 export function formatMark(
   { clusterId, prefix, revision, next, begun }: CopyMark,
   write: string,

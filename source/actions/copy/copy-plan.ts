@@ -1,5 +1,3 @@
-/** The plan and the checks of `copy`. */
-
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
@@ -13,7 +11,7 @@ import { markName } from './copy-mark.js';
 import type { TargetState } from './target-state.js';
 
 export interface CopyFacts {
-  /** One look at the target. */
+  /** One probe of the target. */
   readonly evidence: ClusterEvidence;
   /** The operator's names for both clusters. */
   readonly targetName: string;

@@ -1,5 +1,3 @@
-/** Runs a confirmed copy between two clusters. */
-
 import { type ByteString, keyAfter, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber, perSecond } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
@@ -57,7 +55,7 @@ export interface CopyDifference {
 }
 
 const transactionBytesMax = 1_000_000;
-/** Keys that are compared between two looks at the signal. */
+/** Keys that are compared between two checks of the signal. */
 const keysAtOnce = 2_000;
 const examplesMax = 20;
 /** A source that compacts more often than it can be read is not copied in this way. */

@@ -1,5 +1,3 @@
-/** Reads the facts that the plan of a copy needs. */
-
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
@@ -40,7 +38,7 @@ export interface CopyPlanningPorts extends Omit<CopyPorts, 'onProgress'>, Pick<P
   readonly onResult: (result: CopyResult) => void;
 }
 
-/** Looks at both clusters, and plans the copy. Writes nothing. @throws EtcdError */
+/** Probes both clusters, and plans the copy. Writes nothing. @throws EtcdError */
 export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts): Promise<PlanResult> {
   const { source, target, replaces, isOnce, operationsMax } = request;
   const { signal, nowMs, readHost } = ports;

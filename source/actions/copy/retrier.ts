@@ -1,4 +1,4 @@
-/** Lets a copy outlast an outage of either cluster. */
+/** Lets a copy survive an outage of either cluster. */
 
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
@@ -6,12 +6,12 @@ import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
 export interface RetrierPorts {
   nowMs(): number;
   pause(ms: number): Promise<void>;
-  /** Called with the reason before a call is repeated for the first time. Safe text. */
+  /** Called with the reason before the first retry of a call. Safe text. */
   readonly onWait: (reason: string) => Promise<void>;
   readonly stop: AbortSignal;
 }
 
-/** Failures that end by themselves, such as an election or a member that restarts. */
+/** Transient failures, such as an election or a member that restarts. */
 const transientErrors: ReadonlySet<EtcdErrorKind> = new Set(['unreachable', 'timeout', 'no-leader']);
 
 const retryDelayMs = 1_000;
@@ -19,7 +19,7 @@ const giveUpMs = 10 * 60_000;
 /** After control-C the operator waits. */
 const giveUpStoppedMs = 10_000;
 
-/** Repeats calls while a cluster does not respond. A copy runs for hours, and both clusters have elections. */
+/** Retries calls while a cluster does not respond. A copy runs for hours, and both clusters have elections. */
 export class Retrier {
   readonly #ports: RetrierPorts;
 
@@ -27,7 +27,7 @@ export class Retrier {
     this.#ports = ports;
   }
 
-  /** @param call must do no harm when it is repeated after an unknown outcome */
+  /** @param call must be idempotent: it is retried after an unknown outcome */
   async call<T>(call: () => Promise<T>): Promise<T> {
     const { nowMs, pause, onWait, stop } = this.#ports;
     const startMs = nowMs();

@@ -1,5 +1,3 @@
-/** The side of a copy that writes. */
-
 import { randomUUID } from 'node:crypto';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import {

@@ -4,7 +4,7 @@ import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan
 import { findWriteLimit } from './write-limit.js';
 import { planWrite, refuseWrite, type WritePlanResult, type WriteRequest } from './write-plan.js';
 
-/** Looks at the cluster, reads the key with a quorum, and plans the write. */
+/** Probes the cluster, reads the key with a quorum, and plans the write. */
 export async function prepareWrite(
   ports: PlanningPorts,
   request: WriteRequest,

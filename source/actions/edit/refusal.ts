@@ -74,7 +74,7 @@ const buildRefusal = (reason: string, mayBypass = false): Refusal => ({ reason, 
 
 /**
  * Returns the reason to refuse a change, or undefined when it may be planned. Kubernetes' own keys are left
- * to the API server unless `bypasses` is true: it checks and converts objects, and informs its watchers.
+ * to the API server unless `bypasses` is true: it validates and converts objects, and informs its watchers.
  */
 export function findRefusal(change: Change, subject: Subject, bypasses: boolean): Refusal | undefined {
   if (isKubernetes(subject)) {

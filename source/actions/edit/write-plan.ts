@@ -1,5 +1,3 @@
-/** The plan and the checks for a change of one key. */
-
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { byteSize, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';

@@ -5,7 +5,7 @@ import { judgeJoining } from './new-member.js';
 import type { PlanStep } from './plan.js';
 
 interface WaitingPorts {
-  /** Looks at the cluster again. */
+  /** Probes the cluster again. */
   collect(): Promise<ClusterEvidence>;
   pause(ms: number): Promise<void>;
 }

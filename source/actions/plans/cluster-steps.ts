@@ -96,7 +96,7 @@ function hashText(response: HashKVResponse | undefined): string {
 }
 
 /**
- * Refusals that pass by themselves soon after another change. etcd refuses a change until all members have
+ * Transient refusals that follow another change. etcd refuses a change until all members have
  * been connected for five seconds, and a promotion until the leader has heard from the learner.
  */
 const transientRefusal = /unhealthy cluster|in sync with leader/u;

@@ -1,5 +1,3 @@
-/** The plan and the checks of a compaction. */
-
 import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';

@@ -1,5 +1,3 @@
-/** The confirmation of a plan. */
-
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';

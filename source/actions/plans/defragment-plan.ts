@@ -1,5 +1,3 @@
-/** The plan and the checks of a defragmentation. */
-
 import { byteSize, duration, formatCount, hexId } from '../../base/text/quantities.js';
 import type { Limits } from '../../etcd/client/errors.js';
 import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';

@@ -1,5 +1,3 @@
-/** The plan and the checks for ending an alarm. */
-
 import { duration, formatCount, percent } from '../../base/text/quantities.js';
 import type { AlarmEvidence, ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import {

@@ -1,5 +1,3 @@
-/** Chooses the plan for a requested change of the members. */
-
 import { hexId } from '../../base/text/quantities.js';
 import {
   type MembershipFacts,

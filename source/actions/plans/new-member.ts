@@ -1,4 +1,4 @@
-/** The way of a new member into the cluster: added, started on its host, caught up, promoted. */
+/** The stages of a new member: added, started on its host, caught up, promoted. */
 
 import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -145,7 +145,7 @@ const portOf = (url: string): number => Number(/:(\d+)\/?$/u.exec(url)?.[1] ?? 2
 /** The state of a new member on its way. */
 export type JoiningState =
   | { readonly kind: 'ready'; readonly text: string }
-  /** `ratio` is the part of the log that it has. Undefined before it answers. */
+  /** `ratio` is the part of the log that it has. Undefined before it responds. */
   | { readonly kind: 'waiting'; readonly text: string; readonly ratio: number | undefined }
   /** Somebody has removed it. */
   | { readonly kind: 'removed'; readonly text: string };

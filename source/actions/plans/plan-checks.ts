@@ -59,7 +59,7 @@ export function checkDefragment(evidence: ClusterEvidence): readonly PlanCheck[]
   ];
 }
 
-/** Fails when this host's member is to be defragmented, and its disk has no room for the copy: etcd would exit. */
+/** Fails when this host's member is to be defragmented, and its disk has no space for the copy: etcd would exit. */
 export function checkDiskSpace(evidence: ClusterEvidence, steps: readonly PlanStep[]): readonly PlanCheck[] {
   const disk = findDataDisk(evidence);
   if (
@@ -178,7 +178,7 @@ function checkLag(evidence: ClusterEvidence): PlanCheck {
 
 /**
  * Returns cautions for bugs of this version. The other checks make sure that no member is far behind, so that
- * none receives a database while it is defragmented.
+ * none receives a Raft snapshot while it is defragmented.
  */
 function checkDefects(evidence: ClusterEvidence): readonly PlanCheck[] {
   const all = findRespondingMembers(evidence);

@@ -86,7 +86,7 @@ export type PlanStep =
   | {
       readonly kind: 'defragment';
       readonly member: PlanMember;
-      /** The estimated time in which the member answers no request, in milliseconds. */
+      /** The estimated time in which the member serves no request, in milliseconds. */
       readonly pauseMs: number;
     }
   | { readonly kind: 'move-leader'; readonly from: PlanMember; readonly to: PlanMember }

@@ -1,5 +1,3 @@
-/** The check of plans that write much data. */
-
 import { percent } from '../../base/text/quantities.js';
 import { memberLabel, type RespondingMember } from '../../triage/etcd/responding-members.js';
 import { measureQuotaUse } from '../../triage/etcd/rules/storage.js';
@@ -14,7 +12,7 @@ interface RoomLimits {
   readonly max: number;
   /** The noun for the action, such as `copy`. */
   readonly action: string;
-  /** The way to make room. */
+  /** How to free space. */
   readonly advice: string;
 }
 

@@ -262,7 +262,7 @@ function describeDefragment(evidence: ClusterEvidence, steps: readonly PlanStep[
   ];
 }
 
-/** Returns a text a member, such as `m1: 2.1 GB, 99 % of its quota, 400 MB free inside`. */
+/** Returns one text for each member, such as `m1: 2.1 GB, 99 % of its quota, 400 MB free inside`. */
 function describeFiles(evidence: ClusterEvidence): readonly string[] {
   return findRespondingMembers(evidence).map((responding) => {
     const use = measureQuotaUse(responding);

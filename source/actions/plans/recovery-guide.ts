@@ -109,7 +109,7 @@ function findDoubt(
       ],
     };
   }
-  // A learner begins no election, so it names its last leader for ever.
+  // A learner starts no election, so it names its last leader forever.
   const led = findRespondingMembers(evidence).find(
     ({ member, status }) => status.leader !== undefined && !member.isLearner,
   );

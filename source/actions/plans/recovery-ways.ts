@@ -1,5 +1,3 @@
-/** The steps of the guide for a lost quorum. */
-
 import { safeText } from '../../base/text/safe-text.js';
 import type { MemberAddress } from '../../etcd/distributions/etcd-settings.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';

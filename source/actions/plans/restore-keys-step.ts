@@ -1,5 +1,3 @@
-/** The step of a plan that writes deleted keys back. */
-
 import {
   Compare,
   Compare_CompareResult as CompareResult,

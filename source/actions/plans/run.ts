@@ -35,7 +35,7 @@ import { type WriteOutcome, writeAction, writeDetails } from './write-step.js';
 /** The I/O that a run needs. */
 export interface MaintenancePorts {
   readonly client: Pick<EtcdClient, 'kv' | 'maintenance' | 'cluster' | 'lease' | 'openBulkConnection'>;
-  /** Looks at the cluster again. */
+  /** Probes the cluster again. */
   collect(): Promise<ClusterEvidence>;
   readonly audit: AuditLog;
   readonly actor: Actor;
@@ -82,7 +82,7 @@ const settlePauseMs = 1_000;
 const absenceMinMs = 15_000;
 
 /**
- * Runs a confirmed plan step by step. Before each step it looks at the cluster again, and the plan's checks
+ * Runs a confirmed plan step by step. Before each step it probes the cluster again, and the plan's checks
  * must pass. `stop` ends the run after the current step. Every step leaves a line in the audit log, and the
  * run ends when that cannot be written. A failure of the cluster is in the result, and does not reject.
  */

@@ -1,5 +1,3 @@
-/** Decides where a backup comes from. */
-
 import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,

@@ -1,5 +1,3 @@
-/** Performs the steps of a plan, and measures what they did. */
-
 import type * as etcd from '../../../proto/generated/etcdserverpb.js';
 import { byteSize, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -71,7 +69,7 @@ export type StepReport = StepBytes | StepWait;
 
 interface StepPorts {
   readonly client: Pick<EtcdClient, 'kv' | 'maintenance' | 'cluster' | 'lease' | 'openBulkConnection'>;
-  /** Looks at the cluster again. */
+  /** Probes the cluster again. */
   collect(): Promise<ClusterEvidence>;
   /** Wall time in milliseconds. */
   nowMs(): number;

@@ -1,5 +1,3 @@
-/** The step of a plan that changes one key. */
-
 import { createHash } from 'node:crypto';
 import {
   Compare,

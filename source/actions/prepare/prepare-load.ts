@@ -8,7 +8,7 @@ import { type ExistingKeys, planLoad } from '../plans/load/load-plan.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { collectPlanEvidence, type PlanningPorts } from './prepare-plan.js';
 
-/** Looks at the cluster and below the prefix, and plans a load test. */
+/** Probes the cluster, counts the keys below the prefix, and plans a load test. */
 export async function prepareLoad(
   ports: PlanningPorts,
   options: LoadOptions,

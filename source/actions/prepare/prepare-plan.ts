@@ -45,7 +45,7 @@ export interface HistoryPorts extends PlanningPorts, Pick<MomentPorts, 'registry
   readonly addBackups?: (evidence: ClusterEvidence) => Promise<ClusterEvidence>;
 }
 
-/** Looks at the cluster, finds the oldest readable revision, and plans a compaction. */
+/** Probes the cluster, finds the oldest readable revision, and plans a compaction. */
 export async function prepareCompact(
   ports: HistoryPorts,
   target: CompactTarget,
@@ -91,7 +91,7 @@ export interface ReclaimOptions {
   readonly snapshotPath: string | undefined;
 }
 
-/** Looks at the cluster and at the snapshot's file, and plans the steps that are left to free space. */
+/** Probes the cluster, checks the snapshot's file, and plans the steps that are left to free space. */
 export async function prepareReclaim(
   ports: HistoryPorts,
   { target, snapshotPath }: ReclaimOptions,
@@ -150,7 +150,7 @@ interface MembershipPorts extends PlanningPorts {
 }
 
 /**
- * Looks at the cluster, at this host and at the end of the audit log, for a plan that changes the members.
+ * Probes the cluster, and reads this host's files and the end of the audit log, for a plan that changes the members.
  */
 export async function collectMembershipFacts(
   ports: MembershipPorts,
@@ -162,7 +162,7 @@ export async function collectMembershipFacts(
   return { evidence, contextName, remembered };
 }
 
-/** The time in which a member sends a heartbeat, or answers one. k3s and RKE2 send two a second. */
+/** The time in which a member sends a heartbeat, or responds to one. k3s and RKE2 send two a second. */
 const heartbeatMs = 1_200;
 
 /**
@@ -185,7 +185,7 @@ async function addMetrics(ports: MembershipPorts, evidence: ClusterEvidence): Pr
   return metrics.addMetrics(evidence, { isNow: true });
 }
 
-/** Looks at the cluster again, because a plan must rest on its present state and not on the last refresh. */
+/** Probes the cluster again, because a plan must rest on its present state and not on the last refresh. */
 export function collectPlanEvidence(ports: PlanningPorts): Promise<ClusterEvidence> {
   return collectEvidence(ports.client, undefined, () => ports.nowMs(), ports.signal);
 }

@@ -1,4 +1,4 @@
-/** Builds the data directory of a rescue, and proves it. */
+/** Builds the data directory of a rescue, and verifies it. */
 
 import { randomInt, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ export interface RescuedData {
   readonly snapshot: string | undefined;
   readonly skipsHashCheck: boolean;
   readonly bumpRevision: number;
-  /** The `etcd` to prove the data with. Undefined: the bundled server. */
+  /** The `etcd` to verify the data with. Undefined: the bundled server. */
   readonly etcd: string | undefined;
 }
 

@@ -27,7 +27,7 @@ export function checkStopped({ own, isInUse, member }: Situation, isDryRun: bool
 /** etcd reserves this much for each segment of its log. */
 const segmentBytes = 64_000_000;
 
-/** @param dataBytes the room that the new data needs while it is built, without its log */
+/** @param dataBytes the space that the new data needs while it is built, without its log */
 export async function checkDisk(
   { directories: { data, wal }, ownership }: LocalMember,
   dataBytes: number,
@@ -57,5 +57,5 @@ async function checkRoom(directory: string, bytes: number): Promise<PlanCheck> {
     : failCheck(`${text}, and ${byteSize(bytes)} are needed: free some space there`);
 }
 
-/** True when each start of this member throws all others out of its cluster. */
+/** True when each start of this member removes all others from its cluster. */
 export const forcesNewCluster = ({ etcd }: LocalMember): boolean => etcd?.forceNewClusterIn !== undefined;

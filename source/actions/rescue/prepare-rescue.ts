@@ -40,7 +40,7 @@ export interface RescueRequest extends MemberOptions {
   readonly skipsHashCheck?: boolean;
   /** Undefined: raised for Kubernetes if writes may be missing. */
   readonly bumpRevision?: number | undefined;
-  /** The `etcd` to prove the data with. Undefined: the bundled server. */
+  /** The `etcd` to verify the data with. Undefined: the bundled server. */
   readonly etcd?: string | undefined;
   readonly isDryRun?: boolean;
   /** The arguments that make this request again, for the lines that are printed. */
@@ -146,7 +146,7 @@ async function readOwnData(
     if (isOptional) {
       return undefined;
     }
-    // The reader's own advice is for looking into the data.
+    // The reader's own advice is for inspecting the data.
     const [damage] = errorMessage(error).split('; ');
     const database = shellWord(join(directories.data, 'member', 'snap', 'db'));
     const alone = `If only the WAL is damaged, continue with the database: etcdscope rescue ${database} --skip-hash-check. `;

@@ -26,7 +26,7 @@ export interface ProbedMember {
   readonly port: PortState;
   /** The client URL at which it has responded. */
   readonly endpoint?: string | undefined;
-  /** Always false for a learner, which begins no election, and so names its last leader for ever. */
+  /** Always false for a learner, which starts no election, and so names its last leader forever. */
   readonly hasLeader: boolean;
   readonly clusterId?: bigint | undefined;
   readonly revision?: number | undefined;

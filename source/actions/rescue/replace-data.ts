@@ -28,7 +28,7 @@ export interface Replacement {
   /** The old data as the plan saw it. */
   readonly fingerprint: string;
   readonly details: DataStep['details'];
-  /** Builds and proves the new data, and checks the other members. @returns a sentence about the result */
+  /** Builds and verifies the new data, and checks the other members. @returns a sentence about the result */
   build(staged: DataDirectories, task: Task): Promise<string>;
   /** Called once the new data is in its place. A failure is ignored. */
   afterSwap(): Promise<void>;

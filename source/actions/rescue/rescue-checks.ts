@@ -1,4 +1,4 @@
-/** Decides from the state of all members whether this one may begin a new cluster. */
+/** Decides from the state of all members whether this one may bootstrap a new cluster. */
 
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { formatList, quorumSize } from '../../triage/etcd/responding-members.js';

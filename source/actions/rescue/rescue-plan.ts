@@ -1,5 +1,3 @@
-/** The plan of a rescue: its texts, its checks, and what to type next. */
-
 import { join } from 'node:path';
 import { duration, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

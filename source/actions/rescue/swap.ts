@@ -28,7 +28,10 @@ type Journal = readonly (readonly Rename[])[];
 /** Work is done inside the directories, because each may be a mount point, and a rename cannot leave one. */
 const workName = 'etcdscope.tmp';
 const journalName = 'swap.json';
-/** etcd takes this file for a damaged segment, and does not start. Without any segment it would begin a new cluster. */
+/**
+ * etcd takes this file for a damaged segment, and does not start. Without any segment it would bootstrap a new
+ * cluster.
+ */
 const blockerName = 'ffffffffffffffff-0000000000000000.wal';
 
 export const workDirectory = (directory: string): string => join(directory, workName);

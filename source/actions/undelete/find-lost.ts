@@ -1,5 +1,3 @@
-/** Finds deleted keys, with the values that they had. */
-
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
@@ -60,7 +58,7 @@ export type FoundKeys =
       readonly again: readonly RecreatedKey[];
       /** The revision of all values. Undefined when each is of its own. */
       readonly revision: number | undefined;
-      /** The oldest revision that was looked at. */
+      /** The oldest revision that was searched. */
       readonly since: number;
     }
   /** So many keys have to be compared that somebody should agree first. */

@@ -1,5 +1,3 @@
-/** Reads the facts that the plan of an undelete needs. */
-
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -14,7 +12,7 @@ import { isMarkedForDeletion } from './terminating.js';
 /** More leases are taken for gone, because each costs a request. */
 const leasesMax = 100;
 
-/** Looks at the cluster, and plans to write the keys back. Rejects with an EtcdError. */
+/** Probes the cluster, and plans to write the keys back. Rejects with an EtcdError. */
 export async function prepareUndelete(
   ports: PlanningPorts,
   lost: readonly StoredKey[],

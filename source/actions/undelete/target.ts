@@ -14,7 +14,7 @@ export type UndeleteTarget =
   | { readonly kind: 'namespace'; readonly namespace: string; readonly root: ByteString };
 
 /**
- * Finds the keys and the revision that a wish means. Rejects with an EtcdError.
+ * Finds the keys and the revision that a target means. Rejects with an EtcdError.
  * @param revision the state that the operator chose. Undefined for the last value of each key
  */
 export async function resolveTarget(

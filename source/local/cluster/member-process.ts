@@ -76,7 +76,7 @@ function controlProcess(node: NodeProcess, ready: Promise<void>): MemberProcess 
     guard?.stdin.end('\n');
     guard = undefined;
   };
-  // Somebody else may kill a paused process. Its guard must not wait for ever.
+  // Somebody else may kill a paused process. Its guard must not wait forever.
   void node.ended.then(resume);
   const end = (ask: () => void) =>
     node.end(() => {
@@ -103,7 +103,7 @@ function controlProcess(node: NodeProcess, ready: Promise<void>): MemberProcess 
 
 /**
  * Starts a shell that continues a paused process if this program ends without doing so. A paused process cannot notice
- * that, and would stay for ever.
+ * that, and would stay forever.
  */
 function guardPaused(pid: number) {
   const guard = spawn('sh', ['-c', 'read -r line || kill -CONT "$1"', 'sh', String(pid)], {

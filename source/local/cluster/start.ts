@@ -1,5 +1,3 @@
-/** Starts the members of `etcdscope local`. */
-
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
@@ -40,7 +38,7 @@ export async function startLocalCluster({ count, directory }: LocalClusterOption
       return cluster;
     } catch (error) {
       const mayBePort = error instanceof MemberStartError && error.message.includes('cannot listen on');
-      // A cluster that was founded keeps its ports for ever, so only a temporary one can have others.
+      // A cluster that was founded keeps its ports forever, so only a temporary one can have others.
       const canRetry = count === 1 || directory === undefined;
       if (!mayBePort || !canRetry || attempt === startAttempts) {
         throw error;

@@ -8,7 +8,7 @@ import type {
 } from '../etcd/evidence.js';
 import { captureResult, responseTimeoutMs } from './status.js';
 
-/** The client, the previous evidence and the options for one look at the cluster. */
+/** The client, the previous evidence and the options for one probe of the cluster. */
 export interface ProbeContext {
   readonly client: EtcdClient;
   readonly previous: ClusterEvidence | undefined;
@@ -37,7 +37,7 @@ const retryReasons: ReadonlySet<ProbeFailureReason> = new Set([
   'timeout',
   'other-cluster',
   'no-leader',
-  // A learner refuses most requests.
+  // A learner rejects most requests.
   'not-supported',
 ]);
 

@@ -35,7 +35,7 @@ export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<Clus
   };
   let evidence = await collectOnce(undefined);
   const metrics = new MetricsReader(ports);
-  // Not during a look: a member that collects its metrics answers more slowly.
+  // Not during a probe: a member that collects its metrics responds more slowly.
   await metrics.addMetrics(evidence);
   const isQuick = () =>
     evidence.members.every(({ status }) => status.known || status.why.reason !== 'timeout') &&

@@ -1,5 +1,5 @@
 /**
- * Finds out whether members hold the same data: in every look from their status, and on request by a hash of
+ * Finds out whether members hold the same data: in every probe from their status, and on request by a hash of
  * all data.
  */
 
@@ -73,7 +73,7 @@ const isConflict: Judge = (ahead, behind) => {
 };
 
 /**
- * False for a member that received a whole database: it reports its old index until it applies the next
+ * False for a member that received a Raft snapshot: it reports its old index until it applies the next
  * entry.
  */
 const hasAppliedAll = ({ appliedIndex, raftIndex }: MemberStatus): boolean => appliedIndex === raftIndex;

@@ -1,5 +1,3 @@
-/** Asks all members for the facts that triage and plans rest on. */
-
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { normalizeUrl } from '../../etcd/client/cluster-vote.js';
 import { EtcdError } from '../../etcd/client/errors.js';
@@ -29,9 +27,9 @@ import { addPeerContact } from './peer-contact.js';
 import { buildProbeFailure, captureResult, requestStatus, responseTimeoutMs } from './status.js';
 
 /**
- * Looks at the whole cluster once. It reads the member list from any member, asks every member for its status
- * in parallel, and makes one linearizable read. It takes at most about three times `answerTimeoutMs()`, even
- * when members are down, and never rejects for what the cluster does. Nothing it asks writes, not even to the
+ * Probes the whole cluster once. It reads the member list from any member, asks every member for its status
+ * in parallel, and makes one linearizable read. It takes at most about three times `responseTimeoutMs()`, even
+ * when members are down, and never rejects for what the cluster does. None of its requests writes, not even to the
  * Raft log.
  */
 export async function collectEvidence(
@@ -145,9 +143,9 @@ async function probeAllMembers(
 }
 
 /**
- * True when a look must ask the configured endpoints that no member advertises. The first look does. Later
- * looks do while such an endpoint is the only way to a member, belongs to another cluster or a removed
- * member, or does not respond.
+ * True when a probe must ask the configured endpoints that no member advertises. The first probe does. Later probes
+ * do while such an endpoint is the only way to a member, belongs to another cluster or a removed member, or does
+ * not respond.
  */
 function needsEndpoints({ previous }: ProbeContext): boolean {
   if (previous === undefined || previous.otherClusters.length > 0) {

@@ -28,7 +28,7 @@ export type ReadHost = () => Promise<HostReport>;
 /** The age at which the files are read again. They are a few dozen, and change about once a year. */
 const ageMaxMs = 10 * 60_000;
 const troubledAgeMaxMs = 10_000;
-/** A disk with less room may be full before `ageMaxMs` is over. */
+/** A disk with less free space may be full before `ageMaxMs` is over. */
 const lowDiskBytes = 2e9;
 
 /** Adds the etcd and the certificates that this host's files describe to the evidence. */

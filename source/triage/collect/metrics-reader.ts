@@ -1,5 +1,3 @@
-/** Adds etcd's metrics to the evidence. */
-
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
 import { type MetricsReading, readMetricsPage } from '../../etcd/metrics/reading.js';
@@ -19,7 +17,7 @@ interface MetricsPorts {
 const everyMs = 10_000;
 /** The pause after a failure. A URL that serves no metrics will not do so a moment later. */
 const retryMs = 60_000;
-/** Looks end a little before or after a full second. */
+/** Probes end a little before or after a full second. */
 const slackMs = 500;
 
 /** The metrics of one member. */
@@ -42,8 +40,8 @@ export class MetricsReader {
 
   /**
    * Adds the metrics of the members that respond. Those read less than ten seconds ago are not read again, unless
-   * `isNow` is set. Those that could not be read are left alone for a minute in any case. `patience` ends the
-   * waiting: a page that arrives later is in the next evidence.
+   * `isNow` is set. Those that could not be read are left alone for a minute in any case. `deadline` ends the wait:
+   * a page that arrives later is in the next evidence.
    */
   async addMetrics(
     evidence: ClusterEvidence,

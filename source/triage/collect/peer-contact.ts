@@ -10,7 +10,7 @@ import { advertisesLoopback } from '../etcd/responding-members.js';
 import { callOptions, type ProbeContext } from './asked-members.js';
 import { buildProbeFailure, captureResult } from './status.js';
 
-/** A page of metrics has some hundred kilobytes, so it is not read for every refresh. */
+/** A page of metrics has some hundred kilobytes, so it is not read forevery refresh. */
 const contactAgeMaxMs = 5_000;
 /** A member connects to the others within seconds of its start. */
 const startingMs = 30_000;

@@ -1,5 +1,3 @@
-/** Asks a member for its status, and turns errors into evidence. */
-
 import type * as etcd from '../../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
@@ -14,7 +12,7 @@ import type {
 const timeoutMinMs = 1_500;
 
 /**
- * The time limit for each request of a look, in milliseconds. A look makes up to three requests in a row,
+ * The timeout of each request of a probe, in milliseconds. A probe makes up to three requests in a row,
  * which together fit into `--command-timeout`. A higher value there helps when members are slow.
  */
 export function responseTimeoutMs({ commandTimeoutMs }: EtcdClient): number {
@@ -131,7 +129,7 @@ function readQuota(bytes: number): QuotaEvidence {
 
 /**
  * Reads an alarm from an error in the status, such as `memberID:7383792418829112008 alarm:NOSPACE `. An alarm
- * that names no member is only `alarm:CORRUPT `. A look does not list alarms with the Alarm call, because
+ * that names no member is only `alarm:CORRUPT `. A probe does not list alarms with the Alarm call, because
  * etcd sends even that through the Raft log.
  */
 function readAlarm(error: string): readonly AlarmEvidence[] {

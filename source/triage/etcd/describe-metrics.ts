@@ -1,5 +1,3 @@
-/** Puts the metrics of a member into words. */
-
 import { byteSize, duration, formatCount, formatNumber, shortDuration } from '../../base/text/quantities.js';
 import type { EventCount, MemberMetrics, Timing } from '../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence } from './evidence.js';
@@ -70,7 +68,7 @@ export function describeMetrics(evidence: ClusterEvidence, metrics: MemberMetric
   });
 }
 
-/** `log 4.1 ms, database 2.0 ms in the last 5 m`: 99 of 100 took at most this long. */
+/** The p99 of each timing: `WAL fsync 4.1 ms, commit 2.0 ms in the last 5 m`. */
 function timingTexts(
   metrics: MemberMetrics,
   timings: readonly (readonly [what: string, timing: Timing | undefined])[],

@@ -3,12 +3,12 @@ import type { KnownMember, MemberSource, StoredCluster } from '../../etcd/distri
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
 
 /**
- * Everything that one look at a cluster found out, and the reasons for what is missing. Triage rules judge
+ * Everything that one probe of a cluster found out, and the reasons for what is missing. Triage rules judge
  * only this, and nothing in it is guessed. Names, URLs, versions and messages come from the cluster and are
  * hostile text: escape them before they reach a terminal.
  */
 export interface ClusterEvidence {
-  /** Wall time at which the look began, in milliseconds. */
+  /** Wall time at which the probe began, in milliseconds. */
   readonly probedAtMs: number;
   readonly durationMs: number;
   /** The cluster that this evidence describes. Undefined when no member responded. */
@@ -148,10 +148,10 @@ export interface ProbeFailure {
 export type ProbeFailureReason =
   /** Nothing listens there, or the network does not lead there. */
   | 'unreachable'
-  /** No response came within the time limit. */
+  /** No response came before the timeout. */
   | 'timeout'
   | 'tls'
-  /** The server that answers belongs to another cluster. */
+  /** The server that responds belongs to another cluster. */
   | 'other-cluster'
   | 'no-leader'
   /** This user may not ask for it. */
@@ -186,7 +186,7 @@ export interface MemberEvidence {
   /** Wall time of that handshake. Undefined when there was none yet. */
   readonly certificateAtMs: number | undefined;
   /**
-   * Figures from the member's `/metrics`. Not known unless the look included them, or when they cannot be read.
+   * Figures from the member's `/metrics`. Not known unless the probe included them, or when they cannot be read.
    * Everything else is known without them.
    */
   readonly metrics: ProbeResult<MemberMetrics>;
@@ -248,7 +248,7 @@ export interface AlarmEvidence {
   readonly alarm: string;
 }
 
-/** The certificate that a member shows on its client port. Dates are wall time, in milliseconds. */
+/** The certificate that a member serves on its client port. Dates are wall time, in milliseconds. */
 export interface CertificateEvidence {
   readonly subject: string;
   readonly validFromMs: number;
@@ -284,7 +284,7 @@ export interface Stranger {
 }
 
 /**
- * A cluster other than the one that the evidence describes, such as a member that was set up again on its
+ * A cluster other than the one that the evidence describes, such as a member that was re-initialized on its
  * own.
  */
 export interface OtherCluster {
@@ -334,9 +334,9 @@ export interface DeadEndpoint {
   readonly message: string;
 }
 
-/** Changes and figures of all looks so far. Every list is bounded, and begins with the oldest. */
+/** Changes and figures of all probes so far. Every list is bounded, and begins with the oldest. */
 export interface ClusterHistory {
-  /** Wall time of the first look. */
+  /** Wall time of the first probe. */
   readonly sinceMs: number;
   readonly probes: number;
   /** The leader that was seen last. Undefined until one was seen. */
@@ -386,7 +386,7 @@ export interface MemberChange {
   readonly what: 'lost' | 'strayed' | 'back' | 'added' | 'started' | 'removed';
 }
 
-/** The figures of one look. */
+/** The figures of one probe. */
 export interface Sample {
   readonly atMs: number;
   /** The newest revision that any member reported. */

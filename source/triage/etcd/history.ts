@@ -1,5 +1,3 @@
-/** Builds the history of a cluster from one look after another, for rules that need more than one. */
-
 import type {
   ClusterHistory,
   LeaderChange,
@@ -13,26 +11,26 @@ import type {
 } from './evidence.js';
 import { findLeader, isInconclusive, isUnstarted, memberLabel } from './responding-members.js';
 
-/** Ten minutes of samples, at one look every two seconds. */
+/** Ten minutes of samples, at one probe every two seconds. */
 const samplesMax = 300;
 const changesMax = 50;
 /** Four hours of sizes, the time that etcd's own alert rules look back. */
 const sizesMax = 240;
 const sizesEveryMs = 60_000;
 
-/** The members as one look at the cluster found them. */
+/** The members as one probe of the cluster found them. */
 export interface MembersProbe {
   readonly atMs: number;
   readonly members: readonly MemberEvidence[];
 }
 
-/** The history so far, and the members as the previous look found them. */
+/** The history so far, and the members as the previous probe found them. */
 export interface Before {
   readonly history: ClusterHistory;
   readonly members: readonly MemberEvidence[];
 }
 
-/** Adds one look to the history: what changed since the previous look, and the figures of this one. */
+/** Adds one probe to the history: what changed since the previous probe, and the figures of this one. */
 export function extendHistory(before: Before | undefined, probe: MembersProbe): ClusterHistory {
   const statuses = probe.members.flatMap((member) => (member.status.known ? [member.status.value] : []));
   const history = before?.history;
@@ -139,7 +137,7 @@ function findMemberChanges(
   return [...seenNow, ...gone];
 }
 
-/** Finds members that were restarted between two looks, and so were never seen to be down. */
+/** Finds members that were restarted between two probes, and so were never seen to be down. */
 function findReconnections(earlier: readonly MemberEvidence[], probe: MembersProbe): readonly Reconnection[] {
   const connectionsOf = (members: readonly MemberEvidence[]) =>
     members.flatMap(({ id, status }) =>
@@ -168,7 +166,7 @@ function sampleOf(probe: MembersProbe, statuses: readonly MemberStatus[]): reado
   return [{ atMs: probe.atMs, revision: Math.max(...statuses.map(({ revision }) => revision)), members }];
 }
 
-/** Returns the sizes of this look if the last ones are old enough. */
+/** Returns the sizes of this probe if the last ones are old enough. */
 function sizesOf(
   last: SizeSample | undefined,
   { atMs }: MembersProbe,

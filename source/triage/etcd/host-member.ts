@@ -66,7 +66,7 @@ function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefi
 }
 
 /**
- * The commands that start the member, or restart it if it runs. Empty when a start could begin another cluster:
+ * The commands that start the member, or restart it if it runs. Empty when a start could bootstrap another cluster:
  * without its data, or with `force-new-cluster`.
  */
 export function listStartCommands({ etcd, data, isRunning }: DownMember): readonly TypedCommand[] {

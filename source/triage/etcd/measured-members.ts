@@ -64,7 +64,7 @@ export function chooseFigures(
 const uptimeMinMs = 10 * 60_000;
 
 /**
- * True when more than 1 of 100 took longer than this, and at least `slowMin` did. A few slow ones prove nothing,
+ * True when the p99 is above the limit, and at least `slowMin` samples are. A few slow ones prove nothing,
  * and neither does the start of a member.
  */
 export function areSlow(

@@ -54,8 +54,8 @@ export function formatList(parts: readonly string[]): string {
 }
 
 /**
- * The leader in the newest term for which a member reports one. Undefined when no member sees a leader. A learner counts
- * only if no voter responds: it begins no election, so it names its last leader for ever.
+ * The leader in the newest term for which a member reports one. Undefined when no member sees a leader. A learner
+ * counts only if no voter responds: it starts no election, so it names its last leader forever.
  */
 export function findLeader(
   statuses: readonly MemberStatus[],
@@ -68,7 +68,7 @@ export function findLeader(
 }
 
 /**
- * Voters that answer clients but have no contact with the leader that a majority follows. They do not count
+ * Voters that serve clients but have no contact with the leader that a majority follows. They do not count
  * for the quorum. Empty while no majority agrees on a leader.
  */
 export function findCutOffVoters(evidence: ClusterEvidence): readonly MemberEvidence[] {
@@ -97,7 +97,7 @@ export function isInconclusive({ reason }: ProbeFailure): boolean {
 }
 
 /**
- * Like `isInconclusive`, but also true when only a certificate prevents the question. Such a member runs and
+ * Like `isInconclusive`, but also true when only a certificate prevents the request. Such a member runs and
  * votes.
  */
 export function mayBeHealthy(why: ProbeFailure): boolean {
@@ -113,7 +113,7 @@ type Advertised = Pick<MemberEvidence, 'id' | 'clientUrls' | 'peerUrls'>;
 /**
  * True when a member advertises only loopback URLs although clients on other hosts use it: its peer URL is no
  * loopback, or another member advertises the same URL. Such a URL leads each client to its own host, so what
- * answers there must not be taken for the member.
+ * responds there must not be taken for the member.
  */
 export function advertisesLoopback(member: Advertised, all: readonly Advertised[]): boolean {
   const { clientUrls, peerUrls } = member;
@@ -144,7 +144,7 @@ export function describeMissingMembers({ members }: ClusterEvidence): string {
   return why?.replace(/\.$/u, '') ?? 'no member responds';
 }
 
-/** New log entries a second over the last ten looks. 0 when there was only one look. */
+/** New log entries a second over the last ten probes. 0 when there was only one probe. */
 export function entriesPerSecond(evidence: ClusterEvidence): number {
   const recent = evidence.history.samples.slice(-10);
   const first = recent[0];

@@ -6,7 +6,7 @@ import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { hexId } from '../../base/text/quantities.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 
-/** A cluster that this user has looked at. */
+/** A cluster that this user has connected to. */
 export interface KnownCluster {
   /** Peer URLs of its members, without the scheme. */
   readonly peers: readonly string[];
@@ -32,8 +32,8 @@ const clustersMax = 100;
 const endpointsMax = 20;
 
 /**
- * The clusters that this user has looked at. Each has a small file of its own, so that programs that write at the same
- * time do not undo what the others wrote. There are no secrets in them.
+ * The clusters that this user has connected to. Each has a small file of its own, so that programs that write at
+ * the same time do not undo what the others wrote. There are no secrets in them.
  */
 export class KnownClusters {
   readonly #directory: string;

@@ -146,7 +146,10 @@ export class LocalEvidence {
       : { clusterId, revision, seenAtMs, olderData: await this.#findOlderData(now) };
   }
 
-  /** Many look for the first time after the accident. Then only the data on a member's host shows it. */
+  /**
+   * Many operators run etcdscope for the first time after the accident. Then only the data on a member's host shows
+   * it.
+   */
   async #findInData(evidence: ClusterEvidence, now: KnownCluster): Promise<SeenCluster | undefined> {
     const all = evidence.host?.etcd === undefined ? [] : await this.#findOlderData(now);
     const olderData = all.filter(
@@ -159,7 +162,7 @@ export class LocalEvidence {
     );
   }
 
-  /** Looks once for each accident, and loads the code that reads databases only then. */
+  /** Searches once for each accident, and loads the code that reads databases only then. */
   #findOlderData({ revision, peers }: KnownCluster): Promise<readonly OlderData[]> {
     const isOfCluster = (urls: readonly string[]): boolean =>
       urls.some((url) => peers.includes(plainUrl(url)));

@@ -166,7 +166,7 @@ function recognizeCluster(
   if (!isRelated) {
     return 'unrelated';
   }
-  // A member that has lost its data may have begun a cluster by accident. Nobody has accepted that one.
+  // A member that has lost its data may have bootstrapped a cluster by accident. Nobody has accepted that one.
   const isChosen = stored?.members.length === 0 || stored?.clusterId === remembered?.clusterId;
   if (!hasLeader && isChosen && (stored?.clusterId ?? clusterId) !== clusterId) {
     return 'superseded';

@@ -1,4 +1,4 @@
-/** Looks for the data that a cluster had before it was set up again. */
+/** Looks for the data that a cluster had before it was re-initialized. */
 
 import { stat } from 'node:fs/promises';
 import { type HostFiles, listNames } from '../../etcd/connect/discovery/host-files.js';
@@ -6,7 +6,7 @@ import { readSnapshotFacts, type SnapshotFacts } from '../../etcd/snapshots/snap
 import { openSnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import type { OlderData } from '../etcd/evidence.js';
 
-/** Places of data directories that are left when a cluster is set up again. `*` stands for any end of a name. */
+/** Places of data directories that are left when a cluster is re-initialized. `*` stands for any end of a name. */
 const usualPlaces: readonly string[] = [
   // kops: etcd-manager moves the data of a cluster that it stops into its trash, and keeps one directory a cluster.
   '/mnt/*/data-trashcan/*',

@@ -1,5 +1,5 @@
 /**
- * Waits a limited time for a read, because a network or failing disk may hang for ever.
+ * Waits a limited time for a read, because a network or failing disk may hang forever.
  * @returns `otherwise` when the read takes longer, or fails
  */
 export async function waitAtMost<T>(reading: Promise<T>, otherwise: T, timeoutMs = 2_000): Promise<T> {

@@ -34,7 +34,7 @@ export function findClusterTime(evidence: Heartbeats): ClusterTime {
   const leases = sortByRevision([...evidence.systemLeases.items, ...nodeLeases.items]);
   if (aliveApiServers.items.length === 0) {
     const lastWriteMs = findLastWrite(leases);
-    // An API server can be told to keep no sign of life, and then only the leases show that it runs.
+    // An API server can be told to keep no master lease, and then only the leases show that it runs.
     return lastWriteMs === undefined || probedAtMs - lastWriteMs <= writeMaxMs
       ? { judgedAtMs: probedAtMs, halt: undefined }
       : { judgedAtMs: lastWriteMs, halt: 'stopped' };
@@ -51,7 +51,7 @@ export function findClusterTime(evidence: Heartbeats): ClusterTime {
 
 /**
  * Returns the time of the last renewal. The newest time may come from a host with a fast clock. It counts if etcd has
- * seen enough writes since the second newest, because then its holder was the only one that went on renewing.
+ * seen enough writes since the second newest, because then its holder was the only one that continued to renew.
  */
 function findLastWrite(leases: readonly LeaseEvidence[]): number | undefined {
   const [newest, second] = leases.slice(0, lastWrites).toSorted((a, b) => b.renewedAtMs - a.renewedAtMs);

@@ -1,5 +1,3 @@
-/** Collects the evidence for the triage of Kubernetes. */
-
 import { InvariantError } from '../../base/errors/invariant-error.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { openShiftKubernetesRoot } from '../../kubernetes/codec/resources.js';
@@ -40,7 +38,7 @@ import {
 } from './object-evidence.js';
 import { ObjectReader, type ReadRange } from './read-objects.js';
 
-/** Objects of each kind that one look reads at most. */
+/** Objects of each kind that one probe reads at most. */
 export const readMax = {
   leases: 10_000,
   configurations: 500,
@@ -71,7 +69,7 @@ export interface ProbePorts {
   readonly source: ObjectSource;
   /** Undefined for a backup: what this host has now says nothing about the time of the backup. */
   readonly host: HostFiles | undefined;
-  /** True when this host's files led to the cluster. Otherwise the cluster's authority has to be on this host. */
+  /** True when this host's files led to the cluster. Otherwise the cluster's CA has to be on this host. */
   readonly isHostOfCluster: boolean;
   readonly nowMs: () => number;
   readonly signal: AbortSignal;
@@ -87,7 +85,7 @@ function findKind(name: string): ObjectKind {
   return kind;
 }
 
-/** The signs of life that API servers keep in etcd. They are no kind that is served. */
+/** The master leases that API servers keep in etcd. They are not a served kind. */
 const masterLeases: ObjectKind = {
   ...findKind('endpoints'),
   plural: 'masterleases',
@@ -102,7 +100,7 @@ const rangeOf = (kind: string, fields: readonly string[], limit: number, namespa
   limit,
 });
 
-/** Looks at Kubernetes once. It reads a bounded number of objects, and changes nothing. */
+/** Probes Kubernetes once. It reads a bounded number of objects, and changes nothing. */
 export async function collectKubernetesEvidence(ports: ProbePorts): Promise<KubernetesEvidence> {
   const { source, nowMs, signal } = ports;
   const probedAtMs = nowMs();
@@ -170,7 +168,7 @@ async function readOwnHost(
   if (found === undefined || isHostOfCluster) {
     return found?.evidence;
   }
-  // The controller manager puts the cluster's authority into every namespace.
+  // The controller manager puts the cluster's CA into every namespace.
   const range = { ...rangeOf('configmaps', ['data'], 1, 'kube-system'), name: 'kube-root-ca.crt' };
   const { items } = await reader.read(range, (object) => findFingerprints(textAt(object, 'data', 'ca.crt')));
   return items.some((fingerprint) => found.authorities.includes(fingerprint)) ? found.evidence : undefined;

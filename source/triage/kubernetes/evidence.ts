@@ -1,5 +1,5 @@
 /**
- * Everything that one look at Kubernetes found out, from etcd and from this host's files. The rules judge only
+ * Everything that one probe of Kubernetes found out, from etcd and from this host's files. The rules judge only
  * this. Names and messages come from the cluster and are hostile text: escape them before they reach a terminal.
  * Times are wall time in milliseconds, by the clock of the machine that wrote them.
  */
@@ -7,7 +7,7 @@ export interface KubernetesEvidence {
   /** By this machine's clock. */
   readonly probedAtMs: number;
   readonly durationMs: number;
-  /** The cost of the look. */
+  /** The cost of the probe. */
   readonly objectsRead: number;
   readonly bytesRead: number;
   readonly objectsDecoded: number;
@@ -30,7 +30,7 @@ export interface KubernetesEvidence {
   readonly webhooks: Reading<WebhookEvidence>;
   /** Custom kinds whose objects a webhook converts. */
   readonly conversions: Reading<ConversionEvidence>;
-  /** APIServices that another server than the API server responds. */
+  /** APIServices that an extension API server serves. */
   readonly apiServices: Reading<ApiServiceEvidence>;
   readonly namespaces: Reading<NamespaceEvidence>;
   /** Certificate requests without a certificate. */
@@ -126,7 +126,7 @@ export interface WebhookRule {
   readonly scope: string;
 }
 
-/** An admission webhook with `failurePolicy: Fail` that a service of the cluster responds. */
+/** An admission webhook with `failurePolicy: Fail` that is backed by a Service. */
 export interface WebhookEvidence {
   readonly kind: 'ValidatingWebhookConfiguration' | 'MutatingWebhookConfiguration';
   readonly configuration: string;
@@ -136,7 +136,7 @@ export interface WebhookEvidence {
   readonly service: ServiceName;
   readonly rules: readonly WebhookRule[];
   readonly namespaceSelector: readonly LabelRequirement[];
-  /** True when it looks at some objects only, by their labels or by an expression. */
+  /** True when it matches some objects only, by their labels or by an expression. */
   readonly isSelective: boolean;
 }
 

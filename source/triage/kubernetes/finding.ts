@@ -1,5 +1,3 @@
-/** The types and phrases that all rules about Kubernetes share. */
-
 import type { Finding, Verdict } from '../etcd/finding.js';
 import { formatList } from '../etcd/responding-members.js';
 import type { KubernetesEvidence } from './evidence.js';

@@ -32,7 +32,7 @@ export function showProgram(host: HostEvidence | undefined, program: string): re
   }
 }
 
-/** The program’s last words on this host, as a part of the evidence. Empty if it did not end by itself. */
+/** The program’s last log line on this host, as a part of the evidence. Empty if it did not end by itself. */
 export function describeLastLogLine(host: HostEvidence | undefined, program: string): readonly string[] {
   const lastLogLine = host?.staticPods.find((pod) => pod.program === program)?.lastLogLine;
   return lastLogLine === undefined ? [] : [`its log on this host ends with: ${safeText(lastLogLine)}`];

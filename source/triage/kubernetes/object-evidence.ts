@@ -1,5 +1,3 @@
-/** Functions that take from an object what the rules need. Each has the fields that it reads. */
-
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
 import { summarizePod } from '../../kubernetes/objects/tables/pods.js';
@@ -112,7 +110,7 @@ function describeEnd(container: KubeTree | undefined): string {
 
 export const webhookFields = ['webhooks'];
 
-/** The webhooks that refuse changes when their service is away. Only those that a service answers. */
+/** The webhooks that reject changes when their Service is unavailable. Those with a URL are left out. */
 export function readWebhooks(
   kind: WebhookEvidence['kind'],
 ): (object: KubeMap, stored: StoredObject) => readonly WebhookEvidence[] {

@@ -1,5 +1,3 @@
-/** Reads the objects that the triage of Kubernetes needs. */
-
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { EtcdError } from '../../etcd/client/errors.js';
@@ -28,7 +26,7 @@ const readsAtOnce = 4;
 /** Decoding stops after so many milliseconds for a moment, so that key presses need not wait. */
 const turnMs = 5;
 
-/** Reads objects for one look, adds up what that costs, and keeps what it could not decode. */
+/** Reads objects for one probe, adds up what that costs, and keeps what it could not decode. */
 export class ObjectReader {
   objectsRead = 0;
   /** Fewer, because some objects do not matter. */

@@ -110,7 +110,7 @@ export function memberJson(
   };
 }
 
-/** Times are those that 99 of 100 did not exceed. */
+/** Times are p99. */
 function metricsJson(metrics: MemberMetrics): Json {
   const p99Ms = (timing: Timing | undefined): number | undefined => {
     const ms = chooseFigures(metrics, timing)?.p99Ms;

@@ -1,5 +1,3 @@
-/** Collects recent events for `triage --report`. */
-
 import { open } from 'node:fs/promises';
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { duration, formatCount, hexId } from '../../base/text/quantities.js';
@@ -42,7 +40,7 @@ const memberChanges: Readonly<Record<MemberChange['what'], string>> = {
   removed: 'was removed',
 };
 
-/** The changes that triage saw while it looked. */
+/** The changes that triage saw while it ran. */
 export function listSeenChanges(evidence: ClusterEvidence): readonly Notice[] {
   const { leaderChanges, memberChanges: changes } = evidence.history;
   return [

@@ -1,5 +1,3 @@
-/** Formats the JSON file of `triage --report`. */
-
 import { type Json, jsonText } from '../../base/text/json-output.js';
 import { maskUrls } from '../../base/text/mask-secrets.js';
 import { hexId } from '../../base/text/quantities.js';

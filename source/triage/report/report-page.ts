@@ -1,5 +1,3 @@
-/** Formats the Markdown page of `triage --report`. */
-
 import { markdownBlock, markdownCode, markdownTable, markdownText } from '../../base/text/markdown.js';
 import { maskUrls } from '../../base/text/mask-secrets.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';

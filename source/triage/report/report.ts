@@ -1,5 +1,3 @@
-/** The contents of `triage --report`. */
-
 import { arch, cpus, release, totalmem, type } from 'node:os';
 import { isPlainName } from '../../base/text/mask-secrets.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -67,7 +65,7 @@ export interface SizeOfGroup {
   readonly bytes: number;
 }
 
-/** The look at the cluster that a report describes. */
+/** The probe of the cluster that a report describes. */
 export type ReportSubject = Pick<Report, 'evidence' | 'findings' | 'commandFlags' | 'connection'>;
 
 /** The I/O that a report needs. */

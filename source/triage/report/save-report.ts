@@ -1,5 +1,3 @@
-/** Writes the files of `triage --report`. */
-
 import { access } from 'node:fs/promises';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { errorCode } from '../../base/files/error-code.js';

@@ -11,28 +11,28 @@ import type { LoadFigures } from './load-figures.js';
 export interface MemberSpeed {
   /** Safe text. */
   readonly name: string;
-  /** 99 of 100 writes to the log did not take longer, in milliseconds. The same holds for the other times. */
+  /** The p99 of WAL fsyncs, in milliseconds. The same holds for the other times. */
   readonly logMs: number | undefined;
   /** The same from the start of the member to that of the test. */
   readonly logBeforeMs: number | undefined;
   readonly databaseMs: number | undefined;
-  /** The slowest way to another member and back. */
+  /** The slowest round trip to another member. */
   readonly roundTripMs: number | undefined;
-  /** The processors that etcd used, such as 1.8. */
+  /** The CPU cores that etcd used, such as 1.8. */
   readonly processors: number | undefined;
   /** Changes of leader that the member saw during the test. */
   readonly elections: number;
-  /** The response time before the test: mostly the way from here to the member and back. */
+  /** The response time before the test: mostly the round trip from here to the member. */
   readonly idleMs: number;
 }
 
-/** The time until a majority of the members had half of the writes, in milliseconds. */
+/** The time until a majority of the members had a write (the median), in milliseconds. */
 export interface WritePath {
-  /** Writing the log. */
+  /** The WAL fsync. */
   readonly logMs: number;
-  /** The way from the leader to another member and back. */
+  /** The round trip from the leader to another member. */
   readonly roundTripMs: number;
-  /** The other member that would have the shortest way as the leader. Undefined when that is not known. */
+  /** The other member that would have the shortest round trip as the leader. Undefined when that is not known. */
   readonly nearest: { readonly name: string; readonly roundTripMs: number } | undefined;
 }
 

@@ -8,7 +8,7 @@ export interface LoadFigures {
   readonly writes: number;
   readonly perSecond: number;
   readonly medianMs: number;
-  /** 99 of 100 writes did not take longer. */
+  /** The 99th percentile. */
   readonly p99Ms: number;
   readonly slowestMs: number;
   /** The standard deviation. */

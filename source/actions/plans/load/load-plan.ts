@@ -1,5 +1,3 @@
-/** The plan and the checks of a load test. */
-
 import { byteSize, duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';

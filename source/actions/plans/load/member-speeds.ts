@@ -12,7 +12,7 @@ import {
 } from '../../../triage/etcd/responding-members.js';
 import type { MemberSpeed, WritePath } from './find-limit.js';
 
-/** Reads from the metrics of two looks how fast the members were between them. */
+/** Reads from the metrics of two probes how fast the members were between them. */
 export function measureSpeeds(before: ClusterEvidence, after: ClusterEvidence): readonly MemberSpeed[] {
   return findRespondingMembers(before).map(({ member, status }) => ({
     name: memberLabel(member),
@@ -22,7 +22,7 @@ export function measureSpeeds(before: ClusterEvidence, after: ClusterEvidence): 
 }
 
 /**
- * Measures what half of the writes waited for: a write is committed when a majority of the voters have it in their
+ * Measures what the median write waited for: a write is committed when a majority of the voters have it in their
  * logs. Undefined when the leader shows no metrics.
  */
 export function measureWritePath(before: ClusterEvidence, after: ClusterEvidence): WritePath | undefined {

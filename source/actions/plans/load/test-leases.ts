@@ -5,7 +5,7 @@ import { EtcdError } from '../../../etcd/client/errors.js';
 import type { LoadStep } from '../plan.js';
 
 /**
- * Keys that belong to one lease. A member removes them in one go, and answers nobody meanwhile: that takes about
+ * Keys that belong to one lease. A member removes them in one go, and serves no request meanwhile: that takes about
  * ten milliseconds for this many.
  */
 const keysOfLease = 1_000;

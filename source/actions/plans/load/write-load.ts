@@ -1,5 +1,3 @@
-/** Runs a load test. */
-
 import { randomBytes } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { KVService } from '../../../../proto/generated/etcdserverpb.js';
@@ -123,7 +121,7 @@ class LoadRun {
   readonly #startedMs = performance.now();
   #responses = 0;
   #sent = 0;
-  /** Writes that are due, but wait until another one is answered. */
+  /** Writes that are due, but wait until another one completes. */
   #queued = 0;
   #underWay = 0;
   #respondedMs = performance.now();

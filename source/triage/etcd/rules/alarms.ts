@@ -117,7 +117,7 @@ function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
   return { ...common, title, next, commands: freeSpaceCommands(evidence) };
 }
 
-/** A member that uses less than this share of its quota has room again. */
+/** A member that uses less than this share of its quota has free space again. */
 const roomAgainRatio = 0.8;
 
 function hasRoom(evidence: ClusterEvidence, { memberId }: AlarmEvidence): boolean {

@@ -1,5 +1,3 @@
-/** Findings about backups. */
-
 import { duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { BackupDirectory, ClusterEvidence } from '../evidence.js';

@@ -5,7 +5,7 @@ import { commandsOf } from '../host.js';
 import { describeMissingResponse, formatList, isUnstarted, memberLabel } from '../responding-members.js';
 import { judgeValidity, suggestRenewal } from './validity.js';
 
-/** Judges the certificates that members show on their client ports, by this machine's clock. */
+/** Judges the certificates that members serve on their client ports, by this machine's clock. */
 export function judgeCertificates(evidence: ClusterEvidence): readonly Verdict[] {
   const { members, probedAtMs } = evidence;
   if (members.every(isUnstarted)) {

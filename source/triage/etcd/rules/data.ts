@@ -1,5 +1,3 @@
-/** Findings about members whose data differs. */
-
 import { byteSize, duration, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence, DataCheck, HashedMember } from '../evidence.js';

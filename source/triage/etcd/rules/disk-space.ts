@@ -15,7 +15,7 @@ export interface DataDisk {
   readonly member: MemberEvidence;
   readonly directory: string;
   readonly freeBytes: number;
-  /** Room for the copy that a defragmentation writes before it removes the old file, and for the next WAL segment. */
+  /** Space for the copy that a defragmentation writes before it removes the old file, and for the next WAL segment. */
   readonly defragmentBytes: number;
 }
 

@@ -1,5 +1,3 @@
-/** Findings about slow disks. */
-
 import { shortDuration } from '../../../base/text/quantities.js';
 import type { Timing } from '../../../etcd/metrics/member-metrics.js';
 import type { Severity } from '../../severity.js';
@@ -17,8 +15,8 @@ import { formatList } from '../responding-members.js';
 import { diskCheck } from './lag.js';
 
 /**
- * The limits of etcd's own alert rules (500, 1,000 and 250 ms, for 99 of 100 writes), moved to the next bound of the
- * histogram: what lies between two bounds is an estimate.
+ * The limits of etcd's own alert rules (500, 1,000 and 250 ms, for the p99), moved to the next bucket boundary of
+ * the histogram: values inside a bucket are interpolated.
  */
 const fsyncWarningMs = 512;
 const fsyncCriticalMs = 1_024;

@@ -1,5 +1,3 @@
-/** Findings about settings of this host's member that do harm later. */
-
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../evidence.js';
@@ -19,7 +17,7 @@ export function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verd
 
 /** Each side of a split brain is healthy by all other rules. */
 function judgeFormerMembers({ host, clusterId = 0n }: ClusterEvidence): readonly Verdict[] {
-  // A removed member runs on for a moment with its old list. One that lists only itself is a cluster, whatever its id.
+  // A removed member keeps running for a moment with its old list. One that lists only itself is a cluster, whatever its id.
   const strays = (host?.formerMembers ?? []).filter(
     (each) => each.clusterId !== clusterId || each.voters === 1,
   );

@@ -1,5 +1,3 @@
-/** Findings and advice about this host's member while it does not serve. */
-
 import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../evidence.js';
@@ -173,7 +171,7 @@ function describeStart(evidence: ClusterEvidence, down: DownMember): string {
  * @param forOthers the advice about the members on other hosts
  */
 export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: string): Advice {
-  // If that cluster is the result of a recovery, a quorum of the old members would be a second one that takes writes.
+  // If that cluster is the result of a recovery, a quorum of the old members would be a second one that accepts writes.
   if (evidence.host?.isSource === true && evidence.otherClusters.length > 0) {
     return {
       next: 'another cluster responds in place of a member: start no member before you know which cluster continues. This shows both',

@@ -1,5 +1,3 @@
-/** Findings about members that are behind, in their log or in applying it. */
-
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict } from '../finding.js';
@@ -13,12 +11,11 @@ import {
 } from '../responding-members.js';
 import { hostCommand } from '../typed-command.js';
 
-/** Shows how long processors wait for the disk, in column wa. `iostat` is missing on many hosts. */
+/** Shows the I/O wait, in column wa. `iostat` is missing on many hosts. */
 export const diskCheck = hostCommand('vmstat', '1', '5');
 
 /**
- * Entries behind the leader. etcd keeps 5,000 for slow followers. A follower further behind needs the whole
- * database.
+ * Entries behind the leader. etcd keeps 5,000 for slow followers. A follower further behind needs a Raft snapshot.
  */
 export const raftLagWarning = 1_000;
 const raftLagCritical = 5_000;
@@ -92,7 +89,7 @@ function judgeLate(
   };
 }
 
-/** Compares the lag with that of the previous look. */
+/** Compares the lag with that of the previous probe. */
 function describeTrend(evidence: ClusterEvidence, status: MemberStatus, entries: number): string {
   const before = evidence.history.samples.at(-2);
   const own = before?.members.find(({ id }) => id === status.memberId);
@@ -125,7 +122,7 @@ export function judgeApplyLag(evidence: ClusterEvidence): readonly Verdict[] {
 }
 
 /**
- * Reports a member that received a whole database. It returns its old applied index until it applies the next
+ * Reports a member that received a Raft snapshot. It returns its old applied index until it applies the next
  * entry, and refuses writes by that old index (seen on etcd 3.6.16, and in its code: setAppliedIndex).
  */
 function judgeStaleIndex(name: string, status: MemberStatus, entries: number): Verdict {

@@ -1,5 +1,3 @@
-/** Findings about a missing leader and frequent elections. */
-
 import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
@@ -211,7 +209,7 @@ function reportFrequentElections(counted: ElectionCount): Verdict {
 const formatElectionCount = ({ elections, uptimeMs }: ElectionCount): string =>
   `${formatCount(elections, 'election')} in ${duration(uptimeMs)}`;
 
-/** Counts from the first look that saw the leader: it may have been elected just before. */
+/** Counts from the first probe that saw the leader: it may have been elected just before. */
 function reportStableLeader({ history, probedAtMs }: ClusterEvidence): readonly Verdict[] {
   if (history.leader === undefined) {
     return [reportUnknown('leader stability', 'no leader was seen yet')];

@@ -1,5 +1,3 @@
-/** Findings about learners that wait for their promotion. */
-
 import { duration, formatCount, formatNumber, hexId, percent } from '../../../base/text/quantities.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict } from '../finding.js';
@@ -36,7 +34,7 @@ export function judgeLearner(evidence: ClusterEvidence): readonly Verdict[] {
 }
 
 /**
- * Reports that only learners answer. That happens on a master whose join was not finished: etcdscope finds
+ * Reports that only learners respond. That happens on a master whose join was not finished: etcdscope finds
  * its own learner, which does not list the other members.
  */
 function judgeOnlyLearners(evidence: ClusterEvidence): Verdict | undefined {

@@ -1,5 +1,3 @@
-/** Findings about the responses and errors of members, and about endpoints. */
-
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence, DeadEndpoint, MemberEvidence, ProbeFailure, Stranger } from '../evidence.js';

@@ -6,7 +6,7 @@ import { findRespondingMembers, formatList, memberLabel } from '../responding-me
 const startingMs = 30_000;
 
 /**
- * Finds voters that answer us, but have no connection to each other. While both reach the leader, nothing else
+ * Finds voters that respond to us, but have no connection to each other. While both reach the leader, nothing else
  * shows that.
  */
 export function judgePeerConnections(evidence: ClusterEvidence): readonly Verdict[] {

@@ -1,5 +1,3 @@
-/** Findings about a slow network between members. */
-
 import { shortDuration } from '../../../base/text/quantities.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, reportOk, type Verdict } from '../finding.js';
@@ -7,8 +5,8 @@ import { areSlow, type CurrentFigures, chooseFigures, findMeasuredMembers } from
 import { formatList, labelOf } from '../responding-members.js';
 
 /**
- * The limit of etcd's own alert rules is 150 ms. This is the next bound of the histogram: what lies between two
- * bounds is an estimate.
+ * The limit of etcd's own alert rules is 150 ms. This is the next bucket boundary of the histogram: values inside a
+ * bucket are interpolated.
  */
 const roundTripWarningMs = 204.8;
 /** Members measure a round trip only twice a minute. */

@@ -1,5 +1,3 @@
-/** Findings about failed proposals. */
-
 import { duration, formatNumber } from '../../../base/text/quantities.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, reportOk, type Verdict } from '../finding.js';

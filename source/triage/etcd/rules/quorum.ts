@@ -1,5 +1,3 @@
-/** Findings about the quorum and the number of voters. */
-
 import { formatCount } from '../../../base/text/quantities.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
@@ -24,12 +22,12 @@ import { promotionCommand } from './repair-commands.js';
 /** Counts of the voting members. */
 interface Margin {
   readonly voters: number;
-  /** Those that answer, and are not cut off from the others. */
+  /** Those that respond, and are not cut off from the others. */
   readonly responding: number;
   readonly needed: number;
-  /** The number of voters that may still fail. Negative when fewer response than a quorum needs. */
+  /** The number of voters that may still fail. Negative when fewer respond than a quorum needs. */
   readonly spare: number;
-  /** Voters that could not be asked and may be well. */
+  /** Voters that could not be asked and may be healthy. */
   readonly unprobed: number;
 }
 
@@ -85,7 +83,7 @@ export function isQuorumLost(evidence: ClusterEvidence): boolean {
   );
 }
 
-/** True when a linearizable read was answered, or when enough members respond and this user may not read. */
+/** True when a linearizable read was served, or when enough members respond and this user may not read. */
 export function hasQuorum(evidence: ClusterEvidence): boolean {
   const { quorumRead, membership } = evidence;
   return (

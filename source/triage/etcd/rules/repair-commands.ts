@@ -5,7 +5,7 @@ import { type EtcdscopeCommand, etcdscopeCommand, type TypedCommand } from '../t
 
 /** Commands that several findings recommend. Each runs as it is typed. */
 
-/** The file name has the time of the first look, so that no earlier snapshot is overwritten. */
+/** The file name has the time of the first probe, so that no earlier snapshot is overwritten. */
 export function nameSnapshot({ history }: ClusterEvidence): string {
   const day = calendarDay(history.sinceMs).replaceAll('-', '');
   const time = clockTime(history.sinceMs).replaceAll(':', '');

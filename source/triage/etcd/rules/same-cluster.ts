@@ -1,5 +1,3 @@
-/** Findings about a cluster that was replaced or has lost revisions. */
-
 import { duration, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence, OlderData, SeenCluster } from '../evidence.js';
@@ -9,7 +7,7 @@ import { findRespondingMembers } from '../responding-members.js';
 import { etcdscopeCommand, hostCommand } from '../typed-command.js';
 import { findNewestBackup } from './backups.js';
 
-/** Revisions that the cluster may be behind what was seen, because a member that lags answers. */
+/** Revisions that the cluster may be behind what was seen, because a member that lags may respond. */
 const revisionSlack = 1_000;
 
 export const isFarBelow = (revision: number, seen: number): boolean => revision + revisionSlack < seen;

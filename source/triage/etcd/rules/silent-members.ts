@@ -1,5 +1,3 @@
-/** Findings about members that do not respond. */
-
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdCommands } from '../../../etcd/distributions/installation.js';
@@ -83,7 +81,7 @@ function judgeDownVoters(evidence: ClusterEvidence, down: readonly MemberEvidenc
 
 /**
  * True for a member that does not respond here, but runs: others hear from it. Also true when the cluster has a
- * quorum that those that answer cannot form, as seen through an SSH tunnel to one member: some of the silent ones
+ * quorum that those that respond cannot form, as seen through an SSH tunnel to one member: some of the silent ones
  * run then.
  */
 function mayRun(evidence: ClusterEvidence, { id }: MemberEvidence): boolean {
@@ -93,7 +91,7 @@ function mayRun(evidence: ClusterEvidence, { id }: MemberEvidence): boolean {
   );
 }
 
-/** Recommends no replacement, because the members may be well. */
+/** Recommends no replacement, because the members may be healthy. */
 function judgeHiddenVoters(evidence: ClusterEvidence, hidden: readonly MemberEvidence[]): Verdict {
   const { status, log } = commandsOf(evidence);
   const [verb, object, urls, host] =
@@ -145,7 +143,7 @@ function replacementCommands(
   return [isProbablyReplaced(evidence) ? removalCommand(first.id) : replacementCommand(first)];
 }
 
-/** True when the certificate is outside its dates. The finding about certificates then reports the member. */
+/** True when the certificate is outside its validity period. The finding about certificates then reports the member. */
 export function hasBadDates({ certificate }: MemberEvidence, nowMs: number): boolean {
   if (!certificate.known || certificate.value === undefined) {
     return false;

@@ -1,5 +1,3 @@
-/** Findings about the quota and the free space in the database. */
-
 import { byteSize, duration, percent } from '../../../base/text/quantities.js';
 import { defaultQuotaBytes, type EtcdCommands } from '../../../etcd/distributions/installation.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';

@@ -1,5 +1,3 @@
-/** Findings about the versions of etcd that the members run. */
-
 import { safeText } from '../../../base/text/safe-text.js';
 import { type Defect, findDefects, findFixedVersion } from '../defects.js';
 import type { ClusterEvidence } from '../evidence.js';

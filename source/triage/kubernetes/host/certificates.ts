@@ -1,5 +1,3 @@
-/** Finds the certificates of Kubernetes on this host. */
-
 import type { X509Certificate } from 'node:crypto';
 import { ConnectionError } from '../../../etcd/connect/connection-error.js';
 import { directoryOf } from '../../../etcd/connect/discovery/shell-words.js';
@@ -34,7 +32,7 @@ const kubeconfigs = ['admin', 'super-admin', 'controller-manager', 'scheduler', 
 
 export interface HostCertificates {
   readonly certificates: readonly HostCertificate[];
-  /** Fingerprints of the authorities that sign for the API server. They show which cluster this host belongs to. */
+  /** Fingerprints of the CAs that sign for the API server. They show which cluster this host belongs to. */
   readonly authorities: readonly string[];
   /** The name of this node, from the kubelet's certificate. */
   readonly nodeName: string | undefined;

@@ -35,7 +35,7 @@ const masterTraces: Readonly<Record<HostKind, readonly string[]>> = {
 
 export interface ReadHost {
   readonly evidence: HostEvidence;
-  /** Fingerprints of the cluster's authorities, as this host has them. */
+  /** Fingerprints of the cluster's CAs, as this host has them. */
   readonly authorities: readonly string[];
 }
 

@@ -1,5 +1,3 @@
-/** Reads the static pods of this master. */
-
 import { listNames } from '../../../etcd/connect/discovery/host-files.js';
 import { manifestDirectory } from '../../../etcd/connect/discovery/static-pod.js';
 import { findYamlValue, itemsOf, textOf } from '../../../etcd/connect/discovery/yaml/yaml-value.js';
@@ -11,7 +9,7 @@ import { findProgram, type ManifestProgram } from './manifest.js';
 export const apiServer = 'kube-apiserver';
 const programs = [apiServer, 'kube-controller-manager', 'kube-scheduler'];
 
-/** Manifests with more programs than these are not looked into. */
+/** Manifests with more programs than these are not parsed. */
 const manifestsMax = 50;
 
 export interface StaticPods {

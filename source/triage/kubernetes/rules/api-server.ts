@@ -1,5 +1,3 @@
-/** Findings about the API server. */
-
 import { clockTime, duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/finding.js';

@@ -1,5 +1,3 @@
-/** Findings about aggregated APIs. */
-
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { reportOk, type Verdict } from '../../etcd/finding.js';
@@ -13,7 +11,7 @@ import { describeBackend, describeNeed, findDeadBackend, showPods } from './webh
 /** A server that was just installed needs a while until it responds. */
 const startMs = 180_000;
 
-/** Reports groups of the API that no server responds for. */
+/** Reports groups of the API that no server serves. */
 export function judgeApiServices(evidence: KubernetesEvidence): readonly Verdict[] {
   const { items } = evidence.apiServices;
   const away = items.filter((item) => isAway(item, evidence));

@@ -1,5 +1,3 @@
-/** Findings about certificate signing requests. */
-
 import { duration, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Verdict } from '../../etcd/finding.js';

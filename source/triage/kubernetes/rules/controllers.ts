@@ -1,5 +1,3 @@
-/** Findings about the scheduler and the controller manager. */
-
 import { duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { reportOk, type Verdict } from '../../etcd/finding.js';

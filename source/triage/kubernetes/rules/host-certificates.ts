@@ -1,5 +1,3 @@
-/** Findings about the certificates of Kubernetes. */
-
 import { calendarDay, duration, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdCommands, type Renewal } from '../../../etcd/distributions/installation.js';

@@ -1,5 +1,3 @@
-/** Findings about namespaces that are being deleted. */
-
 import { duration, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';

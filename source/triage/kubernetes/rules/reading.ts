@@ -1,5 +1,3 @@
-/** Findings about gaps in the evidence. */
-
 import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { reportUnknown, type Verdict } from '../../etcd/finding.js';
@@ -39,6 +37,6 @@ export function judgeReading(evidence: KubernetesEvidence): readonly Verdict[] {
   ];
 }
 
-/** True when etcd answered nothing at all. */
+/** True when no read of etcd succeeded. */
 export const isUnreadable = (evidence: KubernetesEvidence): boolean =>
   Object.values(listReadings(evidence)).every(({ problem, read }) => problem !== undefined && read === 0);

@@ -1,5 +1,3 @@
-/** Findings about admission webhooks. */
-
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { reportOk, type Verdict } from '../../etcd/finding.js';
