@@ -1,7 +1,6 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { formatList } from '../../triage/etcd/responding-members.js';
 import { findExisting, listReportPaths, type ReportFiles } from '../../triage/report/save-report.js';
-import { askLine } from '../shared/ask-line.js';
+import { requireYes } from '../shared/ask-line.js';
 import { type CommandIo, UsageError } from '../shared/command.js';
 
 /**
@@ -26,9 +25,6 @@ export async function chooseReportFiles(
     throw new UsageError(`${files} exists already: name another file, or add --yes to replace it`);
   }
   const declined = `not confirmed: ${files} is kept, and nothing was read`;
-  const typed = await askLine(`${files} exists already. Replace it? [y/N] `, declined, io);
-  if (!/^y(es)?$/iu.test(typed.trim())) {
-    throw new ExpectedError(declined);
-  }
+  await requireYes({ question: `${files} exists already. Replace it?`, declined }, io);
   return { paths, isReplacing: true };
 }

@@ -22,7 +22,10 @@ async function confirm(text: string, io: CommandIo): Promise<void> {
   const timeout = AbortSignal.timeout(responseTimeoutMs);
   const signal = AbortSignal.any([io.signal, timeout]);
   try {
-    await requireYes('not confirmed; nothing was set up', { ...io, signal });
+    await requireYes(
+      { question: 'Continue?', declined: 'not confirmed; nothing was set up', hasNoDefault: true },
+      { ...io, signal },
+    );
   } catch (error) {
     if (io.signal.aborted || !timeout.aborted) {
       throw error;

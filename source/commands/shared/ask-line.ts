@@ -5,13 +5,16 @@ import { write } from './output/write.js';
 
 /**
  * Asks a question on the terminal, and returns the line that is typed.
- * @param declined the message for ctrl+c and ctrl+d, which count as "no"
+ * @param declined the message for ctrl+c, ctrl+d and the end of input, which count as "no"
  * @throws Error with that message; the signal's reason when the command is stopped
  */
 export async function askLine(question: string, declined: string, io: CommandIo): Promise<string> {
   const prompt = createInterface({ input: io.stdin, output: io.stderr });
+  // readline leaves a question pending when its input ends.
+  const closed = new AbortController();
+  prompt.once('close', () => closed.abort());
   try {
-    return await prompt.question(question, { signal: io.signal });
+    return await prompt.question(question, { signal: AbortSignal.any([io.signal, closed.signal]) });
   } catch (error) {
     if (io.signal.aborted) {
       throw error;
@@ -23,19 +26,41 @@ export async function askLine(question: string, declined: string, io: CommandIo)
   }
 }
 
+export interface Confirmation {
+  readonly question: string;
+  /** The error message for "no". */
+  readonly declined: string;
+  /**
+   * Makes Enter ask again, where it otherwise declines. For commands that are pasted from a runbook: a blank line
+   * must not let the shell run the next steps.
+   */
+  readonly hasNoDefault?: boolean;
+}
+
+/** Typing sends nothing after Enter in the same chunk. */
+const pastedLines = /(?:\r\n|\r(?!\n)|\n)./su;
+
 /**
- * Asks whether to continue, until the answer is yes or no. Lines that were pasted after the command are no answer. Reading
- * them keeps the shell from running them.
- * @param declined the message for "no"
- * @throws Error with that message; the signal's reason when the command is stopped
+ * Asks until the answer is yes or no. Pasted lines do not answer, and reading them keeps the shell from running them.
+ * @throws ExpectedError for "no"; the signal's reason when the command is stopped
  */
-export async function requireYes(declined: string, io: CommandIo): Promise<void> {
+export async function requireYes(
+  { question, declined, hasNoDefault = false }: Confirmation,
+  io: CommandIo,
+): Promise<void> {
+  const prompt = `${question} ${hasNoDefault ? 'Type yes or no:' : '[y/N]'} `;
   for (;;) {
-    const answer = (await askLine('Continue? Type yes or no: ', declined, io)).trim();
-    if (/^(?:y|yes)$/iu.test(answer)) {
+    let isPasted = false;
+    const detectPaste = (chunk: unknown): void => {
+      isPasted ||= pastedLines.test(String(chunk));
+    };
+    io.stdin.on('data', detectPaste);
+    const line = await askLine(prompt, declined, io).finally(() => io.stdin.off('data', detectPaste));
+    const answer = isPasted ? undefined : line.trim().toLowerCase();
+    if (answer === 'y' || answer === 'yes') {
       return;
     }
-    if (/^(?:n|no)$/iu.test(answer)) {
+    if (answer === 'n' || answer === 'no' || (answer === '' && !hasNoDefault)) {
       throw new ExpectedError(declined);
     }
   }

@@ -1,5 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { askLine } from './ask-line.js';
+import { requireYes } from './ask-line.js';
 import { type CommandIo, UsageError } from './command.js';
 import { write } from './output/write.js';
 
@@ -15,9 +14,5 @@ export async function confirmCost(cost: string, isAgreed: boolean, io: CommandIo
   if (io.stdin.isTTY !== true) {
     throw new UsageError('cannot ask for confirmation without a terminal; add --yes to accept this cost');
   }
-  const declined = 'not confirmed; nothing was read';
-  const typed = await askLine('Continue? [y/N] ', declined, io);
-  if (!/^y(es)?$/iu.test(typed.trim())) {
-    throw new ExpectedError(declined);
-  }
+  await requireYes({ question: 'Continue?', declined: 'not confirmed; nothing was read' }, io);
 }

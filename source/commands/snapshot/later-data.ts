@@ -40,7 +40,10 @@ export async function confirmOverLaterData(
   if (flags.has('yes') || io.stdin.isTTY !== true) {
     return;
   }
-  await requireYes('not confirmed; nothing was restored', io);
+  await requireYes(
+    { question: 'Continue?', declined: 'not confirmed; nothing was restored', hasNoDefault: true },
+    io,
+  );
 }
 
 const isEmpty = (directory: string): Promise<boolean> =>
