@@ -4,19 +4,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { auditPath, machineActor, machineFiles, openAuditLog } from '../../actions/plans/audit-file.js';
 import { nameStep } from '../../actions/plans/name-step.js';
-import {
-  canRun,
-  failedChecks,
-  type MaintenancePlan,
-  type PlanCheck,
-  type PlanPreview,
-  type PlanResult,
-} from '../../actions/plans/plan.js';
+import { canRun, failedChecks, type MaintenancePlan, type PlanResult } from '../../actions/plans/plan.js';
+import { listPlanSections, type PlanSection, sizeText } from '../../actions/plans/plan-sections.js';
 import { type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
 import { joinSizes, type StepReport } from '../../actions/plans/steps.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { Json } from '../../base/text/json-output.js';
-import { byteSize } from '../../base/text/quantities.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
@@ -28,7 +21,7 @@ import type { ConnectionTarget } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
 import { indent } from '../shared/output/indent.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
-import { write } from '../shared/output/write.js';
+import { linesText, write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 
 /** The flags of every command that changes a cluster. */
@@ -152,39 +145,31 @@ function createPorts(client: EtcdClient, io: CommandIo, readHost: ReadHost | und
   };
 }
 
-const checkSymbols: Readonly<Record<PlanCheck['result'], string>> = {
-  passed: '✔',
-  caution: '▲',
-  failed: '✖',
-};
-
-function previewTexts({ lines, isSecret }: PlanPreview, showSecrets: boolean): readonly string[] {
-  return isSecret && !showSecrets ? ['masked; --show-secrets shows it'] : lines;
-}
-
 function planText(
   plan: MaintenancePlan,
   flags: CommandFlags,
-  showSecrets: boolean,
+  showsSecrets: boolean,
   columns: number | undefined,
 ): string {
-  const linesOf = (lines: readonly string[], width?: number): string =>
-    lines.map((line) => `${indent(line, 4, width)}\n`).join('');
-  const textsOf = (texts: readonly string[]): string => linesOf(texts, columns);
-  return [
-    `${plan.title}\n`,
-    ...(plan.found === undefined ? [] : [`  Now\n${textsOf(plan.found)}`]),
-    `  What happens\n${textsOf(plan.happens)}`,
-    ...(plan.sameAs.length === 0
-      ? []
-      : [`  Same as\n${linesOf(plan.sameAs.map((command) => commandText(command, flags)))}`]),
-    `  Checked now\n${textsOf(plan.checks.map(({ result, text }) => `${checkSymbols[result]} ${text}`))}`,
-    ...(plan.preview === undefined ? [] : [`  Changes\n${linesOf(previewTexts(plan.preview, showSecrets))}`]),
-    `  Undo\n${textsOf([plan.undo])}`,
-    ...(plan.backup === undefined
-      ? []
-      : [`  Backup\n${textsOf([plan.backup.text])}${linesOf([commandText(plan.backup.command, flags)])}`]),
-  ].join('');
+  const wrapped = (text: string): string => indent(text, 4, columns);
+  const verbatim = (text: string): string => indent(text, 4, undefined);
+  const formatBody = (section: PlanSection): readonly string[] => {
+    switch (section.kind) {
+      case 'text':
+        return [...section.texts.map(wrapped), ...section.commands.map(verbatim)];
+      case 'checks':
+        return section.checks.map(({ text }) => wrapped(text));
+      case 'preview':
+        return section.preview.isSecret && !showsSecrets
+          ? [verbatim('masked; --show-secrets shows it')]
+          : section.preview.lines.map(verbatim);
+    }
+  };
+  const sections = listPlanSections(plan, flags);
+  return linesText([
+    plan.title,
+    ...sections.flatMap((section) => [`  ${section.label}`, ...formatBody(section)]),
+  ]);
 }
 
 /**
@@ -241,18 +226,9 @@ async function showProgress(
 
 /** Leaves out the message of a failure, because the caller throws it. After a signal, the program shows only that. */
 function resultText({ outcome, message, steps, auditPath: path }: RunResult): string {
-  const sizes = joinSizes(steps).map(
-    ({ member, before, after }) =>
-      `  ${member}: file ${byteSize(before.dbSize)} → ${byteSize(after.dbSize)}${inUseText(before.inUse, after.inUse)}\n`,
-  );
+  const sizes = joinSizes(steps).map((change) => `  ${sizeText(change)}\n`);
   const head = outcome === 'failed' ? '' : `${message}\n`;
   return `${head}${sizes.join('')}  audit log: ${path}\n`;
-}
-
-function inUseText(before: number | undefined, after: number | undefined): string {
-  return before === undefined || after === undefined
-    ? ''
-    : `, in use ${byteSize(before)} → ${byteSize(after)}`;
 }
 
 function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {

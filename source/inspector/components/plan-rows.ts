@@ -1,15 +1,15 @@
 /** Rows for the dialogs of actions: the plan, its checks, the changes and the result. */
 
 import type { MaintenancePlan, PlanCheck, PlanPreview } from '../../actions/plans/plan.js';
+import { listPlanSections } from '../../actions/plans/plan-sections.js';
 import type { RunResult, StepResult } from '../../actions/plans/run.js';
-import type { SizeChange } from '../../actions/plans/steps.js';
 import { cutEnd, wrap } from '../../base/text/cells.js';
 import { wrapParts } from '../../base/text/flow.js';
-import { byteSize, duration } from '../../base/text/quantities.js';
+import { duration } from '../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
 import { wrapCommand } from '../../base/text/wrap-command.js';
-import { type CommandFlags, commandText } from '../../triage/etcd/typed-command.js';
+import type { CommandFlags } from '../../triage/etcd/typed-command.js';
 
 const labelWidth = 16;
 
@@ -32,48 +32,32 @@ export function paragraph(text: string, width: number, tone?: Tone): readonly Ro
   return wrap(text, width).map((line) => [span(line, tone)]);
 }
 
-const checkSigns = {
-  passed: { text: '✔', tone: 'ok' },
-  caution: { text: '▲', tone: 'warning' },
-  failed: { text: '✖', tone: 'critical' },
-} as const;
+const checkTones = { passed: 'ok', caution: 'warning', failed: 'critical' } as const;
 
 /** Draws the checks. Those that passed share lines, and every other one has lines of its own. */
-function checkRows(checks: readonly PlanCheck[], width: number): readonly Row[] {
+function checkRows(label: string, checks: readonly PlanCheck[], width: number): readonly Row[] {
   const room = width - labelWidth;
-  const signed = checks.map(({ result, text }) => ({ result, text: `${checkSigns[result].text} ${text}` }));
-  const passed = signed.filter(({ result }) => result === 'passed').map(({ text }) => text);
-  const others = signed.filter(({ result }) => result !== 'passed');
+  const passed = checks.filter(({ result }) => result === 'passed').map(({ text }) => text);
+  const others = checks.filter(({ result }) => result !== 'passed');
   const lines = [
-    ...wrapParts(passed, '   ', room).map((text) => span(text, checkSigns.passed.tone)),
-    ...others.flatMap(({ result, text }) =>
-      wrap(text, room).map((line) => span(line, checkSigns[result].tone)),
-    ),
+    ...wrapParts(passed, '   ', room).map((text) => span(text, checkTones.passed)),
+    ...others.flatMap(({ result, text }) => wrap(text, room).map((line) => span(line, checkTones[result]))),
   ];
-  return lines.map((line, index) => [
-    span((index === 0 ? 'Checked now' : '').padEnd(labelWidth), 'dim'),
-    line,
-  ]);
+  return lines.map((line, index) => [span((index === 0 ? label : '').padEnd(labelWidth), 'dim'), line]);
 }
 
+/** Leaves out the preview, which `previewRows` draws at full width below the plan. */
 export function planRows(plan: MaintenancePlan, flags: CommandFlags, width: number): readonly Row[] {
-  const { backup } = plan;
-  const sameAs = plan.sameAs.map((command) => commandText(command, flags));
-  return [
-    ...labelledRows('Now', plan.found ?? [], width),
-    ...labelledRows('What happens', plan.happens, width),
-    ...labelledRows('Same as', sameAs, width, 'dim', wrapCommand),
-    ...checkRows(plan.checks, width),
-    ...labelledRows('Undo', [plan.undo], width),
-    ...labelledRows('Backup', backup === undefined ? [] : [backup.text], width),
-    ...labelledRows(
-      '',
-      backup === undefined ? [] : [commandText(backup.command, flags)],
-      width,
-      'dim',
-      wrapCommand,
-    ),
-  ];
+  return listPlanSections(plan, flags).flatMap((section) => {
+    if (section.kind !== 'text') {
+      return section.kind === 'checks' ? checkRows(section.label, section.checks, width) : [];
+    }
+    const { label, texts, commands } = section;
+    return [
+      ...labelledRows(label, texts, width),
+      ...labelledRows(texts.length === 0 ? label : '', commands, width, 'dim', wrapCommand),
+    ];
+  });
 }
 
 const diffTones: Readonly<Record<string, Tone>> = {
@@ -120,13 +104,4 @@ export function resultRows(result: RunResult, width: number): readonly Row[] {
   const isExplained = result.outcome === 'done' || result.steps.at(-1)?.outcome === 'failed';
   const tone = result.outcome === 'stopped' ? 'warning' : 'critical';
   return isExplained ? steps : [...steps, ...paragraph(result.message, width, tone)];
-}
-
-/** Returns text such as `m1: file 412 MB → 160 MB, in use 158 MB → 158 MB`. */
-export function sizeText({ member, before, after }: SizeChange): string {
-  const inUse =
-    before.inUse === undefined || after.inUse === undefined
-      ? ''
-      : `, in use ${byteSize(before.inUse)} → ${byteSize(after.inUse)}`;
-  return `${member}: file ${byteSize(before.dbSize)} → ${byteSize(after.dbSize)}${inUse}`;
 }

@@ -2,6 +2,7 @@
 
 import { nameStep } from '../../../actions/plans/name-step.js';
 import type { MaintenancePlan, PlanStep } from '../../../actions/plans/plan.js';
+import { sizeText } from '../../../actions/plans/plan-sections.js';
 import { canResume, type RunResult, restartAdvice, stopsAtOnce } from '../../../actions/plans/run.js';
 import { joinSizes } from '../../../actions/plans/steps.js';
 import { fit, fitRight, wrap } from '../../../base/text/cells.js';
@@ -10,7 +11,7 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { DialogModel } from '../../components/pane-model.js';
-import { labelledRows, paragraph, resultRows, sizeText, stepSign } from '../../components/plan-rows.js';
+import { labelledRows, paragraph, resultRows, stepSign } from '../../components/plan-rows.js';
 import { progressBar } from '../../components/progress-bar.js';
 import { columnWidth } from '../../components/table.js';
 import type { ActionsDialog, RunningDialog, StepProgress } from '../dialog.js';

@@ -1,0 +1,44 @@
+/** The sections of a plan in their order, as both commands and the inspector show them. */
+
+import { byteSize } from '../../base/text/quantities.js';
+import { type CommandFlags, commandText } from '../../triage/etcd/typed-command.js';
+import type { MaintenancePlan, PlanCheck, PlanPreview } from './plan.js';
+import type { SizeChange } from './steps.js';
+
+export type PlanSection = { readonly label: string } & (
+  | { readonly kind: 'text'; readonly texts: readonly string[]; readonly commands: readonly string[] }
+  /** Each check's text begins with its sign. */
+  | { readonly kind: 'checks'; readonly checks: readonly PlanCheck[] }
+  | { readonly kind: 'preview'; readonly preview: PlanPreview }
+);
+
+const checkSigns: Readonly<Record<PlanCheck['result'], string>> = { passed: '✔', caution: '▲', failed: '✖' };
+
+export function listPlanSections(plan: MaintenancePlan, flags: CommandFlags): readonly PlanSection[] {
+  const { found, happens, sameAs, preview, undo, backup } = plan;
+  const section = (label: string, texts: readonly string[], commands: typeof sameAs = []): PlanSection => ({
+    kind: 'text',
+    label,
+    texts,
+    commands: commands.map((command) => commandText(command, flags)),
+  });
+  const checks = plan.checks.map(({ result, text }) => ({ result, text: `${checkSigns[result]} ${text}` }));
+  return [
+    ...(found === undefined ? [] : [section('Now', found)]),
+    section('What happens', happens),
+    ...(sameAs.length === 0 ? [] : [section('Same as', [], sameAs)]),
+    { kind: 'checks', label: 'Checked now', checks },
+    ...(preview === undefined ? [] : [{ kind: 'preview', label: 'Changes', preview } as const]),
+    section('Undo', [undo]),
+    ...(backup === undefined ? [] : [section('Backup', [backup.text], [backup.command])]),
+  ];
+}
+
+/** Returns text such as `m1: file 412 MB → 160 MB, in use 158 MB → 158 MB`. */
+export function sizeText({ member, before, after }: SizeChange): string {
+  const inUse =
+    before.inUse === undefined || after.inUse === undefined
+      ? ''
+      : `, in use ${byteSize(before.inUse)} → ${byteSize(after.inUse)}`;
+  return `${member}: file ${byteSize(before.dbSize)} → ${byteSize(after.dbSize)}${inUse}`;
+}
