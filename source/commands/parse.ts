@@ -93,6 +93,7 @@ function parseLoosely(argv: readonly string[], specs: readonly FlagSpec[]) {
       type: spec.type,
       isMultiple: spec.isRepeatable === true,
       ...(spec.short === undefined ? {} : { shortFlag: spec.short }),
+      ...(spec.formerName === undefined ? {} : { aliases: [camelCase(spec.formerName)] }),
     };
   }
   try {

@@ -53,7 +53,7 @@ export function parseGetRequest({ flags, io }: Invocation, operands: readonly st
     labels: labels === undefined ? undefined : checkSelector(() => parseLabelSelector(labels)),
     fields: parseText(flags, 'field-selector'),
     sortBy: sortBy === undefined ? undefined : parseSortKey(sortBy),
-    isOnlyUnhealthy: flags.has('not-well'),
+    isOnlyUnhealthy: flags.has('unhealthy'),
     print: {
       output: parseOutputForm(parseText(flags, 'output')),
       withNamespace: namespace === undefined,

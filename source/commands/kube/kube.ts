@@ -28,7 +28,8 @@ const getFlags: readonly FlagSpec[] = [
     description: 'only objects with these fields, such as spec.nodeName=node-a',
   },
   {
-    name: 'not-well',
+    name: 'unhealthy',
+    formerName: 'not-well',
     type: 'boolean',
     description:
       'only objects with problems: pods that crash or wait, nodes that are not ready, missing replicas',
@@ -117,7 +118,7 @@ export const kubeCommand: Command = {
   ],
   examples: [
     { line: 'etcdscope kube get pods -A -o wide', does: 'all pods, with their nodes' },
-    { line: 'etcdscope kube get pods -A --not-well', does: 'the pods with problems' },
+    { line: 'etcdscope kube get pods -A --unhealthy', does: 'the pods with problems' },
     { line: 'etcdscope kube get deploy,svc -n shop -l app=web', does: 'deployments and services of one app' },
     {
       line: 'etcdscope kube describe pod web-1 -n shop',
