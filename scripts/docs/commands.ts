@@ -1,4 +1,5 @@
 import { nodeCommand } from '../../source/commands/local/node.js';
+import { listExitCodes } from '../../source/commands/program/exit-codes.js';
 import { loadCommands, loadInspector } from '../../source/commands/registry.js';
 import type { Command } from '../../source/commands/shared/command.js';
 import { connectionFlags } from '../../source/commands/shared/connection-flags.js';
@@ -26,7 +27,8 @@ export async function commandSections(): Promise<string> {
   return sections.join('\n\n');
 }
 
-function describeCommand({ name, summary, operands, flags, connects, raw, examples }: Command): string {
+function describeCommand(command: Command): string {
+  const { name, summary, operands, flags, connects, raw, exitCodes, examples } = command;
   const usage = ['etcdscope', name, operands, raw === true ? '' : '[FLAGS]']
     .filter((word) => word !== '')
     .join(' ');
@@ -36,6 +38,7 @@ function describeCommand({ name, summary, operands, flags, connects, raw, exampl
     flags.length === 0 ? '' : flagTable(flags),
     raw === true ? 'Its flags are listed with [the bundled server](server.md#flags).' : '',
     connects ? 'It also takes the [connection flags](#connection-flags).' : '',
+    exitCodes === undefined ? '' : table(['exit code', 'means'], listExitCodes(command)),
     exampleLines(examples),
   ];
   return parts.filter((part) => part !== '').join('\n\n');

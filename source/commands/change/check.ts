@@ -47,6 +47,11 @@ export const checkCommand: Command = {
     },
     ...gateFlags,
   ],
+  exitCodes: [
+    { code: 0, meaning: 'the cluster is fast enough, or a dry run' },
+    { code: 1, meaning: 'the cluster is too slow' },
+    { code: couldNotTest, meaning: 'the test could not run, or was refused' },
+  ],
   examples: [
     {
       line: 'etcdscope check perf --dry-run',
@@ -54,7 +59,7 @@ export const checkCommand: Command = {
     },
     {
       line: 'etcdscope check perf --duration 10s',
-      does: 'exit code 0 fast enough, 1 too slow, 3 could not test',
+      does: 'run a short test',
     },
   ],
   run: runCheck,

@@ -108,6 +108,11 @@ export const copyCommand: Command = {
     { name: 'hex', type: 'boolean', description: 'PREFIX and --to-prefix are hexadecimal' },
     ...gateFlags,
   ],
+  exitCodes: [
+    { code: allEqual, meaning: 'every key has the same value on both sides, or a dry run' },
+    { code: different, meaning: 'some keys differ' },
+    { code: couldNotCopy, meaning: 'the copy failed, or was refused' },
+  ],
   examples: [
     {
       line: 'etcdscope copy /config/ --to https://10.0.0.9:2379 --dry-run',
@@ -119,7 +124,7 @@ export const copyCommand: Command = {
     },
     {
       line: 'etcdscope copy "" --to new --once',
-      does: 'copy all keys to the saved context new; exit code 0 all equal, 1 some differ, 3 could not copy',
+      does: 'copy all keys to the saved context new, compare both sides and exit',
     },
   ],
   run: runCopy,

@@ -20,6 +20,10 @@ export const healthCommand: Command = {
   maxOperands: 0,
   connects: true,
   flags: [formatFlag],
+  exitCodes: [
+    { code: 0, meaning: 'every endpoint is healthy' },
+    { code: 1, meaning: 'an endpoint is unhealthy, or the check failed' },
+  ],
   examples: [
     { line: 'etcdscope health', does: 'check every endpoint, and its alarms' },
     { line: 'etcdscope health -w json', does: 'the same for a monitoring check' },

@@ -25,6 +25,14 @@ export const statusCommand: Command = {
   maxOperands: 0,
   connects: true,
   flags: [formatFlag],
+  exitCodes: [
+    { code: 0, meaning: 'every member responds' },
+    {
+      code: 1,
+      meaning:
+        'a member does not respond, an endpoint is not a member, the cluster was replaced, or the command failed',
+    },
+  ],
   examples: [
     { line: 'etcdscope status', does: 'the whole cluster in one table' },
     { line: 'etcdscope status -w json', does: 'the same for a program; ids are hexadecimal text' },

@@ -27,8 +27,7 @@ import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
 import { confirmCost } from '../shared/read-cost.js';
-
-const couldNotLook = 3;
+import { triageExitCodes, uncheckedExitCode } from '../shared/triage-exit-codes.js';
 
 export const triageCommand: Command = {
   name: 'triage',
@@ -71,6 +70,7 @@ export const triageCommand: Command = {
     },
     formatFlag,
   ],
+  exitCodes: triageExitCodes,
   examples: [
     {
       line: 'etcdscope triage',
@@ -86,10 +86,6 @@ export const triageCommand: Command = {
   run: runTriage,
 };
 
-/**
- * Returns exit code 3 when the cluster could not be checked, so that a script does not take this for a
- * finding.
- */
 async function runTriage(invocation: Invocation): Promise<number> {
   const { flags, io } = invocation;
   const name = flags.get('report');
@@ -102,7 +98,7 @@ async function runTriage(invocation: Invocation): Promise<number> {
     }
     const reason = explainError(error);
     await write(io.stderr, `etcdscope: could not check the cluster: ${reason}\n`);
-    return couldNotLook;
+    return uncheckedExitCode;
   }
 }
 
@@ -136,7 +132,7 @@ async function showTriage(
   const connection = { source: target.source, endpoints: target.options.endpoints };
   const subject = { evidence, findings, commandFlags, connection };
   if (files !== undefined && !(await writeReport(client, target, subject, files, io))) {
-    return couldNotLook;
+    return uncheckedExitCode;
   }
   return triageExitCode(evidence, findings);
 }

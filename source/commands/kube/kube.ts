@@ -4,6 +4,7 @@ import { type Command, type FlagSpec, type Invocation, UsageError } from '../sha
 import { fileFlag } from '../shared/file-flag.js';
 import { momentFlags } from '../shared/moment-flags.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
+import { triageExitCodes } from '../shared/triage-exit-codes.js';
 import { registryFlag } from './open-objects.js';
 
 const getFlags: readonly FlagSpec[] = [
@@ -116,6 +117,7 @@ export const kubeCommand: Command = {
     ...momentFlags,
     registryFlag,
   ],
+  exitCodes: [...triageExitCodes.map((each) => ({ ...each, action: 'triage' }))],
   examples: [
     { line: 'etcdscope kube get pods -A -o wide', does: 'all pods, with their nodes' },
     { line: 'etcdscope kube get pods -A --unhealthy', does: 'the pods with problems' },
@@ -132,7 +134,7 @@ export const kubeCommand: Command = {
     { line: 'etcdscope kube serve', does: 'have kubectl and k9s read from etcd, without the API server' },
     {
       line: 'etcdscope kube triage',
-      does: 'why Kubernetes does not work; ends with 0 healthy, 1 warnings, 2 critical, 3 could not look',
+      does: 'why Kubernetes does not work',
     },
   ],
   run: runKube,

@@ -15,9 +15,9 @@ import { parseMomentFlags } from '../shared/moment-flags.js';
 import { describeFindings } from '../shared/output/findings.js';
 import { createPrinter, type OutputFormat, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
+import { uncheckedExitCode } from '../shared/triage-exit-codes.js';
 import { type OpenObjects, withObjects } from './open-objects.js';
 
-const couldNotLook = 3;
 const podsMax = 10_000;
 
 /** `kube triage`: why Kubernetes does not work, from what etcd and this host's files hold. */
@@ -30,10 +30,9 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
     if (error instanceof UsageError) {
       throw error;
     }
-    // Exit code 3 says that nothing was judged, so that a monitoring check takes it for no finding.
     const reason = explainError(error);
     await write(invocation.io.stderr, `etcdscope: could not check Kubernetes: ${reason}\n`);
-    return couldNotLook;
+    return uncheckedExitCode;
   }
 }
 

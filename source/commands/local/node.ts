@@ -9,7 +9,7 @@ import { PeerLinks } from '../../../node-core/peers/peer-links.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { cutWord } from '../../local/cluster/member-process.js';
 import { removeTemporaryData } from '../../local/temporary-data.js';
-import { exampleSection, flagSection } from '../program/help.js';
+import { exampleSection, exitCodeSection, flagSection } from '../program/help.js';
 import type { Command, CommandIo, FlagSpec, Invocation } from '../shared/command.js';
 import { debugFlag } from '../shared/information-flags.js';
 import { write } from '../shared/output/write.js';
@@ -117,7 +117,7 @@ async function runBundledServer(
   if (rest.some((word) => helpFlags.includes(word))) {
     await write(
       io.stdout,
-      `\n${flagSection('Flags of etcdscope', [debugFlag], io.stdout.columns)}\n\n${exampleSection(nodeCommand.examples)}\n`,
+      `\n${flagSection('Flags of etcdscope', [debugFlag], io.stdout.columns)}\n\n${exitCodeSection(nodeCommand, io.stdout.columns)}\n\n${exampleSection(nodeCommand.examples)}\n`,
     );
   }
   return code;

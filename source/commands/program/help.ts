@@ -2,6 +2,7 @@ import { cellWidth, wrap } from '../../base/text/cells.js';
 import type { Command, Example, FlagSpec } from '../shared/command.js';
 import { informationFlags } from '../shared/information-flags.js';
 import { tableText } from '../shared/output/table.js';
+import { listExitCodes } from './exit-codes.js';
 
 /** `etcdscope COMMAND --help`. `connectionFlags` are shown when the command connects. */
 export function commandHelp(
@@ -16,6 +17,7 @@ export function commandHelp(
     `Usage\n  ${usage.join(' ')}${aliases.length > 0 ? `\n  also: ${aliases.join(', ')}` : ''}`,
     flagSection('Flags', [...command.flags, ...informationFlags], columns),
     command.connects ? flagSection('Connection', connectionFlags, columns) : '',
+    exitCodeSection(command, columns),
     exampleSection(command.examples),
   ]);
 }
@@ -37,6 +39,7 @@ export function programHelp(
     `Commands\n${list}`,
     flagSection('Flags', [...inspector.flags, ...informationFlags], columns),
     flagSection('Connection', connectionFlags, columns),
+    exitCodeSection(inspector, columns),
     exampleSection(inspector.examples),
   ]);
 }
@@ -93,6 +96,9 @@ function flagText(flag: FlagSpec): string {
 /** The description of a flag, after the actions that take it: `restore: directory…`. */
 export const describeFlag = ({ actions, description }: FlagSpec): string =>
   actions === undefined ? description : `${actions.join(', ')}: ${description}`;
+
+export const exitCodeSection = (command: Command, columns: number | undefined): string =>
+  `Exit codes\n${formatTable(listExitCodes(command), columns)}`;
 
 export function exampleSection(examples: readonly Example[]): string {
   const lines = examples.map((example) => `  ${example.line}\n      ${example.does}`);

@@ -42,8 +42,7 @@ const unfinishedExitCode = 2;
 
 export const damagedCommand: Command = {
   name: 'damaged',
-  summary:
-    'find values that an API server cannot read, each of which makes kubectl fail for its whole kind; exit code 0 none, 1 some, 2 search not completed',
+  summary: 'find values that an API server cannot read, each of which makes kubectl fail for its whole kind',
   operands: '[PREFIX]',
   minOperands: 0,
   maxOperands: 1,
@@ -59,6 +58,11 @@ export const damagedCommand: Command = {
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
     formatFlag,
     fileFlag,
+  ],
+  exitCodes: [
+    { code: 0, meaning: 'no value is damaged' },
+    { code: damagedExitCode, meaning: 'a value is damaged, or the search could not start' },
+    { code: unfinishedExitCode, meaning: 'not all keys were searched' },
   ],
   examples: [
     { line: 'etcdscope damaged /registry/secrets/', does: 'find out why "kubectl get secrets -A" fails' },

@@ -38,6 +38,10 @@ export const decodeCommand: Command = {
     },
     managedFieldsFlag,
   ],
+  exitCodes: [
+    { code: 0, meaning: 'every value was decoded' },
+    { code: 1, meaning: 'a value is damaged, or cannot be read' },
+  ],
   examples: [
     {
       line: 'etcdctl get --print-value-only /registry/pods/default/web-1 | etcdscope decode',

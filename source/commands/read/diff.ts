@@ -68,12 +68,17 @@ export const diffCommand: Command = {
       description: 'compare the --file with the cluster as it is now',
     },
   ],
+  exitCodes: [
+    { code: same, meaning: 'no difference' },
+    { code: different, meaning: 'differences' },
+    { code: failed, meaning: 'could not compare' },
+  ],
   examples: [
     { line: 'etcdscope diff /registry/configmaps/kube-system/coredns', does: 'show its last change' },
     { line: 'etcdscope diff /config/limits --from 120 --to 340', does: 'compare two revisions of one key' },
     {
       line: 'etcdscope diff --prefix /registry/ --from 29253440',
-      does: 'list the keys that changed since then; exit code 0 none, 1 some, 2 failed',
+      does: 'list the keys that changed since then',
     },
     {
       line: 'etcdscope diff --prefix /registry/ --file old.db --file new.db',

@@ -43,8 +43,7 @@ const unfinishedExitCode = 2;
 
 export const searchCommand: Command = {
   name: 'search',
-  summary:
-    'find keys by a pattern, or by text in their values; exit code 0 found, 1 not found, 2 search not completed',
+  summary: 'find keys by a pattern, or by text in their values',
   operands: 'PATTERN [PREFIX]',
   minOperands: 1,
   maxOperands: 2,
@@ -79,6 +78,11 @@ export const searchCommand: Command = {
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
     formatFlag,
     fileFlag,
+  ],
+  exitCodes: [
+    { code: 0, meaning: 'a key matches' },
+    { code: notFoundExitCode, meaning: 'no key matches, or the search could not start' },
+    { code: unfinishedExitCode, meaning: 'not all keys were searched' },
   ],
   examples: [
     { line: 'etcdscope search coredns', does: 'list the best matches first' },

@@ -54,6 +54,13 @@ export interface Example {
   readonly does: string;
 }
 
+export interface ExitCode {
+  readonly code: number;
+  readonly meaning: string;
+  /** The action that it applies to, such as `drill`; all actions when left out. */
+  readonly action?: string;
+}
+
 export interface Command {
   readonly name: string;
   readonly aliases?: readonly string[];
@@ -71,6 +78,8 @@ export interface Command {
   /** The flags of a raw command, which parses them itself: for the shell's completion and the manual. */
   readonly loadRawFlags?: () => Promise<readonly FlagSpec[]>;
   readonly examples: readonly Example[];
+  /** Exit codes that mean more than success (0) and failure (1). */
+  readonly exitCodes?: readonly ExitCode[];
   /** @returns the exit code. Failures that end the command are thrown. */
   run(invocation: Invocation): Promise<number>;
 }

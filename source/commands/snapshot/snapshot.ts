@@ -108,6 +108,11 @@ export const snapshotCommand: Command = {
     },
     formatFlag,
   ],
+  exitCodes: [
+    { code: 1, action: 'drill', meaning: 'the backup does not restore the cluster' },
+    { code: 2, action: 'save --dir', meaning: 'the backup is saved and verified, but there is a warning' },
+    { code: 3, action: 'drill', meaning: 'could not start, which says nothing about the backup' },
+  ],
   examples: [
     { line: 'etcdscope snapshot save backup.db', does: 'stream a snapshot of the cluster into backup.db' },
     {

@@ -1,6 +1,7 @@
 /** Builds the manual page from the data of the commands. */
 
 import type { Command, FlagSpec } from '../../shared/command.js';
+import { listExitCodes } from '../exit-codes.js';
 import {
   commandLine,
   commandWord,
@@ -45,7 +46,7 @@ export function manualPage(contents: ManualContents): string {
     `.Sh CONNECTION\n${connection}\n${flagList(connectionFlags)}`,
     `.Sh ENVIRONMENT\n${definitions(variables)}`,
     `.Sh FILES\n${definitions(files)}`,
-    `.Sh EXIT STATUS\n${definitions(exitCodes)}\n${ownExitCodes}`,
+    `.Sh EXIT STATUS\n${exitCodeList({})}\n.Pp\nCommands with other exit codes list them in\n.Sx COMMANDS .`,
     `.Sh EXAMPLES\n${examples(inspector.examples).replace('.Pp\n', '')}`,
     '.Sh SEE ALSO\n.Lk https://etcd.io/docs/ "The documentation of etcd"',
   ];
@@ -84,6 +85,7 @@ function commandSection(command: Command): string {
     ...(aliases.length === 0 ? [] : [paragraph(`Also called ${aliases.join(', ')}.`)]),
     ...(connects ? ['It also takes the flags in', '.Sx CONNECTION .'] : []),
     ...(flags.length === 0 ? [] : [flagList(flags)]),
+    ...(command.exitCodes === undefined ? [] : ['.Pp\nExit codes:', exitCodeList(command)]),
     examples(command.examples),
   ].join('\n');
 }
@@ -108,16 +110,5 @@ const files = [
   ],
 ] as const;
 
-const exitCodes = [
-  ['0', paragraph('done')],
-  ['1', paragraph('failed, with the reason on standard error')],
-  ['64', paragraph('the command line is wrong')],
-] as const;
-
-const ownExitCodes = `.Pp
-These commands have exit codes of their own.
-${definitions([
-  [commandWord('triage'), paragraph('0 healthy, 1 warnings, 2 critical, 3 could not check')],
-  [commandWord('diff'), paragraph('0 the same, 1 different, 2 could not compare')],
-  [commandWord('search'), paragraph('0 found, 1 not found, 2 search not completed')],
-])}`;
+const exitCodeList = (command: Pick<Command, 'exitCodes'>): string =>
+  definitions(listExitCodes(command).map(([code, meaning]) => [code, paragraph(meaning)]));

@@ -1,0 +1,32 @@
+import type { Command, ExitCode } from '../shared/command.js';
+
+export type ExitCodeRow = readonly [code: string, meaning: string];
+
+const defaultCodes: readonly ExitCode[] = [
+  { code: 0, meaning: 'success' },
+  { code: 1, meaning: 'failure; stderr has the reason' },
+];
+
+/** Every exit code of a command, in ascending order. */
+export function listExitCodes({
+  exitCodes = [],
+  raw,
+}: Pick<Command, 'exitCodes' | 'raw'>): readonly ExitCodeRow[] {
+  const isReplaced = ({ code }: ExitCode): boolean =>
+    exitCodes.some((own) => own.code === code && own.action === undefined);
+  const rows = [...defaultCodes.filter((each) => !isReplaced(each)), ...exitCodes]
+    .toSorted((one, other) => one.code - other.code)
+    .map(
+      ({ code, action, meaning }): ExitCodeRow => [
+        String(code),
+        action === undefined ? meaning : `${action}: ${meaning}`,
+      ],
+    );
+  return raw === true
+    ? rows
+    : [
+        ...rows,
+        ['64', 'invalid command line'],
+        ['128+N', 'stopped by signal N before it finished, such as 130 for ctrl+c'],
+      ];
+}
