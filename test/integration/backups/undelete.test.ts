@@ -8,6 +8,7 @@ import { haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { field, stored } from '../../support/kubernetes/wire-writer.js';
 import { runProgram } from '../../support/program/run-program.js';
+import { openShell } from '../../support/program/shell.js';
 import { openTerminal, type Terminal } from '../../support/program/terminal.js';
 
 const configMap = (name: string, text: string) =>
@@ -194,5 +195,27 @@ for (const version of oldestAndNewest) {
     assert.equal(await etcd.etcdctl('get', '/app/two', '--print-value-only'), 'newer\n');
     const gone = await undelete('/app/three');
     assert.match(gone.stderr, /\/app\/three did not exist at rev \d+/u);
+  });
+}
+
+for (const format of ['yaml', 'json']) {
+  test(`undelete -w ${format} masks a Secret on a terminal, but not in a pipe`, async (t) => {
+    if (!haveEtcd(t, '3.6')) {
+      return;
+    }
+    const etcd = await startEtcd({ version: '3.6' });
+    t.after(etcd.stop);
+    const client = connect(t, { endpoints: etcd.endpoints });
+    const key = '/registry/secrets/shop/password';
+    const metadata = field(1, field(1, 'password'), field(3, 'shop'));
+    const value = stored('v1', 'Secret', metadata, field(2, field(1, 'word'), field(2, 'horse')));
+    await client.kv.put({ key: Buffer.from(key), value });
+    await client.kv.deleteRange({ key: Buffer.from(key) });
+    const args = ['undelete', key, '-w', format, `--endpoints=${etcd.endpoints.join()}`];
+    const shell = await openShell(t, args);
+    assert.equal(await shell.backInShell(), 0);
+    assert.match(shell.written(), /word"?: .*masked/u);
+    assert.doesNotMatch(shell.written(), /aG9yc2U=/u);
+    assert.match((await runProgram(args)).stdout, /aG9yc2U=/u);
   });
 }

@@ -12,7 +12,7 @@ import { writeFileAtomically } from '../../../base/files/write-atomically.js';
 import { bytesField } from '../../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
-import { isSecretKind } from '../../../kubernetes/codec/mask.js';
+import { isSecretKind, maskSecrets } from '../../../kubernetes/codec/mask.js';
 import { kubectlJson } from '../../../kubernetes/codec/print-json.js';
 import type { KubeTree } from '../../../kubernetes/codec/tree.js';
 import type { Invocation } from '../../shared/command.js';
@@ -32,7 +32,7 @@ export async function printRestoration(
   const file = flags.get('save');
   const isMasked = file === undefined && io.stdout.isTTY === true && !flags.has('show-secrets');
   const documents = createPrinter({ flags, io }).formatManifests({
-    json: () => [listText(restoration)],
+    json: () => [listText(restoration, isMasked)],
     yaml: () => [...printObjects(objects, { showsSecrets: !isMasked })],
   });
   if (objects.length === 0) {
@@ -86,8 +86,8 @@ function describeSearch({ lost, again, revision, since }: Found): string {
 }
 
 /** A list that `kubectl apply` also takes. */
-function listText({ objects }: Restoration): string {
-  const items = objects.map(({ object }) => object.tree);
+function listText({ objects }: Restoration, isMasked: boolean): string {
+  const items = objects.map(({ object }) => (isMasked ? maskSecrets(object) : object).tree);
   return kubectlJson(
     new Map<string, KubeTree>([
       ['apiVersion', 'v1'],
