@@ -9,7 +9,6 @@ import {
   rangeStart,
   toBytes,
 } from '../../base/bytes/byte-string.js';
-import { isTooLarge } from '../../etcd/client/read-failure.js';
 import { ResponseSize } from '../../etcd/client/response-size.js';
 import { KeysAt, type KeyVersion, type SortedKeys } from '../../keyspace/history/keys-diff.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
@@ -193,26 +192,24 @@ export async function* readStoredKeys(
 ): AsyncGenerator<readonly StoredKey[], void> {
   const size = new ResponseSize(valuesFirst, valuesMost);
   for (let at = 0; at < wanted.length; ) {
-    const some = wanted.slice(at, at + size.next);
-    const requests = some.map(({ key, revision }) => ({ key: toBytes(key), revision }));
-    try {
-      const answers = await readRanges(requests, reads, signal);
-      const kvs = answers.flatMap((answer) => answer.kvs);
-      const bytes = kvs.reduce((sum, { value }) => sum + value.length, 0);
-      size.recordAnswer(some.length, bytes);
-      at += some.length;
-      yield kvs.map(({ key, value, lease, createRevision, modRevision }) => ({
-        key: fromBytes(key),
-        value,
-        lease,
-        createRevision,
-        modRevision,
-      }));
-    } catch (error) {
-      if (!isTooLarge(error) || some.length === 1) {
-        throw error;
-      }
-      size.shrink();
-    }
+    const responses = await size.request(wanted.length - at, (values) => {
+      const requests = wanted
+        .slice(at, at + values)
+        .map(({ key, revision }) => ({ key: toBytes(key), revision }));
+      return readRanges(requests, reads, signal);
+    });
+    const kvs = responses.flatMap((response) => response.kvs);
+    size.recordResponse(
+      responses.length,
+      kvs.reduce((sum, { value }) => sum + value.length, 0),
+    );
+    at += responses.length;
+    yield kvs.map(({ key, value, lease, createRevision, modRevision }) => ({
+      key: fromBytes(key),
+      value,
+      lease,
+      createRevision,
+      modRevision,
+    }));
   }
 }

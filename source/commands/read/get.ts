@@ -6,18 +6,12 @@ import {
   RangeRequest_SortTarget as SortTarget,
 } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import {
-  type ByteString,
-  fromBytes,
-  keyAfter,
-  prefixEnd,
-  rangeEnd,
-  toBytes,
-} from '../../base/bytes/byte-string.js';
+import { endOfKeys, fromBytes, keyAfter, sharedLength, toBytes } from '../../base/bytes/byte-string.js';
 import { formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { KeyScan, type ScannedKey } from '../../keyspace/search/key-scan.js';
+import { ResponseSize } from '../../etcd/client/response-size.js';
+import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
 import {
   type Command,
   type CommandIo,
@@ -36,8 +30,9 @@ import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { KeyPrinter } from './get-printer.js';
 
-/** Keys a request. The server counts the rest of the range for each request, so pages must not be small. */
-const pageKeys = 2_000;
+/** Keys in the first request, which serves most calls alone. 128 values of etcd's default maximum fit one response. */
+const firstKeys = 2_000;
+const firstValues = 128;
 /** Most keys that are read without `--limit`. */
 const unaskedKeysMax = 100_000;
 
@@ -194,7 +189,7 @@ function isSorted(request: Partial<RangeRequest>): boolean {
   return request.sortTarget !== SortTarget.KEY || request.sortOrder === SortOrder.DESCEND;
 }
 
-/** Reads a sorted answer in one request, because it cannot be paged by key. Refuses one that is too large. */
+/** Reads a sorted range in one request, because it cannot be paged by key. Refuses one that is too large. */
 async function printSorted(
   client: EtcdClient,
   request: Partial<RangeRequest>,
@@ -203,16 +198,17 @@ async function printSorted(
   io: CommandIo,
 ): Promise<number> {
   const { count } = await client.kv.range({ ...request, countOnly: true }, { signal: io.signal });
-  refuseLargeAnswer(count, limit);
-  const answer = await client.kv.range(
+  refuseLargeRange(count, limit);
+  const response = await client.kv.range(
     { ...request, limit: Number.isNaN(limit) ? 0 : limit },
     { signal: io.signal },
   );
-  await printer.printPage(answer.kvs);
-  await printer.end(answer);
+  await printer.printPage(response.kvs);
+  await printer.end(response);
   return 0;
 }
 
+/** The first request has the chosen consistency, and its response has the count and fixes the revision. */
 async function printPages(
   client: EtcdClient,
   request: Partial<RangeRequest>,
@@ -220,20 +216,21 @@ async function printPages(
   printer: KeyPrinter,
   io: CommandIo,
 ): Promise<number> {
-  let wanted = Number.isNaN(limit) || limit === 0 ? Number.POSITIVE_INFINITY : limit;
-  const first = await readPage(client, request, wanted, io.signal);
-  refuseLargeAnswer(first.count, limit);
+  let remaining = Number.isNaN(limit) || limit === 0 ? Number.POSITIVE_INFINITY : limit;
+  const pageKeys = request.keysOnly === true ? firstKeys : firstValues;
+  const first = await new ResponseSize(pageKeys, pageKeys).request(remaining, (keys) =>
+    client.kv.range({ ...request, limit: keys }, { signal: io.signal }),
+  );
+  refuseLargeRange(first.count, limit);
   await printer.printPage(first.kvs);
-  wanted -= first.kvs.length;
-  if (first.more && wanted > 0) {
-    for await (const kvs of readFurtherPages(client, request, first, io)) {
-      const page = kvs.slice(0, wanted);
-      await printer.printPage(page);
-      wanted -= page.length;
-      if (wanted <= 0) {
-        break;
-      }
-    }
+  remaining -= first.kvs.length;
+  const scan = first.more
+    ? new KeyScan(describeRest(request, first), createPacedReads(client, io))
+    : undefined;
+  while (scan?.done === false && remaining > 0) {
+    const page = (await scan.next(io.signal)).slice(0, remaining);
+    await printer.printPage(page.map(toKeyValue));
+    remaining -= page.length;
   }
   await printer.end(first);
   if (first.kvs.length === 0 && first.count === 0) {
@@ -242,51 +239,21 @@ async function printPages(
   return 0;
 }
 
-/** Reads the pages after the first, at the revision of the first, so that all keys are from one moment. */
-async function* readFurtherPages(
-  client: EtcdClient,
-  request: Partial<RangeRequest>,
-  first: RangeResponse,
-  io: CommandIo,
-): AsyncGenerator<readonly KeyValue[], void, void> {
-  const revision = request.revision || (first.header?.revision ?? 0);
-  const keyAfterPage = ({ kvs }: RangeResponse) => keyAfter(fromBytes(kvs.at(-1)?.key ?? new Uint8Array()));
-  const prefix = findPrefix(request);
-  if (prefix !== undefined) {
-    const withValues = request.keysOnly !== true;
-    const start = {
-      prefix,
-      from: keyAfterPage(first),
-      total: first.count,
-      revision,
-      isPast: true,
-      withValues,
-    };
-    const scan = new KeyScan(start, createPacedReads(client, io));
-    while (!scan.done) {
-      yield (await scan.next(io.signal)).map(toKeyValue);
-    }
-    return;
-  }
-  for (let page = first; page.more; ) {
-    page = await readPage(
-      client,
-      { ...request, revision, key: toBytes(keyAfterPage(page)) },
-      Number.POSITIVE_INFINITY,
-      io.signal,
-    );
-    yield page.kvs;
-  }
-}
-
-/** The prefix that a range covers exactly. undefined for any other range. */
-function findPrefix({
-  key = new Uint8Array(),
-  rangeEnd: end,
-}: Partial<RangeRequest>): ByteString | undefined {
-  const from = fromBytes(key);
-  const prefix = from === '\0' ? '' : from;
-  return end !== undefined && Buffer.compare(end, rangeEnd(prefixEnd(prefix))) === 0 ? prefix : undefined;
+/** The keys after the first response, at its revision. */
+function describeRest(request: Partial<RangeRequest>, { kvs, count, header }: RangeResponse): ScanStart {
+  const { key = new Uint8Array(), rangeEnd = new Uint8Array() } = request;
+  const [start, end] = [fromBytes(key), fromBytes(rangeEnd)];
+  const to = end === '\0' ? endOfKeys : end;
+  const last = kvs.at(-1);
+  return {
+    prefix: start.slice(0, sharedLength(start, to)),
+    from: last === undefined ? start : keyAfter(fromBytes(last.key)),
+    to,
+    total: count - kvs.length,
+    revision: request.revision || (header?.revision ?? 0),
+    isPast: true,
+    withValues: request.keysOnly !== true,
+  };
 }
 
 function toKeyValue({ key, value = new Uint8Array(), createRevision = 0, ...facts }: ScannedKey): KeyValue {
@@ -301,16 +268,7 @@ function describeNothingFound({
   return rangeEnd.length === 0 ? `${keyText(key)} does not exist\n` : 'no keys found\n';
 }
 
-function readPage(
-  client: EtcdClient,
-  request: Partial<RangeRequest>,
-  wanted: number,
-  signal: AbortSignal,
-): Promise<RangeResponse> {
-  return client.kv.range({ ...request, limit: Math.min(pageKeys, wanted) }, { signal });
-}
-
-function refuseLargeAnswer(count: number, limit: number): void {
+function refuseLargeRange(count: number, limit: number): void {
   if (Number.isNaN(limit) && count > unaskedKeysMax) {
     throw new UsageError(
       `${formatNumber(count)} keys match, and reading them all loads the member; ` +

@@ -1,7 +1,9 @@
-/** Wanted size of a response, in bytes. The member writes it in one piece while other requests wait. */
-const wantedBytes = 1_000_000;
-/** Larger responses are only wanted if they arrive within this time, in milliseconds. */
-const wantedMs = 1_000;
+import { isTooLarge } from './read-failure.js';
+
+/** Target size of a response, in bytes. The member writes it in one piece while other requests wait. */
+const targetBytes = 1_000_000;
+/** A bulk read gets larger responses only if they arrive within this time. */
+const targetMs = 1_000;
 
 /** Bytes of values whose sending costs a member about as much as visiting a key. */
 export const bytesOfVisit = 500;
@@ -11,39 +13,48 @@ export const bytesOfVisit = 500;
  * responses.
  */
 export class ResponseSize {
-  readonly #most: number;
+  readonly #max: number;
   readonly #bytes: number;
   readonly #growth: number;
   #next: number;
 
   /**
    * @param first values in the first request
-   * @param most values in any request
-   * @param haste larger responses, and sooner, for a reader who wants all values
+   * @param max values in any request
+   * @param bulk a larger target size and faster growth, for a reader of all values
    */
-  constructor(first: number, most: number, haste?: { readonly bytes: number; readonly growth: number }) {
+  constructor(first: number, max: number, bulk?: { readonly bytes: number; readonly growth: number }) {
     this.#next = first;
-    this.#most = most;
-    this.#bytes = haste?.bytes ?? wantedBytes;
-    this.#growth = haste?.growth ?? 2;
+    this.#max = max;
+    this.#bytes = bulk?.bytes ?? targetBytes;
+    this.#growth = bulk?.growth ?? 2;
   }
 
-  get next(): number {
-    return this.#next;
+  /**
+   * Calls `send` with the number of values to request, at most `remaining`. Retries with a quarter of that
+   * while the response is too large. Rejects with any other error, and when a single value is too large.
+   */
+  async request<T>(remaining: number, send: (values: number) => Promise<T>): Promise<T> {
+    for (;;) {
+      const values = Math.min(this.#next, remaining);
+      try {
+        return await send(values);
+      } catch (error) {
+        if (!isTooLarge(error) || values <= 1) {
+          throw error;
+        }
+        this.#next = Math.max(1, Math.floor(values / 4));
+      }
+    }
   }
 
-  /** Adjusts the number to the size of a response, and to the time that it took. */
-  recordAnswer(values: number, bytes: number, ms = 0): void {
+  /** Adjusts the number of values to the size and the latency of a response. */
+  recordResponse(values: number, bytes: number, ms = 0): void {
     if (values === 0) {
       return;
     }
-    const inTime = ms === 0 ? this.#bytes : Math.max(wantedBytes, (bytes / ms) * wantedMs);
+    const inTime = ms === 0 ? this.#bytes : Math.max(targetBytes, (bytes / ms) * targetMs);
     const fitting = Math.floor((Math.min(this.#bytes, inTime) * values) / Math.max(1, bytes));
-    this.#next = Math.max(1, Math.min(this.#most, fitting, this.#growth * this.#next));
-  }
-
-  /** Lowers the number after a response would have been too large. */
-  shrink(): void {
-    this.#next = Math.max(1, Math.floor(this.#next / 4));
+    this.#next = Math.max(1, Math.min(this.#max, fitting, this.#growth * this.#next));
   }
 }

@@ -1,5 +1,4 @@
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
-import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, keyAfter, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { isRevisionGone, isTooLarge, isUnimplemented } from '../../etcd/client/read-failure.js';
 import { bytesOfVisit, ResponseSize } from '../../etcd/client/response-size.js';
@@ -9,9 +8,10 @@ import { DirectoryListing, type ListingPorts, type RangeStreamFunction } from '.
 /** The keys to read, and how to read them. */
 export interface ScanStart {
   readonly prefix: ByteString;
-  /** The first key to read; undefined: the first below the prefix. */
+  /** Narrows the scan to the keys of the prefix in [from, to). Any range is inside the empty prefix. */
   readonly from?: ByteString;
-  /** Number of keys at `revision`, when both are known. */
+  readonly to?: ByteString;
+  /** Number of keys to read at `revision`, when both are known. */
   readonly total?: number | undefined;
   readonly revision?: number | undefined;
   /** True when only `revision` may be read. The scan fails if it is compacted. */
@@ -41,13 +41,14 @@ const valuesFirst = 8;
 const valuesMost = 500;
 
 /**
- * Reads every key below a prefix in byte order, page by page, at one revision as long as the server keeps it.
+ * Reads every key of a range in byte order, page by page, at one revision as long as the server keeps it.
  * A server that streams ranges gets a single request, and sends as fast as the scan reads. For others, the
  * scan lists keys in bounded pages, and reads values in a second request between known keys, so that no
  * response is large. After a failure the same page can be read again.
  */
 export class KeyScan {
   readonly #start: ScanStart;
+  readonly #end: ByteString;
   readonly #ports: ListingPorts;
   readonly #listing: DirectoryListing;
   readonly #size = new ResponseSize(valuesFirst, valuesMost);
@@ -65,13 +66,17 @@ export class KeyScan {
   #position: ByteString;
 
   constructor(start: ScanStart, ports: ListingPorts) {
-    const { prefix, from = prefix, total, revision, isPast = false } = start;
+    const { prefix, from = prefix, to = prefixEnd(prefix), total, revision, isPast = false } = start;
     this.#start = start;
+    this.#end = to;
     this.#ports = ports;
     this.#position = from;
     this.#revision = revision;
     this.#streaming = ports.stream === undefined ? 'off' : 'on';
-    this.#listing = new DirectoryListing({ prefix, separator: '', total, revision, isPast }, ports);
+    this.#listing = new DirectoryListing(
+      { prefix, span: { from, to }, separator: '', total, revision, isPast },
+      ports,
+    );
   }
 
   get done(): boolean {
@@ -138,7 +143,7 @@ export class KeyScan {
       // A value that is too large for the stream can still be read alone, in a listing.
       if (isUnimplemented(error) || isTooLarge(error)) {
         this.#streaming = 'off';
-      } else if (!this.#recovers(error, 1)) {
+      } else if (!this.#recovers(error)) {
         throw error;
       }
       return [];
@@ -163,7 +168,7 @@ export class KeyScan {
     this.#requests += 1;
     const request = {
       key,
-      rangeEnd: rangeEnd(prefixEnd(this.#start.prefix)),
+      rangeEnd: rangeEnd(this.#end),
       keysOnly: !this.#start.withValues,
       serializable: true,
       revision: this.#revision ?? 0,
@@ -172,7 +177,11 @@ export class KeyScan {
   }
 
   #takeChunk({ kvs }: RangeResponse): readonly ScannedKey[] {
-    this.#countAnswer(kvs);
+    const bytes = kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+    this.#bytes += bytes;
+    // The budget counts visits, and sending values costs more than visiting their keys.
+    this.#ports.budget.countKeysVisited(kvs.length + bytes / bytesOfVisit);
+    this.#size.recordResponse(kvs.length, bytes);
     return kvs.map((kv) =>
       this.#start.withValues ? { ...toFoundKey(kv), value: kv.value } : toFoundKey(kv),
     );
@@ -203,66 +212,39 @@ export class KeyScan {
     return page;
   }
 
-  /** Reads values of waiting keys, as many as one answer should have. */
+  /** Reads the values of as many waiting keys as fit one response. Empty after a change of revision. */
   async #withValues(signal: AbortSignal | undefined): Promise<readonly ScannedKey[]> {
-    const first = this.#waiting[0];
-    const asked = this.#waiting.slice(0, this.#size.next);
-    const last = asked.at(-1);
-    if (first === undefined || last === undefined) {
-      return [];
-    }
-    const kvs = await this.#values(first.key, keyAfter(last.key), asked.length, signal);
-    if (kvs === undefined) {
-      return [];
-    }
-    this.#waiting = this.#waiting.slice(asked.length);
-    return kvs.map((kv) => ({ ...toFoundKey(kv), value: kv.value }));
-  }
-
-  /**
-   * Reads one range with values. undefined when it must be requested again, with fewer values or at another
-   * revision.
-   */
-  async #values(
-    from: ByteString,
-    to: ByteString,
-    expected: number,
-    signal: AbortSignal | undefined,
-  ): Promise<readonly KeyValue[] | undefined> {
-    const { budget, range } = this.#ports;
-    await budget.waitForRequest(signal);
-    const request = {
-      key: rangeStart(from),
-      rangeEnd: rangeEnd(to),
-      serializable: true,
-      revision: this.#revision ?? 0,
-    };
     try {
-      const { kvs } = await range(request, signal === undefined ? {} : { signal });
-      this.#requests += 1;
-      this.#countAnswer(kvs);
-      return kvs;
+      return await this.#size.request(this.#waiting.length, (values) => this.#readValues(values, signal));
     } catch (error) {
-      if (this.#recovers(error, expected)) {
-        return undefined;
+      if (this.#recovers(error)) {
+        return [];
       }
       throw error;
     }
   }
 
-  #countAnswer(kvs: readonly KeyValue[]): void {
-    const bytes = kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
-    this.#bytes += bytes;
-    // The budget counts visits, and sending values costs more than visiting their keys.
-    this.#ports.budget.countKeysVisited(kvs.length + bytes / bytesOfVisit);
-    this.#size.recordAnswer(kvs.length, bytes);
+  async #readValues(values: number, signal: AbortSignal | undefined): Promise<readonly ScannedKey[]> {
+    const [first, last] = [this.#waiting[0], this.#waiting[values - 1]];
+    if (first === undefined || last === undefined) {
+      return [];
+    }
+    const { budget, range } = this.#ports;
+    await budget.waitForRequest(signal);
+    const request = {
+      key: rangeStart(first.key),
+      rangeEnd: rangeEnd(keyAfter(last.key)),
+      serializable: true,
+      revision: this.#revision ?? 0,
+    };
+    const response = await range(request, signal === undefined ? {} : { signal });
+    this.#requests += 1;
+    this.#waiting = this.#waiting.slice(values);
+    return this.#takeChunk(response);
   }
 
-  #recovers(error: unknown, expected: number): boolean {
-    if (isTooLarge(error) && expected > 1) {
-      this.#size.shrink();
-      return true;
-    }
+  /** Moves to the current revision after a compaction, unless the scan is bound to its own. */
+  #recovers(error: unknown): boolean {
     if (!isRevisionGone(error) || this.#start.isPast === true) {
       return false;
     }

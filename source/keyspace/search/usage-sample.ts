@@ -2,7 +2,7 @@
 
 import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, fromBytes, keyAfter, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
-import { isRevisionGone, isTooLarge } from '../../etcd/client/read-failure.js';
+import { isRevisionGone } from '../../etcd/client/read-failure.js';
 import { bytesOfVisit, ResponseSize } from '../../etcd/client/response-size.js';
 import type { ListingPorts } from '../tree/listing.js';
 import { partition, type Span } from '../tree/partition.js';
@@ -114,45 +114,39 @@ export class UsageSampler {
   async #read(spans: readonly Span[], limit: number): Promise<readonly Place[]> {
     const places: Place[] = [];
     for (let done = 0; done < spans.length; ) {
-      const most = Math.max(1, Math.floor(this.#size.next / limit));
-      const asked = spans.slice(done, done + Math.min(most, this.#ports.batch?.most ?? 1));
-      const answers = await this.#ask(asked, Math.min(limit, this.#size.next));
-      if (answers === undefined) {
-        continue;
-      }
-      done += asked.length;
-      asked.forEach((span, index) => {
-        const answer = answers[index];
-        if (answer !== undefined && answer.count > 0) {
-          places.push(placeOf(span, answer));
+      const next = spans.slice(done, done + (this.#ports.batch?.most ?? 1));
+      try {
+        const read = await this.#size.request(next.length * limit, (values) =>
+          this.#request(next.slice(0, Math.max(1, Math.floor(values / limit))), Math.min(limit, values)),
+        );
+        done += read.spans;
+        places.push(...read.places);
+      } catch (error) {
+        if (!isRevisionGone(error) || this.#start.isPast === true || this.#revision === undefined) {
+          throw error;
         }
-      });
+        this.#revision = undefined;
+      }
     }
     return places;
   }
 
-  /**
-   * Reads ranges in one request. undefined when they must be requested again, with fewer values or another
-   * revision.
-   */
-  async #ask(spans: readonly Span[], limit: number): Promise<readonly RangeResponse[] | undefined> {
+  /** Reads the first `limit` values of each span in one request. */
+  async #request(spans: readonly Span[], limit: number) {
     const { batch, budget, range } = this.#ports;
     await budget.waitForRequest(this.#signal);
     const requests = spans.map((span) => buildRequest(span, limit, this.#revision));
     const options = this.#signal === undefined ? {} : { signal: this.#signal };
-    try {
-      const answers =
-        batch === undefined
-          ? await Promise.all(requests.map((request) => range(request, options)))
-          : await batch.readRanges(requests, options);
-      this.#count(answers);
-      return answers;
-    } catch (error) {
-      if (!this.#recovers(error, spans.length * limit)) {
-        throw error;
-      }
-      return undefined;
-    }
+    const responses =
+      batch === undefined
+        ? await Promise.all(requests.map((request) => range(request, options)))
+        : await batch.readRanges(requests, options);
+    this.#count(responses);
+    const places = spans.flatMap((span, index) => {
+      const response = responses[index];
+      return response !== undefined && response.count > 0 ? [placeOf(span, response)] : [];
+    });
+    return { spans: spans.length, places };
   }
 
   #count(answers: readonly RangeResponse[]): void {
@@ -169,19 +163,7 @@ export class UsageSampler {
     this.#ports.budget.countKeysVisited(bytes / bytesOfVisit);
     this.#requests += 1;
     this.#bytes += bytes;
-    this.#size.recordAnswer(values, bytes);
-  }
-
-  #recovers(error: unknown, values: number): boolean {
-    if (isTooLarge(error) && values > 1) {
-      this.#size.shrink();
-      return true;
-    }
-    if (!isRevisionGone(error) || this.#start.isPast === true || this.#revision === undefined) {
-      return false;
-    }
-    this.#revision = undefined;
-    return true;
+    this.#size.recordResponse(values, bytes);
   }
 }
 

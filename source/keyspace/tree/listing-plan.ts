@@ -23,7 +23,7 @@ import {
   reportDiscovery,
   setInFlight,
 } from './part.js';
-import { findNumberedSpans, isHash, partition, type Stretch, startSpans } from './partition.js';
+import { findNumberedSpans, isHash, partition, type Span, type Stretch, startSpans } from './partition.js';
 
 /** The directory to list. */
 export interface Region {
@@ -31,7 +31,9 @@ export interface Region {
   readonly prefix: ByteString;
   /** Empty: every key is its own child. */
   readonly separator: ByteString;
-  /** Number of keys in the directory, when it is known. */
+  /** Narrows a listing without a separator to these keys. */
+  readonly span?: Span;
+  /** Number of keys to list, when it is known. */
   readonly total?: number | undefined;
   /**
    * Reports directories with their first keys. This reads one key of each directory that would only be
@@ -102,7 +104,7 @@ export class ListingPlan {
     this.#layout = layout !== undefined && hasDirectories(layout, separator) ? layout : undefined;
     if (total !== undefined && total <= smallMax) {
       const account = new Account(undefined, total, 0, 1);
-      this.#parts = [newPart({ from: prefix, to: prefixEnd(prefix) }, account, pageMax)];
+      this.#parts = [newPart(region.span ?? { from: prefix, to: prefixEnd(prefix) }, account, pageMax)];
     } else if (this.#layout?.sign !== undefined) {
       const from = prefix + this.#layout.sign;
       this.#sign = { ask: { from, to: prefixEnd(from), limit: 1 }, part: undefined, visits: 0, keys: 1 };
@@ -203,10 +205,10 @@ export class ListingPlan {
   }
 
   #begin(layout: Layout | undefined): void {
-    const { prefix, separator, total } = this.#region;
-    const spans = layout === undefined ? startSpans(prefix) : layoutSpans(prefix, layout);
+    const { prefix, span, separator, total } = this.#region;
+    const spans = layout === undefined ? startSpans(prefix, span) : layoutSpans(prefix, layout);
     const account = total === undefined ? undefined : new Account(undefined, total, 0, spans.length);
-    this.#parts = spans.map((span) => newPart(span, account, separator === '' ? pageMin : 0));
+    this.#parts = spans.map((each) => newPart(each, account, separator === '' ? pageMin : 0));
   }
 
   /** Yields the parts to ask for next, until enough children wait to be reported. */

@@ -59,9 +59,12 @@ const bytesAfter = (byte: number): readonly string[] => followingBytes[byte] ?? 
  * Divides a directory of unknown names: one span for each digit and letter, and one for each kind of other
  * bytes.
  */
-export function startSpans(prefix: ByteString): readonly Span[] {
-  const bounds = firstBytes.map((byte) => prefix + byte);
-  return spansBetween([prefix, ...bounds], prefixEnd(prefix));
+export function startSpans(
+  prefix: ByteString,
+  { from, to }: Span = { from: prefix, to: prefixEnd(prefix) },
+): readonly Span[] {
+  const bounds = firstBytes.map((byte) => prefix + byte).filter((bound) => bound > from && bound < to);
+  return spansBetween([from, ...bounds], to);
 }
 
 /** Makes consecutive spans that begin at the sorted `bounds`. Empty ones are left out. */

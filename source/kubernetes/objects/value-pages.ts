@@ -10,13 +10,12 @@ import {
   rangeStart,
 } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { isTooLarge } from '../../etcd/client/read-failure.js';
 import { ResponseSize } from '../../etcd/client/response-size.js';
 
 /** A first screen of rows comes with the first response. Later responses grow to a few megabytes, unless etcd is far away. */
 const firstPageValues = 100;
 const pageValuesMax = 5_000;
-const pageHaste = { bytes: 4_000_000, growth: 4 };
+const bulkPages = { bytes: 4_000_000, growth: 4 };
 
 /**
  * With each request that has a limit, etcd visits all keys of the range to count them. Where more keys than this follow,
@@ -47,7 +46,7 @@ export class ValuePages {
   readonly #kv: Pick<EtcdClient['kv'], 'range'>;
   readonly #to: ByteString;
   readonly #limit: number;
-  readonly #size = new ResponseSize(firstPageValues, pageValuesMax, pageHaste);
+  readonly #size = new ResponseSize(firstPageValues, pageValuesMax, bulkPages);
   #next: ByteString;
   #revision: number;
   #read = 0;
@@ -75,13 +74,15 @@ export class ValuePages {
   async read(signal: AbortSignal): Promise<ValuePage> {
     const startMs = performance.now();
     void this.#listAhead(signal);
-    const { kvs, count } = await this.#readValues(signal);
+    const { kvs, count } = await this.#size.request(this.#limit - this.#read, (wanted) =>
+      this.#readValues(wanted, signal),
+    );
     const last = kvs.at(-1);
     this.#left = last === undefined ? 0 : count - kvs.length;
     this.#read += kvs.length;
     this.#next = last === undefined ? this.#to : keyAfter(fromBytes(last.key));
     this.#dropRead();
-    this.#size.recordAnswer(
+    this.#size.recordResponse(
       kvs.length,
       kvs.reduce((sum, { value }) => sum + value.length, 0),
       performance.now() - startMs,
@@ -118,30 +119,23 @@ export class ValuePages {
 
   /** `count` has the keys of the range from the first value on. */
   async #readValues(
+    wanted: number,
     signal: AbortSignal,
   ): Promise<{ readonly kvs: readonly KeyValue[]; readonly count: number }> {
     for (;;) {
-      const wanted = Math.min(this.#size.next, this.#limit - this.#read);
       const end = this.#listed[wanted - 1] ?? this.#listed.at(-1);
       const directoryEnd = end === undefined ? this.#findDirectoryEnd() : undefined;
-      try {
-        if (end !== undefined) {
-          const { kvs } = await this.#range(this.#next, keyAfter(end), {}, signal);
-          return { kvs, count: this.#left ?? kvs.length };
-        }
-        if (directoryEnd === undefined) {
-          return await this.#range(this.#next, this.#to, { limit: wanted }, signal);
-        }
-        const { kvs, more } = await this.#range(this.#next, directoryEnd, { limit: wanted }, signal);
-        this.#readUntil = more ? undefined : directoryEnd;
-        if (kvs.length > 0) {
-          return { kvs, count: this.#left ?? kvs.length };
-        }
-      } catch (error) {
-        if (!isTooLarge(error) || wanted === 1) {
-          throw error;
-        }
-        this.#size.shrink();
+      if (end !== undefined) {
+        const { kvs } = await this.#range(this.#next, keyAfter(end), {}, signal);
+        return { kvs, count: this.#left ?? kvs.length };
+      }
+      if (directoryEnd === undefined) {
+        return await this.#range(this.#next, this.#to, { limit: wanted }, signal);
+      }
+      const { kvs, more } = await this.#range(this.#next, directoryEnd, { limit: wanted }, signal);
+      this.#readUntil = more ? undefined : directoryEnd;
+      if (kvs.length > 0) {
+        return { kvs, count: this.#left ?? kvs.length };
       }
     }
   }
