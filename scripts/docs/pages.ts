@@ -3,6 +3,7 @@ import path from 'node:path';
 import { commandSections, commandTable, serverFlags } from './commands.js';
 import { findingSections } from './findings.js';
 import { keyTables, nameTable } from './inspector.js';
+import { jsonSections } from './json/reference.js';
 import { kubernetesSections } from './kubernetes-findings.js';
 
 const folder = path.join(import.meta.dirname, '../../docs');
@@ -11,6 +12,7 @@ const folder = path.join(import.meta.dirname, '../../docs');
 const madeParts: Readonly<Record<string, Readonly<Record<string, () => string | Promise<string>>>>> = {
   'inspector.md': { keys: keyTables, names: nameTable },
   'commands.md': { list: commandTable, commands: commandSections },
+  'json.md': { fields: jsonSections },
   'triage.md': { findings: findingSections },
   'kubernetes-triage.md': { findings: kubernetesSections },
   'server.md': { flags: serverFlags },

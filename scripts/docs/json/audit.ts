@@ -1,0 +1,83 @@
+import { oneOf, type Shape } from './shape.js';
+
+const ifStep = 'not `confirm`';
+const ifReplacement = '`confirm` of `member replace`';
+const ifNewMember = `a step about a new member; ${ifReplacement}`;
+
+export const auditShape: Shape = {
+  title: 'Audit log',
+  about:
+    'The [audit log](safety.md#audit-log) is JSON Lines: one for each confirmation, and one for each step.',
+  fields: [
+    ['time', 'time', 'when the line was written'],
+    ['user', 'string', 'the user of the process'],
+    ['sudo_user', 'string', 'the user who ran `sudo`', 'under `sudo`'],
+    ['host', 'string', 'host name'],
+    ['pid', 'number', 'process id'],
+    ['context', 'string', 'the name that confirms an action on the cluster'],
+    ['cluster', 'id', 'cluster id'],
+    [
+      'action',
+      oneOf(
+        ...[
+          'confirm',
+          'put',
+          'delete',
+          'restore-keys',
+          'copy-keys',
+          'save-snapshot',
+          'compact',
+          'defragment',
+        ],
+        ...['disarm', 'test-write', 'load-test', 'compare-data', 'move-leader', 'replace-data'],
+        ...['add-member', 'await-member', 'promote-member', 'remove-member', 'update-member'],
+      ),
+      'the step',
+    ],
+    ['member', 'string', 'the member that the step is about', 'there is one'],
+    ['endpoint', 'string', 'its client URL', 'it has one'],
+    [
+      'outcome',
+      oneOf('confirmed', 'done', 'failed', 'unknown'),
+      '`unknown`: the write got no response or ended in NOSPACE, and may have been applied',
+    ],
+    ['duration_ms', 'number', 'duration of the step', ifStep],
+    ['message', 'prose', 'its outcome in a sentence', ifStep],
+    ['plan', 'prose', 'title of the plan', '`confirm`'],
+    ['steps', 'number', 'its steps', '`confirm`'],
+    ['key', 'string', 'the key, with unprintable bytes escaped', '`put`, `delete`'],
+    ['expected_revision', 'number', "the key's revision in the plan; 0 for a new key", '`put`, `delete`'],
+    ['found_revision', 'number', 'its revision at the write', 'somebody else changed the key'],
+    [
+      'revision',
+      'number',
+      'revision that was written, compacted, compared or rescued',
+      '`put` and `delete` that are done, `compact`, `compare-data`, a rescue',
+    ],
+    ['size', 'number', 'bytes of the new value', '`put`'],
+    ['sha256', 'string', 'its SHA-256', '`put`, but not of a Secret'],
+    ['size_before', 'number', 'bytes of the old value', 'the key existed'],
+    ['sha256_before', 'string', 'its SHA-256', 'the key existed, and is no Secret'],
+    ['count', 'number', 'keys of the step', '`restore-keys`'],
+    ['keys', 'string', 'those keys, separated by spaces', '`restore-keys`'],
+    ['source', 'string', 'the source cluster, or the rescued directory or snapshot', '`copy-keys`, a rescue'],
+    ['source_cluster', 'id', 'cluster id of the source', '`copy-keys`'],
+    ['prefix', 'string', 'the prefix that is copied, or written to', '`copy-keys`, `load-test`'],
+    ['to_prefix', 'string', 'the prefix on the target', '`copy-keys`'],
+    ['per_second', 'number', 'writes per second that were asked for', '`load-test`'],
+    ['file', 'string', 'the snapshot', '`save-snapshot`'],
+    ['db_size_before', 'number', 'bytes of the database file before', '`defragment` that is done'],
+    ['db_size_after', 'number', 'the same after', '`defragment` that is done'],
+    ['alarm', oneOf('NOSPACE', 'CORRUPT'), 'the alarm', '`disarm`'],
+    ['to', 'string', 'the new leader', '`move-leader`'],
+    ['member_id', 'id', 'member id', 'a membership change or `disarm`, for a member that has an id'],
+    ['name', 'string', 'name of the new member', ifNewMember],
+    ['peer_url', 'string', 'the new peer URL', `\`update-member\`; ${ifNewMember}`],
+    ['client_urls', 'string', 'client URLs of the new member, separated by commas', ifReplacement],
+    ['replaced', 'string', 'name of the lost member', ifReplacement],
+    ['replaced_id', 'id', 'its id', ifReplacement],
+    ['data_dir', 'string', 'the data directory', '`replace-data`'],
+    ['kept', 'prose', 'where the old data is now', '`replace-data`'],
+    ['bump_revision', 'number', 'the `--bump-revision`', 'a rescue'],
+  ],
+};
