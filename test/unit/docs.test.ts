@@ -50,7 +50,7 @@ function commandLines(text: string): readonly (readonly string[])[] {
       ...block.matchAll(/(?<=^|`|sudo |\.\/|\| |\(|=\S* )etcdscope((?: [^\s`#|;)]+)+)/gmu),
     ])
     .map(([, words = '']) => words.trim().split(' '))
-    .filter(([first]) => first !== 'COMMAND' && first !== 'WORDS');
+    .filter(([first]) => first !== 'COMMAND' && first !== 'ARGS');
 }
 
 async function flagsOf(first: string): Promise<readonly string[]> {
