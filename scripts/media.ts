@@ -1,10 +1,11 @@
 /**
- * Makes the README's picture. It runs the demo of the built program in a pseudo-terminal, presses keys, and
- * saves the screen as an SVG file in `media/`.
+ * Makes the pictures of the docs. It runs the demo of the built program in a pseudo-terminal, presses keys, and
+ * saves each screen as an SVG file in `media/`. Run it on an idle machine: a busy one adds findings about slow disks.
  *
- *   node --import tsx/esm scripts/media.ts
+ *   npm run build && node --import tsx/esm scripts/media.ts
  */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { openTerminal, type Terminal } from '../test/support/program/terminal.js';
 import { screenToSvg } from './media/svg.js';
@@ -15,11 +16,13 @@ const folder = path.join(root, 'media');
 interface Picture {
   readonly file: string;
   readonly title: string;
+  /** Starts from the screen of the picture before. */
   readonly prepare: (terminal: Terminal) => Promise<void>;
 }
 
 const down = '\x1b[B';
 const right = '\x1b[C';
+const escapeKey = '\x1b';
 
 /** Returns the first word of the selected row. Changes in the cluster do not affect it. */
 const selectedName = (screen: string): string | undefined => /│❯[ ▸▾]*([^\s│]+)/u.exec(screen)?.[1];
@@ -40,7 +43,7 @@ async function select(terminal: Terminal, name: string): Promise<void> {
 }
 
 async function browse(terminal: Terminal): Promise<void> {
-  await terminal.see('healthy');
+  await terminal.see('3/3');
   // The cursor may jump back to the first row until the whole root is listed.
   await terminal.see(/\d+ of \d+ loaded · \d+ ms read/);
   for (const directory of ['/registry/', 'pods/', 'default/']) {
@@ -53,11 +56,52 @@ async function browse(terminal: Terminal): Promise<void> {
   await terminal.see(/ (?:2[4-9]|[3-9]\d|[\d,]{3,}) changes/);
 }
 
+/** Presses the key of a pane, and waits until that pane is the only one. */
+async function showPane(terminal: Terminal, key: string, title: string): Promise<void> {
+  terminal.type(key);
+  await terminal.see(new RegExp(`^╭ ${title} [^╭\\n]*╮$`, 'mu'));
+}
+
+async function followChanges(terminal: Terminal): Promise<void> {
+  // This size has room for one pane.
+  terminal.resize(100, 24);
+  await showPane(terminal, '3', 'Watch');
+}
+
+async function planDefragmentation(terminal: Terminal): Promise<void> {
+  await showPane(terminal, '6', 'Actions');
+  await select(terminal, 'Defragment');
+  terminal.type('\r');
+  await terminal.see(/etcdctl .* defrag[\s\S]*✔/u);
+}
+
+async function loseMember(terminal: Terminal): Promise<void> {
+  terminal.type(escapeKey);
+  await terminal.unsee('etcdctl');
+  await showPane(terminal, '4', 'Members');
+  terminal.type('K');
+  await terminal.see('2/3');
+  await showPane(terminal, '5', 'Triage');
+  // The rule's id and the command of its next step are stable, unlike the words. A new leader may be needed first.
+  await terminal.see(/❯.*member-answers[\s\S]*etcdscope member replace/u);
+}
+
 const pictures: readonly Picture[] = [
   {
     file: 'dashboard.svg',
     title: 'etcdscope on its demo cluster: keys, a value, the watch log and the members',
     prepare: browse,
+  },
+  { file: 'tail.svg', title: 'The Watch pane: each change of the cluster, in words', prepare: followChanges },
+  {
+    file: 'plan.svg',
+    title: 'The plan of a defragmentation: steps, etcdctl commands, checks and the confirmation',
+    prepare: planDefragmentation,
+  },
+  {
+    file: 'triage.svg',
+    title: 'The Triage pane with a member down: why it matters, the evidence and the next step',
+    prepare: loseMember,
   },
 ];
 
@@ -68,14 +112,19 @@ async function savePicture(terminal: Terminal, { file, title, prepare }: Picture
   process.stdout.write(`media/${file}\n`);
 }
 
-const terminal = openTerminal(['local', '--demo'], { columns: 120, rows: 40 });
+// The settings and the files of this host must not show in the pictures.
+const home = mkdtempSync(path.join(tmpdir(), 'etcdscope-media-'));
+const terminal = openTerminal(['local', '--demo', '--members', '3'], {
+  columns: 120,
+  rows: 40,
+  env: { HOME: home, ETCDSCOPE_ROOT: home },
+});
 try {
   for (const picture of pictures) {
     await savePicture(terminal, picture);
   }
-  terminal.type('q');
+} finally {
+  terminal.kill('SIGTERM');
   await terminal.exited;
-} catch (error) {
-  terminal.kill();
-  throw error;
+  rmSync(home, { recursive: true });
 }
