@@ -8,7 +8,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }}: no majority of the members answers, so nothing can be written"
+          summary: "{{ $labels.job }}: no majority of the members responds, so nothing can be written"
           next: start the missing members, one after the other; remove none
 
       - alert: EtcdMemberDown
@@ -16,7 +16,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} is unreachable"
           next: check etcd on its host; until it is back, restart and defragment no other member
 
       - alert: EtcdNotScraped
@@ -45,7 +45,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }} changed its leader {{ $value }} times in 10 minutes"
-          next: look for slow disks, a slow network and busy processors
+          next: look for slow disks, a slow network and CPU saturation
 
       - alert: EtcdQuotaNearlyUsed
         expr: >-
@@ -74,7 +74,7 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} will reach its quota within 4 hours, if it continues growing like that"
+          summary: "{{ $labels.instance }} will reach its quota within 4 hours, at its current growth rate"
           next: 'see who writes with "etcdscope top"'
 
       - alert: EtcdFragmented
@@ -96,7 +96,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }}: 1 of 100 writes to the log takes {{ $value | humanizeDuration }} or longer"
+          summary: "{{ $labels.instance }}: p99 of WAL fsync is {{ $value | humanizeDuration }}"
           next: find out what else uses that disk, or give etcd a faster one
 
       - alert: EtcdDatabaseDiskSlow
@@ -107,7 +107,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }}: 1 of 100 writes to the database takes {{ $value | humanizeDuration }} or longer"
+          summary: "{{ $labels.instance }}: p99 of backend commits is {{ $value | humanizeDuration }}"
           next: find out what else uses that disk, or give etcd a faster one
 
       - alert: EtcdPeerSlow
@@ -118,7 +118,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} waits {{ $value | humanizeDuration }} for answers of member {{ $labels.To }}"
+          summary: "{{ $labels.instance }}: p99 of round trips to member {{ $labels.To }} is {{ $value | humanizeDuration }}"
           next: check the network between the two
 
       - alert: EtcdApplyLag
@@ -129,7 +129,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} changes to apply; above 5,000 it refuses requests"
-          next: check its disk and its processors
+          next: check its disk and its CPU
 
       - alert: EtcdMemberBehind
         # Members are not scraped at the same time, so the changes of a minute do not count.
@@ -175,7 +175,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its files open"
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors open"
           next: raise the limit of open files (LimitNOFILE) and restart it
 
   # For the script of docs/monitoring.md, which writes what only triage knows: alarms, certificates, bugs of versions.

@@ -21,7 +21,7 @@ export async function commandSections(): Promise<string> {
   const sections = [
     `## The inspector\n\n${describeCommand(inspector)}`,
     ...(await loadCommands()).map((command) => `## ${command.name}\n\n${describeCommand(command)}`),
-    `## Connection flags\n\nEvery command that asks a cluster takes these flags.\n\n${flagTable(connectionFlags)}`,
+    `## Connection flags\n\nEvery command that connects to a cluster takes these flags.\n\n${flagTable(connectionFlags)}`,
     `## Flags of every command\n\n${flagTable(informationFlags)}`,
   ];
   return sections.join('\n\n');

@@ -31,7 +31,7 @@ export const brokenRules: readonly BrokenRule[] = [
   },
   {
     name: 'durable-vote',
-    rule: 'A vote is synced before it is sent',
+    rule: 'A vote is fsynced before it is sent',
     file: 'node-core/raft/ready.ts',
     text: 'mustSync: entries.length > 0 || voted || snapshot !== undefined',
     replacement: 'mustSync: entries.length > 0 || snapshot !== undefined',
@@ -39,7 +39,7 @@ export const brokenRules: readonly BrokenRule[] = [
   },
   {
     name: 'early-acknowledgement',
-    rule: 'A follower acknowledges entries after they are synced',
+    rule: 'A follower acknowledges entries after they are fsynced',
     file: 'node-core/raft/raft.ts',
     text: 'MessageType.MsgTimeoutNow,',
     replacement: 'MessageType.MsgTimeoutNow, MessageType.MsgAppResp,',
@@ -98,7 +98,7 @@ export const brokenRules: readonly BrokenRule[] = [
   },
   {
     name: 'confirmed-read',
-    rule: 'A leader answers a read after a majority has confirmed that it still leads',
+    rule: 'A leader serves a read after a majority has confirmed that it still leads',
     file: 'node-core/raft/read-queue.ts',
     text: "voteResult(configuration, read.acks) === 'won'",
     replacement: "voteResult(configuration, read.acks) !== 'lost'",
@@ -107,7 +107,7 @@ export const brokenRules: readonly BrokenRule[] = [
   },
   {
     name: 'first-commit',
-    rule: 'A new leader answers reads after the first commit of its term',
+    rule: 'A new leader serves reads after the first commit of its term',
     file: 'node-core/raft/read-index.ts',
     text: 'if (raft.log.term(raft.log.committed) !== raft.term) {',
     replacement: 'if (raft.log.committed === 0) {',
@@ -133,7 +133,7 @@ export const brokenRules: readonly BrokenRule[] = [
   },
   {
     name: 'synced-log',
-    rule: 'The log is synced when Raft asks for it',
+    rule: 'The log is fsynced when Raft asks for it',
     file: 'node-core/formats/wal/file-wal.ts',
     text: 'mustSync ? this.#file.writeSynced(this.#offset, bytes) : this.#file.write(this.#offset, bytes)',
     replacement: 'mustSync && this.#offset < 0 ? this.#file.sync() : this.#file.write(this.#offset, bytes)',
@@ -143,7 +143,7 @@ export const brokenRules: readonly BrokenRule[] = [
   {
     name: 'linearizable-range',
     program: 'server',
-    rule: 'A member asks the leader before it answers a linearizable read',
+    rule: 'A member gets the read index from the leader before it serves a linearizable read',
     file: 'node-core/server/running-member.ts',
     text: 'request.serializable ? read() : this.linearizableRead().then(read)',
     replacement: 'read()',
@@ -240,7 +240,7 @@ export const brokenRules: readonly BrokenRule[] = [
   {
     name: 'synced-database',
     program: 'server',
-    rule: 'A received database is synced before the log names it',
+    rule: 'A received database is fsynced before the log names it',
     file: 'node-core/storage/import/copy-database.ts',
     text: 'await openBackend({\n    ...target,',
     replacement:
