@@ -108,6 +108,8 @@ const files = [
     file('~/.local/state/etcdscope/audit.log'),
     paragraph('one line for each step that changed a cluster, or was refused'),
   ],
+  [file('~/.local/state/etcdscope/clusters/'), paragraph('the ids and members of the clusters seen before')],
+  [file('~/.cache/etcdscope/'), paragraph('compiled code, for a faster start; can be deleted')],
 ] as const;
 
 const exitCodeList = (command: Pick<Command, 'exitCodes'>): string =>
