@@ -1,5 +1,5 @@
-import stringWidth from 'string-width';
 import { graphemes } from './graphemes.js';
+import { stringWidth } from './string-width.cjs';
 
 /** Measures, cuts and wraps text. Widths are in terminal cells. Texts must be safe (`safeText`). */
 
