@@ -70,7 +70,7 @@ function requireFirst(id: string): unknown {
   if (id === 'native:lmdb') {
     return loadLmdb();
   }
-  const [, part, chunk] = /^part:(\w+)\/(.+)$/.exec(id) ?? [];
+  const [, part, chunk] = /^part:([\w-]+)\/(.+)$/.exec(id) ?? [];
   return part === undefined || chunk === undefined ? requireFromNode(id) : loadPart(part, chunk);
 }
 

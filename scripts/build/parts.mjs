@@ -1,109 +1,60 @@
 /**
- * Splits the program into a few parts. Each part is one file, which is read and compiled as a whole, and its
- * compiled code is kept. Each further file would cost a start about a millisecond. A module in a part is only
- * evaluated when it is first needed.
+ * Groups esbuild's chunks into parts. esbuild splits the program at its dynamic imports into hundreds of chunks,
+ * and each file costs a start about half a millisecond. A part is one file, which is loaded as a whole with its
+ * compiled code. A chunk in it is evaluated when it is first imported.
  */
 
 import path from 'node:path';
 import { build } from 'esbuild';
-import { findLateModules, lateModules, loadLateModules } from './late-modules.mjs';
 
-/**
- * The folders of `source/commands/` that are a part each, so that a command loads few others. What several of
- * them need is in `commands`.
- */
-const commandFolders = ['change', 'cluster', 'kube', 'local', 'program', 'read', 'snapshot', 'watch'];
+/** The dynamic imports between `cli.ts` and the inspector's first frame. */
+const firstFrameEntries = ['source/commands/inspect.ts', 'source/inspector/app/run.tsx'];
 
-const { tasks, ...earlyModules } = lateModules;
-
-/**
- * The modules with which each part begins, in the order in which starts need the parts. A part also contains
- * everything that it needs, unless an earlier part has it. All other modules are in `commands`.
- */
-const beginnings = {
-  cli: ['source/cli.ts'],
-  yaml: ['source/etcd/connect/discovery/yaml/read-yaml.ts'],
-  inspector: [
-    'source/commands/inspect.ts',
-    'source/inspector/app/run.tsx',
-    // The manual lists the keys of all panes.
-    'source/inspector/app/input/help.ts',
-    'source/base/heap-bounds.ts',
-  ],
-  client: ['source/etcd/client/client.ts'],
-  ...earlyModules,
-  ...Object.fromEntries(commandFolders.map((folder) => [folder, []])),
-  tasks,
-  thread: ['source/inspector/value/effects/thread.ts'],
-  node: [
-    'source/commands/local/node.ts',
-    'node-core/main.ts',
-    'node-core/offline/open/serve.ts',
-    'node-core/offline/open/own-database.ts',
-    'node-core/offline/open/copied-backend.ts',
-    'node-core/offline/restore/restore.ts',
-    'node-core/ports/real-clock.ts',
-    'node-core/ports/real-disk.ts',
-  ],
-};
-
-/**
- * The parts for modules that other parts need, too. Commands load them without the rest of the inspector or of
- * the client.
- */
-const sharedParts = { inspector: 'shared', client: 'common', effects: 'common' };
-
-const partOfBeginning = new Map(
-  Object.entries(beginnings).flatMap(([part, modules]) => modules.map((module) => [module, part])),
-);
-
-const isOfCommands = (part) => part === 'commands' || commandFolders.includes(part);
-
-/** Returns the part that an entry point begins. */
-const partBeginningWith = (module) =>
-  partOfBeginning.get(module) ??
-  commandFolders.find((folder) => module.startsWith(`source/commands/${folder}/`)) ??
-  'commands';
-
-/** Returns all chunks that are evaluated with `chunk`. */
-function reachedFrom(chunk, outputs, reached = new Set()) {
+/** Adds `chunk`, and all chunks that are evaluated with it, to `reached`. */
+function addReached(chunk, outputs, reached) {
   if (reached.has(chunk)) {
-    return reached;
+    return;
   }
   reached.add(chunk);
   for (const { path: imported, kind, external } of outputs[chunk].imports) {
     if (!external && kind === 'import-statement') {
-      reachedFrom(imported, outputs, reached);
+      addReached(imported, outputs, reached);
     }
   }
-  return reached;
 }
 
-/** Returns the part for a chunk that these parts need. */
-function partFor(parts) {
-  const first = Object.keys(beginnings).find((part) => parts.has(part)) ?? 'commands';
-  if (isOfCommands(first)) {
-    return [...parts].filter(isOfCommands).length > 1 ? 'commands' : first;
+function chunksNeededBy(entries, outputs) {
+  const needed = new Set();
+  for (const entry of entries) {
+    const chunk = Object.keys(outputs).find((file) => outputs[file].entryPoint === entry);
+    if (chunk === undefined) {
+      throw new Error(`${entry} is not imported dynamically any more: update scripts/build/parts.mjs`);
+    }
+    addReached(chunk, outputs, needed);
   }
-  const others = [...parts].filter((part) => part !== first && !isOfCommands(part));
-  const isOfInspector = first === 'inspector' || first === 'effects';
-  const isShared = others.length > 0 || (isOfInspector && parts.size > 1);
-  return isShared ? (sharedParts[first] ?? first) : first;
+  return needed;
 }
 
-/** @returns the part of each chunk */
+/** The package or the folder from which most of a chunk comes: `yaml`, `triage`, `commands-read`, `node-core`. */
+function areaOf({ inputs, entryPoint = 'source/base/' }) {
+  const bySize = Object.keys(inputs).sort((a, b) => inputs[b].bytesInOutput - inputs[a].bytesInOutput);
+  const [, area] = /^(?:.*node_modules\/@?|source\/)?(commands\/\w+(?=\/)|[\w-]+)/.exec(
+    bySize[0] ?? entryPoint,
+  );
+  return area.replace('/', '-');
+}
+
+/**
+ * What every start needs is the part `cli`. Every other area has two parts at most: `first-AREA` with what the
+ * first frame needs, and `AREA` with the rest.
+ * @returns the part of each chunk
+ */
 function assign(outputs) {
-  const wanted = new Map(Object.keys(outputs).map((chunk) => [chunk, new Set()]));
-  for (const [chunk, { entryPoint }] of Object.entries(outputs)) {
-    if (entryPoint === undefined) {
-      continue;
-    }
-    const part = partBeginningWith(entryPoint);
-    for (const each of reachedFrom(chunk, outputs)) {
-      wanted.get(each).add(part);
-    }
-  }
-  return new Map([...wanted].map(([chunk, parts]) => [chunk, partFor(parts)]));
+  const always = chunksNeededBy(['source/cli.ts'], outputs);
+  const first = chunksNeededBy(firstFrameEntries, outputs);
+  const partOf = (chunk) =>
+    always.has(chunk) ? 'cli' : `${first.has(chunk) ? 'first-' : ''}${areaOf(outputs[chunk])}`;
+  return new Map(Object.keys(outputs).map((chunk) => [chunk, partOf(chunk)]));
 }
 
 /** Replaces imports from other parts by the name of the part and the chunk. */
@@ -133,7 +84,7 @@ const asAscii = (text) =>
   text.replaceAll(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /** Returns the text of one part: a function whose result has one function for each chunk. */
-async function writePart(part, chunks, partOfChunk, late) {
+async function writePart(part, chunks, partOfChunk) {
   const own = [...chunks.keys()].filter((chunk) => partOfChunk.get(chunk) === part).sort();
   const contents = own.map((chunk) => `exports[${JSON.stringify(chunk)}]=()=>require('./${chunk}');`);
   const { outputFiles } = await build({
@@ -147,12 +98,11 @@ async function writePart(part, chunks, partOfChunk, late) {
     define: { 'import.meta': '__meta' },
     minify: true,
     legalComments: 'none',
-    external: ['native:*', 'late:*'],
+    external: ['native:*'],
     plugins: [linkParts(part, chunks, partOfChunk)],
     logLevel: 'warning',
   });
-  const text = loadLateModules(outputFiles[0].text, late);
-  return asAscii(`(function(require,exports,__meta){${text}})`);
+  return asAscii(`(function(require,exports,__meta){${outputFiles[0].text}})`);
 }
 
 /**
@@ -164,8 +114,7 @@ export async function makeParts({ metafile, outputFiles }) {
   const partOfChunk = byName([...assign(metafile.outputs)]);
   const chunks = byName(outputFiles.map(({ path: file, text }) => [file, text]));
   const parts = [...new Set(partOfChunk.values())].sort();
-  const late = findLateModules(metafile.outputs, (chunk) => `part:${partOfChunk.get(chunk)}/${chunk}`);
   return new Map(
-    await Promise.all(parts.map(async (part) => [part, await writePart(part, chunks, partOfChunk, late)])),
+    await Promise.all(parts.map(async (part) => [part, await writePart(part, chunks, partOfChunk)])),
   );
 }

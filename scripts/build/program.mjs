@@ -10,7 +10,6 @@ import { fileURLToPath } from 'node:url';
 import { cachedDataVersionTag, setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 import { build } from 'esbuild';
-import { lateEntryPoints, separateLateModules } from './late-modules.mjs';
 import { nativeModules } from './native-modules.mjs';
 import { thirdPartyNotices } from './notices.mjs';
 import { packagePlugins } from './package-plugins.mjs';
@@ -105,8 +104,7 @@ async function buildParts() {
       __ETCDSCOPE_INDEX_WORKER__: JSON.stringify(indexWorker.outputFiles[0].text),
       __ETCDSCOPE_VALUE_WORKER__: JSON.stringify(valueWorker.outputFiles[0].text),
     },
-    entryPoints: { cli: 'source/cli.ts', ...lateEntryPoints },
-    plugins: [separateLateModules(root), ...packagePlugins],
+    entryPoints: { cli: 'source/cli.ts' },
     outdir: root,
     outExtension: { '.js': '.mjs' },
     splitting: true,

@@ -47,15 +47,16 @@ export async function runOnTerminal(
 }
 
 /**
- * Bounds the heap. Then it loads the parts of the program that show values and run tasks, so that no key press
+ * Bounds the heap. Then it loads the parts of the program that effects import dynamically, so that no key press
  * waits for them, and the inspector works on when an upgrade replaces its files.
  */
 async function finishStart(): Promise<void> {
   try {
     const { boundHeap } = await import('../base/heap-bounds.js');
     boundHeap();
-    await import('../keyspace/values/document.js');
-    await import('../inspector/actions/effects/run.js');
+    await import('../inspector/actions/effects/report.js');
+    await import('../inspector/triage/effects/kubernetes.js');
+    await import('../actions/plans/find-snapshot.js');
   } catch {
     // The program's files were replaced while it runs: it works on, but uses more memory.
   }

@@ -326,6 +326,7 @@ export interface OpenInspector {
 
 /**
  * Opens the inspector. It calls `end` when it should be closed, without an argument if the operator quits.
+ * Effects wait until the caller calls `runtime.startEffects`.
  */
 export function openInspector(
   options: InspectorOptions,
@@ -435,6 +436,9 @@ export async function runInspector(options: InspectorOptions): Promise<number> {
   try {
     const inspector = openInspector(options, end);
     lender = inspector.lender;
+    import('./effect-runners.js')
+      .then(({ effectRunners }) => inspector.runtime.startEffects(effectRunners))
+      .catch((error: unknown) => end({ kind: 'fault', error }));
     interruption = await ended;
     // This also logs a defect, so it comes before the steps that the defect may break.
     reason = interruption && describeInterruption(interruption);

@@ -1,13 +1,8 @@
 /** The loop of the inspector: events change the state, and effects do the I/O. */
 
-import { actionsSlots, runActionsEffect } from '../actions/effects/run.js';
 import { readerTopMax } from '../components/reader.js';
 import { paneRoom } from '../components/screen-room.js';
-import { contextsSlots, runContextsEffect } from '../contexts/effects/run.js';
 import type { Services } from '../effects/services.js';
-import { keysSlots, runKeysEffect } from '../keys/effects/run.js';
-import { runMembersEffect } from '../members/effects/run.js';
-import { runObjectsEffect } from '../objects/effects/run.js';
 import {
   type AppEffect,
   type AppEvent,
@@ -23,38 +18,18 @@ import {
 import type { PaneId } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
 import type { EffectSlots, RunEffect } from '../state/step.js';
-import { runTimeEffect, timeSlots } from '../time/effects/run.js';
-import { runTriageEffect } from '../triage/effects/run.js';
 import type { UiState } from '../ui/reduce.js';
-import { runUndeleteEffect } from '../undelete/effects/run.js';
-import { runValueEffect, valueSlots } from '../value/effects/run.js';
-import { runWatchEffect } from '../watch/effects/run.js';
 import { readerPage } from './input/reader.js';
 import { findDialogExtent } from './layout/dialogs.js';
 import { type Placement, placementsFor } from './layout/layout.js';
 import { type PaneOf, panes } from './layout/panes.js';
 
-/** Functions of their own, so that a domain's code is loaded with its first effect. */
-const runners: { readonly [Id in DomainId]: RunEffect<DomainEffects[Id], DomainEvents[Id], Services> } = {
-  keys: (...effect) => runKeysEffect(...effect),
-  value: (...effect) => runValueEffect(...effect),
-  watch: (...effect) => runWatchEffect(...effect),
-  members: (...effect) => runMembersEffect(...effect),
-  triage: (...effect) => runTriageEffect(...effect),
-  actions: (...effect) => runActionsEffect(...effect),
-  objects: (...effect) => runObjectsEffect(...effect),
-  undelete: (...effect) => runUndeleteEffect(...effect),
-  time: (...effect) => runTimeEffect(...effect),
-  contexts: (...effect) => runContextsEffect(...effect),
-};
-
-/** Domains that are not listed have no effects that replace each other. */
-const slots: { readonly [Id in DomainId]?: () => EffectSlots<DomainEffects[Id]> } = {
-  keys: () => keysSlots,
-  value: () => valueSlots,
-  actions: () => actionsSlots,
-  time: () => timeSlots,
-  contexts: () => contextsSlots,
+export type EffectRunners = {
+  readonly [Id in DomainId]: {
+    readonly run: RunEffect<DomainEffects[Id], DomainEvents[Id], Services>;
+    /** Absent if no effect of the domain replaces another. */
+    readonly slots?: EffectSlots<DomainEffects[Id]>;
+  };
 };
 
 /** One run of an effect. Once another effect has taken its slot, its events are dropped. */
@@ -80,6 +55,8 @@ export class Runtime {
   readonly #onDefect: ((error: unknown) => void) | undefined;
   readonly #listeners = new Set<() => void>();
   readonly #waiting: WaitingEvent[] = [];
+  readonly #pendingEffects: AppEffect[] = [];
+  #runners: EffectRunners | undefined;
   /** The latest run in each slot. */
   readonly #latestRuns = new Map<string, EffectRun>();
   readonly #sentRooms = new Map<PaneId, string>();
@@ -117,6 +94,12 @@ export class Runtime {
     this.#waitForSecond();
   }
 
+  /** Runs the effects that have waited so far, in their order, and from then on every effect at once. */
+  startEffects(runners: EffectRunners): void {
+    this.#runners = runners;
+    this.#update();
+  }
+
   /** Switches to another cluster. The state of the old one is dropped, and so are its late responses. */
   switchTo(services: Services, facts: SessionFacts): void {
     this.#stopFollowingConnection();
@@ -142,7 +125,11 @@ export class Runtime {
       return;
     }
     this.#waiting.push(next);
-    if (this.#isDispatching) {
+    this.#update();
+  }
+
+  #update(): void {
+    if (this.#isDispatching || this.#isStopped) {
       return;
     }
     this.#isDispatching = true;
@@ -162,6 +149,7 @@ export class Runtime {
   }
 
   #drain(): void {
+    this.#runPendingEffects();
     for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) {
       if (next.run?.isReplaced === true) {
         continue;
@@ -170,16 +158,25 @@ export class Runtime {
       this.#state = state;
       this.#measure();
       this.#measureDialog();
-      for (const effect of effects) {
-        this.#run(effect.from, effect);
-      }
+      this.#pendingEffects.push(...effects);
+      this.#runPendingEffects();
     }
   }
 
-  #run<Id extends DomainId>(id: Id, { effect }: { readonly effect: AppEffect['effect'] }): void {
-    const runEffect = runners[id] as RunEffect<AppEffect['effect'], DomainEvents[Id], Services>;
+  #runPendingEffects(): void {
+    if (this.#runners === undefined) {
+      return;
+    }
+    for (const { from, effect } of this.#pendingEffects.splice(0)) {
+      this.#run(this.#runners, from, effect);
+    }
+  }
+
+  #run<Id extends DomainId>(runners: EffectRunners, id: Id, effect: AppEffect['effect']): void {
+    const runEffect = runners[id].run as RunEffect<AppEffect['effect'], DomainEvents[Id], Services>;
+    const slots: Readonly<Record<string, string | undefined>> = runners[id].slots ?? {};
     const services = this.#services;
-    const run = this.#beginRun(id, effect.type);
+    const run = this.#beginRun(id, slots[effect.type]);
     runEffect(effect, services, (event) => {
       if (services === this.#services) {
         this.#receive({ event: domainEvent(id, event), run });
@@ -188,10 +185,8 @@ export class Runtime {
   }
 
   /** Gives the effect its slot, if its type has one, and replaces the run that had it. */
-  #beginRun(id: DomainId, type: string): EffectRun {
+  #beginRun(id: DomainId, slot: string | undefined): EffectRun {
     const run = { isReplaced: false };
-    const ofDomain: Readonly<Record<string, string | undefined>> = slots[id]?.() ?? {};
-    const slot = ofDomain[type];
     if (slot !== undefined) {
       const name = `${id} ${slot}`;
       const earlier = this.#latestRuns.get(name);

@@ -12,6 +12,7 @@ import type { FollowedFile } from '../../../source/inspector/effects/followed-fi
 import type { OwnMembers } from '../../../source/local/cluster/own-members.js';
 // Actions load this when they first need it. Loaded here, it is there at once, as `settle` expects.
 import '../../../source/actions/plans/find-snapshot.js';
+import { effectRunners } from '../../../source/inspector/app/effect-runners.js';
 import { FakeClock } from './fake-clock.js';
 import { type CellLook, FakeTerminal } from './fake-terminal.js';
 
@@ -118,6 +119,7 @@ export class Screen {
         this.#ended = { interruption };
       },
     );
+    this.inspector.runtime.startEffects(effectRunners);
   }
 
   static async open(options: ScreenOptions): Promise<Screen> {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
+import { effectRunners } from '../../../../source/inspector/app/effect-runners.js';
 import { Runtime } from '../../../../source/inspector/app/runtime.js';
 import type { ClusterChoices } from '../../../../source/inspector/contexts/reduce.js';
 import type { Services } from '../../../../source/inspector/effects/services.js';
@@ -9,7 +10,7 @@ import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { FakeClock } from '../../../support/inspector/fake-clock.js';
 import { startMs } from '../../../support/inspector/harness.js';
 
-function open(switching?: Services['switching']) {
+function openWithoutEffects(switching?: Services['switching']) {
   const client = new FakeClient(demoCluster);
   const clock = new FakeClock(startMs);
   const ending = new AbortController();
@@ -23,6 +24,12 @@ function open(switching?: Services['switching']) {
   };
   const runtime = new Runtime(services);
   return { client, clock, runtime };
+}
+
+function open(switching?: Services['switching']) {
+  const opened = openWithoutEffects(switching);
+  opened.runtime.startEffects(effectRunners);
+  return opened;
 }
 
 /** A way to other clusters that only lists them. */
@@ -87,6 +94,28 @@ describe('the runtime', () => {
     runtime.dispatch({ to: 'ui', event: { type: 'focus', pane: 'watch' } });
     assert.equal(told, 0);
     assert.equal(runtime.getState().ui.focus, 'keys');
+  });
+
+  test('runs the effects that came before their code was loaded, unless it has stopped', () => {
+    const countListings = (isStopped: boolean) => {
+      let count = 0;
+      const { runtime } = openWithoutEffects(
+        switchingBy(() => {
+          count += 1;
+          return Promise.resolve({ choices: [], problems: [] });
+        }),
+      );
+      runtime.dispatch({ to: 'contexts', event: { type: 'names-wanted' } });
+      const before = count;
+      if (isStopped) {
+        runtime.stop();
+      }
+      runtime.startEffects(effectRunners);
+      runtime.stop();
+      return [before, count];
+    };
+    assert.deepEqual(countListings(false), [0, 1]);
+    assert.deepEqual(countListings(true), [0, 0]);
   });
 
   test('drops the late response of an effect that another one has replaced', async () => {

@@ -1,0 +1,26 @@
+/** The code that does the inspector's I/O. The first frame does not need it, so it is imported dynamically. */
+
+import { actionsSlots, runActionsEffect } from '../actions/effects/run.js';
+import { contextsSlots, runContextsEffect } from '../contexts/effects/run.js';
+import { keysSlots, runKeysEffect } from '../keys/effects/run.js';
+import { runMembersEffect } from '../members/effects/run.js';
+import { runObjectsEffect } from '../objects/effects/run.js';
+import { runTimeEffect, timeSlots } from '../time/effects/run.js';
+import { runTriageEffect } from '../triage/effects/run.js';
+import { runUndeleteEffect } from '../undelete/effects/run.js';
+import { runValueEffect, valueSlots } from '../value/effects/run.js';
+import { runWatchEffect } from '../watch/effects/run.js';
+import type { EffectRunners } from './runtime.js';
+
+export const effectRunners: EffectRunners = {
+  keys: { run: runKeysEffect, slots: keysSlots },
+  value: { run: runValueEffect, slots: valueSlots },
+  watch: { run: runWatchEffect },
+  members: { run: runMembersEffect },
+  triage: { run: runTriageEffect },
+  actions: { run: runActionsEffect, slots: actionsSlots },
+  objects: { run: runObjectsEffect },
+  undelete: { run: runUndeleteEffect },
+  time: { run: runTimeEffect, slots: timeSlots },
+  contexts: { run: runContextsEffect, slots: contextsSlots },
+};
