@@ -18,7 +18,7 @@ import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { createPrinter } from '../shared/output/printer.js';
-import { write } from '../shared/output/write.js';
+import { linesText, write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
 import { confirmAndRunPlan, gateFlags, type RunFrame } from './run-maintenance.js';
@@ -272,7 +272,7 @@ function resultText(result: CopyResult, markKey: string, auditPath: string): str
       : []),
     `  ${formatNumber(puts)} written, ${formatNumber(deletions)} deleted; audit log: ${auditPath}`,
   ];
-  return `${lines.join('\n')}\n`;
+  return linesText(lines);
 }
 
 function resultJson(result: CopyResult, auditPath: string): Json {

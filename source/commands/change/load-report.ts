@@ -10,6 +10,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { createPrinter } from '../shared/output/printer.js';
+import { linesText } from '../shared/output/write.js';
 import type { RunFrame } from './run-maintenance.js';
 
 /** Measures the members right before a load test and after it, and prints what the test found. */
@@ -49,7 +50,7 @@ function loadText(judged: JudgedLoad, { auditPath }: RunResult): string {
     ...(limit.help.length === 0 ? [] : ['  Advice', ...limit.help.map((text) => `    ${text}`)]),
     `  audit log: ${auditPath}`,
   ];
-  return `${lines.join('\n')}\n`;
+  return linesText(lines);
 }
 
 function loadJson(

@@ -8,7 +8,8 @@ import { localConnection } from '../../etcd/connect/options.js';
 import { noCommandFlags } from '../../triage/etcd/typed-command.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, findCluster, openClient } from '../shared/connection.js';
-import { parsePeerUrlsFlag, parseTextFlag } from '../snapshot/initial-cluster.js';
+import { parseTextFlag } from '../shared/text-flag.js';
+import { parsePeerUrlsFlag } from '../snapshot/initial-cluster.js';
 
 export const memberFlags: readonly FlagSpec[] = [
   {

@@ -25,7 +25,7 @@ import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
-import { ProgressLine } from '../shared/progress.js';
+import { withProgress } from '../shared/progress.js';
 import { confirmCost } from '../shared/read-cost.js';
 import { triageExitCodes, uncheckedExitCode } from '../shared/triage-exit-codes.js';
 
@@ -172,26 +172,22 @@ async function writeReport(
   }
 }
 
-async function probeCluster(
+function probeCluster(
   client: EtcdClient,
   readHost: ConnectionTarget['readHost'],
   io: CommandIo,
 ): Promise<ClusterEvidence> {
-  const progress = new ProgressLine(io);
-  const report = (text: string): void => progress.show(text);
-  try {
-    return await collectEvidenceRepeatedly({
+  return withProgress(io, ({ onProgress }) =>
+    collectEvidenceRepeatedly({
       client,
       signal: io.signal,
       nowMs: io.now,
       // Ends when the command is cancelled.
       pause: (ms) => pause(ms, undefined, { signal: io.signal }).catch(() => undefined),
       readHost,
-      report,
-    });
-  } finally {
-    progress.end();
-  }
+      report: onProgress,
+    }),
+  );
 }
 
 /** Adds what this user and this host know from earlier: the cluster that was there before, and backups. */
@@ -237,12 +233,9 @@ async function checkData(
     return undefined;
   }
   await confirmCost(`Comparing ${comparisonCost(look)}.`, isAgreed, io);
-  const progress = new ProgressLine(io);
-  const reportProgress = (member: MemberEvidence, index: number, count: number): void =>
-    progress.show(`reading the data of ${memberLabel(member)}, ${index + 1} of ${count}`);
-  try {
-    return await compareData({ client, nowMs: io.now, signal: io.signal, report: reportProgress }, look);
-  } finally {
-    progress.end();
-  }
+  return withProgress(io, ({ signal, onProgress }) => {
+    const report = (member: MemberEvidence, index: number, count: number): void =>
+      onProgress(`reading the data of ${memberLabel(member)}, ${index + 1} of ${count}`);
+    return compareData({ client, nowMs: io.now, signal, report }, look);
+  });
 }

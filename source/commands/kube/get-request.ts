@@ -16,6 +16,7 @@ import {
 import { tableOf } from '../../kubernetes/objects/tables/table.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { showsManagedFields } from '../shared/output/stored-value.js';
+import { parseTextFlag } from '../shared/text-flag.js';
 import { parseOutputForm, parsePath } from './output-form.js';
 import type { ObjectPrinter, PrintOptions } from './printers.js';
 import type { ReadSelector } from './read-objects.js';
@@ -44,18 +45,18 @@ interface SortKey {
 
 /** @throws UsageError */
 export function parseGetRequest({ flags, io }: Invocation, operands: readonly string[]): GetRequest {
-  const labels = parseText(flags, 'selector');
+  const labels = parseTextFlag(flags, 'selector');
   const namespace = parseNamespace(flags);
-  const sortBy = parseText(flags, 'sort-by');
+  const sortBy = parseTextFlag(flags, 'sort-by');
   return {
     asked: parseTargets(operands),
     namespace,
     labels: labels === undefined ? undefined : checkSelector(() => parseLabelSelector(labels)),
-    fields: parseText(flags, 'field-selector'),
+    fields: parseTextFlag(flags, 'field-selector'),
     sortBy: sortBy === undefined ? undefined : parseSortKey(sortBy),
     isOnlyUnhealthy: flags.has('unhealthy'),
     print: {
-      output: parseOutputForm(parseText(flags, 'output')),
+      output: parseOutputForm(parseTextFlag(flags, 'output')),
       withNamespace: namespace === undefined,
       withLabels: flags.has('show-labels'),
       withTitles: !flags.has('no-headers'),
@@ -69,7 +70,7 @@ export function parseGetRequest({ flags, io }: Invocation, operands: readonly st
 
 /** @throws UsageError */
 export function parseNamespace(flags: FlagValues): string | undefined {
-  const namespace = parseText(flags, 'namespace');
+  const namespace = parseTextFlag(flags, 'namespace');
   if (flags.has('all-namespaces')) {
     if (namespace !== undefined) {
       throw new UsageError('use only one of -n and -A');
@@ -77,11 +78,6 @@ export function parseNamespace(flags: FlagValues): string | undefined {
     return undefined;
   }
   return namespace ?? 'default';
-}
-
-function parseText(flags: FlagValues, name: string): string | undefined {
-  const value = flags.get(name);
-  return typeof value === 'string' ? value : undefined;
 }
 
 function checkSelector(parse: () => Selector): Selector {

@@ -10,7 +10,7 @@ import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
 import { networkPluginCatalog } from '../../kubernetes/objects/tables/network-plugins.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { maskedHint } from '../shared/output/stored-value.js';
-import { write } from '../shared/output/write.js';
+import { linesText, write } from '../shared/output/write.js';
 import { confirmCost } from '../shared/read-cost.js';
 import { type GetRequest, parseGetRequest, planReading } from './get-request.js';
 import { withObjects } from './open-objects.js';
@@ -175,7 +175,7 @@ class Listing {
       ...(this.#hasSecrets && !isSummary && !showsSecrets ? [maskedHint] : []),
       ...(isEmpty && output.kind === 'table' ? [describeNothing(ranges)] : []),
     ];
-    await write(this.#invocation.io.stderr, lines.map((line) => `${line}\n`).join(''));
+    await write(this.#invocation.io.stderr, linesText(lines));
   }
 }
 

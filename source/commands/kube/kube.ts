@@ -1,7 +1,8 @@
 /** `etcdscope kube`: the flags and subcommands for Kubernetes. */
 
-import { type Command, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
+import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { fileFlag } from '../shared/file-flag.js';
+import { findAction } from '../shared/find-action.js';
 import { momentFlags } from '../shared/moment-flags.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
 import { triageExitCodes } from '../shared/triage-exit-codes.js';
@@ -150,19 +151,6 @@ const actions: ReadonlyMap<string, () => Promise<RunAction>> = new Map([
 ]);
 
 async function runKube(invocation: Invocation): Promise<number> {
-  const [action = '', ...operands] = invocation.operands;
-  const load = actions.get(action);
-  if (load === undefined) {
-    throw new UsageError(
-      `unknown action ${JSON.stringify(action)}; usage: etcdscope kube ${kubeCommand.operands}`,
-    );
-  }
-  const wrong = kubeCommand.flags.find(
-    (flag) => invocation.flags.has(flag.name) && flag.actions?.includes(action) === false,
-  );
-  if (wrong !== undefined) {
-    throw new UsageError(`kube ${action} does not take --${wrong.name}; leave it out`);
-  }
-  const run = await load();
-  return run(invocation, operands);
+  const run = await findAction(kubeCommand, actions, invocation)();
+  return run(invocation, invocation.operands.slice(1));
 }

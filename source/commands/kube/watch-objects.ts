@@ -8,6 +8,7 @@ import type {
   ObjectWatchMessage,
 } from '../../kubernetes/objects/object-source.js';
 import type { Invocation } from '../shared/command.js';
+import { queueMessages } from '../shared/message-queue.js';
 import { write } from '../shared/output/write.js';
 import { type GetRequest, type KindReading, planReading } from './get-request.js';
 import { createPrinter, type ObjectPrinter } from './printers.js';
@@ -24,7 +25,7 @@ export async function watchObjects(
   const reading = planReading(request, range.kind, printer);
   while (!io.signal.aborted) {
     const revision = await printAll(source, range, reading, printer, io);
-    for await (const message of receiveMessages(source, range, revision, io.signal)) {
+    for await (const { message } of receiveMessages(source, range, revision, io.signal)) {
       if (message.kind === 'lost') {
         await write(
           io.stderr,
@@ -75,43 +76,13 @@ function readChange(
   return fitting === undefined ? [] : [fitting];
 }
 
-/** Messages wait here while the reader of the output is slow. */
-async function* receiveMessages(
-  source: ObjectSource,
-  range: ObjectRange,
-  revision: number,
-  signal: AbortSignal,
-): AsyncGenerator<ObjectWatchMessage, void> {
-  const ending = new AbortController();
-  const queue: ObjectWatchMessage[] = [];
-  let wake = (): void => undefined;
-  const onAbort = (): void => {
-    ending.abort();
-    wake();
-  };
-  signal.addEventListener('abort', onAbort);
-  source.watch(
-    range,
-    revision,
-    (message) => {
-      queue.push(message);
-      wake();
+const receiveMessages = (source: ObjectSource, range: ObjectRange, revision: number, signal: AbortSignal) =>
+  queueMessages<ObjectWatchMessage>(
+    (listener) => {
+      const ending = new AbortController();
+      source.watch(range, revision, listener, ending.signal);
+      return () => ending.abort();
     },
-    ending.signal,
+    (message) => (message.kind === 'changes' ? message.changes.length : 0),
+    signal,
   );
-  try {
-    while (!signal.aborted) {
-      const message = queue.shift();
-      if (message === undefined) {
-        await new Promise<void>((resolve) => {
-          wake = resolve;
-        });
-      } else {
-        yield message;
-      }
-    }
-  } finally {
-    signal.removeEventListener('abort', onAbort);
-    ending.abort();
-  }
-}

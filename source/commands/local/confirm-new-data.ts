@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { safeText } from '../../base/text/safe-text.js';
 import type { CommandIo } from '../shared/command.js';
-import { write } from '../shared/output/write.js';
+import { linesText, write } from '../shared/output/write.js';
 
 /** A service in a container may have a terminal without an operator. */
 const responseTimeoutMs = 60_000;
@@ -16,7 +16,7 @@ export function createConfirm(io: CommandIo): ((text: string) => Promise<void>) 
 
 async function confirm(text: string, io: CommandIo): Promise<void> {
   const lines = [...text.split('\n').map(safeText), 'Without an answer, the member starts in a minute.'];
-  await write(io.stderr, `${lines.join('\n')}\n`);
+  await write(io.stderr, linesText(lines));
   // Loaded only here, because few starts ask.
   const { requireYes } = await import('../shared/ask-line.js');
   const timeout = AbortSignal.timeout(responseTimeoutMs);

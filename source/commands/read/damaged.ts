@@ -33,12 +33,11 @@ import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
-import { confirmExtent, searchToEnd } from './run-key-search.js';
+import { confirmExtent, reportSearchFailure, searchToEnd, unfinishedExitCode } from './run-key-search.js';
 
 const limitDefault = 100;
 
 const damagedExitCode = 1;
-const unfinishedExitCode = 2;
 
 export const damagedCommand: Command = {
   name: 'damaged',
@@ -70,14 +69,7 @@ export const damagedCommand: Command = {
   ],
   run: (invocation) =>
     withClient(invocation, (client, target) => findDamaged(client, target, invocation)).catch(
-      async (error: unknown) => {
-        const { io } = invocation;
-        if (!(error instanceof EtcdError) || io.signal.aborted) {
-          throw error;
-        }
-        await write(io.stderr, `etcdscope: ${error.message}\n`);
-        return unfinishedExitCode;
-      },
+      (error: unknown) => reportSearchFailure(error, invocation.io),
     ),
 };
 

@@ -39,6 +39,7 @@ import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
 import { confirmCost } from '../shared/read-cost.js';
 import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-flag.js';
+import { parseTextFlag } from '../shared/text-flag.js';
 import { DamageTally } from './damage-tally.js';
 
 export const duCommand: Command = {
@@ -113,11 +114,6 @@ export const duCommand: Command = {
       return showUsage(client, { ...question, ...past }, likelyRoots(target.registryRoot), invocation);
     });
   },
-};
-
-const parseTextFlag = (flags: FlagValues, name: string): string | undefined => {
-  const value = flags.get(name);
-  return typeof value === 'string' ? value : undefined;
 };
 
 function parseUsageFlags({ operands, flags }: Invocation): UsageQuery {

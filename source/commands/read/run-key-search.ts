@@ -13,7 +13,7 @@ import {
   type SearchReport,
 } from '../../keyspace/search/key-search.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
-import type { Invocation } from '../shared/command.js';
+import type { CommandIo, Invocation } from '../shared/command.js';
 import { write } from '../shared/output/write.js';
 import { confirmCost } from '../shared/read-cost.js';
 
@@ -67,3 +67,15 @@ export async function searchToEnd(
 
 const isInterruption = (error: unknown): boolean =>
   error instanceof EtcdError && ['unreachable', 'timeout', 'no-leader'].includes(error.kind);
+
+/** As in grep: some keys were not searched. */
+export const unfinishedExitCode = 2;
+
+/** Gives a failed search its own exit code, so that a script does not take it for a result. */
+export async function reportSearchFailure(error: unknown, io: CommandIo): Promise<number> {
+  if (!(error instanceof EtcdError) || io.signal.aborted) {
+    throw error;
+  }
+  await write(io.stderr, `etcdscope: ${error.message}\n`);
+  return unfinishedExitCode;
+}

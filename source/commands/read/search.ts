@@ -7,7 +7,6 @@ import { bytesField, type Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { EtcdError } from '../../etcd/client/errors.js';
 import type { RankedKey } from '../../keyspace/search/best-matches.js';
 import {
   describeCost,
@@ -31,15 +30,13 @@ import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-fl
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
-import { write } from '../shared/output/write.js';
+import { linesText, write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
-import { confirmExtent, searchToEnd } from './run-key-search.js';
+import { confirmExtent, reportSearchFailure, searchToEnd, unfinishedExitCode } from './run-key-search.js';
 
 const limitDefault = 100;
 const notFoundExitCode = 1;
-/** As in grep: some keys were not searched. */
-const unfinishedExitCode = 2;
 
 export const searchCommand: Command = {
   name: 'search',
@@ -104,15 +101,6 @@ export const searchCommand: Command = {
     }).catch((error: unknown) => reportSearchFailure(error, invocation.io));
   },
 };
-
-/** Returns its own exit code for a failed search, so that a script does not take it for "not found". */
-async function reportSearchFailure(error: unknown, io: CommandIo): Promise<number> {
-  if (!(error instanceof EtcdError) || io.signal.aborted) {
-    throw error;
-  }
-  await write(io.stderr, `etcdscope: ${error.message}\n`);
-  return unfinishedExitCode;
-}
 
 function parseMatchMode(flags: FlagValues): MatchMode {
   if (flags.has('exact') && flags.has('regex')) {
@@ -229,7 +217,7 @@ class SearchOutput {
       const reason = this.#io.signal.aborted ? '' : `: ${failureText(failure)}`;
       lines.push(`${describeNotSearched(report)}${reason}`);
     }
-    return `${lines.join('\n')}\n`;
+    return linesText(lines);
   }
 }
 

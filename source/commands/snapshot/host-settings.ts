@@ -29,7 +29,7 @@ import { createRescuePorts, withMemberClient } from '../change/stopped-member.js
 import type { Invocation } from '../shared/command.js';
 import { openHost } from '../shared/host-knowledge.js';
 import { withProgress } from '../shared/progress.js';
-import { parseTextFlag } from './initial-cluster.js';
+import { parseTextFlag } from '../shared/text-flag.js';
 
 /** This host's etcd. */
 export interface RestoreHost {

@@ -1,6 +1,7 @@
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { RestoredMember } from '../../etcd/snapshots/restore-snapshot.js';
 import { type FlagValues, UsageError } from '../shared/command.js';
+import { parseTextFlag } from '../shared/text-flag.js';
 
 /**
  * Parses etcdutl's flags. Their defaults are for a cluster of one member.
@@ -78,10 +79,4 @@ function splitList(text: string): string[] {
     .split(',')
     .map((part) => part.trim())
     .filter((part) => part !== '');
-}
-
-/** undefined for a flag that is missing or empty. */
-export function parseTextFlag(flags: FlagValues, name: string): string | undefined {
-  const value = flags.get(name);
-  return typeof value === 'string' && value !== '' ? value : undefined;
 }

@@ -8,7 +8,7 @@ import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
 import type { OlderData } from '../../triage/etcd/evidence.js';
 import { requireYes } from '../shared/ask-line.js';
 import type { Invocation } from '../shared/command.js';
-import { write } from '../shared/output/write.js';
+import { linesText, write } from '../shared/output/write.js';
 
 /**
  * Says so when this host has data with later revisions than the snapshot, because the new cluster will lack them. On a
@@ -36,7 +36,7 @@ export async function confirmOverLaterData(
     ),
     'It stays as it is.',
   ];
-  await write(io.stderr, `${lines.join('\n')}\n`);
+  await write(io.stderr, linesText(lines));
   if (flags.has('yes') || io.stdin.isTTY !== true) {
     return;
   }

@@ -25,20 +25,14 @@ import type { CommandIo, Invocation } from '../shared/command.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned, type Table } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
-import { ProgressLine } from '../shared/progress.js';
+import { withProgress } from '../shared/progress.js';
 
 /** `snapshot list DIR`: the backups in a directory, the newest first. */
 export async function runList({ io, flags }: Invocation, directory: string): Promise<number> {
-  const progress = new ProgressLine(io);
-  let files: readonly ListedSnapshot[];
-  try {
-    files = await listSnapshots(directory, io.signal, (done, all) =>
-      progress.show(`looking at file ${done + 1} of ${all}`),
-    );
-  } finally {
-    progress.end();
-  }
-  files = await readCompressedFiles(files, io);
+  const listed = await withProgress(io, ({ signal, onProgress }) =>
+    listSnapshots(directory, signal, (done, all) => onProgress(`reading file ${done + 1} of ${all}`)),
+  );
+  const files = await readCompressedFiles(listed, io);
   const printer = createPrinter({ flags, io }, 'table');
   await printer.print({
     json: () => ({ files: files.map((file) => describeFile(file, io.now())) }),
@@ -80,16 +74,13 @@ async function readCompressedFiles(
     await write(io.stderr, `unpacking ${what} into ${safeText(tmpdir())}, one at a time\n`);
   }
   const read = new Map<ListedSnapshot, ListedSnapshot>();
-  const progress = new ProgressLine(io);
-  try {
+  await withProgress(io, async ({ onProgress }) => {
     for (const file of chosen) {
       const show = (share: number): void =>
-        progress.show(`unpacking file ${read.size + 1} of ${chosen.length}, ${formatProgress(share)}`);
+        onProgress(`unpacking file ${read.size + 1} of ${chosen.length}, ${formatProgress(share)}`);
       read.set(file, await readCompressed(file, io.signal, show));
     }
-  } finally {
-    progress.end();
-  }
+  });
   return files.map((file) => read.get(file) ?? file);
 }
 

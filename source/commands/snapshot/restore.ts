@@ -11,8 +11,9 @@ import { parseCountFlag } from '../shared/numbers.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
+import { parseTextFlag } from '../shared/text-flag.js';
 import { findRestoreHost, fitToHost } from './host-settings.js';
-import { parseRestoredMember, parseTextFlag } from './initial-cluster.js';
+import { parseRestoredMember } from './initial-cluster.js';
 import { confirmOverLaterData } from './later-data.js';
 import { withSnapshot } from './open-snapshot.js';
 
@@ -31,7 +32,7 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
   const { restored, target } = await withSnapshot(path, io, async (file) => {
     const { revision, peerUrls } = await readSnapshotFacts(file);
     const fitted = await fitToHost(given, host, peerUrls, invocation);
-    await write(io.stderr, fitted.notes.map((note) => `${note}\n`).join(''));
+    await write(io.stderr, linesText(fitted.notes));
     await confirmOverLaterData(revision, given.dataDirectory, invocation);
     const result = await withProgress(io, (task) => restoreSnapshot(file, fitted.target, task));
     await fitted.finish();

@@ -1,5 +1,6 @@
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { fileFlag } from '../shared/file-flag.js';
+import { findAction } from '../shared/find-action.js';
 import { formatFlag } from '../shared/output/format.js';
 
 export const snapshotCommand: Command = {
@@ -162,13 +163,7 @@ const actions: ReadonlyMap<string, () => Promise<RunAction>> = new Map([
 
 async function runSnapshot(invocation: Invocation): Promise<number> {
   const [action = '', path = ''] = invocation.operands;
-  const load = actions.get(action);
-  if (load === undefined) {
-    throw new UsageError(
-      `unknown action ${JSON.stringify(action)}; usage: etcdscope snapshot ${snapshotCommand.operands}`,
-    );
-  }
-  refuseFlags(invocation, action);
+  const load = findAction(snapshotCommand, actions, invocation);
   if (action === 'save' && (invocation.flags.has('dir') || invocation.flags.has('keep'))) {
     return saveBackup(invocation);
   }
@@ -194,13 +189,4 @@ async function saveBackup(invocation: Invocation): Promise<number> {
   }
   const { runSaveBackup } = await import('./save-backup.js');
   return runSaveBackup(invocation, directory);
-}
-
-function refuseFlags({ flags }: Invocation, action: string): void {
-  const wrong = snapshotCommand.flags.find(
-    ({ name, actions }) => flags.has(name) && actions?.includes(action) === false,
-  );
-  if (wrong !== undefined) {
-    throw new UsageError(`snapshot ${action} does not take --${wrong.name}; leave it out`);
-  }
 }

@@ -14,13 +14,13 @@ import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range.js';
+import { queueMessages } from '../shared/message-queue.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
-import { write } from '../shared/output/write.js';
+import { linesText, write } from '../shared/output/write.js';
 import { eventLine } from './event-line.js';
 import { findFatalError } from './fatal-error.js';
-import { queueMessages } from './message-queue.js';
 import { formatResumeCommand } from './resume-command.js';
 import { filterFlags, parseFilterFlags } from './watch-flags.js';
 
@@ -121,7 +121,14 @@ class Tail {
     if (startRevision > 0) {
       await this.#printWait(client);
     }
-    const messages = queueMessages(client, { ...range, startRevision, prevKv: true }, signal);
+    const messages = queueMessages<WatchMessage>(
+      (listener) => {
+        const subscription = client.watch({ ...range, startRevision, prevKv: true }, listener);
+        return () => subscription.cancel();
+      },
+      (message) => (message.kind === 'events' ? message.events.length : 0),
+      signal,
+    );
     for await (const { message, behind } of messages) {
       if (message.kind === 'refused') {
         throw message.error;
@@ -224,15 +231,11 @@ class Tail {
   /** Prints the folded changes and how to resume. Uses stderr, because a program may read stdout. */
   async #end(): Promise<void> {
     const { io, operands, flags } = this.#invocation;
-    const isInterrupted = io.signal.aborted && this.#nextRevision !== undefined;
-    const goOn =
-      isInterrupted && this.#nextRevision !== undefined
+    const resume =
+      io.signal.aborted && this.#nextRevision !== undefined
         ? [`to resume: ${formatResumeCommand(operands, flags, this.#nextRevision)}`]
         : [];
-    const lines = [...foldedLines(this.#folded), ...goOn];
-    if (lines.length > 0) {
-      await write(io.stderr, lines.map((line) => `${line}\n`).join('')).catch(() => undefined);
-    }
+    await write(io.stderr, linesText([...foldedLines(this.#folded), ...resume])).catch(() => undefined);
   }
 }
 

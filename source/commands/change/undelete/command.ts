@@ -19,7 +19,7 @@ import { parseKeyOperand } from '../../shared/key-range.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../../shared/moment-flags.js';
 import { parseCountFlag } from '../../shared/numbers.js';
 import { formatFlag } from '../../shared/output/format.js';
-import { write } from '../../shared/output/write.js';
+import { linesText, write } from '../../shared/output/write.js';
 import { createPacedReads } from '../../shared/paced-reads.js';
 import { confirmCost } from '../../shared/read-cost.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';
@@ -171,7 +171,7 @@ async function undelete(
       : printRestoration(found, restoration, invocation);
   }
   const leftOut = options.withNeedless ? [] : describeLeftOut(restoration);
-  await write(io.stderr, leftOut.map((line) => `${line}\n`).join(''));
+  await write(io.stderr, linesText(leftOut));
   const planned = await prepareUndelete(
     { client, signal: io.signal, nowMs: io.now },
     chooseKeys(found.lost, restoration, options),

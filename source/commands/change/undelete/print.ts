@@ -55,7 +55,7 @@ export async function printRestoration(
     ...describeOtherKeys(restoration),
     ...(isMasked && hasSecrets ? [maskedHint] : []),
   ];
-  await write(io.stderr, lines.map((line) => `${line}\n`).join(''));
+  await write(io.stderr, linesText(lines));
   return 0;
 }
 

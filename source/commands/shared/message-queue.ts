@@ -1,29 +1,28 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { formatNumber } from '../../base/text/quantities.js';
-import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
 
 /** Most events that wait while the reader of the output is slow. More than this end the command. */
 const waitingEventsMax = 500_000;
 
-const countEvents = (message: WatchMessage): number =>
-  message.kind === 'events' ? message.events.length : 0;
-
-/** A message, and how many events wait behind it. */
-export interface Queued {
-  readonly message: WatchMessage;
+export interface Queued<Message> {
+  readonly message: Message;
+  /** The number of events that are queued behind it. */
   readonly behind: number;
 }
 
-/** Turns the client's callbacks into an async sequence that ends with `signal`. */
-export async function* queueMessages(
-  client: EtcdClient,
-  options: Parameters<EtcdClient['watch']>[0],
+/**
+ * Turns the callbacks of a watch into an async sequence that ends with `signal`.
+ * @param subscribe starts the watch, and returns the function that cancels it
+ */
+export async function* queueMessages<Message>(
+  subscribe: (listener: (message: Message) => void) => () => void,
+  countEvents: (message: Message) => number,
   signal: AbortSignal,
-): AsyncGenerator<Queued> {
-  const queue: WatchMessage[] = [];
+): AsyncGenerator<Queued<Message>> {
+  const queue: Message[] = [];
   let waiting = 0;
   let wake = (): void => undefined;
-  const subscription = client.watch(options, (message) => {
+  const cancel = subscribe((message) => {
     queue.push(message);
     waiting += countEvents(message);
     wake();
@@ -49,6 +48,6 @@ export async function* queueMessages(
     }
   } finally {
     signal.removeEventListener('abort', onAbort);
-    subscription.cancel();
+    cancel();
   }
 }
