@@ -1,5 +1,3 @@
-/** The default command, which starts the inspector. */
-
 import type { EtcdClient } from '../etcd/client/api.js';
 import { createLazyClient } from '../etcd/client/lazy-client.js';
 import { inspectFlags } from './inspect-flags.js';

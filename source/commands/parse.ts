@@ -1,5 +1,3 @@
-/** Parses the command line. */
-
 import meow, { type AnyFlags } from 'meow';
 import { safeText } from '../base/text/safe-text.js';
 import { type FlagSpec, type FlagValues, UsageError } from './shared/command.js';

@@ -1,5 +1,3 @@
-/** Starts the inspector on this process's terminal. */
-
 import { userHome } from '../base/files/user-home.js';
 import type { EtcdClient } from '../etcd/client/api.js';
 import { loadSettings, saveSettings, settingsPath } from '../inspector/config/settings-file.js';

@@ -1,5 +1,3 @@
-/** The steps that `put` and `del` share. */
-
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { prepareWrite } from '../../actions/edit/prepare-write.js';
 import type { WriteRequest } from '../../actions/edit/write-plan.js';

@@ -1,5 +1,3 @@
-/** `etcdscope check perf`: a load test. */
-
 import { parseGoDuration } from '../../../node-core/ports/duration.js';
 import {
   defaultLoadOptions,

@@ -1,5 +1,3 @@
-/** `etcdscope compact`: drops old history. */
-
 import { type CompactTarget, parseCompactTarget } from '../../actions/plans/compact-target.js';
 import { prepareCompact } from '../../actions/prepare/prepare-plan.js';
 import type { EtcdClient } from '../../etcd/client/api.js';

@@ -1,5 +1,3 @@
-/** `etcdscope copy`: moves keys to another cluster. */
-
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { markName } from '../../actions/copy/copy-mark.js';

@@ -1,5 +1,3 @@
-/** `etcdscope defrag`: gives free space back to the disk. */
-
 import { planDefragment } from '../../actions/plans/defragment-plan.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';

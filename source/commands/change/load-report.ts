@@ -1,5 +1,3 @@
-/** The output of `check perf`. */
-
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { describeSpeed } from '../../actions/plans/load/find-limit.js';
 import type { RunResult } from '../../actions/plans/run.js';

@@ -1,5 +1,3 @@
-/** `etcdscope member`: changes the members of the cluster. */
-
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { auditPath, readAuditLog } from '../../actions/plans/audit-file.js';

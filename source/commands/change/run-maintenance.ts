@@ -1,5 +1,3 @@
-/** The steps that all commands share that change a cluster. */
-
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { auditPath, machineActor, machineFiles, openAuditLog } from '../../actions/plans/audit-file.js';

@@ -1,5 +1,3 @@
-/** `etcdscope health`: checks each endpoint. */
-
 import { AlarmType } from '../../../proto/generated/etcdserverpb.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { duration } from '../../base/text/quantities.js';

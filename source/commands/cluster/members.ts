@@ -1,5 +1,3 @@
-/** `etcdscope members`: prints the member list. */
-
 import type { Member } from '../../../proto/generated/etcdserverpb.js';
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

@@ -1,5 +1,3 @@
-/** `etcdscope recover`: prints the guide for a lost quorum. */
-
 import { describeRecovery, type RecoveryGuide, recoveryLines } from '../../actions/plans/recovery-guide.js';
 import type { Json } from '../../base/text/json-output.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';

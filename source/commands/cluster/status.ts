@@ -1,5 +1,3 @@
-/** `etcdscope status`: prints the state of each member. */
-
 import { hexId } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';

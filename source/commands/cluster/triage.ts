@@ -1,5 +1,3 @@
-/** `etcdscope triage`: prints the findings about the cluster. */
-
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { auditPath } from '../../actions/plans/audit-file.js';

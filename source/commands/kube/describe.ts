@@ -1,5 +1,3 @@
-/** Runs `etcdscope kube describe`. */
-
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { removeManagedFields } from '../../kubernetes/codec/managed-fields.js';

@@ -1,5 +1,3 @@
-/** Turns the operands and flags of `kube get` into the kinds and names to read. */
-
 import {
   type FieldSelection,
   mergeSelections,

@@ -1,5 +1,3 @@
-/** Runs `etcdscope kube get`. */
-
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

@@ -1,5 +1,3 @@
-/** `etcdscope kube`: the flags and subcommands for Kubernetes. */
-
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { findAction } from '../shared/find-action.js';

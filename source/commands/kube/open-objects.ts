@@ -1,5 +1,3 @@
-/** Opens the Kubernetes objects of a cluster for the `kube` commands. */
-
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';

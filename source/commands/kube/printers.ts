@@ -1,5 +1,3 @@
-/** The output formats of `kube get`. */
-
 import { safeText } from '../../base/text/safe-text.js';
 import type { KubeObject } from '../../kubernetes/codec/describe.js';
 import { type FieldSelection, selectFields } from '../../kubernetes/codec/field-selection.js';

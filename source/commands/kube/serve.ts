@@ -1,5 +1,3 @@
-/** `etcdscope kube serve`: a read-only API for kubectl and k9s. */
-
 import { readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

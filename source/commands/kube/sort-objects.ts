@@ -1,5 +1,3 @@
-/** Carries out `kube get --sort-by`. */
-
 import { compareNaturally } from '../../base/text/natural-order.js';
 import type { KubeTree } from '../../kubernetes/codec/tree.js';
 import type { JsonPath } from '../../kubernetes/objects/json-path.js';

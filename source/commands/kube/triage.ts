@@ -1,5 +1,3 @@
-/** Runs `etcdscope kube triage`. */
-
 import { explainError } from '../../base/errors/explain-error.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';

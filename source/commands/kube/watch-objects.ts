@@ -1,5 +1,3 @@
-/** Follows the changes of objects for `kube get`. */
-
 import { safeText } from '../../base/text/safe-text.js';
 import type {
   ObjectChange,

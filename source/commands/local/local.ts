@@ -1,5 +1,3 @@
-/** `etcdscope local`: a cluster on this host, with the inspector on it. */
-
 import path from 'node:path';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';

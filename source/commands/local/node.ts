@@ -1,5 +1,3 @@
-/** Hands the command line to the bundled server. */
-
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { dirname } from 'node:path';

@@ -1,5 +1,3 @@
-/** `etcdscope open`: the inspector on a backup. */
-
 import { dirname } from 'node:path';
 import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';

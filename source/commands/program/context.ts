@@ -1,5 +1,3 @@
-/** `etcdscope context`: manages saved connections. */
-
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { userHome } from '../../base/files/user-home.js';

@@ -1,5 +1,3 @@
-/** `etcdscope damaged`: finds stored objects that Kubernetes cannot decode. */
-
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { boundHeap } from '../../base/heap-bounds.js';

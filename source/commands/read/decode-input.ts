@@ -1,5 +1,3 @@
-/** Reads the input of `decode`. */
-
 import { createReadStream } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';

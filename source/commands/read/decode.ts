@@ -1,5 +1,3 @@
-/** `etcdscope decode`: prints a stored value from a file or a pipe. */
-
 import { safeText } from '../../base/text/safe-text.js';
 import { findPacker } from '../../etcd/snapshots/compression.js';
 import { DamageFinder, findDamage, withoutCarriageReturns } from '../../kubernetes/codec/damage.js';

@@ -1,5 +1,3 @@
-/** Carries out `diff --prefix`. */
-
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';

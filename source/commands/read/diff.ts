@@ -1,5 +1,3 @@
-/** `etcdscope diff`: compares two states of keys. */
-
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';

@@ -1,5 +1,3 @@
-/** `etcdscope du`: shows what uses the space. */
-
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
 import { byteSize, duration, formatCount, formatNumber, unknownText } from '../../base/text/quantities.js';

@@ -1,5 +1,3 @@
-/** `etcdscope history`: prints the revisions of a key. */
-
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
 import {

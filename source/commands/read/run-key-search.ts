@@ -1,5 +1,3 @@
-/** The steps that commands share that search all keys of a prefix. */
-
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { describeReadingCost } from '../../keyspace/search/describe-usage.js';

@@ -1,5 +1,3 @@
-/** `etcdscope search`: finds keys by name or value. */
-
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { boundHeap } from '../../base/heap-bounds.js';

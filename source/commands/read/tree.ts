@@ -1,5 +1,3 @@
-/** `etcdscope tree`: prints keys as directories. */
-
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';

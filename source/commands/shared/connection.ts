@@ -1,5 +1,3 @@
-/** Gives a command its client. */
-
 import { readFile } from 'node:fs/promises';
 import { Writable } from 'node:stream';
 import type { FileContents } from '../../../node-core/offline/open/file-contents.js';

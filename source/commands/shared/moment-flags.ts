@@ -1,5 +1,3 @@
-/** The flags `--rev` and `--at`, which name a moment in the past. */
-
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { formatPastRevision } from '../../base/text/format-past-revision.js';
 import type { EtcdClient } from '../../etcd/client/api.js';

@@ -1,5 +1,3 @@
-/** Opens the file of `--file` as if it were a cluster. */
-
 import { stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import type { FileContents } from '../../../node-core/offline/open/file-contents.js';

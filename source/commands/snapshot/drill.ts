@@ -1,5 +1,3 @@
-/** Proves that a backup brings the cluster back. */
-
 import { explainError } from '../../base/errors/explain-error.js';
 import { duration, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

@@ -1,5 +1,3 @@
-/** Warns before a restore leaves newer data behind. */
-
 import { readdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { duration, formatNumber } from '../../base/text/quantities.js';

@@ -1,5 +1,3 @@
-/** Runs `etcdscope snapshot list`. */
-
 import { tmpdir } from 'node:os';
 import { basename, relative } from 'node:path';
 import { shellWord } from '../../../node-core/ports/shell-word.js';

@@ -1,5 +1,3 @@
-/** Opens the file that a `snapshot` command names. */
-
 import { formatProgress } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { ArchiveError } from '../../etcd/snapshots/errors.js';

@@ -1,5 +1,3 @@
-/** Runs `etcdscope snapshot restore`. */
-
 import { shellWord } from '../../../node-core/ports/shell-word.js';
 import type { Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';

@@ -1,5 +1,3 @@
-/** Saves a scheduled backup, and removes the old ones. */
-
 import { randomUUID } from 'node:crypto';
 import { access, constants, rm, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';

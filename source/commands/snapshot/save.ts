@@ -1,5 +1,3 @@
-/** Saves one snapshot under the name that the operator gives. */
-
 import { link } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import { errorCode } from '../../base/files/error-code.js';

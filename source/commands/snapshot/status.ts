@@ -1,5 +1,3 @@
-/** Runs `etcdscope snapshot status`. */
-
 import { byteSize, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { surveySnapshot } from '../../etcd/snapshots/survey-snapshot.js';

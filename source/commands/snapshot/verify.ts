@@ -1,5 +1,3 @@
-/** Runs `etcdscope snapshot verify`. */
-
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';

@@ -1,5 +1,3 @@
-/** The text output of `watch`. */
-
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, clockTimeMs, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';

@@ -1,5 +1,3 @@
-/** `etcdscope top`: shows the rates of changes. */
-
 import { parseGoDuration } from '../../../node-core/ports/duration.js';
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';

@@ -1,5 +1,3 @@
-/** The flags that choose which changes are shown. */
-
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { chooseFolds, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import { parseWords } from '../../keyspace/watch/filter-terms.js';

@@ -1,5 +1,3 @@
-/** `etcdscope watch`: prints changes as they happen. */
-
 import type { Event } from '../../../proto/generated/mvccpb.js';
 import type { Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';

@@ -1,5 +1,3 @@
-/** `etcdscope undelete`: brings back deleted keys and objects. */
-
 import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { describeLeftOut } from '../../../actions/undelete/describe-restoration.js';
 import { type FoundKeys, findLostKeys } from '../../../actions/undelete/find-lost.js';

@@ -1,5 +1,3 @@
-/** The output of `undelete`. */
-
 import { resolve } from 'node:path';
 import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { applyCommand, countKinds, printObjects } from '../../../actions/undelete/apply-file.js';

@@ -1,5 +1,3 @@
-/** The scripts with which bash, zsh and fish ask this program for completions. */
-
 /**
  * Completion scripts. At each Tab the shell runs the program, which prints one suggestion a line. `:files`
  * and `:directories` ask the shell to list those itself. The typed line goes through the environment, because

@@ -1,5 +1,3 @@
-/** The words that Tab can complete. */
-
 import { Readable, Writable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Member } from '../../../../proto/generated/etcdserverpb.js';

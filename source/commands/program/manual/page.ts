@@ -1,5 +1,3 @@
-/** Builds the manual page from the data of the commands. */
-
 import type { Command, FlagSpec } from '../../shared/command.js';
 import { listExitCodes } from '../exit-codes.js';
 import {

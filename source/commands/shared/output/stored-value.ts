@@ -1,5 +1,3 @@
-/** Prints a value, and decodes it if it is a Kubernetes object. */
-
 import { safeText } from '../../../base/text/safe-text.js';
 import type { KubeObject, KubeValue } from '../../../kubernetes/codec/describe.js';
 import { explainUnreadable } from '../../../kubernetes/codec/explain-unreadable.js';
