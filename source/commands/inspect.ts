@@ -22,7 +22,7 @@ export const inspectCommand: Command = {
   connects: true,
   flags: inspectFlags,
   examples: [
-    { line: 'etcdscope', does: "on a master: find this host's etcd and its certificates" },
+    { line: 'etcdscope', does: "on a control-plane node: find this host's etcd and its certificates" },
     { line: 'etcdscope --endpoints 127.0.0.1:2379', does: 'inspect this endpoint' },
     {
       line: 'etcdscope --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key',

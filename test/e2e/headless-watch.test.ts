@@ -163,7 +163,7 @@ for (const version of oldestAndNewest) {
     );
     const wrong = await tail('--regex', '(a');
     assert.equal(wrong.code, 64);
-    assert.match(wrong.stderr, /the filter is wrong: in re:\(a, missing closing \)/u);
+    assert.match(wrong.stderr, /invalid filter: in re:\(a, missing closing \)/u);
   });
 
   test(`etcd ${version}: watch says which revisions it missed`, async (t) => {

@@ -29,7 +29,7 @@ test('next to earlier data, an operator is asked before a new member is set up',
   assert.ok(screen.includes(`${earlier}: last written`), screen);
   assert.equal(existsSync(directory), false);
   declined.type('no\r');
-  await declined.see('not confirmed; nothing was set up');
+  await declined.see('not confirmed; nothing was initialized');
   assert.equal(await declined.exited, 1);
   assert.equal(existsSync(directory), false);
 

@@ -18,7 +18,7 @@ const couldNotTest = 3;
 
 export const checkCommand: Command = {
   name: 'check',
-  summary: 'test how fast the cluster writes, and whether disk, network or CPU are the limit',
+  summary: 'test write throughput and latency, and whether disk, network or CPU is the bottleneck',
   operands: 'perf',
   minOperands: 1,
   maxOperands: 1,
@@ -29,13 +29,13 @@ export const checkCommand: Command = {
       type: 'string',
       choices: loadNames,
       description:
-        'writes a second: s 150 (default), m 1000, l 8000, xl 15000; for a Kubernetes of about 50, 250, 1000 or 3000 nodes',
+        'writes per second: s 150 (default), m 1000, l 8000, xl 15000; for a Kubernetes of about 50, 250, 1000 or 3000 nodes',
     },
     {
       name: 'duration',
       type: 'string',
       placeholder: 'TIME',
-      description: 'how long it writes: 1s to 5m (default 60s)',
+      description: 'duration of the test: 1s to 5m (default 60s)',
     },
     {
       name: 'prefix',

@@ -54,7 +54,7 @@ const targetFlags: readonly (FlagSpec & { readonly of: string })[] = [
     of: 'user',
     type: 'string',
     placeholder: 'NAME',
-    description: 'log in to the target as this user; the password is asked for',
+    description: 'log in to the target as this user; prompts for the password',
   },
   {
     name: 'to-password-file',
@@ -67,7 +67,8 @@ const targetFlags: readonly (FlagSpec & { readonly of: string })[] = [
 
 export const copyCommand: Command = {
   name: 'copy',
-  summary: 'copy keys to another cluster, follow the changes until you switch, and prove that both are equal',
+  summary:
+    'copy keys to another cluster, replicate changes until you switch over, and verify that both are equal',
   operands: 'PREFIX',
   minOperands: 1,
   maxOperands: 1,
@@ -83,12 +84,12 @@ export const copyCommand: Command = {
       name: 'to-prefix',
       type: 'string',
       placeholder: 'PREFIX',
-      description: 'write the keys below this prefix in place of PREFIX; "" for none',
+      description: 'write the keys below this prefix instead of PREFIX; "" for none',
     },
     {
       name: 'once',
       type: 'boolean',
-      description: 'end when all is copied and compared, in place of following the changes',
+      description: 'exit after copying and comparing, instead of replicating changes',
     },
     {
       name: 'replace',
@@ -100,7 +101,7 @@ export const copyCommand: Command = {
       name: 'max-txn-ops',
       type: 'string',
       placeholder: 'N',
-      description: 'operations in a transaction, as the --max-txn-ops of the target allows (default 128)',
+      description: 'operations per transaction, as the --max-txn-ops of the target allows (default 128)',
     },
     ...targetFlags.map(({ of: _, ...flag }) => flag),
     { name: 'hex', type: 'boolean', description: 'PREFIX and --to-prefix are hexadecimal' },
@@ -118,7 +119,7 @@ export const copyCommand: Command = {
     },
     {
       line: 'etcdscope copy /config/ --to https://10.0.0.9:2379',
-      does: 'copy and follow the changes; control-C compares both sides and ends',
+      does: 'copy and replicate changes; ctrl+c compares both sides and exits',
     },
     {
       line: 'etcdscope copy "" --to new --once',

@@ -41,9 +41,9 @@ function loadText(judged: JudgedLoad, { auditPath }: RunResult): string {
   const lines = [
     `${sign.text} ${describeVerdict(judged)}`,
     ...checks.map(({ result, text }) => `    ${result === 'passed' ? '✔' : '✖'} ${text}`),
-    '  Slowest 1 % on each member',
+    '  p99 latency of each member',
     ...speeds.map((speed) => `    ${speed.name}: ${describeSpeed(speed)}`),
-    '  Limit',
+    '  Bottleneck',
     `    ${limit.text}`,
     ...(limit.help.length === 0 ? [] : ['  Advice', ...limit.help.map((text) => `    ${text}`)]),
     `  audit log: ${auditPath}`,

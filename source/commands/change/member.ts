@@ -72,7 +72,7 @@ export const memberCommand: Command = {
   examples: [
     {
       line: 'etcdscope member replace m3',
-      does: 'remove the lost m3, add it again, show how to start it, wait until it has caught up, promote it; after an interruption, the same line continues',
+      does: 'remove the lost m3, add it again, show how to start it, wait until it has caught up, promote it; run it again to resume after an interruption',
     },
     {
       line: 'etcdscope member remove m3 --dry-run',

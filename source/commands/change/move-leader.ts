@@ -13,7 +13,10 @@ export const moveLeaderCommand: Command = {
   connects: true,
   flags: gateFlags,
   examples: [
-    { line: 'etcdscope move-leader m2', does: 'hand the leadership to m2, such as before a restart of m1' },
+    {
+      line: 'etcdscope move-leader m2',
+      does: 'transfer the leadership to m2, for example before a restart of m1',
+    },
   ],
   run: (invocation) => {
     const [member = ''] = invocation.operands;

@@ -33,7 +33,7 @@ export const reclaimCommand: Command = {
     { line: 'etcdscope reclaim --dry-run', does: 'show what fills the database, and what would be done' },
     {
       line: 'etcdscope reclaim --snapshot before.db',
-      does: 'make a full cluster accept writes again; after an interruption, the same line continues',
+      does: 'make a full cluster accept writes again; run it again to resume after an interruption',
     },
   ],
   run: (invocation) => {

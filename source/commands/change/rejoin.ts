@@ -24,7 +24,7 @@ const ownFlags: readonly FlagSpec[] = [
 export const rejoinCommand: Command = {
   name: 'rejoin',
   summary:
-    "have this host's stopped member join the cluster that the others run, as after a rescue; shows a plan and asks first",
+    "join this host's stopped member to the running cluster, as after a rescue; shows a plan and asks first",
   operands: '[PEER_URL]',
   minOperands: 0,
   maxOperands: 1,

@@ -29,7 +29,7 @@ const ownFlags: readonly FlagSpec[] = [
   {
     name: 'etcd',
     type: 'boolean',
-    description: 'prove the new data with the etcd in PATH, instead of the bundled server',
+    description: 'verify the new data with the etcd in PATH, instead of the bundled server',
   },
 ];
 
@@ -45,11 +45,11 @@ export const rescueCommand: Command = {
   examples: [
     {
       line: 'etcdscope rescue --dry-run',
-      does: 'ask all members, and show what a rescue would do; fails while a quorum is possible',
+      does: 'probe all members, and show what a rescue would do; fails while a quorum is possible',
     },
     {
       line: 'etcdscope rescue',
-      does: "build a cluster of one from this member's data, prove it, swap it in, and keep the old data",
+      does: "build a cluster of one from this member's data, verify it, swap it in, and keep the old data",
     },
     { line: 'etcdscope rescue backup.db', does: 'the same from a snapshot' },
   ],

@@ -22,7 +22,7 @@ export const memberFlags: readonly FlagSpec[] = [
     name: 'wal-dir',
     type: 'string',
     placeholder: 'DIR',
-    description: "the directory of its log (default: that of this host's etcd)",
+    description: "its WAL directory (default: that of this host's etcd)",
   },
   {
     name: 'name',

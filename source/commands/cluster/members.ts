@@ -16,7 +16,7 @@ export const membersCommand: Command = {
   maxOperands: 0,
   connects: true,
   flags: [formatFlag],
-  examples: [{ line: 'etcdscope members', does: 'the members, as the one that responds knows them' }],
+  examples: [{ line: 'etcdscope members', does: 'the member list of the endpoint that responds' }],
   run: (invocation) => withClient(invocation, (client) => showMembers(client, invocation)),
 };
 

@@ -14,8 +14,7 @@ import { linesText } from '../shared/output/write.js';
 
 export const recoverCommand: Command = {
   name: 'recover',
-  summary:
-    'when the quorum is lost: ask all members, say what is left, and print each command of the recovery',
+  summary: 'when the quorum is lost: probe all members, report what is left, and print the recovery commands',
   operands: '',
   minOperands: 0,
   maxOperands: 0,

@@ -29,7 +29,7 @@ import { triageExitCodes, uncheckedExitCode } from '../shared/triage-exit-codes.
 
 export const triageCommand: Command = {
   name: 'triage',
-  summary: 'find out what is wrong with the cluster: worst first, each with the next step',
+  summary: 'diagnose the cluster: findings by severity, each with the next step',
   operands: '',
   minOperands: 0,
   maxOperands: 0,
@@ -46,20 +46,20 @@ export const triageCommand: Command = {
       type: 'string',
       placeholder: 'FILE',
       description:
-        'also write all that somebody else needs to help, without values and secrets: FILE.md to read and FILE.json; a FILE with one of these endings is written alone',
+        'also write a support report without values or secrets, as FILE.md and FILE.json; a FILE with one of these extensions is written alone',
     },
     {
       name: 'backups',
       type: 'string',
       placeholder: 'DIR',
       description:
-        'also say how old the last good backup in this directory is; those of snapshot save --dir, k3s and RKE2 are found without it',
+        'also report the age of the last good backup in this directory; those of snapshot save --dir, k3s and RKE2 are found without it',
     },
     {
       name: 'accept-cluster',
       type: 'boolean',
       description:
-        'the cluster was restored or set up again on purpose: compare with it as it is now from here on',
+        'the cluster was restored or re-initialized on purpose: use its current state as the baseline',
     },
     {
       name: 'yes',
@@ -79,7 +79,7 @@ export const triageCommand: Command = {
       line: 'etcdscope triage --data',
       does: 'check that all members hold the same data; shows the cost and asks first',
     },
-    { line: 'etcdscope triage --report help', does: 'write help.md and help.json, to send to somebody' },
+    { line: 'etcdscope triage --report help', does: 'write the support report help.md and help.json' },
   ],
   run: runTriage,
 };

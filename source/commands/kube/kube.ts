@@ -32,7 +32,7 @@ const getFlags: readonly FlagSpec[] = [
     formerName: 'not-well',
     type: 'boolean',
     description:
-      'only objects with problems: pods that crash or wait, nodes that are not ready, missing replicas',
+      'only objects with problems: pods that crash or are pending, nodes that are not ready, missing replicas',
   },
   {
     name: 'output',
@@ -57,7 +57,7 @@ const getFlags: readonly FlagSpec[] = [
     description: 'sort by a field, such as .metadata.creationTimestamp',
   },
   { name: 'show-labels', type: 'boolean', description: 'add a column with all labels' },
-  { name: 'no-headers', type: 'boolean', description: 'leave out the column titles' },
+  { name: 'no-headers', type: 'boolean', description: 'omit the column headers' },
   managedFieldsFlag,
   {
     name: 'yes',
@@ -72,7 +72,7 @@ const serveFlags: readonly FlagSpec[] = [
     type: 'string',
     placeholder: 'PORT',
     actions: ['serve'],
-    description: 'port on 127.0.0.1 to listen on (default: a free one)',
+    description: 'port on 127.0.0.1 to listen on (default: a free port)',
   },
   {
     name: 'kubeconfig',
@@ -96,7 +96,7 @@ export const kubeCommand: Command = {
       short: 'n',
       type: 'string',
       placeholder: 'NAMESPACE',
-      description: 'the namespace of the objects (default)',
+      description: 'the namespace of the objects (default "default")',
     },
     ...getFlags,
     ...serveFlags,
@@ -109,7 +109,7 @@ export const kubeCommand: Command = {
     {
       name: 'all',
       type: 'boolean',
-      description: 'show what is healthy, too, one line each',
+      description: 'also list the checks that passed, one line each',
       actions: ['triage'],
     },
     fileFlag,
@@ -123,17 +123,17 @@ export const kubeCommand: Command = {
     { line: 'etcdscope kube get deploy,svc -n shop -l app=web', does: 'deployments and services of one app' },
     {
       line: 'etcdscope kube describe pod web-1 -n shop',
-      does: 'a pod in words: its containers, conditions and events',
+      does: 'describe a pod: its containers, conditions and events',
     },
     {
       line: 'etcdscope kube get network',
       does: 'pools, blocks, subnets and nodes that Calico, flannel and Cilium keep in etcd themselves',
     },
     { line: 'etcdscope kube get nodes --at 10m', does: 'the nodes as they were ten minutes ago' },
-    { line: 'etcdscope kube serve', does: 'have kubectl and k9s read from etcd, without the API server' },
+    { line: 'etcdscope kube serve', does: 'let kubectl and k9s read from etcd, without the API server' },
     {
       line: 'etcdscope kube triage',
-      does: 'why Kubernetes does not work',
+      does: 'diagnose Kubernetes from etcd alone',
     },
   ],
   run: runKube,

@@ -14,8 +14,7 @@ export const registryFlag: FlagSpec = {
   name: 'etcd-prefix',
   type: 'string',
   placeholder: 'PREFIX',
-  description:
-    'the --etcd-prefix of the API server, under which it keeps its objects; found by itself when left out',
+  description: 'the --etcd-prefix of the API server, under which it keeps its objects; detected by default',
 };
 
 export interface OpenObjects {

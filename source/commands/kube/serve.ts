@@ -81,10 +81,10 @@ const temporaryFile = (url: string): string =>
 
 function describeService(name: string, revision: number | undefined, showsSecrets: boolean): string {
   const moment = revision === undefined ? 'as it is now' : `as it was at revision ${revision}`;
-  const secrets = showsSecrets ? 'Secrets are shown' : 'what Secrets hold is masked';
+  const secrets = showsSecrets ? 'Secrets are shown' : 'Secrets are masked';
   return (
     `Serving the objects of ${name}, ${moment}, read-only; ${secrets}.\n` +
-    'Type the line above in another shell, then use kubectl or k9s there. Ctrl-C ends the service.\n'
+    'Type the line above in another shell, then use kubectl or k9s there. Ctrl-C stops the server.\n'
   );
 }
 

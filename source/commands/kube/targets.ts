@@ -73,7 +73,7 @@ export function resolveTargets(
 ): readonly ObjectRange[] {
   const toRange = (kind: ObjectKind, name?: string): ObjectRange => {
     if (name !== undefined && kind.isNamespaced && namespace === undefined) {
-      throw new UsageError('an object is read by its name in one namespace: use -n NAMESPACE in place of -A');
+      throw new UsageError('an object is read by its name in one namespace: use -n NAMESPACE instead of -A');
     }
     return { kind, namespace: kind.isNamespaced ? namespace : undefined, name };
   };
@@ -92,7 +92,7 @@ function findKinds(word: string, catalog: Kinds): readonly ObjectKind[] {
   const category = catalog.listCategory(word);
   const kind = catalog.find(word);
   if (kind === undefined && category.length === 0 && networkPluginCatalog.find(word) !== undefined) {
-    throw new UsageError(`${word} is not in the registry of Kubernetes: ask for it in a command of its own`);
+    throw new UsageError(`${word} is not in the registry of Kubernetes: request it in a separate command`);
   }
   if (kind === undefined && category.length === 0) {
     throw new ExpectedError(

@@ -35,7 +35,7 @@ export async function watchObjects(
         throw message.error;
       }
       if (message.kind === 'interrupted') {
-        await write(io.stderr, `interrupted: ${safeText(message.error.message)} Trying again …\n`);
+        await write(io.stderr, `interrupted: ${safeText(message.error.message)} Retrying …\n`);
       }
       if (message.kind === 'changes') {
         const changed = message.changes.flatMap((change) => readChange(change, range, reading));

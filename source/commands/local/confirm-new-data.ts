@@ -23,7 +23,7 @@ async function confirm(text: string, io: CommandIo): Promise<void> {
   const signal = AbortSignal.any([io.signal, timeout]);
   try {
     await requireYes(
-      { question: 'Continue?', declined: 'not confirmed; nothing was set up', hasNoDefault: true },
+      { question: 'Continue?', declined: 'not confirmed; nothing was initialized', hasNoDefault: true },
       { ...io, signal },
     );
   } catch (error) {

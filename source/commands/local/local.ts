@@ -35,7 +35,7 @@ export const localCommand: Command = {
       name: 'members',
       type: 'string',
       placeholder: 'N',
-      description: '1, 3 or 5 members, each a process of its own; several are experimental',
+      description: '1, 3 or 5 members, each in its own process; several are experimental',
     },
     { name: 'read-only', type: 'boolean', description: 'open the inspector without its --write' },
   ],

@@ -15,7 +15,7 @@ import { write } from '../shared/output/write.js';
 
 export const openCommand: Command = {
   name: 'open',
-  summary: 'look into a snapshot, or the data directory of a stopped member; nothing is changed',
+  summary: 'inspect a snapshot, or the data directory of a stopped member, read-only',
   operands: 'FILE...',
   minOperands: 1,
   maxOperands: Number.POSITIVE_INFINITY,
@@ -23,10 +23,10 @@ export const openCommand: Command = {
   flags: [{ ...formatFlag, description: `with several directories: ${formatFlag.description}` }],
   examples: [
     { line: 'etcdscope open backup.db', does: 'browse a backup like a live cluster' },
-    { line: 'etcdscope open /var/lib/etcd', does: "see a dead member's data, with its log replayed" },
+    { line: 'etcdscope open /var/lib/etcd', does: "see a dead member's data, with its WAL replayed" },
     {
       line: 'etcdscope open m1.etcd m2.etcd m3.etcd',
-      does: 'of several dead members, say which has the newest data',
+      does: 'find which of several dead members has the newest data',
     },
     {
       line: 'etcdscope tree --file backup.db /registry/',

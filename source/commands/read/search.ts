@@ -53,14 +53,14 @@ export const searchCommand: Command = {
     {
       name: 'regex',
       type: 'boolean',
-      description: 'PATTERN is a regular expression in the syntax of Go, such as (?i)web-\\d+$',
+      description: 'PATTERN is a regular expression in Go syntax, such as (?i)web-\\d+$',
     },
     {
       name: 'value',
       type: 'string',
       placeholder: 'TEXT',
       description:
-        'the value must also contain TEXT, in the form that is stored (Kubernetes: protobuf); reads all values',
+        'the value must also contain TEXT, in its stored encoding (Kubernetes: protobuf); reads all values',
     },
     {
       name: 'limit',

@@ -34,7 +34,7 @@ export function parseKeyOperand(text: string, hex: boolean): Uint8Array {
   }
   if (!/^([0-9a-f]{2})*$/iu.test(text)) {
     throw new UsageError(
-      `${JSON.stringify(text)} is not hexadecimal; write two digits a byte, such as 2f00ff`,
+      `${JSON.stringify(text)} is not hexadecimal; write two digits per byte, such as 2f00ff`,
     );
   }
   return Buffer.from(text, 'hex');

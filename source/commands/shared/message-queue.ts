@@ -38,7 +38,7 @@ export async function* queueMessages<Message>(
         });
       } else if (waiting > waitingEventsMax) {
         throw new ExpectedError(
-          `${formatNumber(waiting)} events wait to be written: the reader of the output is too slow; ` +
+          `${formatNumber(waiting)} events are queued for output: the reader of the output is too slow; ` +
             'write to a file, or follow a smaller prefix',
         );
       } else {

@@ -47,7 +47,7 @@ export async function runDrill(invocation: Invocation, path: string): Promise<nu
   } catch (error) {
     return hasBegun || (error instanceof Error && error.cause instanceof DamagedPackingError)
       ? reportFailure(error, 'this backup would not bring the cluster back', failed, io)
-      : reportFailure(error, 'the drill could not begin', notTried, io);
+      : reportFailure(error, 'the drill could not start', notTried, io);
   }
   await createPrinter(invocation).print(describeDrill(path, outcome));
   return isSameDigest(outcome.expected, outcome.restored) ? 0 : failed;

@@ -181,7 +181,7 @@ function describeAhead(ahead: readonly BackupFacts[]): readonly string[] {
     ? []
     : [
         `${formatCount(ahead.length, 'older backup has', 'older backups have')} later revisions, up to ${formatNumber(newest)}: ` +
-          'this cluster was restored or set up again since. They are never removed; move them elsewhere if that was intended',
+          'this cluster was restored or re-initialized since. They are never removed; move them elsewhere if that was intended',
       ];
 }
 

@@ -16,8 +16,7 @@ export const snapshotCommand: Command = {
       type: 'string',
       placeholder: 'DIR',
       actions: ['save'],
-      description:
-        'save a backup in this directory, named after its time and revision, and read all of it again',
+      description: 'save a backup in this directory, named after its time and revision, and verify it',
     },
     {
       name: 'keep',
@@ -25,7 +24,7 @@ export const snapshotCommand: Command = {
       placeholder: 'N|AGE',
       actions: ['save'],
       description:
-        'once the new backup in --dir is proved good, remove all of this cluster but the newest N, or those of the last 36h, 7d, 3mo or 1y',
+        'once the new backup in --dir is verified, remove the backups of this cluster except the newest N, or those of the last 36h, 7d, 3mo or 1y',
     },
     {
       name: 'data-dir',
@@ -69,7 +68,7 @@ export const snapshotCommand: Command = {
       placeholder: 'TOKEN',
       actions: ['restore'],
       description:
-        'token from which the ids are made (default etcd-cluster); a new one keeps out members of the old cluster',
+        'token from which the ids are derived (default etcd-cluster); a new one keeps out members of the old cluster',
     },
     {
       name: 'skip-hash-check',
@@ -94,7 +93,7 @@ export const snapshotCommand: Command = {
       name: 'mark-compacted',
       type: 'boolean',
       actions: ['restore'],
-      description: 'mark the history before the raised revision as compacted, so that watchers start again',
+      description: 'mark the history before the raised revision as compacted, so that watchers relist',
     },
     {
       name: 'yes',
@@ -105,7 +104,8 @@ export const snapshotCommand: Command = {
     {
       ...fileFlag,
       actions: ['save'],
-      description: 'save the data of a stopped member from its data directory, with what only its log has',
+      description:
+        'save the data of a stopped member from its data directory, including entries that only its WAL has',
     },
     formatFlag,
   ],
@@ -126,13 +126,13 @@ export const snapshotCommand: Command = {
     },
     {
       line: 'etcdscope snapshot list .',
-      does: 'show how old the backups in a directory are, how far they go, and whether they were checked',
+      does: 'show the age and revision of the backups in a directory, and whether they were verified',
     },
     { line: 'etcdscope snapshot status backup.db -w json', does: 'show its hash, revision, keys and size' },
     { line: 'etcdscope snapshot verify backup.db', does: 'check its SHA-256 and read every page of it' },
     {
       line: 'etcdscope snapshot drill backup.db',
-      does: 'prove that it brings the cluster back: restore it, start a member on it, compare, remove everything',
+      does: 'test a restore: restore it, start a member on it, compare, and clean up',
     },
     {
       line: 'etcdscope snapshot restore backup.db --data-dir ./restored',
@@ -144,7 +144,7 @@ export const snapshotCommand: Command = {
     },
     {
       line: 'etcdscope snapshot restore backup.db --bump-revision 1000000000 --mark-compacted',
-      does: 'for a Kubernetes cluster: clients that still watch old revisions start again',
+      does: 'for a Kubernetes cluster: clients that still watch old revisions relist',
     },
   ],
   run: runSnapshot,

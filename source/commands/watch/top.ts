@@ -46,7 +46,7 @@ export const topCommand: Command = {
       name: 'interval',
       type: 'string',
       placeholder: 'DURATION',
-      description: 'time that each table covers, from 1s to 60s (default 10s)',
+      description: 'sampling interval, from 1s to 60s (default 10s)',
     },
     { name: 'once', type: 'boolean', description: 'exit after the first table' },
     {
@@ -65,7 +65,10 @@ export const topCommand: Command = {
       line: 'etcdscope top --by writer --once --interval 30s /registry/',
       does: 'show who wrote most in half a minute',
     },
-    { line: 'etcdscope top -w json --interval 5s', does: 'print one JSON object a line, every five seconds' },
+    {
+      line: 'etcdscope top -w json --interval 5s',
+      does: 'print one JSON object per line, every five seconds',
+    },
   ],
   run: (invocation) => {
     const asked = parseTopFlags(invocation.flags);

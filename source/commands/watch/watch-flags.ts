@@ -47,7 +47,7 @@ const words: readonly (readonly [flag: FlagSpec, word: string])[] = [
       name: 'regex',
       type: 'string',
       placeholder: 'PATTERN',
-      description: 'only keys that match this regular expression in the syntax of Go',
+      description: 'only keys that match this regular expression in Go syntax',
     },
     're:',
   ],
@@ -58,7 +58,7 @@ export const filterFlags: readonly FlagSpec[] = [
   {
     name: 'filter',
     type: 'string',
-    placeholder: 'WORDS',
+    placeholder: 'TERMS',
     description: 'filter as / does in the inspector: "web kind:pods -ns:test by:kubelet re:^/registry"',
   },
   {
@@ -79,7 +79,7 @@ export function parseFilterFlags(flags: FlagValues, prefix: Uint8Array): WatchFi
     ...(typeof typed === 'string' ? typed.split(/\s+/u).filter((word) => word !== '') : []),
   ]);
   if (parsed.terms === undefined) {
-    throw new UsageError(`the filter is wrong: ${parsed.problem}`);
+    throw new UsageError(`invalid filter: ${parsed.problem}`);
   }
   const folds = flags.has('fold') ? chooseFolds(fromBytes(prefix)) : showAll.folds;
   return { ...showAll, terms: parsed.terms, folds };

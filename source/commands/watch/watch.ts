@@ -25,7 +25,7 @@ import { filterFlags, parseFilterFlags } from './watch-flags.js';
 export const watchCommand: Command = {
   name: 'watch',
   aliases: ['tail'],
-  summary: 'follow the changes below a prefix, described in words',
+  summary: 'stream the changes below a prefix, with a summary of each',
   operands: '[PREFIX]',
   minOperands: 0,
   maxOperands: 1,
@@ -57,7 +57,7 @@ export const watchCommand: Command = {
     },
     {
       line: 'etcdscope tail --rev 29253440 -w json /registry/ >changes.jsonl',
-      does: 'save all changes since a revision, one JSON object a line',
+      does: 'save all changes since a revision, one JSON object per line',
     },
   ],
   run: (invocation) => {
@@ -286,7 +286,7 @@ function connectionLine(message: Exclude<PrintedMessage, { kind: 'events' }>): s
     case 'progress':
       return '';
     case 'interrupted':
-      return `interrupted: ${message.error.message} Trying again${formatResumeRevision(message.nextRevision)} …\n`;
+      return `interrupted: ${message.error.message} Retrying${formatResumeRevision(message.nextRevision)} …\n`;
     case 'hole':
       return `missing: revisions ${formatNumber(message.fromRevision)} to ${formatNumber(message.toRevision)} were compacted before they could be read\n`;
   }

@@ -24,7 +24,7 @@ import { confirmAndRunPlan } from '../run-maintenance.js';
 import { listFound, printRestoration } from './print.js';
 
 const momentTexts: Readonly<Record<string, string>> = {
-  rev: 'what existed at this revision and is gone, with the values of then (default: the last value of each key)',
+  rev: 'what existed at this revision and is gone, with its values at that revision (default: the last value of each key)',
   at: 'the same for a time: 10m (ago), 10:32 or 2026-11-21T10:32:00Z',
 };
 
@@ -58,13 +58,13 @@ const undeleteFlags: readonly FlagSpec[] = [
     name: 'keys',
     type: 'boolean',
     description:
-      'write the keys of Kubernetes objects back to etcd, past the API server; other keys always are, after a confirmation',
+      'write the keys of Kubernetes objects directly to etcd, bypassing the API server; other keys are always written, after a confirmation',
   },
   {
     name: 'all',
     type: 'boolean',
     description:
-      'also what Kubernetes makes again by itself, such as the pods of a Deployment, and finished jobs',
+      'also objects that Kubernetes recreates, such as the pods of a Deployment, and finished jobs',
   },
   {
     name: 'show-secrets',
@@ -89,8 +89,7 @@ const undeleteFlags: readonly FlagSpec[] = [
 
 export const undeleteCommand: Command = {
   name: 'undelete',
-  summary:
-    'bring back what was deleted: Kubernetes objects as YAML for kubectl apply, other keys as they were',
+  summary: 'restore deleted keys: Kubernetes objects as YAML for kubectl apply, other keys directly',
   operands: '[KEY]',
   minOperands: 0,
   maxOperands: 1,
@@ -103,7 +102,7 @@ export const undeleteCommand: Command = {
     },
     {
       line: 'etcdscope undelete /registry/configmaps/shop/settings | kubectl apply -f -',
-      does: 'create one object again',
+      does: 'recreate one object',
     },
     { line: 'etcdscope undelete --prefix /app/ --dry-run', does: 'list what was deleted below /app/' },
     {
@@ -134,7 +133,7 @@ function checkWords({ operands, flags, io }: Invocation): void {
     throw new UsageError('--deleted-at finds what one revision deleted; leave out KEY, or add --prefix');
   }
   if (flags.has('deleted-at') && flags.has(fileFlag.name)) {
-    throw new UsageError('--deleted-at looks into the history of the cluster; leave out --file');
+    throw new UsageError('--deleted-at searches the history of the cluster; leave out --file');
   }
   if (flags.has('namespace') && operand !== undefined) {
     throw new UsageError('give either KEY or -n NAMESPACE');

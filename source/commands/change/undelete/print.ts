@@ -61,11 +61,11 @@ export async function printRestoration(
 function describeOtherKeys({ unreadable, plain }: Restoration): readonly string[] {
   const [first] = plain;
   return [
-    ...(unreadable.length === 0 ? [] : ['--keys writes keys back as they were, past the API server.']),
+    ...(unreadable.length === 0 ? [] : ['--keys writes keys back as they were, bypassing the API server.']),
     ...(first === undefined
       ? []
       : [
-          `Also deleted: ${formatCount(plain.length, 'key')} outside of Kubernetes, such as ${keyText(toBytes(first.key))}. Ask for them separately to write them back.`,
+          `Also deleted: ${formatCount(plain.length, 'key')} outside of Kubernetes, such as ${keyText(toBytes(first.key))}. Undelete them separately to write them back.`,
         ]),
   ];
 }

@@ -26,7 +26,7 @@ export interface PrintedValue {
 export const managedFieldsFlag: FlagSpec = {
   name: 'show-managed-fields',
   type: 'boolean',
-  description: 'also print metadata.managedFields, which say who wrote which field',
+  description: 'also print metadata.managedFields, which record the manager of each field',
 };
 
 export const showsManagedFields = (flags: FlagValues): boolean => flags.has('show-managed-fields');
