@@ -53,7 +53,7 @@ export function findCommandName(argv: readonly string[], specs: readonly FlagSpe
   return parseLoosely(argv, [...byName.values()]).input[0];
 }
 
-/** Returns true when every word that begins with a dash is a flag of `specs`. */
+/** Returns true when every argument that begins with a dash is a flag of `specs`. */
 export function areAllKnown(argv: readonly string[], specs: readonly FlagSpec[]): boolean {
   const known = new Set(
     specs.flatMap(({ name, short }) => [
@@ -62,7 +62,7 @@ export function areAllKnown(argv: readonly string[], specs: readonly FlagSpec[])
       ...(short === undefined ? [] : [`-${short}`]),
     ]),
   );
-  return argv.every((word) => !word.startsWith('-') || known.has(word.replace(/=.*/su, '')));
+  return argv.every((argument) => !argument.startsWith('-') || known.has(argument.replace(/=.*/su, '')));
 }
 
 /** Writes `--file -` as `--file=-`, because meow takes a dash alone for an operand. */
@@ -73,12 +73,12 @@ function joinDashValues(argv: readonly string[], specs: readonly FlagSpec[]): re
       .flatMap(({ name, short }) => [`--${name}`, ...(short === undefined ? [] : [`-${short}`])]),
   );
   const joined: string[] = [];
-  for (const word of argv) {
+  for (const argument of argv) {
     const flag = joined.at(-1);
-    if (word === '-' && flag !== undefined && takesValue.has(flag)) {
+    if (argument === '-' && flag !== undefined && takesValue.has(flag)) {
       joined[joined.length - 1] = `${flag}=-`;
     } else {
-      joined.push(word);
+      joined.push(argument);
     }
   }
   return joined;

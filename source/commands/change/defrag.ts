@@ -29,13 +29,15 @@ async function defragMembers(
   invocation: Invocation,
 ): Promise<number> {
   const { operands, io } = invocation;
-  const [limits, look] = await Promise.all([
+  const [limits, probed] = await Promise.all([
     client.auth.limits(),
     collectEvidence(client, undefined, io.now, io.signal),
   ]);
-  const evidence = await addHostReport(look, undefined, target.readHost);
+  const evidence = await addHostReport(probed, undefined, target.readHost);
   const members =
-    operands.length === 0 ? 'all' : new Set(operands.flatMap((word) => findMember(evidence, word).id ?? []));
+    operands.length === 0
+      ? 'all'
+      : new Set(operands.flatMap((argument) => findMember(evidence, argument).id ?? []));
   const { contextName } = target;
   return confirmAndRunPlan(
     client,

@@ -37,10 +37,10 @@ async function disarmAlarm(
   return confirmAndRunPlan(client, await prepareDisarm(ports, alarm, target.contextName), target, invocation);
 }
 
-function parseAlarmKind(word: string): AlarmKind {
-  const kind = alarmKinds.find((each) => each === word.toUpperCase());
+function parseAlarmKind(argument: string): AlarmKind {
+  const kind = alarmKinds.find((each) => each === argument.toUpperCase());
   if (kind === undefined) {
-    throw new UsageError(`unknown alarm ${JSON.stringify(word)}; use ${alarmKinds.join(' or ')}`);
+    throw new UsageError(`unknown alarm ${JSON.stringify(argument)}; use ${alarmKinds.join(' or ')}`);
   }
   return kind;
 }

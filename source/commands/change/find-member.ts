@@ -4,25 +4,27 @@ import { memberLabel } from '../../triage/etcd/responding-members.js';
 import { UsageError } from '../shared/command.js';
 
 /** Finds a member by its name, hexadecimal id or peer URL. @throws UsageError that lists the members. */
-export function findMember(evidence: ClusterEvidence, word: string): MemberEvidence {
-  const member = findMemberIfAny(evidence, word);
+export function findMember(evidence: ClusterEvidence, argument: string): MemberEvidence {
+  const member = findMemberIfAny(evidence, argument);
   if (member === undefined) {
     const known = evidence.members.map(memberLabel).join(', ');
-    throw new UsageError(`no member is called ${JSON.stringify(word)}; the members are ${known}`);
+    throw new UsageError(`no member is called ${JSON.stringify(argument)}; the members are ${known}`);
   }
   return member;
 }
 
 /** @throws UsageError when several members have the name */
-export function findMemberIfAny({ members }: ClusterEvidence, word: string): MemberEvidence | undefined {
+export function findMemberIfAny({ members }: ClusterEvidence, argument: string): MemberEvidence | undefined {
   const found = members.filter(
     ({ id, name, peerUrls }) =>
-      name === word || peerUrls.includes(word) || (id !== undefined && hexId(id) === word.toLowerCase()),
+      name === argument ||
+      peerUrls.includes(argument) ||
+      (id !== undefined && hexId(id) === argument.toLowerCase()),
   );
   if (found.length > 1) {
     const ids = found.map(({ id }) => hexId(id ?? 0n)).join(', ');
     throw new UsageError(
-      `${found.length} members are called ${JSON.stringify(word)}; use an id instead: ${ids}`,
+      `${found.length} members are called ${JSON.stringify(argument)}; use an id instead: ${ids}`,
     );
   }
   return found[0];

@@ -135,11 +135,11 @@ async function collectFacts(
 }
 
 /** The member may be gone from the list already, because an earlier run was interrupted. */
-function planReplace(facts: MembershipFacts, word: string, by: NewMember | undefined): PlanResult {
-  const member = findMemberIfAny(facts.evidence, word);
+function planReplace(facts: MembershipFacts, argument: string, by: NewMember | undefined): PlanResult {
+  const member = findMemberIfAny(facts.evidence, argument);
   const planned =
-    member === undefined ? planInterrupted(facts, word, by) : planReplacement(facts, member, by);
-  return planned ?? planReplacement(facts, findMember(facts.evidence, word), by);
+    member === undefined ? planInterrupted(facts, argument, by) : planReplacement(facts, member, by);
+  return planned ?? planReplacement(facts, findMember(facts.evidence, argument), by);
 }
 
 function parseNewMember(name: string, url: string | undefined): NewMember {

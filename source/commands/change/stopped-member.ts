@@ -64,7 +64,7 @@ export type MemberConnection = Pick<ConnectionTarget, 'options' | 'commandFlags'
 
 /**
  * Connects as other commands do. Where this host offers no connection, as when its client certificates have expired, the
- * members in the data are asked without one.
+ * members in the data are probed without one.
  */
 export async function withMemberClient<T>(
   invocation: Invocation,

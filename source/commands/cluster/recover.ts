@@ -29,9 +29,9 @@ export const recoverCommand: Command = {
   run: (invocation) =>
     withClient(invocation, async (client, { readHost, commandFlags }) => {
       const { io } = invocation;
-      const look = await collectEvidence(client, undefined, io.now, io.signal);
+      const probed = await collectEvidence(client, undefined, io.now, io.signal);
       const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
-      const evidence = await metrics.addMetrics(await addHostReport(look, undefined, readHost));
+      const evidence = await metrics.addMetrics(await addHostReport(probed, undefined, readHost));
       const guide = describeRecovery(await addPeerPorts(evidence, responseTimeoutMs(client)), commandFlags);
       await createPrinter(invocation).print({
         json: () => guideJson(guide),
@@ -42,7 +42,7 @@ export const recoverCommand: Command = {
 };
 
 /**
- * A member whose client URL does not lead to its host cannot be asked, as on k0s. It is down if its peer port accepts no
+ * A member whose client URL does not lead to its host cannot be probed, as on k0s. It is down if its peer port accepts no
  * connection.
  */
 async function addPeerPorts(evidence: ClusterEvidence, timeoutMs: number): Promise<ClusterEvidence> {

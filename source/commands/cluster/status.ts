@@ -48,8 +48,8 @@ export async function showStatus(
   { flags, io }: Invocation,
   readHost: ReadHost | undefined,
 ): Promise<number> {
-  const look = await collectEvidence(client, undefined, io.now, io.signal);
-  const withHost = await addHostReport(look, undefined, readHost);
+  const probed = await collectEvidence(client, undefined, io.now, io.signal);
+  const withHost = await addHostReport(probed, undefined, readHost);
   const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
   const recalled =
     readHost === undefined

@@ -114,9 +114,9 @@ async function showTriage(
 ): Promise<number> {
   const { flags, io } = invocation;
   const { readHost, commandFlags, registryRoot } = target;
-  const look = await probeCluster(client, readHost, io);
-  const dataCheck = flags.has('data') ? await checkData(client, look, flags.has('yes'), io) : undefined;
-  const recalled = readHost === undefined ? look : await recallCluster(client, look, { flags, io });
+  const probed = await probeCluster(client, readHost, io);
+  const dataCheck = flags.has('data') ? await checkData(client, probed, flags.has('yes'), io) : undefined;
+  const recalled = readHost === undefined ? probed : await recallCluster(client, probed, { flags, io });
   const evidence = { ...recalled, dataCheck };
   const findings = judgeCluster(evidence);
   const view = { verdict: worstSeverity(findings), durationMs: evidence.durationMs, commandFlags };
@@ -191,7 +191,7 @@ function probeCluster(
 /** Adds what this user and this host know from earlier: the cluster that was there before, and backups. */
 async function recallCluster(
   client: EtcdClient,
-  look: ClusterEvidence,
+  probed: ClusterEvidence,
   { flags, io }: Pick<Invocation, 'flags' | 'io'>,
 ): Promise<ClusterEvidence> {
   const backups = flags.get('backups');
@@ -201,9 +201,9 @@ async function recallCluster(
     backups: typeof backups === 'string' ? resolve(backups) : undefined,
   });
   if (flags.has('accept-cluster')) {
-    await local.accept(look);
+    await local.accept(probed);
   }
-  return local.add(look);
+  return local.add(probed);
 }
 
 /** Costs a key or two. */
@@ -220,20 +220,20 @@ const holdsKubernetes = (
 /** Compares the data of the members that respond. undefined when fewer than two do. */
 async function checkData(
   client: EtcdClient,
-  look: ClusterEvidence,
+  probed: ClusterEvidence,
   isAgreed: boolean,
   io: Invocation['io'],
 ): Promise<DataCheck | undefined> {
-  const answering = findRespondingMembers(look).length;
-  if (answering < 2) {
-    const what = answering === 0 ? 'no member responds' : 'only one member responds';
+  const responding = findRespondingMembers(probed).length;
+  if (responding < 2) {
+    const what = responding === 0 ? 'no member responds' : 'only one member responds';
     await write(io.stderr, `${what}, so there is no data to compare\n`);
     return undefined;
   }
-  await confirmCost(`Comparing ${comparisonCost(look)}.`, isAgreed, io);
+  await confirmCost(`Comparing ${comparisonCost(probed)}.`, isAgreed, io);
   return withProgress(io, ({ signal, onProgress }) => {
     const report = (member: MemberEvidence, index: number, count: number): void =>
       onProgress(`reading the data of ${memberLabel(member)}, ${index + 1} of ${count}`);
-    return compareData({ client, nowMs: io.now, signal, report }, look);
+    return compareData({ client, nowMs: io.now, signal, report }, probed);
   });
 }

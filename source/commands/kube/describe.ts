@@ -24,17 +24,17 @@ import { fullName } from './printers.js';
 import { type ReadObject, readObject, readPages } from './read-objects.js';
 import { parseTargets } from './targets.js';
 
-/** `kube describe`: objects in words, each with its events. */
+/** `kube describe`: a summary of each object, with its events. */
 export async function runDescribe(invocation: Invocation, operands: readonly string[]): Promise<number> {
   const { flags, io } = invocation;
-  const asked = parseTargets(operands);
+  const targets = parseTargets(operands);
   const namespace = parseNamespace(flags);
   return withObjects(
     invocation,
     async ({ source }) => {
       const missing: ObjectRange[] = [];
       let printed = 0;
-      for (const range of await findRanges(asked, namespace, source, invocation)) {
+      for (const range of await findRanges(targets, namespace, source, invocation)) {
         const found = await describeAll(range, source, invocation, printed === 0 ? '' : '\n\n');
         printed += found;
         if (found === 0 && range.name !== undefined) {
@@ -47,7 +47,7 @@ export async function runDescribe(invocation: Invocation, operands: readonly str
       await write(io.stderr, printed === 0 ? 'No resources found\n' : '');
       return 0;
     },
-    rootOf(asked),
+    rootOf(targets),
   );
 }
 

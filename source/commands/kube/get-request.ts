@@ -18,20 +18,19 @@ import { parseTextFlag } from '../shared/text-flag.js';
 import { parseOutputForm, parsePath } from './output-form.js';
 import type { ObjectPrinter, PrintOptions } from './printers.js';
 import type { ReadSelector } from './read-objects.js';
-import { type Asked, parseTargets } from './targets.js';
+import { parseTargets, type Targets } from './targets.js';
 
 /** Rows that are aligned together in a pipe or a file, where nobody waits for the first one. */
 const alignedRowsMax = 10_000;
 
 /** The options of `kube get`, as far as they can be checked without the cluster. */
 export interface GetRequest {
-  readonly asked: Asked;
+  readonly targets: Targets;
   /** undefined for all. */
   readonly namespace: string | undefined;
   readonly labels: Selector | undefined;
   readonly fields: string | undefined;
   readonly sortBy: SortKey | undefined;
-  /** Only objects that an operator should look at. */
   readonly isOnlyUnhealthy: boolean;
   readonly print: PrintOptions;
 }
@@ -47,7 +46,7 @@ export function parseGetRequest({ flags, io }: Invocation, operands: readonly st
   const namespace = parseNamespace(flags);
   const sortBy = parseTextFlag(flags, 'sort-by');
   return {
-    asked: parseTargets(operands),
+    targets: parseTargets(operands),
     namespace,
     labels: labels === undefined ? undefined : checkSelector(() => parseLabelSelector(labels)),
     fields: parseTextFlag(flags, 'field-selector'),

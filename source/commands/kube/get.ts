@@ -15,11 +15,11 @@ import { withObjects } from './open-objects.js';
 import { createPrinter, type ObjectPrinter } from './printers.js';
 import { type ReadObject, type ReadPage, readPages } from './read-objects.js';
 import { sortObjects } from './sort-objects.js';
-import { type Asked, areBuiltIn, areOfNetworkPlugins, resolveTargets } from './targets.js';
+import { areBuiltIn, areOfNetworkPlugins, resolveTargets, type Targets } from './targets.js';
 import { watchObjects } from './watch-objects.js';
 
 /** Larger kinds are read only after a confirmation. */
-const unaskedObjectsMax = 100_000;
+const unconfirmedObjectsMax = 100_000;
 
 /** `kube get`: rows or objects as `kubectl get` prints them. */
 export async function runGet(invocation: Invocation, operands: readonly string[]): Promise<number> {
@@ -31,7 +31,7 @@ export async function runGet(invocation: Invocation, operands: readonly string[]
   return withObjects(
     invocation,
     async ({ source }) => {
-      const ranges = await findRanges(request.asked, request.namespace, source, invocation);
+      const ranges = await findRanges(request.targets, request.namespace, source, invocation);
       const [range] = ranges;
       if (isWatch) {
         if (range === undefined || ranges.length > 1) {
@@ -41,26 +41,26 @@ export async function runGet(invocation: Invocation, operands: readonly string[]
       }
       return new Listing(invocation, request, source).print(ranges);
     },
-    rootOf(request.asked),
+    rootOf(request.targets),
   );
 }
 
 /** Network plugins have prefixes of their own. Undefined when the registry has to be found. */
-export const rootOf = (asked: Asked): '' | undefined => (areOfNetworkPlugins(asked) ? '' : undefined);
+export const rootOf = (targets: Targets): '' | undefined => (areOfNetworkPlugins(targets) ? '' : undefined);
 
 /** Reads the definitions of custom kinds, but only when a kind is not built in. */
 export async function findRanges(
-  asked: Asked,
+  targets: Targets,
   namespace: string | undefined,
   source: ObjectSource,
   { io }: Invocation,
 ): Promise<readonly ObjectRange[]> {
-  if (areOfNetworkPlugins(asked)) {
-    return resolveTargets(asked, networkPluginCatalog, namespace);
+  if (areOfNetworkPlugins(targets)) {
+    return resolveTargets(targets, networkPluginCatalog, namespace);
   }
   const builtIn = new KindCatalog();
-  const catalog = areBuiltIn(asked, builtIn) ? builtIn : await readCatalog(source, io.signal);
-  return resolveTargets(asked, catalog, namespace);
+  const catalog = areBuiltIn(targets, builtIn) ? builtIn : await readCatalog(source, io.signal);
+  return resolveTargets(targets, catalog, namespace);
 }
 
 /** Objects of one range, with their first page read ahead. */
@@ -130,7 +130,7 @@ class Listing {
   }
 
   async #confirmCost({ kind }: ObjectRange, { total = 0, read, bytes }: ReadPage): Promise<void> {
-    if (total > unaskedObjectsMax) {
+    if (total > unconfirmedObjectsMax) {
       const { flags, io } = this.#invocation;
       const size = byteSize(Math.round((bytes / Math.max(1, read)) * total));
       const cost = `there are ${formatNumber(total)} ${kind.plural}, about ${size}: etcd has to read and send all of them`;

@@ -23,7 +23,7 @@ export interface PrintOptions {
   readonly withTitles: boolean;
   readonly showsSecrets: boolean;
   readonly showsManagedFields: boolean;
-  /** So many rows are aligned together before the first is printed. */
+  /** The number of rows that are buffered and aligned together. */
   readonly alignedRowsMax: number;
   readonly nowMs: () => number;
 }

@@ -11,7 +11,7 @@ export interface ReadObject {
   readonly kind: ObjectKind;
   readonly stored: StoredObject;
   readonly object: KubeObject | undefined;
-  /** The reason that there is no object, in words. */
+  /** Why the value cannot be decoded. */
   readonly problem?: string;
 }
 
@@ -36,7 +36,7 @@ export function readObject(
     : { kind, stored, object: reading.object };
 }
 
-/** Decoding so many takes a few milliseconds. They are printed before the next ones, so that few are in memory. */
+/** A batch takes a few milliseconds to decode. It is printed before the next one, which bounds memory. */
 const objectsAtOnce = 200;
 
 /** The objects of a range that all selectors match, in small pages. */

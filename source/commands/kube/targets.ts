@@ -10,7 +10,7 @@ import { UsageError } from '../shared/command.js';
  * The objects that the operands name: `pods,svc`, `pod web-1 web-2`, `deploy/web svc/web` or a category such
  * as `all`.
  */
-export type Asked =
+export type Targets =
   /** Each kind, as it is typed; with names, these objects of each kind. */
   | { readonly form: 'kinds'; readonly kinds: readonly string[]; readonly names: readonly string[] }
   | { readonly form: 'objects'; readonly objects: readonly (readonly [kind: string, name: string])[] };
@@ -19,7 +19,7 @@ const usage =
   'write a kind (pods), kinds (pods,svc), a kind and names (pod web-1 web-2) or both together (pod/web-1 svc/web)';
 
 /** @throws UsageError */
-export function parseTargets(words: readonly string[]): Asked {
+export function parseTargets(words: readonly string[]): Targets {
   const [first = '', ...others] = words;
   if (first.includes('/')) {
     return {
@@ -45,17 +45,17 @@ export function parseTargets(words: readonly string[]): Asked {
 
 type Kinds = Pick<KindCatalog, 'find' | 'listCategory'>;
 
-const typedKinds = (asked: Asked): readonly string[] =>
-  asked.form === 'kinds' ? asked.kinds : asked.objects.map(([kind]) => kind);
+const typedKinds = (targets: Targets): readonly string[] =>
+  targets.form === 'kinds' ? targets.kinds : targets.objects.map(([kind]) => kind);
 
 /** True when the kinds can be told without the definitions of custom ones. */
-export function areBuiltIn(asked: Asked, builtIn: KindCatalog): boolean {
-  return typedKinds(asked).every((word) => builtIn.find(word) !== undefined);
+export function areBuiltIn(targets: Targets, builtIn: KindCatalog): boolean {
+  return typedKinds(targets).every((word) => builtIn.find(word) !== undefined);
 }
 
 /** True when only the trees of network plugins are asked for, which are outside of Kubernetes' registry. */
-export function areOfNetworkPlugins(asked: Asked): boolean {
-  return typedKinds(asked).every(
+export function areOfNetworkPlugins(targets: Targets): boolean {
+  return typedKinds(targets).every(
     (word) =>
       networkPluginCatalog.find(word) !== undefined || networkPluginCatalog.listCategory(word).length > 0,
   );
@@ -67,7 +67,7 @@ export function areOfNetworkPlugins(asked: Asked): boolean {
  * @throws Error with a sentence for a kind that the cluster does not have
  */
 export function resolveTargets(
-  asked: Asked,
+  targets: Targets,
   catalog: Kinds,
   namespace: string | undefined,
 ): readonly ObjectRange[] {
@@ -77,15 +77,15 @@ export function resolveTargets(
     }
     return { kind, namespace: kind.isNamespaced ? namespace : undefined, name };
   };
-  if (asked.form === 'objects') {
-    return asked.objects.flatMap(([word, name]) =>
+  if (targets.form === 'objects') {
+    return targets.objects.flatMap(([word, name]) =>
       findKinds(word, catalog).map((kind) => toRange(kind, name)),
     );
   }
-  const kinds = [...new Set(asked.kinds.flatMap((word) => findKinds(word, catalog)))];
-  return asked.names.length === 0
+  const kinds = [...new Set(targets.kinds.flatMap((word) => findKinds(word, catalog)))];
+  return targets.names.length === 0
     ? kinds.map((kind) => toRange(kind))
-    : kinds.flatMap((kind) => asked.names.map((name) => toRange(kind, name)));
+    : kinds.flatMap((kind) => targets.names.map((name) => toRange(kind, name)));
 }
 
 function findKinds(word: string, catalog: Kinds): readonly ObjectKind[] {

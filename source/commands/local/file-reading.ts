@@ -5,7 +5,7 @@ import type { ShownFile, UnreadFile } from '../../inspector/state/session.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import { describeContents } from '../shared/served-file.js';
 
-/** Each report of progress costs a frame, which takes the processor from the reading. */
+/** Each report of progress costs a frame, which takes CPU time from reading the file. */
 const progressEveryMs = 200;
 
 /** Collects what becomes known about a file while it is read, and reports it to the inspector. */

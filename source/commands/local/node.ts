@@ -45,7 +45,7 @@ async function loadRawFlags(): Promise<readonly FlagSpec[]> {
     description: help,
     ...(choices === undefined
       ? { placeholder: choosePlaceholder(name, kind) }
-      : { choices: choices.filter((word) => word !== '') }),
+      : { choices: choices.filter((argument) => argument !== '') }),
   }));
 }
 
@@ -69,8 +69,8 @@ async function runNodeCommand({ rest, io }: Invocation): Promise<number> {
     };
     io.stdin.once('end', leave).once('close', leave);
     createInterface({ input: io.stdin }).on('line', (line) => {
-      const [word, ...urls] = line.split(' ');
-      if (word === cutWord) {
+      const [argument, ...urls] = line.split(' ');
+      if (argument === cutWord) {
         links.cut(urls);
       }
     });
@@ -112,7 +112,7 @@ async function runBundledServer(
     explain: explainError,
     confirm: createConfirm({ ...io, signal }),
   });
-  if (rest.some((word) => helpFlags.includes(word))) {
+  if (rest.some((argument) => helpFlags.includes(argument))) {
     await write(
       io.stdout,
       `\n${flagSection('Flags of etcdscope', [debugFlag], io.stdout.columns)}\n\n${exitCodeSection(nodeCommand, io.stdout.columns)}\n\n${exampleSection(nodeCommand.examples)}\n`,

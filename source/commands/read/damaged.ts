@@ -140,7 +140,7 @@ async function findSoundRevision(
   signal: AbortSignal,
 ): Promise<number | undefined> {
   let revision = modRevision - 1;
-  for (let looked = 0; looked < revisionsMax && revision > 0; looked += 1) {
+  for (let tried = 0; tried < revisionsMax && revision > 0; tried += 1) {
     try {
       const request = { key: toBytes(path), revision, serializable: true };
       const kv = (await client.kv.range(request, { signal })).kvs[0];

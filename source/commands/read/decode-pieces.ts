@@ -98,13 +98,13 @@ function splitJson(bytes: Buffer): readonly Piece[] | undefined {
   if (!/^\s*\{\s*"(?:header|kvs|count)"/.test(bytes.toString('latin1', 0, 64))) {
     return undefined;
   }
-  let answer: unknown;
+  let response: unknown;
   try {
-    answer = JSON.parse(bytes.toString());
+    response = JSON.parse(bytes.toString());
   } catch {
     return undefined;
   }
-  const { kvs, header } = answer as { readonly kvs?: unknown; readonly header?: unknown };
+  const { kvs, header } = response as { readonly kvs?: unknown; readonly header?: unknown };
   if (!Array.isArray(kvs)) {
     return header === undefined ? undefined : [];
   }

@@ -62,15 +62,15 @@ async function decodeInputs({ operands, flags, io }: Invocation): Promise<number
   let failures = 0;
   let documents = 0;
   // Secrets are masked on a terminal, where others may see the screen. A program needs the whole object.
-  const how: ValueForm = {
+  const options: ValueForm = {
     form: flags.get('output') === 'json' ? 'json' : 'yaml',
     showsSecrets: flags.has('show-secrets') || io.stdout.isTTY !== true,
     showsManagedFields: showsManagedFields(flags),
   };
   for (const input of inputs) {
-    for (const decoded of await decodeInput(input, how, io)) {
+    for (const decoded of await decodeInput(input, options, io)) {
       const { text, isSound } = decoded.printed;
-      await writeDecoded(decoded, how.form === 'yaml' && documents > 0 ? '---\n' : '', io);
+      await writeDecoded(decoded, options.form === 'yaml' && documents > 0 ? '---\n' : '', io);
       documents += text === '' ? 0 : 1;
       failures += isSound ? 0 : 1;
     }
@@ -103,7 +103,11 @@ const toFailedValue = (sentence: string): PrintedValue => ({
   isSound: false,
 });
 
-async function decodeInput(input: string, how: ValueForm, io: Invocation['io']): Promise<readonly Decoded[]> {
+async function decodeInput(
+  input: string,
+  options: ValueForm,
+  io: Invocation['io'],
+): Promise<readonly Decoded[]> {
   const name = inputName(input);
   try {
     const bytes = withoutByteOrderMark(await readInput(input, io));
@@ -121,7 +125,7 @@ async function decodeInput(input: string, how: ValueForm, io: Invocation['io']):
     const finder = new DamageFinder([]);
     return (isRepaired ? repaired : pieces).map((piece, index) => ({
       name: piece.key === undefined ? name : `${name}, ${safeText(piece.key)}`,
-      printed: printPiece(piece, how, finder, isRepaired && index === 0 ? [repairedHint] : []),
+      printed: printPiece(piece, options, finder, isRepaired && index === 0 ? [repairedHint] : []),
     }));
   } catch (error) {
     io.signal.throwIfAborted();
@@ -136,12 +140,12 @@ const isDamaged = ({ value }: Piece): boolean => findDamage(value) !== undefined
 
 function printPiece(
   { key, value }: Piece,
-  how: ValueForm,
+  options: ValueForm,
   finder: DamageFinder,
   hints: readonly string[],
 ): PrintedValue {
   const described = describeValue(value);
-  const { text, sentences, isSound } = printValue(described, how);
+  const { text, sentences, isSound } = printValue(described, options);
   const damage =
     finder.find(Buffer.from(key ?? '').toString('latin1'), value) ?? describeForeignText(described);
   if (damage === undefined) {

@@ -95,10 +95,10 @@ async function refuseManyKeys(
   signal: AbortSignal,
 ): Promise<void> {
   const request = { ...prefixRange(prefix), countOnly: true, serializable: true };
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     sides.map(({ client, revision = 0 }) => client.kv.range({ ...request, revision }, { signal })),
   );
-  const keys = Math.max(...answers.map(({ count }) => count));
+  const keys = Math.max(...responses.map(({ count }) => count));
   if (keys > unaskedKeysMax) {
     throw new UsageError(
       `${formatNumber(keys)} keys would be read on both sides; set a limit with --limit N, or compare all with --limit 0`,

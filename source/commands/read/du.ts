@@ -104,12 +104,12 @@ export const duCommand: Command = {
     { line: 'etcdscope du /app/ --depth 2 --exact --yes', does: 'read every value, for exact sizes' },
   ],
   run: (invocation) => {
-    const question = parseUsageFlags(invocation);
+    const query = parseUsageFlags(invocation);
     const moment = parseMomentFlags(invocation.flags, invocation.io.now());
     return withClient(invocation, async (client, target) => {
       const revision = await findRevision(moment, client, invocation.io, target);
       const past = revision === 0 ? {} : { revision, isPast: true };
-      return showUsage(client, { ...question, ...past }, likelyRoots(target.registryRoot), invocation);
+      return showUsage(client, { ...query, ...past }, likelyRoots(target.registryRoot), invocation);
     });
   },
 };
@@ -150,7 +150,7 @@ function parseUsageBy(flags: FlagValues, kind: string | undefined, namespace: st
 
 async function showUsage(
   client: EtcdClient,
-  question: UsageQuery,
+  query: UsageQuery,
   registryRoots: readonly ByteString[],
   { flags, io }: Invocation,
 ): Promise<number> {
@@ -164,14 +164,14 @@ async function showUsage(
     progress: (progress) => line.show(progressText(progress)),
   };
   try {
-    const survey = await surveyUsage(question, ports);
+    const survey = await surveyUsage(query, ports);
     const damage = flags.has('exact') ? new DamageTally(registryRoots) : undefined;
-    const rows = await measureUsage(survey, question, ports, line, damage, { flags, io });
+    const rows = await measureUsage(survey, query, ports, line, damage, { flags, io });
     line.end();
     await createPrinter({ flags, io }, 'table').print(
-      describeUsage(question.by, survey, sortRows(rows, flags), damage),
+      describeUsage(query.by, survey, sortRows(rows, flags), damage),
     );
-    const used = question.isPast === true ? undefined : await readBytesInUse(client);
+    const used = query.isPast === true ? undefined : await readBytesInUse(client);
     await write(io.stderr, notesText(survey, rows, used, io.now() - startMs) + (damage?.formatNote() ?? ''));
     return 0;
   } finally {

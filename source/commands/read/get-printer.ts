@@ -27,13 +27,13 @@ export class KeyPrinter {
   /** Remarks about the printed values, for stderr. */
   readonly remarks = new Set<string>();
   readonly #printer: Printer;
-  readonly #how: PrintOptions;
+  readonly #options: PrintOptions;
   #list: ListPrinter<KeyValue> | undefined;
   #printed = 0;
 
   constructor({ flags, io }: Pick<Invocation, 'flags' | 'io'>) {
     this.#printer = createPrinter({ flags, io });
-    this.#how = {
+    this.#options = {
       form: 'yaml',
       showsSecrets: flags.has('show-secrets'),
       showsManagedFields: showsManagedFields(flags),
@@ -67,18 +67,18 @@ export class KeyPrinter {
 
   /** Nothing is printed before the first page, so that a refused request leaves stdout empty. */
   async #begin(): Promise<ListPrinter<KeyValue>> {
-    const how = this.#how;
+    const options = this.#options;
     const columns = ['KEY', rightAligned('MOD REVISION'), rightAligned('VERSION')];
     this.#list ??= await this.#printer.beginList<KeyValue>({
       name: 'kvs',
-      json: (kv) => maskedJson(kv, how, this.remarks),
-      text: createTextView(how, this.remarks),
+      json: (kv) => maskedJson(kv, options, this.remarks),
+      text: createTextView(options, this.remarks),
       table: {
-        columns: how.keysOnly ? columns : [...columns, rightAligned('SIZE'), 'VALUE'],
-        row: (kv) => tableRow(kv, how),
+        columns: options.keysOnly ? columns : [...columns, rightAligned('SIZE'), 'VALUE'],
+        row: (kv) => tableRow(kv, options),
         isBuffered: true,
       },
-      yaml: (kv, index) => yamlDocument(kv, index, how, this.remarks),
+      yaml: (kv, index) => yamlDocument(kv, index, options, this.remarks),
     });
     return this.#list;
   }
@@ -88,9 +88,9 @@ const isMasked = ({ key, value }: KeyValue, { showsSecrets }: PrintOptions): boo
   !showsSecrets && isSecretValue(fromBytes(key), value);
 
 /** Secrets are masked on a terminal, where others may see the screen. A program needs the whole response. */
-function maskedJson(kv: KeyValue, how: PrintOptions, remarks: Set<string>): Json {
-  if (how.keysOnly || !how.isTerminal || !isMasked(kv, how)) {
-    return keyValueJson(kv, how.keysOnly);
+function maskedJson(kv: KeyValue, options: PrintOptions, remarks: Set<string>): Json {
+  if (options.keysOnly || !options.isTerminal || !isMasked(kv, options)) {
+    return keyValueJson(kv, options.keysOnly);
   }
   remarks.add(maskedHint);
   return { ...keyValueJson(kv, true), masked: true, valueBytes: kv.value.length };
@@ -109,14 +109,14 @@ function keyValueJson(kv: KeyValue, keysOnly: boolean): { readonly [name: string
 
 const tableValueCharacters = 80;
 
-function tableRow(kv: KeyValue, how: PrintOptions): string[] {
+function tableRow(kv: KeyValue, options: PrintOptions): string[] {
   const head = [keyText(kv.key), formatNumber(kv.modRevision), formatNumber(kv.version)];
-  return how.keysOnly ? head : [...head, formatNumber(kv.value.length), tableValue(kv, how)];
+  return options.keysOnly ? head : [...head, formatNumber(kv.value.length), tableValue(kv, options)];
 }
 
 /** A summary of an object, or the beginning of any other value. */
-function tableValue(kv: KeyValue, how: PrintOptions): string {
-  if (isMasked(kv, how)) {
+function tableValue(kv: KeyValue, options: PrintOptions): string {
+  if (isMasked(kv, options)) {
     return '(masked)';
   }
   const start = kv.value.subarray(0, tableValueCharacters * 4);
@@ -131,53 +131,56 @@ const lineEnd = Buffer.from('\n');
  * Prints as etcdctl does: the key on one line, the value on the next. Keys are always escaped, because a pipe
  * often ends on a terminal. Values go byte for byte into a pipe or a file. A terminal gets readable text.
  */
-function createTextView(how: PrintOptions, remarks: Set<string>): (kv: KeyValue) => readonly Uint8Array[] {
+function createTextView(
+  options: PrintOptions,
+  remarks: Set<string>,
+): (kv: KeyValue) => readonly Uint8Array[] {
   const toHex = (bytes: Uint8Array): Uint8Array => Buffer.from(Buffer.from(bytes).toString('hex'));
-  const formatKey = (key: Uint8Array): Uint8Array => (how.isHex ? toHex(key) : Buffer.from(keyText(key)));
+  const formatKey = (key: Uint8Array): Uint8Array => (options.isHex ? toHex(key) : Buffer.from(keyText(key)));
   const formatValue = (kv: KeyValue): Uint8Array => {
-    if (!how.isTerminal) {
-      return how.isHex ? toHex(kv.value) : kv.value;
+    if (!options.isTerminal) {
+      return options.isHex ? toHex(kv.value) : kv.value;
     }
-    if (how.isHex && !isMasked(kv, how)) {
+    if (options.isHex && !isMasked(kv, options)) {
       return toHex(kv.value);
     }
-    return Buffer.from(readableValue(kv, how, remarks));
+    return Buffer.from(readableValue(kv, options, remarks));
   };
   // An empty line shows where a value of several lines ends.
-  const gap = how.isTerminal && !how.isHex && !how.keysOnly ? [lineEnd] : [];
+  const gap = options.isTerminal && !options.isHex && !options.keysOnly ? [lineEnd] : [];
   let isAfterLines = false;
   return (kv) => {
-    const value = how.keysOnly ? undefined : formatValue(kv);
+    const value = options.keysOnly ? undefined : formatValue(kv);
     const before = isAfterLines ? gap : [];
     isAfterLines = value?.includes(0x0a) === true;
     return [
       ...before,
-      ...(how.valuesOnly ? [] : [formatKey(kv.key), lineEnd]),
+      ...(options.valuesOnly ? [] : [formatKey(kv.key), lineEnd]),
       ...(value === undefined ? [] : [value, lineEnd]),
     ];
   };
 }
 
 /** Formats a value for a terminal: objects as YAML, everything else as escaped text. Without a line end. */
-function readableValue(kv: KeyValue, how: PrintOptions, remarks: Set<string>): string {
+function readableValue(kv: KeyValue, options: PrintOptions, remarks: Set<string>): string {
   const value = describeValue(kv.value);
   if (value.kind === 'malformed') {
-    remarks.add(`${keyText(kv.key)}: ${printValue(value, how).sentences.join('; ')}`);
+    remarks.add(`${keyText(kv.key)}: ${printValue(value, options).sentences.join('; ')}`);
   }
-  return objectText(kv, value, how, remarks) ?? escapeLines(kv.value);
+  return objectText(kv, value, options, remarks) ?? escapeLines(kv.value);
 }
 
 /** Formats a value as a YAML document, without its line end. */
-function yamlValue(kv: KeyValue, how: PrintOptions, remarks: Set<string>): string {
+function yamlValue(kv: KeyValue, options: PrintOptions, remarks: Set<string>): string {
   const value = describeValue(kv.value);
-  const text = objectText(kv, value, how, remarks);
+  const text = objectText(kv, value, options, remarks);
   if (text !== undefined) {
     return text;
   }
   if (value.kind === 'text' || value.kind === 'json') {
     return yamlText(value.kind === 'text' ? value.text : value.tree).trimEnd();
   }
-  return `# ${printValue(value, how).sentences.join('; ')}\n!!binary ${Buffer.from(kv.value).toString('base64')}`;
+  return `# ${printValue(value, options).sentences.join('; ')}\n!!binary ${Buffer.from(kv.value).toString('base64')}`;
 }
 
 /**
@@ -187,13 +190,13 @@ function yamlValue(kv: KeyValue, how: PrintOptions, remarks: Set<string>): strin
 function objectText(
   kv: KeyValue,
   value: KubeValue,
-  how: PrintOptions,
+  options: PrintOptions,
   remarks: Set<string>,
 ): string | undefined {
   const isObject = value.kind === 'object';
   // A secret value without fields that could be masked is hidden as a whole.
   const isHidden =
-    value.kind !== 'encrypted' && isMasked(kv, how) && !(isObject && maskSecrets(value) !== value);
+    value.kind !== 'encrypted' && isMasked(kv, options) && !(isObject && maskSecrets(value) !== value);
   if (isHidden) {
     remarks.add(maskedHint);
     return `(masked, ${formatCount(kv.value.length, 'byte')})`;
@@ -202,7 +205,7 @@ function objectText(
     return undefined;
   }
   try {
-    const { text, sentences } = printValue(value, how);
+    const { text, sentences } = printValue(value, options);
     if (sentences.includes(maskedHint)) {
       remarks.add(maskedHint);
     }
@@ -225,7 +228,7 @@ function escapeLines(value: Uint8Array): string {
 }
 
 /** Formats a key as a YAML document, with its name in a comment. */
-function yamlDocument(kv: KeyValue, index: number, how: PrintOptions, remarks: Set<string>): string {
-  const name = how.valuesOnly ? '' : `# ${keyText(kv.key)}\n`;
-  return how.keysOnly ? name : `${index === 0 ? '' : '---\n'}${name}${yamlValue(kv, how, remarks)}\n`;
+function yamlDocument(kv: KeyValue, index: number, options: PrintOptions, remarks: Set<string>): string {
+  const name = options.valuesOnly ? '' : `# ${keyText(kv.key)}\n`;
+  return options.keysOnly ? name : `${index === 0 ? '' : '---\n'}${name}${yamlValue(kv, options, remarks)}\n`;
 }

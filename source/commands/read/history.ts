@@ -82,7 +82,7 @@ interface DescribedStep {
         readonly lease: bigint;
       }
     | undefined;
-  /** The change that this revision made, in words. It quotes values, so it must be escaped for a terminal. */
+  /** A summary of what this revision changed. It quotes values, so it must be escaped for a terminal. */
   readonly change: string;
 }
 

@@ -36,9 +36,9 @@ export async function confirmExtent(
   return extent;
 }
 
-/** Most tries in a row while the cluster cannot be reached. */
-const triesMax = 5;
-const waitMs = 1_000;
+/** Most consecutive retries while the cluster is unreachable. */
+const retriesMax = 5;
+const retryDelayMs = 1_000;
 
 /** Searches to the end. @returns the error that ended the search early; undefined when it is complete */
 export async function searchToEnd(
@@ -46,24 +46,24 @@ export async function searchToEnd(
   found: (matches: readonly KeyMatch[], report: SearchReport) => Promise<void>,
   signal: AbortSignal,
 ): Promise<unknown> {
-  let tries = 0;
+  let retries = 0;
   while (!search.report.isDone) {
     try {
       const matches = await search.searchPage(signal);
-      tries = 0;
+      retries = 0;
       await found(matches, search.report);
     } catch (error) {
-      tries += 1;
-      if (signal.aborted || !isInterruption(error) || tries > triesMax) {
+      retries += 1;
+      if (signal.aborted || !isTransient(error) || retries > retriesMax) {
         return error;
       }
-      await sleep(waitMs, undefined, { signal }).catch(() => undefined);
+      await sleep(retryDelayMs, undefined, { signal }).catch(() => undefined);
     }
   }
   return undefined;
 }
 
-const isInterruption = (error: unknown): boolean =>
+const isTransient = (error: unknown): boolean =>
   error instanceof EtcdError && ['unreachable', 'timeout', 'no-leader'].includes(error.kind);
 
 /** As in grep: some keys were not searched. */

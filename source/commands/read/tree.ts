@@ -49,11 +49,11 @@ export const treeCommand: Command = {
     { line: 'etcdscope tree /registry/ --rev 28900112', does: 'show the kinds at an earlier revision' },
   ],
   run: (invocation) => {
-    const asked = parseTreeFlags(invocation);
+    const options = parseTreeFlags(invocation);
     const moment = parseMomentFlags(invocation.flags, invocation.io.now());
     return withClient(invocation, async (client, target) => {
       const revision = await findRevision(moment, client, invocation.io, target);
-      return showTree(client, { ...asked, revision }, invocation);
+      return showTree(client, { ...options, revision }, invocation);
     });
   },
 };
@@ -70,19 +70,23 @@ function parseTreeFlags({ operands, flags }: Invocation): Omit<TreeOptions, 'rev
   };
 }
 
-async function showTree(client: EtcdClient, asked: TreeOptions, { flags, io }: Invocation): Promise<number> {
-  const reader = new TreeReader(client, io, asked);
-  let entries = await reader.read(asked.root, 1);
-  const found = asked.separator === undefined ? guessOtherSeparator(entries, asked.root) : undefined;
+async function showTree(
+  client: EtcdClient,
+  options: TreeOptions,
+  { flags, io }: Invocation,
+): Promise<number> {
+  const reader = new TreeReader(client, io, options);
+  let entries = await reader.read(options.root, 1);
+  const found = options.separator === undefined ? guessOtherSeparator(entries, options.root) : undefined;
   if (found !== undefined) {
     reader.separator = found;
-    entries = await reader.read(asked.root, 1);
+    entries = await reader.read(options.root, 1);
     const text = keyText(toBytes(found));
     await write(io.stderr, `using ${text} as the separator between names; --separator sets another\n`);
   }
   await createPrinter({ flags, io }).print({
     json: () => entriesJson(entries),
-    text: () => treeLines(entries, asked.root, '').join(''),
+    text: () => treeLines(entries, options.root, '').join(''),
   });
   await write(io.stderr, costText(reader.cost));
   return 0;

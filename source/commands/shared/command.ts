@@ -44,7 +44,7 @@ export interface Invocation {
   readonly flags: FlagValues;
   /** All values of the repeatable flags, by name. `flags` has only the first of each. */
   readonly repeated?: ReadonlyMap<string, readonly string[]>;
-  /** The words after the command's name, unparsed, for commands that take another program's flags. */
+  /** The arguments after the command's name, unparsed, for commands that take another program's flags. */
   readonly rest: readonly string[];
   readonly io: CommandIo;
 }
@@ -73,7 +73,7 @@ export interface Command {
   /** Its own flags; those of the connection are added when it connects. */
   readonly flags: readonly FlagSpec[];
   readonly connects: boolean;
-  /** True when the command parses its own words, from `rest`. */
+  /** True when the command parses its own arguments, from `rest`. */
   readonly raw?: boolean;
   /** The flags of a raw command, which parses them itself: for the shell's completion and the manual. */
   readonly loadRawFlags?: () => Promise<readonly FlagSpec[]>;

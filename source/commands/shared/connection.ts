@@ -179,7 +179,7 @@ function rethrowSafely(error: unknown): never {
   throw error;
 }
 
-/** Asks for a password. Echo is off before the question appears. */
+/** Echo is off before the prompt appears. */
 async function askPassword(user: string, io: CommandIo): Promise<string> {
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
   // Loaded only here, because most connections need no password.

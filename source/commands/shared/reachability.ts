@@ -7,8 +7,8 @@ import { probe } from '../../etcd/client/probe.js';
 import { createSecureConnection } from '../../etcd/client/secure-connection.js';
 import type { LoopbackAnswer } from '../../etcd/connect/resolve-connection.js';
 
-/** Longest wait for a response. A server on loopback answers much faster. */
-const boundMs = 300;
+/** A server on loopback responds much faster. */
+const timeoutMs = 300;
 
 /**
  * Finds out whether a server listens on etcd's default address, and whether it uses TLS. Sends no request.
@@ -18,7 +18,7 @@ export async function askLoopback(): Promise<LoopbackAnswer> {
     address: parseEndpoint('http://127.0.0.1:2379'),
     secure: createSecureConnection(undefined),
     haveClientCertificate: false,
-    boundMs,
+    boundMs: timeoutMs,
     environment: systemEnvironment,
   });
   switch (failure?.reason) {
@@ -35,7 +35,7 @@ export async function askLoopback(): Promise<LoopbackAnswer> {
 export function acceptsConnections(endpoint: string): Promise<boolean> {
   const { host, port } = parseEndpoint(endpoint);
   return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: boundMs });
+    const socket = connect({ host, port, timeout: timeoutMs });
     const finish = (accepts: boolean) => () => {
       socket.destroy();
       resolve(accepts);

@@ -3,7 +3,7 @@ import { parseSeparator } from '../../keyspace/tree/separator.js';
 import { type FlagSpec, type FlagValues, UsageError } from './command.js';
 import { parseKeyOperand } from './key-range.js';
 
-/** @param byDefault the default, in words for the help */
+/** @param byDefault the default, as the help describes it */
 export const createSeparatorFlag = (byDefault: string): FlagSpec => ({
   name: 'separator',
   type: 'string',

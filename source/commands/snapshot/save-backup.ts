@@ -34,8 +34,8 @@ import { ProgressLine } from '../shared/progress.js';
 import { withSnapshot } from './open-snapshot.js';
 import { verifySnapshot } from './verify.js';
 
-/** The backup is good, but something about it or the older ones needs a look. */
-const needsLook = 2;
+/** The backup is good, but there is a warning about it or the older ones. */
+const warningExitCode = 2;
 
 interface Saved extends BackupFacts {
   readonly path: string;
@@ -52,9 +52,9 @@ export async function runSaveBackup(invocation: Invocation, directory: string): 
   const { io } = invocation;
   await requireDirectory(directory);
   return withClient(invocation, async (client) => {
-    const look = await collectEvidence(client, undefined, io.now, io.signal);
+    const probed = await collectEvidence(client, undefined, io.now, io.signal);
     const local = new LocalEvidence({ environment: io.env, endpoints: client.endpoints });
-    const evidence = await local.add(look);
+    const evidence = await local.add(probed);
     const source = chooseSnapshotSource(evidence);
     if (source.kind === 'none') {
       throw new ArchiveError(`no backup was saved: ${source.reason}.`);
@@ -81,7 +81,7 @@ export async function runSaveBackup(invocation: Invocation, directory: string): 
     await createPrinter(invocation).print(
       describeBackup({ saved, member: memberLabel(source.responding.member), removal, problems }),
     );
-    return problems.length === 0 ? 0 : needsLook;
+    return problems.length === 0 ? 0 : warningExitCode;
   });
 }
 

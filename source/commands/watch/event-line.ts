@@ -24,7 +24,7 @@ function formatName(change: LoggedChange): string {
 
 const previewCharacters = 60;
 
-/** The size and beginning of a value, for a change that is not described in words. */
+/** The size and beginning of a value, for a change that has no summary. */
 function formatPreview(change: LoggedChange): string {
   if (change.size === undefined) {
     return '';

@@ -1,12 +1,12 @@
 import type { WatchMessage } from '../../etcd/client/api.js';
 import type { EtcdError, EtcdErrorKind } from '../../etcd/client/errors.js';
 
-/** Errors that waiting does not fix: the endpoint is not the etcd that was meant. */
+/** Errors that are not transient: the endpoint is not the etcd that was meant. */
 const certain: ReadonlySet<EtcdErrorKind> = new Set(['tls', 'not-etcd']);
 
 /**
- * Returns the error that ends a watch, if waiting cannot help. Once the watch was set up, every interruption
- * is waited out, whatever answers at the endpoint meanwhile. So is an etcd that may still be starting.
+ * Returns the error that ends a watch, if a retry cannot help. Once the watch was created, every interruption
+ * is retried, whatever responds at the endpoint meanwhile. So is an etcd that may still be starting.
  */
 export function findFatalError(message: WatchMessage, wasSetUp: boolean): EtcdError | undefined {
   const isCertain = message.kind === 'interrupted' && !wasSetUp && certain.has(message.error.kind);

@@ -71,9 +71,9 @@ export const topCommand: Command = {
     },
   ],
   run: (invocation) => {
-    const asked = parseTopFlags(invocation.flags);
+    const options = parseTopFlags(invocation.flags);
     const key = parseKeyOperand(invocation.operands[0] ?? '', invocation.flags.has('hex'));
-    return withClient(invocation, (client) => showTop(client, key, asked, invocation));
+    return withClient(invocation, (client) => showTop(client, key, options, invocation));
   },
 };
 
@@ -113,7 +113,7 @@ const secondMs = 1_000;
 async function showTop(
   client: EtcdClient,
   key: Uint8Array,
-  asked: TopOptions,
+  options: TopOptions,
   invocation: Invocation,
 ): Promise<number> {
   const { io } = invocation;
@@ -121,28 +121,28 @@ async function showTop(
   // Only whole seconds are counted, so changes before the first one begins are left out.
   const sinceMs = Math.ceil(io.now() / secondMs) * secondMs;
   const counter = new Counter(sinceMs);
-  const options = { ...prefixRange(key), prevKv: asked.by === 'writer', signal: io.signal };
-  const subscription = client.watch(options, (message) => counter.takeMessage(message));
-  await printer.hint(`counting for ${asked.seconds} s …\n`);
+  const request = { ...prefixRange(key), prevKv: options.by === 'writer', signal: io.signal };
+  const subscription = client.watch(request, (message) => counter.takeMessage(message));
+  await printer.hint(`counting for ${options.seconds} s …\n`);
   try {
     for (let tables = 1; !io.signal.aborted; tables += 1) {
-      const atMs = sinceMs + tables * asked.seconds * secondMs;
+      const atMs = sinceMs + tables * options.seconds * secondMs;
       await sleep(atMs - io.now(), counter.failed, io.signal);
       if (io.signal.aborted) {
         break;
       }
-      if (asked.isOnce && counter.neverBegan !== undefined) {
+      if (options.isOnce && counter.neverBegan !== undefined) {
         throw counter.neverBegan;
       }
-      const table = counter.rates.buildTable(asked.by, asked.seconds, atMs, asked.sortBy);
+      const table = counter.rates.buildTable(options.by, options.seconds, atMs, options.sortBy);
       const isGap = counter.takeGap();
       await printer.printRecords([
         {
-          json: () => ratesJson(table, asked, atMs, isGap),
-          text: () => tableLines(table, asked, atMs, isGap),
+          json: () => ratesJson(table, options, atMs, isGap),
+          text: () => tableLines(table, options, atMs, isGap),
         },
       ]);
-      if (asked.isOnce) {
+      if (options.isOnce) {
         break;
       }
     }

@@ -61,8 +61,8 @@ export const watchCommand: Command = {
     },
   ],
   run: (invocation) => {
-    const asked = parseWatchFlags(invocation);
-    return withClient(invocation, (client) => new Tail(invocation, asked).run(client));
+    const options = parseWatchFlags(invocation);
+    return withClient(invocation, (client) => new Tail(invocation, options).run(client));
   },
 };
 
@@ -96,7 +96,7 @@ type PrintedMessage = Exclude<WatchMessage, { kind: 'refused' }>;
 /** One run of the command. Keeps count of the printed events, and of the revision to resume from. */
 class Tail {
   readonly #invocation: Invocation;
-  readonly #asked: TailOptions;
+  readonly #options: TailOptions;
   readonly #printer: Printer;
   readonly #folded = new Map<string, number>();
   #left: number;
@@ -106,15 +106,15 @@ class Tail {
   /** Changes up to this revision happened before the command started. */
   #replayedTo = 0;
 
-  constructor(invocation: Invocation, asked: TailOptions) {
+  constructor(invocation: Invocation, options: TailOptions) {
     this.#invocation = invocation;
-    this.#asked = asked;
+    this.#options = options;
     this.#printer = createPrinter(invocation);
-    this.#left = asked.eventsMax;
+    this.#left = options.eventsMax;
   }
 
   async run(client: EtcdClient): Promise<number> {
-    const { range, startRevision } = this.#asked;
+    const { range, startRevision } = this.#options;
     const { signal } = this.#invocation.io;
     if (startRevision > 0) {
       await this.#printWait(client);
@@ -152,7 +152,7 @@ class Tail {
    * typing error.
    */
   async #printWait(client: EtcdClient): Promise<void> {
-    const { range, startRevision } = this.#asked;
+    const { range, startRevision } = this.#options;
     const { signal, stderr } = this.#invocation.io;
     const { header } = await client.kv.range(
       { key: range.key, countOnly: true, serializable: true },
@@ -188,11 +188,11 @@ class Tail {
         { json: () => connectionJson(message), notes: () => connectionLine(message) },
       ]);
     }
-    const options = { showsSecrets: this.#asked.showsSecrets, isDecoded: this.#isDecoded };
+    const view = { showsSecrets: this.#options.showsSecrets, isDecoded: this.#isDecoded };
     return this.#printer.printRecords(
       this.#selectChanges(message).map((change) => ({
-        json: () => changeJson(change, options),
-        text: () => eventLine(change, options.isDecoded),
+        json: () => changeJson(change, view),
+        text: () => eventLine(change, view.isDecoded),
       })),
     );
   }
@@ -219,7 +219,7 @@ class Tail {
   }
 
   #passes(change: LoggedChange): boolean {
-    const verdict = judgeEntry(change, this.#asked.filter, readChange);
+    const verdict = judgeEntry(change, this.#options.filter, readChange);
     if (verdict === 'folded' && change.noise !== undefined) {
       this.#folded.set(change.noise, (this.#folded.get(change.noise) ?? 0) + 1);
     }

@@ -115,7 +115,7 @@ export const undeleteCommand: Command = {
     },
   ],
   run: (invocation) => {
-    checkWords(invocation);
+    validateArguments(invocation);
     // Only the old values come from the file. All other flags are about the cluster.
     const flags = new Map([...invocation.flags].filter(([name]) => name !== fileFlag.name));
     return withClient({ ...invocation, flags }, (client, target) => undelete(client, target, invocation));
@@ -123,7 +123,7 @@ export const undeleteCommand: Command = {
 };
 
 /** @throws UsageError */
-function checkWords({ operands, flags, io }: Invocation): void {
+function validateArguments({ operands, flags, io }: Invocation): void {
   const [operand] = operands;
   const isDated = parseMomentFlags(flags, io.now()) !== undefined;
   if (flags.has('deleted-at') && (isDated || flags.has('namespace'))) {

@@ -49,14 +49,14 @@ function findingsText(
   columns: number | undefined,
 ): string {
   const shown = findings.filter((finding) => finding.severity !== 'ok' || isRemark(finding));
-  const well = findings.filter((finding) => !shown.includes(finding));
+  const healthy = findings.filter((finding) => !shown.includes(finding));
   const passed =
-    well.length === 0 ? [] : [`● ${formatCount(well.length, 'check')} passed (--all shows them)`];
-  const wellText = all ? well.map(({ title }) => `● ${title}`) : passed;
+    healthy.length === 0 ? [] : [`● ${formatCount(healthy.length, 'check')} passed (--all shows them)`];
+  const healthyLines = all ? healthy.map(({ title }) => `● ${title}`) : passed;
   return `${[
     formatSummary(durationMs, findings),
     ...joinUnknown(shown).map((finding) => findingText(finding, flags, columns)),
-    ...wellText,
+    ...healthyLines,
   ].join('\n')}\n`;
 }
 

@@ -35,13 +35,13 @@ export const showsManagedFields = (flags: FlagValues): boolean => flags.has('sho
 export const maskedHint = 'the contents of Secrets are masked; --show-secrets prints them';
 
 /** @throws TooLargeError */
-export function printValue(value: KubeValue, how: ValueForm): PrintedValue {
+export function printValue(value: KubeValue, options: ValueForm): PrintedValue {
   switch (value.kind) {
     case 'object':
-      return printObject(value, how);
+      return printObject(value, options);
     case 'json':
       return {
-        text: (how.form === 'json' ? kubectlJson : yamlText)(value.tree),
+        text: (options.form === 'json' ? kubectlJson : yamlText)(value.tree),
         sentences: [],
         isSound: true,
       };
