@@ -1,6 +1,7 @@
 /** A JSON parser that keeps large integers exact. */
 
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { stringEnd } from '../../base/text/json-text.js';
 import type { KubeTree } from './tree.js';
 
 /** The text is not JSON, or exceeds a limit. `message` says why. */
@@ -144,27 +145,16 @@ class Parser {
     if (this.#text.charAt(start) !== '"') {
       throw this.#unexpected();
     }
-    const end = this.#stringEnd(start);
+    const end = stringEnd(this.#text, start) - 1;
+    if (end === start || this.#text.charAt(end) !== '"') {
+      throw new JsonError(`the string at character ${start} has no end`);
+    }
     const inside = this.#text.slice(start + 1, end);
     if (controlPattern.test(inside)) {
       throw new JsonError(`a control character in the string at character ${start}`);
     }
     this.#at = end + 1;
     return inside.includes('\\') ? this.#unescaped(start, end) : inside;
-  }
-
-  /** Returns the index of the closing quote. */
-  #stringEnd(start: number): number {
-    for (let at = start + 1; at < this.#text.length; at += 1) {
-      const code = this.#text.charCodeAt(at);
-      if (code === 0x22) {
-        return at;
-      }
-      if (code === 0x5c) {
-        at += 1;
-      }
-    }
-    throw new JsonError(`the string at character ${start} has no end`);
   }
 
   #unescaped(start: number, end: number): string {
