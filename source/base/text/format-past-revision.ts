@@ -1,6 +1,6 @@
 /** Names the moment that time travel shows. */
 
-import { calendarDay, clockTime, duration, formatNumber } from './quantities.js';
+import { calendarDay, clockTime, dayMs, duration, formatNumber } from './quantities.js';
 
 /**
  * A revision and its time, if that is known (see history/moment.ts). `doubtMs` is the uncertainty of the
@@ -10,8 +10,6 @@ interface PastRevision {
   readonly revision: number;
   readonly time: { readonly atMs: number; readonly doubtMs: number } | undefined;
 }
-
-const dayMs = 86_400_000;
 
 /** `10:32:05`, with the day before it unless that is today. */
 function formatTime(atMs: number, nowMs: number): string {

@@ -1,12 +1,11 @@
 import { type DurationUnits, parseDuration } from '../../../node-core/ports/duration.js';
-
-const dayMs = 86_400_000;
+import { dayMs, hourMs, minuteMs } from './quantities.js';
 
 /** A month has 31 days, so that an age in months never keeps less than the calendar says. A year is kubectl's. */
 const ageUnits: DurationUnits = new Map([
   ['s', 1_000],
-  ['m', 60_000],
-  ['h', 3_600_000],
+  ['m', minuteMs],
+  ['h', hourMs],
   ['d', dayMs],
   ['w', 7 * dayMs],
   ['mo', 31 * dayMs],

@@ -49,9 +49,9 @@ export function percent(ratio: number): string {
 }
 
 const secondMs = 1_000;
-const minuteMs = 60 * secondMs;
-const hourMs = 60 * minuteMs;
-const dayMs = 24 * hourMs;
+export const minuteMs = 60 * secondMs;
+export const hourMs = 60 * minuteMs;
+export const dayMs = 24 * hourMs;
 
 function formatTwoUnits(ms: number, largeMs: number, large: string, smallMs: number, small: string): string {
   const whole = Math.floor(ms / largeMs);

@@ -1,4 +1,5 @@
 import { explainAmbiguousAge, parseAge } from '../../base/text/parse-age.js';
+import { dayMs } from '../../base/text/quantities.js';
 
 /** A point in the past, as the operator typed it. */
 export type RequestedMoment =
@@ -12,8 +13,6 @@ export type RequestedMoment =
 export type ParsedMoment =
   | { readonly kind: 'wanted'; readonly wanted: RequestedMoment }
   | { readonly kind: 'refused'; readonly reason: string };
-
-const dayMs = 86_400_000;
 
 const acceptMoment = (moment: RequestedMoment): ParsedMoment => ({ kind: 'wanted', wanted: moment });
 const refuseMoment = (reason: string): ParsedMoment => ({ kind: 'refused', reason });
