@@ -1,4 +1,4 @@
-/** JSON with the places where its values stand, and what is wrong with it in the words of Go's `encoding/json`. */
+/** A JSON parser that records offsets, and has the error messages of Go's `encoding/json`. */
 
 interface Place {
   /** Offset in the text. */
@@ -26,13 +26,13 @@ export interface JsonMember {
 }
 
 /** Far deeper than any message; etcd's bound is ten times that. */
-const deepest = 1_000;
+const depthMax = 1_000;
 
 const literals = { true: true, false: false, null: null } as const;
 const space = /[ \t\n\r]*/y;
 const plainText = /[^"\\\0-\x1f]*/y;
 
-/** @throws SyntaxError in the words of Go */
+/** @throws SyntaxError with Go's message */
 export function parseJson(text: string): JsonNode {
   return new Parser(text).parse();
 }
@@ -77,7 +77,7 @@ class Parser {
 
   #nested(parse: () => JsonNode): JsonNode {
     this.#depth += 1;
-    if (this.#depth > deepest) {
+    if (this.#depth > depthMax) {
       return this.#unexpected('exceeded max depth');
     }
     const node = parse();
@@ -94,7 +94,7 @@ class Parser {
     }
     do {
       members.push(this.#member());
-    } while (this.#goesOn('}', 'after object key:value pair'));
+    } while (this.#hasNextItem('}', 'after object key:value pair'));
     return { kind: 'object', at, members };
   }
 
@@ -119,12 +119,12 @@ class Parser {
     }
     do {
       items.push(this.#value());
-    } while (this.#goesOn(']', 'after array element'));
+    } while (this.#hasNextItem(']', 'after array element'));
     return { kind: 'array', at, items };
   }
 
   /** @returns false at the end of a list */
-  #goesOn(end: string, context: string): boolean {
+  #hasNextItem(end: string, context: string): boolean {
     if (this.#takes(',')) {
       return true;
     }

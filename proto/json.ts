@@ -7,7 +7,7 @@ import { type JsonNode, type JsonText, parseJson } from './json-parser.js';
  * names as in the .proto file, 64-bit integers as text, bytes in base64, enums by name, zero values left out.
  */
 
-/** JSON that is not the message it should be. */
+/** The JSON does not match the message type. */
 export class JsonMessageError extends Error {
   override readonly name = 'JsonMessageError';
 }
@@ -29,10 +29,10 @@ export function messageToJson(typeName: string, message: object): Record<string,
 }
 
 /**
- * Unknown fields and unknown names of enums are passed over.
+ * Unknown fields and unknown names of enums are skipped.
  * @returns the fields that were given, for the type's codec
- * @throws SyntaxError for what is no JSON, JsonMessageError for what is not the message: both in the words of Go's
- *   libraries, with the line and column
+ * @throws SyntaxError for invalid JSON, JsonMessageError for JSON that does not match the type: both with Go's
+ *   messages, with the line and column
  */
 export function messageFromJson(typeName: string, text: string): object {
   return new MessageReader(text).message(typeName, parseJson(text));
@@ -57,7 +57,7 @@ class MessageReader {
       const spelled = this.#string(name);
       const field = fields.find((known) => known.protoName === spelled || jsonName(known) === spelled);
       if (field === undefined) {
-        this.#passOver(value);
+        this.#skipValue(value);
         continue;
       }
       this.#requireFirst(field.name, name, seen);
@@ -120,23 +120,23 @@ class MessageReader {
     }
   }
 
-  /** Texts of fields that nobody reads are looked at, too. */
-  #passOver(value: JsonNode): void {
+  /** Strings in unknown fields are validated, too. */
+  #skipValue(value: JsonNode): void {
     if (value.kind === 'string') {
       this.#string(value);
     } else if (value.kind === 'array') {
       value.items.forEach((item) => {
-        this.#passOver(item);
+        this.#skipValue(item);
       });
     } else if (value.kind === 'object') {
       for (const member of value.members) {
         this.#string(member.name);
-        this.#passOver(member.value);
+        this.#skipValue(member.value);
       }
     }
   }
 
-  /** Half of a surrogate pair is no character. */
+  /** Rejects a lone surrogate. */
   #string(node: JsonText): string {
     if (!node.value.isWellFormed()) {
       throw this.#surrogateError(node);
@@ -144,7 +144,7 @@ class MessageReader {
     return node.value;
   }
 
-  /** As protobuf finds it: what follows the half is too short for the other, or is not it. */
+  /** protobuf has two errors: the text after the surrogate is too short, or is not a low surrogate. */
   #surrogateError(node: JsonText): JsonMessageError {
     const end = node.at + endOfHalf(node.source);
     const next = this.#text.slice(end, end + escapeLength);
@@ -173,7 +173,7 @@ class MessageReader {
 
 const escapeLength = '\\ud800'.length;
 
-/** Where the escape of the first half of a surrogate pair ends that stands alone. */
+/** Returns the offset after the escape of a lone high surrogate. */
 function endOfHalf(source: string): number {
   let endOfHigh: number | undefined;
   for (const { index, 1: digits = '' } of source.matchAll(/\\u([\da-f]{4})|\\[^u]/gi)) {
@@ -278,7 +278,7 @@ function jsonName({ protoName }: JsonField): string {
   return protoName.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** A value as protobuf's messages show it: scalars as they stand, the rest by its first sign. */
+/** Formats a value as protobuf's errors do: a scalar verbatim, anything else by its first character. */
 function shown(node: JsonNode): string {
   switch (node.kind) {
     case 'literal':

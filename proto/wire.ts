@@ -35,7 +35,7 @@ export interface MethodDefinition<Request, Response> {
   readonly responseStream: boolean;
 }
 
-/** Bytes that are not a message of the type they should be. */
+/** The bytes cannot be decoded as the expected message type. */
 export class MalformedMessageError extends Error {
   override readonly name = 'MalformedMessageError';
 }
@@ -77,7 +77,7 @@ export function requireEnd(reader: Reader, end: number): void {
 }
 
 /**
- * Passes over a field that a message does not have.
+ * Skips a field that a message does not have.
  * @param known the numbers of those it has
  * @throws RangeError for number 0, and for a field it has that came as another wire type: etcd's decoder refuses both
  */

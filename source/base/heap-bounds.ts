@@ -4,14 +4,14 @@ import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
 /**
- * Largest space for new objects, in bytes. V8 needs it twice. V8 starts with this size, but after a flood of
- * objects it grows to sixteen times of it and stays there. Frequent collections also free the buffers of
- * responses sooner, which live outside the heap.
+ * Largest size of the young generation, in bytes. V8 needs it twice. V8 starts with this size, but after a
+ * flood of objects it grows to sixteen times of it and stays there. Frequent collections also free the
+ * buffers of responses sooner, which live outside the heap.
  */
 const youngBytesMax = 8_000_000;
 
 /**
- * Growth of the space for old objects, in per cent of the living ones, before it is collected. By default V8
+ * Growth of the old generation before a garbage collection, in percent of its live objects. By default V8
  * lets it grow to several times their size, and the process never returns that memory.
  */
 const oldGrowthPercent = 40;
@@ -21,7 +21,7 @@ function youngBytes(): number {
 }
 
 /**
- * Keeps V8's space for new objects small. Its limit can be set only when a process starts, but its growth
+ * Keeps V8's young generation small. Its limit can be set only when a process starts, but its growth
  * factor can change at any time. So this stops the growth once the space is large enough, and allows it again
  * after V8 has shrunk it.
  */

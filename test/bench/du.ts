@@ -6,7 +6,7 @@ import { systemEnvironment } from '../../source/etcd/client/environment.js';
 import { localConnection } from '../../source/etcd/connect/options.js';
 import { sumOfRows } from '../../source/keyspace/search/describe-usage.js';
 import { sampleUsage, surveyUsage, type UsagePorts } from '../../source/keyspace/search/usage.js';
-import { Budget, cautiousRates } from '../../source/keyspace/tree/budget.js';
+import { Budget, defaultRates } from '../../source/keyspace/tree/budget.js';
 import { RangeBatch } from '../../source/keyspace/tree/range-batch.js';
 import { type EtcdVersion, findEtcd } from '../support/etcd/etcd-binaries.js';
 import type { Bench, BenchRow } from './bench.js';
@@ -92,7 +92,7 @@ function portsOf(client: EtcdClient): UsagePorts {
   return {
     range: (request, options) => client.kv.range(request, options),
     batch: new RangeBatch(client.kv),
-    budget: new Budget(cautiousRates, { nowMs, sleep }),
+    budget: new Budget(defaultRates, { nowMs, sleep }),
     nowMs,
   };
 }

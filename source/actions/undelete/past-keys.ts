@@ -1,4 +1,4 @@
-/** Reads the keys of the past, from which deleted ones are brought back. */
+/** Reads keys at a past revision, so that deleted ones can be restored. */
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import {
@@ -59,7 +59,7 @@ export function createEmptyKeys(revision: number): PastKeys {
 /** Directories with no more keys are listed together, because a request costs as much as many keys. */
 const listedTogetherMax = 200;
 
-/** A revision that the cluster still has. Reads are paced, and reject with an EtcdError. */
+/** A revision that the cluster still has. Reads are rate-limited, and reject with an EtcdError. */
 export class KeysAtRevision implements PastKeys {
   readonly revision: number;
   readonly #reads: ListingPorts;
@@ -74,9 +74,9 @@ export class KeysAtRevision implements PastKeys {
 
   async countKeys(prefixes: readonly ByteString[], signal: AbortSignal): Promise<number> {
     const unknown = prefixes.filter((prefix) => !this.#counts.has(prefix));
-    const answers = await this.#readPrefixes(unknown, { countOnly: true }, signal);
+    const responses = await this.#readPrefixes(unknown, { countOnly: true }, signal);
     for (const [index, prefix] of unknown.entries()) {
-      this.#counts.set(prefix, answers[index]?.count ?? 0);
+      this.#counts.set(prefix, responses[index]?.count ?? 0);
     }
     return prefixes.reduce((sum, prefix) => sum + (this.#counts.get(prefix) ?? 0), 0);
   }
@@ -87,9 +87,9 @@ export class KeysAtRevision implements PastKeys {
       const count = this.#counts.get(prefix) ?? 0;
       return count > 0 && count <= listedTogetherMax && !this.#listed.has(prefix);
     });
-    const answers = await this.#readPrefixes(small, { keysOnly: true }, signal);
+    const responses = await this.#readPrefixes(small, { keysOnly: true }, signal);
     for (const [index, prefix] of small.entries()) {
-      this.#listed.set(prefix, answers[index]?.kvs.map(toKeyVersion) ?? []);
+      this.#listed.set(prefix, responses[index]?.kvs.map(toKeyVersion) ?? []);
     }
     return prefixes.map((prefix) =>
       (this.#counts.get(prefix) ?? 0) > listedTogetherMax
@@ -118,9 +118,9 @@ export class KeysAtRevision implements PastKeys {
       revision: this.revision,
       ...options,
     }));
-    const answers = await readRanges(requests, this.#reads, signal);
-    this.#reads.budget.countKeysVisited(answers.reduce((sum, { count }) => sum + count, 0));
-    return answers;
+    const responses = await readRanges(requests, this.#reads, signal);
+    this.#reads.budget.countKeysVisited(responses.reduce((sum, { count }) => sum + count, 0));
+    return responses;
   }
 }
 
@@ -166,18 +166,18 @@ export async function readRanges(
   signal: AbortSignal,
 ) {
   const most = batch?.most ?? 1;
-  const answers = [];
+  const responses = [];
   for (let at = 0; at < requests.length; at += most) {
     await budget.waitForRequest(signal);
     const some = requests.slice(at, at + most).map((request) => ({ ...request, serializable: true }));
     const [first] = some;
     if (batch !== undefined) {
-      answers.push(...(await batch.readRanges(some, { signal })));
+      responses.push(...(await batch.readRanges(some, { signal })));
     } else if (first !== undefined) {
-      answers.push(await range(first, { signal }));
+      responses.push(await range(first, { signal }));
     }
   }
-  return answers;
+  return responses;
 }
 
 /** Most values in one request. etcd allows 128 operations in a transaction. */

@@ -1,4 +1,4 @@
-/** The same bytes as a buffer, which has functions for text. */
+/** Returns a Buffer view of the bytes, without a copy. */
 export function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

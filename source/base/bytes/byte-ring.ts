@@ -2,8 +2,8 @@
 const firstBytes = 1 << 20;
 
 /**
- * Keeps the newest bytes in one piece of memory, and overwrites the oldest. Objects of their own for the bytes
- * of a flood would cost the garbage collector more than everything else.
+ * Keeps the newest bytes in one piece of memory, and overwrites the oldest. One object for each value would
+ * make garbage collection the largest cost at high write rates.
  */
 export class ByteRing {
   readonly capacity: number;

@@ -5,8 +5,8 @@ const bytesMax = 4_096;
 const sink = new Uint8Array(1);
 
 /**
- * Brings the beginning of a value into the processor's cache. A decoder that skips from field to field waits for memory
- * at each of them, and this loop waits for all at once.
+ * Prefetches the beginning of a value into the CPU cache. A decoder that skips from field to field waits for
+ * memory at each of them, and this loop waits for all at once.
  */
 export function preload(bytes: Uint8Array): void {
   const end = Math.min(bytes.length, bytesMax);

@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { type FileHandle, link, lstat, open, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
-/** Windows cannot open directories to sync them. Its file systems keep names in their journal. */
+/** Windows cannot fsync a directory. Its file systems keep names in their journal. */
 const namesNeedSync = process.platform !== 'win32';
 
 /**
- * Writes a file that only its owner can read. Its contents are synced to disk before it gets its name, and
- * the name before this resolves. After a failure nothing is left, and an older file is unchanged.
+ * Writes a file that only its owner can read. The file is fsynced before the rename, and its directory
+ * before this resolves. After a failure nothing is left, and an older file is unchanged.
  * @param place `replace` replaces an older file, `new` fails with EEXIST when there is one
  * @returns the result of `fill`
  * @throws the `ErrnoException` of the file system, and the errors of `fill`
@@ -34,7 +34,7 @@ export async function writeFileAtomically<T>(
   }
 }
 
-/** A program writes its draft all the time. One that was killed does not. */
+/** A temporary file that was not modified for this long belongs to a killed process. */
 const abandonedMs = 600_000;
 
 /** Removes what killed programs have left of the same file, because a full disk would stop this one, too. */
@@ -50,7 +50,7 @@ async function removeAbandonedDrafts(path: string, nowMs: number): Promise<void>
   }
 }
 
-/** Renames a file that is synced to disk, within its directory. Replaces an older file. The name is synced, too. */
+/** Renames an fsynced file within its directory, and fsyncs the directory. Replaces an older file. */
 export async function renameDurably(path: string, newPath: string): Promise<void> {
   await rename(path, newPath);
   await syncDirectory(dirname(newPath));

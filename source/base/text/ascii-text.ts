@@ -4,7 +4,7 @@ import { cellWidth } from './cells.js';
 import { graphemes } from './graphemes.js';
 
 /**
- * ASCII for each sign of this program, for terminals that draw nothing else. Each takes one cell, as the sign
+ * ASCII for each symbol of this program, for terminals that draw nothing else. Each takes one cell, as the sign
  * does.
  */
 const signs: Readonly<Record<string, string>> = {
@@ -42,7 +42,7 @@ function mapCharacters(characters: string, sign: string): Record<string, string>
 const isAscii = /^[ -~]*$/u;
 
 /**
- * Converts text to ASCII of the same width. Characters that are no signs of this program, such as CJK, become
+ * Converts text to ASCII of the same width. Characters that are no symbols of this program, such as CJK, become
  * `?`.
  */
 export function asciiText(text: string): string {

@@ -4,7 +4,7 @@ import { stringWidth } from './string-width.cjs';
 /** Measures, cuts and wraps text. Widths are in terminal cells. Texts must be safe (`safeText`). */
 
 /**
- * Texts whose every UTF-16 unit takes exactly one cell: ASCII, borders, bars and the signs of this program.
+ * Texts whose every UTF-16 unit takes exactly one cell: ASCII, borders, bars and the symbols of this program.
  * Nearly all texts are such, and need neither graphemes nor width tables.
  */
 const oneCellEach = /^[\x20-\x7e\u2500-\u25fc–−·×…←↑→↓⏎✔✖❯]*$/;

@@ -3,8 +3,8 @@
 import { calendarDay, clockTime, dayMs, duration, formatNumber } from './quantities.js';
 
 /**
- * A revision and its time, if that is known (see history/moment.ts). `doubtMs` is the uncertainty of the
- * time.
+ * A revision and its time, if that is known (see keyspace/history/moment.ts). `doubtMs` is the uncertainty of
+ * the time.
  */
 interface PastRevision {
   readonly revision: number;

@@ -1,5 +1,3 @@
-/** Indents JSON text. */
-
 import { stringEnd } from './json-text.js';
 
 /**

@@ -1,2 +1,2 @@
-/** Makes a sentence fit into a longer one. */
+/** Removes the final period, so that the sentence can be embedded in another. */
 export const dropPeriod = (sentence: string): string => sentence.replace(/\.$/u, '');

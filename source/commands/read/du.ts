@@ -201,7 +201,7 @@ async function measureUsage(
     flags.has('yes'),
     io,
   );
-  return readUsage(survey, isPast, damage === undefined ? ports : { ...ports, look: damage.look });
+  return readUsage(survey, isPast, damage === undefined ? ports : { ...ports, onValue: damage.look });
 }
 
 function progressText(progress: UsageProgress): string {

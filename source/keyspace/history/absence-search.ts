@@ -2,7 +2,7 @@
 export type Presence = 'present' | 'absent' | 'compacted';
 
 /**
- * The result of a search for an earlier life of a key, which is the time from its creation to its deletion.
+ * The result of a search for an earlier life of a key: a generation in etcd's terms, from creation to deletion.
  */
 export interface AbsenceFound {
   /** The last revision of an earlier life. Undefined when none was found. */

@@ -36,7 +36,7 @@ function createdTexts({
   }
   const left = describeUnseen(unseen);
   return [
-    `${since}; no earlier life found, ${left}`,
+    `${since}; no earlier generation found, ${left}`,
     isWhole ? `history is complete, except for ${left}` : `${short}; ${left}`,
     isWhole ? left : `${short}; ${formatNumber(unseen)} unseen`,
   ];

@@ -27,7 +27,7 @@ export function describeStep(
       : 'the value before it was not read';
   }
   const words = describeValueChange(older.kv.value, step.kv.value, isSecret);
-  return step.kv.lease === older.kv.lease ? words : `${words}; another lease`;
+  return step.kv.lease === older.kv.lease ? words : `${words}; lease changed`;
 }
 
 /**
@@ -41,7 +41,7 @@ function describeValueChange(before: Uint8Array, after: Uint8Array, isSecret: bo
   }
   const [old, now] = isSecret ? [] : [decodeObject(before), decodeObject(after)];
   if (old === undefined || now === undefined) {
-    return isSecret ? 'another value, masked' : describeDiff(diff);
+    return isSecret ? 'value changed, masked' : describeDiff(diff);
   }
   const { words, writer } = summariseObject(old, now);
   return `${words.join(' · ')}${writer === undefined ? '' : ` by ${writer}`}`;

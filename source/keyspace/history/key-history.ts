@@ -36,7 +36,7 @@ export interface HistoryCost {
 
 export interface HistoryStart {
   readonly key: ByteString;
-  /** The newest revision to look at. The current one if missing. */
+  /** The newest revision to read. The current one if missing. */
   readonly revision?: number | undefined;
   /** No further step begins after this number of requests. One step takes at most about a hundred. */
   readonly requestsMax: number;
@@ -50,7 +50,7 @@ export class UnreadableHistoryError extends ExpectedError {
 /**
  * Reads the history of one key step by step, newest first. Each state names the revision that made it, and
  * the state before that is read at the revision before. All reads are serializable, only of this key, and
- * paced by a budget.
+ * rate-limited by a budget.
  */
 export class KeyHistory {
   readonly #key: Uint8Array;
@@ -97,12 +97,12 @@ export class KeyHistory {
     if (requests >= this.#requestsMax) {
       return this.#over({ kind: 'stopped', requests });
     }
-    const answer = await this.#read(this.#revision, false, signal);
-    if (answer === undefined) {
+    const response = await this.#read(this.#revision, false, signal);
+    if (response === undefined) {
       return this.#compacted(signal);
     }
-    const [kv] = answer.kvs;
-    const at = this.#revision || (answer.header?.revision ?? 0);
+    const [kv] = response.kvs;
+    const at = this.#revision || (response.header?.revision ?? 0);
     this.#readable = at;
     return kv === undefined ? this.#absent(at, signal) : this.#written(kv);
   }
@@ -136,8 +136,8 @@ export class KeyHistory {
 
   async #absent(at: number, signal: AbortSignal | undefined): Promise<HistoryStep | undefined> {
     const search = new AbsenceSearch(at);
-    for (let look = search.next(); look !== undefined; look = search.next()) {
-      search.recordPresence(look, presenceOf(await this.#read(look, true, signal)));
+    for (let probe = search.next(); probe !== undefined; probe = search.next()) {
+      search.recordPresence(probe, presenceOf(await this.#read(probe, true, signal)));
     }
     const { lifeEnd, oldest, unseen } = search.found;
     if (lifeEnd === undefined) {
@@ -158,10 +158,10 @@ export class KeyHistory {
     const startMs = nowMs();
     const request = { key: this.#key, revision, keysOnly, limit: 1, serializable: true };
     try {
-      const answer = await range(request, signal === undefined ? {} : { signal });
-      this.#head ??= answer.header?.revision;
-      this.#spend(answer.kvs[0]?.value.length ?? 0, nowMs() - startMs);
-      return checkAnswer(answer, revision);
+      const response = await range(request, signal === undefined ? {} : { signal });
+      this.#head ??= response.header?.revision;
+      this.#spend(response.kvs[0]?.value.length ?? 0, nowMs() - startMs);
+      return validateResponse(response, revision);
     } catch (error) {
       if (!isCompacted(error)) {
         throw error;
@@ -177,20 +177,20 @@ export class KeyHistory {
   }
 }
 
-function presenceOf(answer: RangeResponse | undefined): Presence {
-  if (answer === undefined) {
+function presenceOf(response: RangeResponse | undefined): Presence {
+  if (response === undefined) {
     return 'compacted';
   }
-  return answer.kvs.length > 0 ? 'present' : 'absent';
+  return response.kvs.length > 0 ? 'present' : 'absent';
 }
 
-/** @throws UnreadableHistoryError when reading on from this answer would not lead further back. */
-function checkAnswer(answer: RangeResponse, revision: number): RangeResponse {
-  const at = revision || (answer.header?.revision ?? 0);
-  const [kv] = answer.kvs;
+/** @throws UnreadableHistoryError when this response would not lead to an older revision. */
+function validateResponse(response: RangeResponse, revision: number): RangeResponse {
+  const at = revision || (response.header?.revision ?? 0);
+  const [kv] = response.kvs;
   const isSound = at > 0 && (kv === undefined || (kv.modRevision > 0 && kv.modRevision <= at));
   if (isSound) {
-    return answer;
+    return response;
   }
   throw new UnreadableHistoryError(
     `The server says that revision ${at} holds a change of revision ${kv?.modRevision ?? 0}; check that the endpoint is an etcd.`,

@@ -87,7 +87,7 @@ export function timeOfRevision(clock: RevisionClock, revision: number): MomentTi
 
 /** A bracket that is this narrow is exact enough. */
 const closeMs = 1_000;
-const looksMax = 32;
+const probesMax = 32;
 
 /**
  * Narrows a bracket with a clock that is kept in the store: an object that is written every few seconds with
@@ -103,7 +103,7 @@ export async function narrowBracket(
   let { before, after } = bracket;
   /** The clock did not tick between `before` and this revision. */
   let low = before.revision;
-  for (let look = 0; look < looksMax; look += 1) {
+  for (let probe = 0; probe < probesMax; probe += 1) {
     const isClose = after.atMs - before.atMs <= closeMs || after.revision - low <= 1;
     if (isClose) {
       break;

@@ -2,7 +2,7 @@
 
 import { byteSize, duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { bytesOfVisit } from '../../etcd/client/response-size.js';
-import { type Budget, cautiousRates } from '../tree/budget.js';
+import { type Budget, defaultRates } from '../tree/budget.js';
 import type { UsageRow } from './usage.js';
 import type { UsageEstimate } from './usage-estimate.js';
 
@@ -42,12 +42,12 @@ export function describeReadingCost(keys: number, bytes: number, { isPaced }: Bu
     return size;
   }
   const { requests, seconds } = estimateReadingTime(keys, bytes);
-  return `${size} in ${formatNumber(requests)} requests or more, ${duration(seconds * 1_000)} or more at a pace that does not load the member`;
+  return `${size} in ${formatNumber(requests)} requests or more, ${duration(seconds * 1_000)} or more, rate-limited to protect the member`;
 }
 
 /** Keys in a response without values, approximately. */
-const keysOfAnswer = 350;
-const bytesOfAnswer = 1_000_000;
+const keysPerResponse = 350;
+const bytesPerResponse = 1_000_000;
 /** Visits that the server makes for each key of a paged range: 5 for some thousand keys, 10 for a million. */
 const visitsOfKey = 10;
 
@@ -55,8 +55,8 @@ function estimateReadingTime(
   keys: number,
   bytes: number,
 ): { readonly requests: number; readonly seconds: number } {
-  const requests = Math.ceil(keys / keysOfAnswer) + Math.ceil(bytes / bytesOfAnswer);
-  const { keysPerSecond, requestsPerSecond, savedSeconds } = cautiousRates;
+  const requests = Math.ceil(keys / keysPerResponse) + Math.ceil(bytes / bytesPerResponse);
+  const { keysPerSecond, requestsPerSecond, savedSeconds } = defaultRates;
   const visits = keys * visitsOfKey + bytes / bytesOfVisit;
   const paced = Math.max(visits / keysPerSecond, requests / requestsPerSecond) - savedSeconds;
   return { requests, seconds: Math.max(paced, keys / keysReadPerSecond + bytes / bytesReadPerSecond, 0.1) };

@@ -1,11 +1,11 @@
-/** Looks for Kubernetes below any `--etcd-prefix`. */
+/** Finds Kubernetes below any `--etcd-prefix`. */
 
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
 import { DirectoryListing, type ListingPorts } from '../tree/listing.js';
 import { defaultSeparator } from '../tree/separator.js';
 
-/** Number of directories to check, the largest first. A registry is one of the largest. */
+/** Number of directories to probe, the largest first. A registry is one of the largest. */
 const directoriesMax = 16;
 
 interface Directory {

@@ -110,8 +110,8 @@ async function estimateValueBytes(
   ports: UsagePorts,
 ): Promise<number> {
   const depth = prefix === '' ? 2 : 1;
-  const question = { by: 'prefix', prefix, separator: defaultSeparator, depth, revision, isPast } as const;
-  const survey = await surveyUsage(question, ports);
+  const query = { by: 'prefix', prefix, separator: defaultSeparator, depth, revision, isPast } as const;
+  const survey = await surveyUsage(query, ports);
   const sampler = new UsageSampler(
     { revision: survey.revision, isPast, values: sampledValues },
     ports,
@@ -127,7 +127,7 @@ async function estimateValueBytes(
   return sum.keys === 0 ? 0 : Math.round((sum.bytes * survey.keys) / sum.keys);
 }
 
-/** Longest work before other events, such as key presses, get their turn. */
+/** Longest run before the search yields to the event loop. */
 const sliceMs = 8;
 
 /** Searches every key below a prefix, page by page. Its memory does not grow with the number of keys. */

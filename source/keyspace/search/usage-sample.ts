@@ -17,9 +17,9 @@ export interface SampleStart {
 }
 
 /** Cost of a range in addition to the keys that the server visits, in visits. */
-const questionVisits = 20;
-const answersFirst = 16;
-const answersMost = 1_000;
+const queryVisits = 20;
+const valuesFirst = 16;
+const valuesMost = 1_000;
 /** Most places in which a group is read. */
 const placesMax = 16;
 /** Values to read in one place. Their differences show the error of the estimate. */
@@ -31,8 +31,8 @@ const valuesOfPlace = 3;
 const roundsMax = 3;
 const usualCut = { parts: placesMax, largePart: 0.25 };
 /**
- * Groups with more keys are divided finely at once, because visiting keys again costs more than asking more
- * ranges.
+ * Groups with more keys are divided finely at once, because visiting keys again costs more than requesting
+ * more ranges.
  */
 const manyKeys = 20_000;
 const fineCut = { parts: 64, largePart: 0.6 };
@@ -53,7 +53,7 @@ export class UsageSampler {
   readonly #start: SampleStart;
   readonly #ports: ListingPorts;
   readonly #signal: AbortSignal | undefined;
-  readonly #size = new ResponseSize(answersFirst, answersMost);
+  readonly #size = new ResponseSize(valuesFirst, valuesMost);
   #revision: number | undefined;
   #bytes = 0;
   #requests = 0;
@@ -149,16 +149,16 @@ export class UsageSampler {
     return { spans: spans.length, places };
   }
 
-  #count(answers: readonly RangeResponse[]): void {
+  #count(responses: readonly RangeResponse[]): void {
     let bytes = 0;
     let values = 0;
-    for (const { kvs, count, header } of answers) {
+    for (const { kvs, count, header } of responses) {
       this.#revision ??= header?.revision;
       values += kvs.length;
       for (const { key, value } of kvs) {
         bytes += key.length + value.length;
       }
-      this.#ports.budget.countKeysVisited(count + questionVisits);
+      this.#ports.budget.countKeysVisited(count + queryVisits);
     }
     this.#ports.budget.countKeysVisited(bytes / bytesOfVisit);
     this.#requests += 1;

@@ -67,7 +67,7 @@ export interface SurveyOptions {
 
 /** Counts keys with bounded requests, all at one revision as long as the server keeps it. */
 export class UsageSurveyor {
-  readonly #question: UsageQuery;
+  readonly #query: UsageQuery;
   readonly #ports: ListingPorts;
   readonly #signal: AbortSignal | undefined;
   readonly #progress: (keys: number) => void;
@@ -80,17 +80,17 @@ export class UsageSurveyor {
   readonly #rest = new Thinned(restMost);
   readonly #restSpans: CountedSpan[] = [];
 
-  constructor(question: UsageQuery, ports: ListingPorts, { signal, progress, roots }: SurveyOptions) {
-    this.#question = question;
+  constructor(query: UsageQuery, ports: ListingPorts, { signal, progress, roots }: SurveyOptions) {
+    this.#query = query;
     this.#ports = ports;
     this.#signal = signal;
     this.#progress = progress;
     this.#roots = roots ?? usualRoots;
-    this.#revision = question.revision;
+    this.#revision = query.revision;
   }
 
   async survey(): Promise<UsageSurvey> {
-    const { by, prefix, depth } = this.#question;
+    const { by, prefix, depth } = this.#query;
     if (by === 'prefix') {
       return this.#surveyOf(prefix, await this.#byPrefix(prefix, depth, undefined));
     }
@@ -115,7 +115,7 @@ export class UsageSurveyor {
       keys: this.#restKeys,
     };
     const keys = groups.reduce((sum, group) => sum + group.keys, this.#restKeys);
-    const { kind, namespace } = this.#question;
+    const { kind, namespace } = this.#query;
     const isPart = kind !== undefined || namespace !== undefined;
     const revision = this.#revision ?? 0;
     return {
@@ -135,7 +135,7 @@ export class UsageSurveyor {
     depth: number,
     total: number | undefined,
   ): Promise<readonly UsageGroup[]> {
-    if (this.#question.separator === noSeparator) {
+    if (this.#query.separator === noSeparator) {
       return this.#undivided(prefix);
     }
     const { directories, leaves } = await this.#list(prefix, total);
@@ -174,7 +174,7 @@ export class UsageSurveyor {
   }
 
   async #root(): Promise<ByteString> {
-    const { prefix } = this.#question;
+    const { prefix } = this.#query;
     if (prefix !== '') {
       return prefix.endsWith('/') ? prefix : `${prefix}/`;
     }
@@ -199,7 +199,7 @@ export class UsageSurveyor {
    * Finds the root of OpenShift's own kinds, which is next to that of Kubernetes. Empty on other clusters.
    */
   async #findOtherPrefixes(root: ByteString): Promise<readonly ByteString[]> {
-    if (this.#question.prefix !== '' || root !== openShiftKubernetesRoot) {
+    if (this.#query.prefix !== '' || root !== openShiftKubernetesRoot) {
       return [];
     }
     const [keys = 0] = await this.#countSpans([{ from: openShiftRoot, to: prefixEnd(openShiftRoot) }]);
@@ -208,7 +208,7 @@ export class UsageSurveyor {
 
   /** Lists the directories of all kinds, or of the wanted one. */
   async #kinds(): Promise<readonly Directory[]> {
-    const { kind, namespace } = this.#question;
+    const { kind, namespace } = this.#query;
     const kinds: Directory[] = [];
     for (const root of this.#roots) {
       const { directories, leaves } = await this.#list(root, undefined);
@@ -236,14 +236,14 @@ export class UsageSurveyor {
       return [{ ...directory, name: resourceName([first]) }];
     }
     const { directories, leaves } = await this.#list(directory.path, directory.keys);
-    if (this.#question.kind === undefined && this.#question.namespace === undefined) {
+    if (this.#query.kind === undefined && this.#query.namespace === undefined) {
       this.#addRest(directory.path, directories, leaves);
     }
     return directories.map((each) => ({ ...each, name: resourceName([first, each.name]) }));
   }
 
   async #byKind(kinds: readonly Directory[]): Promise<readonly UsageGroup[]> {
-    const { namespace } = this.#question;
+    const { namespace } = this.#query;
     if (namespace === undefined) {
       return kinds.map(buildDirectoryGroup);
     }
@@ -273,7 +273,7 @@ export class UsageSurveyor {
   }
 
   async #list(prefix: ByteString, total: number | undefined): Promise<Listed> {
-    const { separator, isPast = false } = this.#question;
+    const { separator, isPast = false } = this.#query;
     const revision = this.#revision;
     const layout = layoutAt(prefix, this.#roots, revision);
     const listing = new DirectoryListing(
@@ -328,7 +328,7 @@ export class UsageSurveyor {
     while (counts.length < spans.length) {
       await budget.waitForRequest(this.#signal);
       const asked = spans.slice(counts.length, counts.length + (batch?.most ?? 1));
-      for (const { count, header } of await this.#askCounts(asked)) {
+      for (const { count, header } of await this.#readCounts(asked)) {
         if (this.#revision === undefined) {
           this.#note(header?.revision);
         }
@@ -339,7 +339,7 @@ export class UsageSurveyor {
     return counts;
   }
 
-  async #askCounts(spans: readonly Span[]): Promise<readonly RangeResponse[]> {
+  async #readCounts(spans: readonly Span[]): Promise<readonly RangeResponse[]> {
     const { batch, range } = this.#ports;
     const options = this.#signal === undefined ? {} : { signal: this.#signal };
     const requests = spans.map(({ from, to }) => ({
@@ -355,11 +355,11 @@ export class UsageSurveyor {
       }
       return await Promise.all(requests.map((request) => range(request, options)));
     } catch (error) {
-      if (!isRevisionGone(error) || this.#question.isPast === true) {
+      if (!isRevisionGone(error) || this.#query.isPast === true) {
         throw error;
       }
       this.#note(undefined);
-      return this.#askCounts(spans);
+      return this.#readCounts(spans);
     }
   }
 }

@@ -25,7 +25,7 @@ export interface UsagePorts extends ListingPorts {
   readonly signal?: AbortSignal | undefined;
   readonly progress?: (progress: UsageProgress) => void;
   /** Called with every value, when all are read. */
-  readonly look?: (key: ByteString, value: Uint8Array) => void;
+  readonly onValue?: (key: ByteString, value: Uint8Array) => void;
   /** Possible roots of the Kubernetes registry; the usual ones when left out. */
   readonly registryRoots?: readonly ByteString[];
 }
@@ -40,12 +40,12 @@ const valuesMost = 48;
  */
 const readWholeMax = 300;
 /** Number of groups that are sampled at the same time. */
-const sideBySide = 3;
+const concurrency = 3;
 
 /** Counts keys with bounded requests. Reads no values. */
-export function surveyUsage(question: UsageQuery, ports: UsagePorts): Promise<UsageSurvey> {
+export function surveyUsage(query: UsageQuery, ports: UsagePorts): Promise<UsageSurvey> {
   const reportProgress = (keys: number): void => ports.progress?.({ kind: 'counting', keys });
-  return new UsageSurveyor(question, ports, {
+  return new UsageSurveyor(query, ports, {
     signal: ports.signal,
     progress: reportProgress,
     roots: ports.registryRoots,
@@ -81,7 +81,7 @@ export async function sampleUsage(
       ports.progress?.({ kind: 'sampling', done: rows.length - queue.length, of: rows.length });
     }
   };
-  await Promise.all(Array.from({ length: sideBySide }, sampleQueue));
+  await Promise.all(Array.from({ length: concurrency }, sampleQueue));
   return sampled;
 }
 
@@ -106,7 +106,7 @@ export async function readUsage(
         sum.bytes += key.length + (value?.length ?? 0);
         read.set(group, sum);
         if (value !== undefined) {
-          ports.look?.(key, value);
+          ports.onValue?.(key, value);
         }
       }
       ports.progress?.({

@@ -26,7 +26,7 @@ export class Account {
   #filled = 0;
   #filledKeys = 0;
   #uncounted: number;
-  /** Number of parts in requests that are not answered yet, without those that are probably empty. */
+  /** Number of parts in requests that are in flight, without those that are probably empty. */
   inFlight = 0;
 
   constructor(directory: FoundDirectory | undefined, count: number, seen: number, parts: number) {

@@ -8,18 +8,18 @@ export interface BudgetRates {
 }
 
 /** Rates that take about a tenth of one core of a member, after the first burst. */
-export const cautiousRates: BudgetRates = {
+export const defaultRates: BudgetRates = {
   requestsPerSecond: 200,
   keysPerSecond: 250_000,
   savedSeconds: 20,
 };
 
 /** More than a server can send. */
-const fullRates: BudgetRates = { requestsPerSecond: 1e9, keysPerSecond: 1e12, savedSeconds: 1 };
+const unlimitedRates: BudgetRates = { requestsPerSecond: 1e9, keysPerSecond: 1e12, savedSeconds: 1 };
 
 /** Reads of a file disturb no other client, so they never wait. */
 export const ratesFor = ({ isPrivate }: { readonly isPrivate?: boolean }): BudgetRates =>
-  isPrivate === true ? fullRates : cautiousRates;
+  isPrivate === true ? unlimitedRates : defaultRates;
 
 export interface BudgetClock {
   nowMs(): number;
@@ -28,8 +28,8 @@ export interface BudgetClock {
 }
 
 /**
- * Paces requests. The cost of a request is known only after its response, so a request may exceed the budget.
- * The next one then waits longer.
+ * A token bucket that rate-limits requests. The cost of a request is known only after its response, so a
+ * request may exceed the budget. The next one then waits longer.
  */
 export class Budget {
   readonly #rates: BudgetRates;
@@ -51,7 +51,7 @@ export class Budget {
 
   /** False if no request ever waits. */
   get isPaced(): boolean {
-    return this.#rates !== fullRates;
+    return this.#rates !== unlimitedRates;
   }
 
   /** The used share of the burst, of requests or keys, whichever is greater. At 1, requests have to wait. */

@@ -16,25 +16,25 @@ const smallChild = 6;
  * page.
  */
 const pagedMax = 2_000;
-/** Cost of a question, in key visits. */
-const questionVisits = 25;
-/** Cost of asking for a directory that may not exist, in key visits. Includes its share of the request. */
+/** Cost of a query, in key visits. */
+const queryVisits = 25;
+/** Cost of probing a directory that may not exist, in key visits. Includes its share of the request. */
 const numberVisits = 35;
-/** Size of a child, in keys, whose second visit costs as much as a question with its share of the request. */
+/** Size of a child, in keys, whose second visit costs as much as a query with its share of the request. */
 const wholeChild = 40;
 /** Factor for the number of parts when names are spread unevenly, because many parts are empty then. */
 const unevenShare = 0.4;
 /** Most parts of one stretch. */
 const partsMax = 1_000;
-/** Assumed cost of a question before the first response, in key visits. */
+/** Assumed cost of a query before the first response, in key visits. */
 const firstVisits = 4_000;
 
-/** Estimates the size of a directory's children from those that were counted, and the cost of questions. */
+/** Estimates the size of a directory's children from those that were counted, and the cost of queries. */
 export class Estimates {
   /** Number of counted children, and the sum of the logarithms of their sizes. Recent ones weigh most. */
   #countedChildren = 0;
   #countedKeysLog = 0;
-  /** Number of stretches whose size was not known when they were asked for, and of their keys. */
+  /** Number of stretches whose size was not known when they were queried, and of their keys. */
   #unknownParts = 1;
   #unknownKeys = firstVisits;
 
@@ -72,7 +72,7 @@ export class Estimates {
       return 1;
     }
     if (this.#countedChildren < 2) {
-      return Math.max(8, Math.min(partsMax, Math.ceil(unread / (16 * questionVisits))));
+      return Math.max(8, Math.min(partsMax, Math.ceil(unread / (16 * queryVisits))));
     }
     const children = unread / this.childKeys;
     if (children < 0.75) {
@@ -93,7 +93,7 @@ export function countPartsOfPages(unread: number): number {
 }
 
 /**
- * Chooses the number of keys to read. An expensive question reads a few more, because that adds little to its
+ * Chooses the number of keys to read. An expensive query reads a few more, because that adds little to its
  * cost.
  */
 export function chooseLimit(atMost: number | undefined, visits: number, page: number): number {

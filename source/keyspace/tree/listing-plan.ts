@@ -1,5 +1,3 @@
-/** Decides which ranges a listing asks for next. */
-
 import { type ByteString, endOfKeys, keyAfter, prefixEnd } from '../../base/bytes/byte-string.js';
 import { Account, type FoundDirectory } from './account.js';
 import { childOf } from './child.js';
@@ -43,24 +41,24 @@ export interface Region {
 }
 
 /** A request for the first `limit` keys of [from, to), and for the count of all its keys. */
-export interface RangeAsk {
+export interface RangeSpec {
   readonly from: ByteString;
   readonly to: ByteString;
   /** 0: only count the keys, which is cheaper. */
   readonly limit: number;
 }
 
-export interface RangeAnswer {
+export interface RangeResult {
   /** The first keys in byte order, at most `limit`. */
   readonly keys: readonly FoundKey[];
   /** Number of all keys in the range. The server visits each of them. */
   readonly count: number;
 }
 
-/** A question, and the stretch that it is about. */
+/** A query, and the stretch that it is about. */
 export interface RangeQuery {
-  readonly ask: RangeAsk;
-  /** undefined for the question that checks the layout. */
+  readonly range: RangeSpec;
+  /** undefined for the query that checks the layout. */
   readonly part: Part | undefined;
   /** Probable number of keys that the server visits. */
   readonly visits: number;
@@ -76,14 +74,14 @@ const aheadMax = 2_000;
 const restShare = 0.1;
 
 /**
- * Plans the requests that find the children of a directory. It does no I/O: `takeQuestions` returns the next
- * questions, `applyAnswer` takes a response, and `takeDiscoveries` returns the children that are known by
+ * Plans the requests that find the children of a directory. It does no I/O: `takeQueries` returns the next
+ * queries, `applyResult` takes a response, and `takeDiscoveries` returns the children that are known by
  * then.
  *
- * Each question is about one stretch of the directory. Questions can be asked at the same time and answered
- * in any order; children are still reported in byte order. A response has the first child of its stretch, and
+ * Each query is about one stretch of the directory. Queries can run concurrently and complete in any
+ * order; children are still reported in byte order. A response has the first child of its stretch, and
  * the count of all keys in it. The plan then divides the rest of the stretch where siblings may begin. So the
- * server visits each level of names about once, and the counts of directories follow from totals. All answers
+ * server visits each level of names about once, and the counts of directories follow from totals. All results
  * must be from one revision. When the revision changes, call `forgetTotals` first.
  */
 export class ListingPlan {
@@ -93,8 +91,8 @@ export class ListingPlan {
   /** Directories that need a count of their own, because their account was dropped. */
   #recounts: Part[] = [];
   readonly #estimates = new Estimates();
-  #sign: RangeQuery | undefined;
-  #isSignOut = false;
+  #layoutProbe: RangeQuery | undefined;
+  #isProbeInFlight = false;
   /** Counts that became known after their directories were reported. */
   #settled: Discovery[] = [];
 
@@ -107,7 +105,12 @@ export class ListingPlan {
       this.#parts = [newPart(region.span ?? { from: prefix, to: prefixEnd(prefix) }, account, pageMax)];
     } else if (this.#layout?.sign !== undefined) {
       const from = prefix + this.#layout.sign;
-      this.#sign = { ask: { from, to: prefixEnd(from), limit: 1 }, part: undefined, visits: 0, keys: 1 };
+      this.#layoutProbe = {
+        range: { from, to: prefixEnd(from), limit: 1 },
+        part: undefined,
+        visits: 0,
+        keys: 1,
+      };
     } else {
       this.#begin(this.#layout);
     }
@@ -116,12 +119,12 @@ export class ListingPlan {
 
   /** True when every child is reported and counted. */
   get done(): boolean {
-    return this.#sign === undefined && this.#parts.length === 0 && this.#recounts.length === 0;
+    return this.#layoutProbe === undefined && this.#parts.length === 0 && this.#recounts.length === 0;
   }
 
   /** Children with a smaller path than this are reported. All others are not. */
   get frontier(): ByteString {
-    if (this.#sign !== undefined) {
+    if (this.#layoutProbe !== undefined) {
       return this.#region.prefix;
     }
     const [first] = this.#parts;
@@ -132,50 +135,50 @@ export class ListingPlan {
   }
 
   /**
-   * Yields the next questions. Each one counts as asked when it is taken. Ends when a response is needed
+   * Yields the next queries. Each one counts as in flight when it is taken. Ends when a response is needed
    * first.
    */
-  *takeQuestions(): Generator<RangeQuery, void, void> {
-    if (this.#sign !== undefined) {
-      if (this.#isSignOut) {
+  *takeQueries(): Generator<RangeQuery, void, void> {
+    if (this.#layoutProbe !== undefined) {
+      if (this.#isProbeInFlight) {
         return;
       }
-      this.#isSignOut = true;
-      yield this.#sign;
+      this.#isProbeInFlight = true;
+      yield this.#layoutProbe;
       return;
     }
     for (const part of this.#nextParts()) {
       setInFlight(part, true);
-      yield this.#question(part);
+      yield this.#createQuery(part);
     }
   }
 
-  /** Takes back a question that was not answered, so that it is asked again. */
-  withdrawQuestion({ part }: RangeQuery): void {
+  /** Withdraws a query that has no result, so that it is retried. */
+  withdrawQuery({ part }: RangeQuery): void {
     if (part === undefined) {
-      this.#isSignOut = false;
+      this.#isProbeInFlight = false;
     } else {
       setInFlight(part, false);
     }
   }
 
-  /** Takes the response to a question. Then call `takeDiscoveries`. */
-  applyAnswer({ part }: RangeQuery, answer: RangeAnswer): void {
+  /** Takes the response to a query. Then call `takeDiscoveries`. */
+  applyResult({ part }: RangeQuery, result: RangeResult): void {
     if (part === undefined) {
-      this.#sign = undefined;
-      this.#begin(answer.count > 0 ? this.#layout : undefined);
+      this.#layoutProbe = undefined;
+      this.#begin(result.count > 0 ? this.#layout : undefined);
       return;
     }
     setInFlight(part, false);
     part.isDone = true;
     if (part.account === undefined) {
-      this.#estimates.addUnknownPart(answer.count);
+      this.#estimates.addUnknownPart(result.count);
     }
-    this.#settle(part.account?.deductKeys(answer.count));
+    this.#settle(part.account?.deductKeys(result.count));
     if (part.counts === undefined) {
-      this.#take(part, answer);
+      this.#take(part, result);
     } else {
-      this.#count(part, part.counts, answer.count);
+      this.#count(part, part.counts, result.count);
     }
   }
 
@@ -211,7 +214,7 @@ export class ListingPlan {
     this.#parts = spans.map((each) => newPart(each, account, separator === '' ? pageMin : 0));
   }
 
-  /** Yields the parts to ask for next, until enough children wait to be reported. */
+  /** Yields the parts to query next, until enough children wait to be reported. */
   *#nextParts(): Generator<Part, void, void> {
     const gaps: Part[] = [];
     let ahead = 0;
@@ -242,7 +245,7 @@ export class ListingPlan {
     }
   }
 
-  #question(part: Part): RangeQuery {
+  #createQuery(part: Part): RangeQuery {
     const { from, to, account, page, known, counts } = part;
     const atMost = account?.unread;
     const visits =
@@ -254,11 +257,11 @@ export class ListingPlan {
         ? 1
         : 0;
     const isRest = page === 0 && atMost !== undefined && atMost < 2 * this.#estimates.childKeys;
-    return { ask: { from, to, limit }, part, visits, keys: isRest ? limit * restShare : limit };
+    return { range: { from, to, limit }, part, visits, keys: isRest ? limit * restShare : limit };
   }
 
   /** Takes the children in a response, and divides the rest of the part. */
-  #take(part: Part, { keys, count }: RangeAnswer): void {
+  #take(part: Part, { keys, count }: RangeResult): void {
     if (part.known !== undefined) {
       if (count > 0) {
         this.#find(part, part.known, count, keys[0]?.key);

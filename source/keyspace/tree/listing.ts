@@ -9,9 +9,9 @@ import { type Discovery, toFoundKey } from './discovery.js';
 import type { Layout } from './layout.js';
 import {
   ListingPlan,
-  type RangeAnswer,
-  type RangeAsk,
   type RangeQuery,
+  type RangeResult,
+  type RangeSpec,
   type Region,
 } from './listing-plan.js';
 import type { RangeBatch } from './range-batch.js';
@@ -35,7 +35,7 @@ export interface ListingPorts {
   /** Reads several ranges in one request. Without it, each range is a request. */
   readonly batch?: RangeBatch;
   readonly budget: Budget;
-  /** Lets other events, such as key presses, have their turn during long work. */
+  /** Yields to the event loop during long work, so that key presses are handled. */
   readonly pause?: () => Promise<void>;
   /** A clock in milliseconds, to measure the time of a listing. */
   nowMs(): number;
@@ -63,13 +63,13 @@ export interface ListingStart extends Region {
   readonly isPast?: boolean;
 }
 
-/** The server counts keys that it does not send. Without this error a listing would ask for them forever. */
+/** The server counts keys that it does not send. Without this error a listing would request them forever. */
 export class UnreadableRangeError extends ExpectedError {
   override readonly name = 'UnreadableRangeError';
 }
 
 /** Most requests at the same time. A member serves about as many in parallel as it has cores. */
-const requestsOut = 3;
+const inFlightMax = 3;
 /**
  * Most keys that the server visits and sends for one request, approximately. This takes it 20 to 40 ms. A put
  * waits for one range of the request at most, never for all.
@@ -78,19 +78,19 @@ const visitsInOne = 100_000;
 const keysInOne = 1_024;
 /** Fewest visits that are worth a request of their own, instead of a place in another one. */
 const visitsWorthOne = 8_000;
-/** Cost of a question in addition to the keys that the server visits, in visits. */
-const questionVisits = 20;
+/** Cost of a query in addition to the keys that the server visits, in visits. */
+const queryVisits = 20;
 
 type Outcome =
-  | { readonly kind: 'answered'; readonly responses: readonly RangeResponse[] }
+  | { readonly kind: 'responded'; readonly responses: readonly RangeResponse[] }
   | { readonly kind: 'failed'; readonly error: unknown };
 
-/** A request that is not answered yet, and its questions. */
-interface Flight {
-  readonly questions: readonly RangeQuery[];
+/** A request in flight, and its queries. */
+interface PendingRequest {
+  readonly queries: readonly RangeQuery[];
   readonly signal: AbortSignal | undefined;
   /** Never rejects. */
-  readonly landed: Promise<Flight>;
+  readonly settled: Promise<PendingRequest>;
   outcome: Outcome | undefined;
 }
 
@@ -101,7 +101,7 @@ interface Flight {
 export class DirectoryListing {
   readonly #ports: ListingPorts;
   readonly #plan: ListingPlan;
-  readonly #flights = new Set<Flight>();
+  readonly #pending = new Set<PendingRequest>();
   readonly #isPast: boolean;
   #revision: number | undefined;
   #cost = noCost;
@@ -143,35 +143,35 @@ export class DirectoryListing {
   }
 
   /**
-   * Sends the next requests and waits for one answer. The result can be empty before the end: check `done`.
+   * Sends the next requests and waits for one response. The result can be empty before the end: check `done`.
    * Rejects with the errors of the range, and can then be called again.
    */
   async readDiscoveries(signal?: AbortSignal): Promise<readonly Discovery[]> {
-    await this.#ask(signal);
-    const flights = [...this.#flights];
-    if (flights.length === 0) {
+    await this.#sendRequests(signal);
+    const pendingRequests = [...this.#pending];
+    if (pendingRequests.length === 0) {
       if (this.done) {
         return [];
       }
       throw new ExpectedError('The counts of this directory do not match its keys; read it again.');
     }
-    const flight = await this.#first(flights);
-    this.#flights.delete(flight);
-    const { outcome } = flight;
-    if (outcome?.kind === 'answered') {
-      return this.#takeAll(flight.questions, outcome.responses);
+    const pending = await this.#first(pendingRequests);
+    this.#pending.delete(pending);
+    const { outcome } = pending;
+    if (outcome?.kind === 'responded') {
+      return this.#takeAll(pending.queries, outcome.responses);
     }
-    return this.#giveUp(flight, outcome?.error, signal);
+    return this.#handleFailure(pending, outcome?.error, signal);
   }
 
   /** Sends as many requests as possible before the next response. */
-  async #ask(signal: AbortSignal | undefined): Promise<void> {
-    const most = this.#revision === undefined ? 1 : requestsOut;
-    const requests = this.#gather(most - this.#flights.size);
-    for (const [index, questions] of requests.entries()) {
+  async #sendRequests(signal: AbortSignal | undefined): Promise<void> {
+    const most = this.#revision === undefined ? 1 : inFlightMax;
+    const requests = this.#gather(most - this.#pending.size);
+    for (const [index, queries] of requests.entries()) {
       // A response that arrives now must not wait for the budget.
-      const isPaced = this.#flights.size > 0 && this.#ports.budget.waitMs > 0;
-      if (isPaced || this.#flights.size === most) {
+      const isPaced = this.#pending.size > 0 && this.#ports.budget.waitMs > 0;
+      if (isPaced || this.#pending.size === most) {
         this.#withdraw(requests.slice(index).flat());
         return;
       }
@@ -182,11 +182,11 @@ export class DirectoryListing {
         this.#withdrawAll();
         throw error;
       }
-      this.#send(questions, signal);
+      this.#send(queries, signal);
     }
   }
 
-  /** Takes the next questions, and distributes them over this many requests. */
+  /** Takes the next queries, and distributes them over this many requests. */
   #gather(requests: number): readonly (readonly RangeQuery[])[] {
     if (requests === 0) {
       return [];
@@ -195,10 +195,10 @@ export class DirectoryListing {
     const gathered: RangeQuery[] = [];
     let visits = 0;
     let keys = 0;
-    for (const question of this.#plan.takeQuestions()) {
-      gathered.push(question);
-      visits += question.visits + questionVisits;
-      keys += question.keys;
+    for (const query of this.#plan.takeQueries()) {
+      gathered.push(query);
+      visits += query.visits + queryVisits;
+      keys += query.keys;
       if (
         gathered.length >= requests * most ||
         visits >= requests * visitsInOne ||
@@ -208,36 +208,36 @@ export class DirectoryListing {
       }
     }
     const share = Math.min(visitsInOne, Math.max(visitsWorthOne, visits / requests));
-    return groupQuestions(gathered, share, most);
+    return groupQueries(gathered, share, most);
   }
 
-  #send(questions: readonly RangeQuery[], signal: AbortSignal | undefined): void {
-    const flight: Flight = {
-      questions,
+  #send(queries: readonly RangeQuery[], signal: AbortSignal | undefined): void {
+    const pending: PendingRequest = {
+      queries,
       signal,
       outcome: undefined,
-      landed: this.#answers(questions, signal).then(
+      settled: this.#read(queries, signal).then(
         (responses) => {
-          const visits = responses.reduce((sum, { count }) => sum + count + questionVisits, 0);
+          const visits = responses.reduce((sum, { count }) => sum + count + queryVisits, 0);
           this.#ports.budget.countKeysVisited(visits);
-          flight.outcome = { kind: 'answered', responses };
-          return flight;
+          pending.outcome = { kind: 'responded', responses };
+          return pending;
         },
         (error: unknown) => {
-          flight.outcome = { kind: 'failed', error };
-          return flight;
+          pending.outcome = { kind: 'failed', error };
+          return pending;
         },
       ),
     };
-    this.#flights.add(flight);
+    this.#pending.add(pending);
   }
 
-  async #answers(
-    questions: readonly RangeQuery[],
+  async #read(
+    queries: readonly RangeQuery[],
     signal: AbortSignal | undefined,
   ): Promise<readonly RangeResponse[]> {
     const options = signal === undefined ? {} : { signal };
-    const requests = questions.map(({ ask }) => rangeRequest(ask, this.#revision));
+    const requests = queries.map(({ range }) => rangeRequest(range, this.#revision));
     const { range, batch } = this.#ports;
     if (batch !== undefined) {
       return batch.readRanges(requests, options);
@@ -245,106 +245,110 @@ export class DirectoryListing {
     return Promise.all(requests.map((request) => range(request, options)));
   }
 
-  async #first(flights: readonly Flight[]): Promise<Flight> {
-    const landed = flights.find(({ outcome }) => outcome !== undefined);
-    if (landed !== undefined) {
-      return landed;
+  async #first(pendingRequests: readonly PendingRequest[]): Promise<PendingRequest> {
+    const settled = pendingRequests.find(({ outcome }) => outcome !== undefined);
+    if (settled !== undefined) {
+      return settled;
     }
     const startMs = this.#ports.nowMs();
-    const first = await Promise.race(flights.map(({ landed: each }) => each));
+    const first = await Promise.race(pendingRequests.map(({ settled: each }) => each));
     this.#cost = { ...this.#cost, ms: this.#cost.ms + this.#ports.nowMs() - startMs };
     return first;
   }
 
-  #takeAll(questions: readonly RangeQuery[], responses: readonly RangeResponse[]): readonly Discovery[] {
+  #takeAll(queries: readonly RangeQuery[], responses: readonly RangeResponse[]): readonly Discovery[] {
     this.#cost = { ...this.#cost, requests: this.#cost.requests + 1 };
-    for (const [index, question] of questions.entries()) {
+    for (const [index, query] of queries.entries()) {
       const response = responses[index];
       if (response === undefined) {
-        this.#plan.withdrawQuestion(question);
+        this.#plan.withdrawQuery(query);
       } else {
-        this.#take(question, response);
+        this.#take(query, response);
       }
     }
     return this.#plan.takeDiscoveries();
   }
 
-  #take(question: RangeQuery, response: RangeResponse): void {
+  #take(query: RangeQuery, response: RangeResponse): void {
     this.#revision ??= response.header?.revision;
     const { kvs, count } = response;
     const { keysVisited, keysRead } = this.#cost;
     this.#cost = { ...this.#cost, keysVisited: keysVisited + count, keysRead: keysRead + kvs.length };
-    if (kvs.length === 0 && count > 0 && question.ask.limit > 0) {
-      this.#plan.withdrawQuestion(question);
+    if (kvs.length === 0 && count > 0 && query.range.limit > 0) {
+      this.#plan.withdrawQuery(query);
       throw new UnreadableRangeError(
         `The server counts ${count} keys here, but sends none; check that the endpoint is an etcd.`,
       );
     }
-    this.#plan.applyAnswer(question, toRangeAnswer(response));
+    this.#plan.applyResult(query, toRangeResult(response));
   }
 
-  #giveUp(flight: Flight, error: unknown, signal: AbortSignal | undefined): readonly Discovery[] {
-    this.#withdraw(flight.questions);
+  #handleFailure(
+    pending: PendingRequest,
+    error: unknown,
+    signal: AbortSignal | undefined,
+  ): readonly Discovery[] {
+    this.#withdraw(pending.queries);
     if (this.#revision !== undefined && !this.#isPast && isRevisionGone(error)) {
       this.changeRevision(undefined);
       return [];
     }
     // The request was cancelled by an earlier caller, not by this one.
-    if (flight.signal?.aborted === true && signal?.aborted !== true) {
+    if (pending.signal?.aborted === true && signal?.aborted !== true) {
       return [];
     }
     this.#withdrawAll();
     throw error;
   }
 
-  #withdraw(questions: readonly RangeQuery[]): void {
-    for (const question of questions) {
-      this.#plan.withdrawQuestion(question);
+  #withdraw(queries: readonly RangeQuery[]): void {
+    for (const query of queries) {
+      this.#plan.withdrawQuery(query);
     }
   }
 
-  /** Takes back all questions, and ignores the responses that are still to come. */
+  /** Withdraws all queries, and ignores the responses that are still to come. */
   #withdrawAll(): void {
-    for (const { questions } of this.#flights) {
-      this.#withdraw(questions);
+    for (const { queries } of this.#pending) {
+      this.#withdraw(queries);
     }
-    this.#flights.clear();
+    this.#pending.clear();
   }
 }
 
-/** Groups questions into requests with about this many visits each. */
-function groupQuestions(
-  questions: readonly RangeQuery[],
+/** Groups queries into requests with about this many visits each. */
+function groupQueries(
+  queries: readonly RangeQuery[],
   visitsInEach: number,
   most: number,
 ): readonly (readonly RangeQuery[])[] {
   const requests: RangeQuery[][] = [];
   let [visits, keys] = [0, 0];
-  for (const question of questions) {
+  for (const query of queries) {
     const last = requests.at(-1);
     if (last === undefined || last.length === most || visits >= visitsInEach || keys >= keysInOne) {
-      requests.push([question]);
+      requests.push([query]);
       [visits, keys] = [0, 0];
     } else {
-      last.push(question);
+      last.push(query);
     }
-    visits += question.visits + questionVisits;
-    keys += question.keys;
+    visits += query.visits + queryVisits;
+    keys += query.keys;
   }
   return requests;
 }
 
-function toRangeAnswer({ kvs, count }: RangeResponse): RangeAnswer {
+function toRangeResult({ kvs, count }: RangeResponse): RangeResult {
   return { keys: kvs.map(toFoundKey), count };
 }
 
-function rangeRequest(ask: RangeAsk, revision: number | undefined): Partial<RangeRequest> {
+function rangeRequest(range: RangeSpec, revision: number | undefined): Partial<RangeRequest> {
   return {
-    key: rangeStart(ask.from),
-    rangeEnd: rangeEnd(ask.to),
-    limit: ask.limit,
+    key: rangeStart(range.from),
+    rangeEnd: rangeEnd(range.to),
+    limit: range.limit,
     keysOnly: true,
-    countOnly: ask.limit === 0,
+    countOnly: range.limit === 0,
     serializable: true,
     revision: revision ?? 0,
   };

@@ -3,7 +3,7 @@ import type { Account, FoundDirectory } from './account.js';
 import type { Discovery } from './discovery.js';
 import type { Span, Stretch } from './partition.js';
 
-/** A stretch of the directory that one question is about. No child crosses its bounds. */
+/** A stretch of the directory that one query is about. No child crosses its bounds. */
 export interface Part extends Span {
   /** The path, when the part is exactly one directory. That may not exist. */
   readonly known: ByteString | undefined;
@@ -15,7 +15,7 @@ export interface Part extends Span {
    * Number of keys to read at once, when most keys are children themselves. 0 when keys are better counted.
    */
   readonly page: number;
-  /** The directory, when the question is only about its count. */
+  /** The directory, when the query is only about its count. */
   readonly counts: FoundDirectory | undefined;
   /** True for one of many directories with numbers as names. The last ones may not exist. */
   readonly isNumbered: boolean;
@@ -27,7 +27,7 @@ export interface Part extends Span {
 
 export type LeafFound = Extract<Discovery, { kind: 'leaf' }>;
 
-/** Number of numbered directories to ask for before the first count. */
+/** Number of numbered directories to query before the first count. */
 const numbersFirst = 64;
 /** An empty list that all parts share: there are thousands, and most have no children. */
 export const nothing: readonly never[] = [];
@@ -54,7 +54,7 @@ export function newPart(
   };
 }
 
-/** Records that a question about the part was sent, or is answered or taken back. */
+/** Records that a query about the part was sent, or has completed or was withdrawn. */
 export function setInFlight(part: Part, isInFlight: boolean): void {
   if (part.isInFlight === isInFlight) {
     return;
@@ -66,7 +66,7 @@ export function setInFlight(part: Part, isInFlight: boolean): void {
 }
 
 /**
- * Returns true for a numbered directory that should wait, because the questions on their way probably cover
+ * Returns true for a numbered directory that should wait, because the queries in flight probably cover
  * all keys.
  */
 export function isPostponed({ isNumbered, account }: Part): boolean {

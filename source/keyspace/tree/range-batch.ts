@@ -7,8 +7,6 @@ import {
   type TxnResponse,
 } from '../../../proto/generated/etcdserverpb.js';
 
-// Collects range reads that are asked for at the same moment, and sends them in one transaction.
-
 interface ReadOptions {
   readonly signal?: AbortSignal;
 }
@@ -24,7 +22,7 @@ const mostInOne = 128;
 
 /**
  * Reads several ranges in one request, because a request costs as much as twenty small ranges. A transaction
- * of serializable ranges is answered by one member alone, at one revision. Some servers accept fewer
+ * of serializable ranges is served by one member alone, at one revision. Some servers accept fewer
  * operations, or no such transaction (kine, a learner). They get fewer ranges from then on, in the end one by
  * one.
  */
@@ -48,14 +46,14 @@ export class RangeBatch {
     requests: readonly Partial<RangeRequest>[],
     options: ReadOptions,
   ): Promise<readonly RangeResponse[]> {
-    const answers: RangeResponse[] = [];
-    while (answers.length < requests.length) {
-      answers.push(...(await this.#askSome(requests.slice(answers.length), options)));
+    const responses: RangeResponse[] = [];
+    while (responses.length < requests.length) {
+      responses.push(...(await this.#readSome(requests.slice(responses.length), options)));
     }
-    return answers;
+    return responses;
   }
 
-  async #askSome(
+  async #readSome(
     requests: readonly Partial<RangeRequest>[],
     options: ReadOptions,
   ): Promise<readonly RangeResponse[]> {
@@ -74,7 +72,7 @@ export class RangeBatch {
         throw error;
       }
       this.#most = Math.max(1, Math.floor(some.length / 4));
-      return this.#askSome(requests, options);
+      return this.#readSome(requests, options);
     }
   }
 }
@@ -83,16 +81,16 @@ function readOp(request: Partial<RangeRequest>): RequestOp {
   return RequestOp.create({ requestRange: RangeRequest.create(request) });
 }
 
-function toRangeResponses({ header, responses }: TxnResponse, asked: number): readonly RangeResponse[] {
+function toRangeResponses({ header, responses }: TxnResponse, requested: number): readonly RangeResponse[] {
   const ranges = responses.flatMap(({ responseRange }) => responseRange ?? []);
-  if (ranges.length !== asked) {
-    throw new UnansweredRangeError();
+  if (ranges.length !== requested) {
+    throw new MissingResponseError();
   }
   return ranges.map((range) => RangeResponse.create({ ...range, header }));
 }
 
-/** The server did not answer the transaction as etcd does. */
-class UnansweredRangeError extends ExpectedError {
+/** The server did not return one response for each range of the transaction. */
+class MissingResponseError extends ExpectedError {
   override readonly name = 'UnansweredRangeError';
   readonly kind = 'unimplemented';
 }

@@ -169,7 +169,7 @@ function describeBytes(kube: KubeValue | undefined): readonly string[] {
       return [`Encrypted at rest by the API server: ${kube.provider}, key ${key}.`, ''];
     }
     case 'malformed':
-      return ['It begins like a Kubernetes object, but is broken:', `${kube.reason}.`, ''];
+      return ['It begins like a Kubernetes object, but is damaged:', `${kube.reason}.`, ''];
     case 'object': {
       const { objectKind, apiVersion, namespace, name } = kube;
       return [

@@ -1,5 +1,3 @@
-/** The JSON output of watched changes. */
-
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';

@@ -10,11 +10,11 @@ import type { WatchLogView } from './watch-log.js';
 const marks = { shown: 1, filtered: 2, folded: 3 } as const;
 
 /**
- * The most that one look at the log may cost, in bytes read and steps of patterns. That is about 5 ms. The
+ * The most that one pass over the log may cost, in bytes read and steps of patterns. That is about 5 ms. The
  * rest waits for the next tick, and the pane says so.
  */
-const lookCostMax = 500_000;
-/** The cost of looking at any entry, and what it costs more to read one that the filter asks about. */
+const passCostMax = 500_000;
+/** The cost of testing any entry, and what it costs more to read one that the filter asks about. */
 const entryCost = 20;
 const readCost = 100;
 
@@ -55,7 +55,7 @@ export class IncrementalFilter {
   #low: number;
   /** … up to, but not including, this one have been judged. */
   #high: number;
-  /** The log's oldest entry at the last look. */
+  /** The log's oldest entry at the last pass. */
   #first: number;
   #cost = 0;
   #filtered = 0;
@@ -101,11 +101,11 @@ export class IncrementalFilter {
   judgeEntries(): void {
     this.#forgetDropped();
     this.#cost = 0;
-    while (this.#high < this.#log.next && this.#cost < lookCostMax) {
+    while (this.#high < this.#log.next && this.#cost < passCostMax) {
       this.#judge(this.#high);
       this.#high += 1;
     }
-    while (this.#low > this.#log.first && this.#cost < lookCostMax) {
+    while (this.#low > this.#log.first && this.#cost < passCostMax) {
       this.#low -= 1;
       this.#judge(this.#low);
     }

@@ -1,7 +1,5 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 
-/** The entries of the log of a watch. */
-
 /** Bytes that the log keeps of a value that is too large to be kept whole. */
 export const headBytes = 256;
 /** Larger values are not kept whole, because a few of them would leave no room for others. */

@@ -3,8 +3,6 @@ import { fromBytes } from '../../base/bytes/byte-string.js';
 import { findNoiseRule, noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import { headBytes, type LoggedChange } from './log-entry.js';
 
-/** Turns the events of a watch into entries of the log. */
-
 const keepWhole = (value: Uint8Array | undefined, wholeMax: number): Uint8Array | undefined =>
   value === undefined || value.length > wholeMax ? undefined : value;
 

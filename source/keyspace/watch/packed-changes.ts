@@ -1,4 +1,4 @@
-/** Stores watched changes in memory that is used again. */
+/** Stores watched changes in reused memory. */
 
 import { ByteRing } from '../../base/bytes/byte-ring.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
@@ -56,7 +56,7 @@ const createPackedChange = (): PackedChange => ({
   isWhole: false,
 });
 
-/** Copies facts into an object that is used again. Returns false if there are none. */
+/** Copies facts into a reused object. Returns false if there are none. */
 function copyFacts(facts: KeyFacts | undefined, into: Writable<KeyFacts>): boolean {
   if (facts === undefined) {
     return false;
@@ -103,7 +103,7 @@ function unpack(packed: PackedChange, bytes: Uint8Array): LoggedChange {
 }
 
 /**
- * The changes of a log, in numbered slots. A slot is written again and again, so that a flood of changes
+ * The changes of a log, in numbered slots. Slots are reused, so that a flood of changes
  * leaves no objects to the garbage collector. Changes are written and overwritten in the same order.
  */
 export class PackedChanges {

@@ -18,7 +18,7 @@ export function withoutCarriageReturns(bytes: Buffer): Buffer {
 
 const replacement = Buffer.from('\ufffd');
 
-function isSound(bytes: Buffer): boolean {
+function isIntact(bytes: Buffer): boolean {
   const value = describeValue(bytes);
   return value.kind === 'object' && value.problems.length === 0;
 }
@@ -29,7 +29,7 @@ function isSound(bytes: Buffer): boolean {
  */
 function findDamageCause(value: Uint8Array): string | undefined {
   const bytes = bufferOf(value);
-  if (bytes.includes('\r\n') && isSound(withoutCarriageReturns(bytes))) {
+  if (bytes.includes('\r\n') && isIntact(withoutCarriageReturns(bytes))) {
     return 'its line feeds became CR LF, as happens in a terminal or a Windows program';
   }
   return bytes.includes(replacement) && bytes.includes(0)
@@ -132,7 +132,7 @@ export class DamageFinder {
     this.#roots = new Set([...knownRoots, ...roots]);
   }
 
-  /** Says why the value of a key is damaged, as the end of a sentence. Undefined when it is sound. */
+  /** Says why the value of a key is damaged, as the end of a sentence. Undefined when it is intact. */
   find(key: string, value: Uint8Array): string | undefined {
     const damage = findDamage(value);
     if (damage !== undefined) {

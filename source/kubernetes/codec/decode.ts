@@ -23,7 +23,7 @@ import {
 /** A decoded protobuf message, in the form in which Kubernetes prints it as JSON. */
 export interface Decoded {
   readonly tree: KubeMap;
-  /** Problems of the bytes, each with its path. Empty for a sound message. */
+  /** Problems of the bytes, each with its path. Empty for a valid message. */
   readonly problems: readonly string[];
 }
 
@@ -494,6 +494,6 @@ function metadataOf(bytes: Buffer, [field, ...more]: readonly WireField[]): Kube
     return undefined;
   }
   const { tree, problems } = decodeKnown('meta.v1/ObjectMeta', bytes, field);
-  const isSound = problems.length === 0 && [...tree.keys()].every((name) => !name.startsWith('unknown'));
-  return isSound ? tree : undefined;
+  const isIntact = problems.length === 0 && [...tree.keys()].every((name) => !name.startsWith('unknown'));
+  return isIntact ? tree : undefined;
 }

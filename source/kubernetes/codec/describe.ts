@@ -71,7 +71,7 @@ function describeContent(bytes: Buffer, { contentEncoding, contentType, raw }: E
   if (contentEncoding !== '') {
     return {
       kind: 'malformed',
-      reason: `the object is packed with ${contentEncoding}, which etcdscope cannot read`,
+      reason: `the object is encoded with ${contentEncoding}, which etcdscope cannot read`,
     };
   }
   if (contentType !== 'application/json') {

@@ -69,7 +69,7 @@ function mergeMore(one: MoreFields | undefined, other: MoreFields | undefined): 
   };
 }
 
-/** Kept, because a plan of each message belongs to its selection. */
+/** Cached, because a plan of each message belongs to its selection. */
 const allFields = new WeakMap<FieldSelection, FieldSelection | undefined>();
 
 /** The selection with the fields that only a few objects need. */

@@ -25,7 +25,7 @@ const scalars: Readonly<
   d: [isNumber, 'is not a number'],
 };
 
-/** Deeper objects are only made to break programs. */
+/** Bounds the recursion. No real object is nested this deep. */
 const depthMax = 100;
 
 /**

@@ -9,7 +9,7 @@ export class JsonError extends ExpectedError {
   override readonly name = 'JsonError';
 }
 
-/** Deeper objects are only made to break programs. */
+/** Bounds the recursion. No real object is nested this deep. */
 const depthMax = 500;
 /** The largest number of digits of an integer that fits a double. Go accepts no longer ones either. */
 const digitsMax = 309;

@@ -2,8 +2,6 @@ import type { KubeObject } from './describe.js';
 import { unknownFieldName } from './numbered-fields.js';
 import { isList, isMap, type KubeMap, type KubeTree } from './tree.js';
 
-/** Hides the values of Secrets. */
-
 /** The annotation in which `kubectl apply` keeps a copy of its input. */
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 

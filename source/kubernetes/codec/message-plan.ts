@@ -4,8 +4,8 @@ import { isStringList, type SpecialRule, specialRule } from './special-rules.js'
 import { type FieldPositions, fieldNumberMax, type WireType } from './wire.js';
 
 /**
- * The fields of a message that are decoded, with all that the decoder needs of them. Plans are worked out once and
- * kept, because a list has thousands of objects with the same fields.
+ * The fields of a message that are decoded, with all that the decoder needs of them. Plans are computed once
+ * and cached, because a list has thousands of objects with the same fields.
  */
 export interface MessagePlan {
   readonly fields: readonly FieldPlan[];
@@ -74,14 +74,14 @@ export class FieldPlan {
 
   /** The plan of the message that the field holds. Undefined for scalars, and if `facts.ts` does not have it. */
   get content(): MessagePlan | undefined {
-    // Messages contain themselves, so this cannot be worked out in advance.
+    // Messages contain themselves, so this cannot be computed in advance.
     this.#content ??= planMessage(this.message, this.#selection);
     return this.#content;
   }
 }
 
 /**
- * Returns V8's one copy of a text, which literals are, too. A map then finds a field by the address of its name, and
+ * Interns a string, as V8 does with literals. A map then finds a field by the address of its name, and
  * compares no characters.
  */
 const intern = (text: string): string => Object.keys({ [text]: true })[0] ?? text;

@@ -2,7 +2,7 @@ import { isKubernetesProtobuf, readEnvelope } from './envelope.js';
 import { type RegistryKey, registryKey } from './registry-key.js';
 import { type Range, scanFields, type WireField } from './wire.js';
 
-/** The parts of a key's change that noise rules look at. */
+/** The parts of a key's change that noise rules read. */
 export interface KeyChange {
   readonly key: string;
   readonly type: 'created' | 'updated' | 'deleted';
@@ -69,14 +69,14 @@ export const noiseRules: readonly NoiseRule[] = [
   {
     id: 'node-status',
     name: 'node status',
-    why: 'kubelets report at least every 5 minutes, mostly without news',
+    why: 'kubelets report at least every 5 minutes, mostly without changes',
     byDefault: true,
     isNoise: (change, object) => isNodeUpdate(change, object) && isStatusOnly(change.before, change.after),
   },
   {
     id: 'trigger-time',
     name: 'trigger times',
-    why: 'endpoints are written again only to note the time of a pod’s change',
+    why: 'endpoints are rewritten only to record the time of a pod’s change',
     byDefault: true,
     isNoise: (change, object) => isEndpointsUpdate(change, object) && isTriggerTimeOnly(change),
   },

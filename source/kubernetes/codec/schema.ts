@@ -142,7 +142,7 @@ export function kindMessage(apiVersion: string, kind: string): string | undefine
   return found;
 }
 
-/** By version and kind. Only kinds that exist are kept, so that values cannot fill the memory. */
+/** By version and kind. Only kinds that exist are cached, so that values cannot fill the memory. */
 const kindMessages = new Map<string, Map<string, string>>();
 
 function findKindMessage(apiVersion: string, kind: string): string | undefined {

@@ -31,12 +31,12 @@ function characterAt(bytes: Buffer, at: number, end: number): readonly [text: st
 }
 
 /**
- * Short texts that were decoded last. Objects of a list repeat the same words, such as `Ready`, and comparing one with
- * its bytes is faster than making it again. It also takes no memory again.
+ * A cache of recently decoded short strings. Objects of a list repeat the same words, such as `Ready`, and
+ * comparing one with its bytes is faster than making it again. It also takes no memory again.
  */
-const keptTexts: string[] = new Array<string>(2_048).fill('');
-const keptBytesMax = 40;
-/** The place of a text follows from its length and its last bytes: names begin alike, and end with what is their own. */
+const textCache: string[] = new Array<string>(2_048).fill('');
+const cachedBytesMax = 40;
+/** The slot is a hash of the length and the last bytes, because names share their prefixes. */
 const hashedBytes = 8;
 
 function shortText(bytes: Buffer, start: number, end: number): string {
@@ -44,15 +44,15 @@ function shortText(bytes: Buffer, start: number, end: number): string {
   for (let at = Math.max(start, end - hashedBytes); at < end; at += 1) {
     hash = (Math.imul(hash, 31) + (bytes[at] ?? 0)) | 0;
   }
-  const place = (hash ^ (hash >>> 11)) & (keptTexts.length - 1);
-  const kept = keptTexts[place] ?? '';
+  const place = (hash ^ (hash >>> 11)) & (textCache.length - 1);
+  const kept = textCache[place] ?? '';
   if (isSameText(kept, bytes, start, end)) {
     return kept;
   }
   const text = longText(bytes, start, end);
   // Text that is not ASCII has fewer characters than bytes, and cannot be compared with them.
   if (text.length === end - start) {
-    keptTexts[place] = text;
+    textCache[place] = text;
   }
   return text;
 }
@@ -74,7 +74,7 @@ export function textOf(bytes: Buffer, { start, end }: Range): string {
   if (start === end) {
     return '';
   }
-  return end - start <= keptBytesMax ? shortText(bytes, start, end) : longText(bytes, start, end);
+  return end - start <= cachedBytesMax ? shortText(bytes, start, end) : longText(bytes, start, end);
 }
 
 function longText(bytes: Buffer, start: number, end: number): string {

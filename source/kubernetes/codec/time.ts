@@ -6,7 +6,7 @@ const zeroTimeSeconds = -62_135_596_800;
 const dateSecondsMax = 8_640_000_000_000;
 
 const padNumber = (value: number, length: number): string => String(value).padStart(length, '0');
-/** Every object has a time or two, and lists have thousands of objects. */
+/** Precomputed: lists have thousands of objects, each with a time or two. */
 const twoDigits = Array.from({ length: 60 }, (_, value) => padNumber(value, 2));
 
 export function isZeroTime(seconds: number | bigint, nanos: number): boolean {

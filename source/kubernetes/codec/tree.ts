@@ -1,5 +1,5 @@
 /**
- * A JSON value without any loss. Integers beyond 2^53 are bigint. Objects are maps, so that a name such as
+ * A parsed JSON value. Integers beyond 2^53 are bigint. Objects are maps, so that a name such as
  * `__proto__` has no effect.
  */
 export type KubeTree = null | boolean | number | bigint | string | readonly KubeTree[] | KubeMap;
@@ -19,7 +19,7 @@ export function valueAt(tree: KubeTree | undefined, ...path: readonly string[]):
   return findValue(tree, path);
 }
 
-/** Does the same for a path in one piece. Tables do it a hundred times for each row, so it has no iterator. */
+/** Does the same for a path in one piece. Indexed loop: tables call it a hundred times for each row. */
 export function findValue(tree: KubeTree | undefined, path: readonly string[]): KubeTree | undefined {
   let current = tree;
   for (let at = 0; at < path.length; at += 1) {

@@ -26,8 +26,8 @@ const varintMax = 10;
 const smallMax = 0xffff_ffff;
 
 /**
- * Goes from field to field of a message. It is the field that it stands at: lists have millions of fields, and an object
- * for each would cost as much as reading it.
+ * A cursor over the fields of a message. It holds the current field itself: lists have millions of fields,
+ * and an object for each would cost as much as reading it.
  */
 export interface FieldCursor extends WireField {
   /** The problem of the bytes after the last field. Undefined if there is none. */
@@ -206,7 +206,7 @@ export class FieldScanner implements FieldCursor {
 
 /**
  * Calls `addField` for each field of a message, in order, up to the first bytes that are not a field.
- * @returns the problem and its byte; undefined for a sound message.
+ * @returns the problem and its byte; undefined for a valid message.
  */
 export function scanFields(
   bytes: Uint8Array,

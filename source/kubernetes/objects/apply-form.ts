@@ -27,7 +27,7 @@ export interface ApplyForm {
   readonly remarks: readonly string[];
 }
 
-/** The fields that survive a deletion. A server sets all others anew. */
+/** The fields that survive a deletion. The API server sets all others. */
 const keptMetadata: ReadonlySet<string> = new Set(['name', 'namespace', 'labels', 'annotations']);
 
 /** Annotations in which `kubectl`, servers and controllers keep the state of the deleted object. */

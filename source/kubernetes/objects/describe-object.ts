@@ -13,15 +13,15 @@ export interface DescribedPart {
   readonly rows: readonly (readonly [label: string, text: string])[];
 }
 
-/** Says in words what an object is, and how it is; the rest of it follows as YAML. */
+/** Describes the identity and the state of an object; the rest of it follows as YAML. */
 export function describeObject(kind: ObjectKind, object: KubeMap, nowMs: number): readonly DescribedPart[] {
   const metadata = mapAt(object, 'metadata');
-  const members = [...object].filter(([name]) => !toldMembers.has(name));
+  const members = [...object].filter(([name]) => !shownMembers.has(name));
   const hasParts = (value: KubeTree): boolean => isMap(value) || isList(value);
   const cells = describeCells(kind, object, nowMs);
-  const told = new Set(cells.map(([name]) => name));
+  const shown = new Set(cells.map(([name]) => name));
   const texts = members
-    .filter(([name, value]) => !hasParts(value) && isSet(value) && !told.has(capitalize(name)))
+    .filter(([name, value]) => !hasParts(value) && isSet(value) && !shown.has(capitalize(name)))
     .map(([name, value]) => [capitalize(name), String(value)] as const);
   const parts = [
     { title: '', rows: [...describeIdentity(kind, object, nowMs), ...cells, ...texts] },
@@ -33,12 +33,12 @@ export function describeObject(kind: ObjectKind, object: KubeMap, nowMs: number)
     ...members
       .filter(([, value]) => hasParts(value))
       .map(([name, value]) => ({ title: capitalize(name), rows: describeTree(value) })),
-    { title: 'Status', rows: describeTree(withoutToldStatus(mapAt(object, 'status'))) },
+    { title: 'Status', rows: describeTree(withoutShownStatus(mapAt(object, 'status'))) },
   ];
   return parts.filter(({ rows }) => rows.length > 0);
 }
 
-const toldMembers: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata', 'status']);
+const shownMembers: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata', 'status']);
 
 const capitalize = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1);
 
@@ -75,7 +75,7 @@ function describeDeletion(deleted: string, metadata: KubeMap, nowMs: number): st
 const describeTexts = (map: KubeMap): DescribedPart['rows'] =>
   [...map].map(([name, value]) => ['', `${name}=${String(value)}`] as const);
 
-const toldCells: ReadonlySet<string> = new Set(['Name', 'Age', 'Created At']);
+const shownCells: ReadonlySet<string> = new Set(['Name', 'Age', 'Created At']);
 
 /** The cells of a wide row of `kube get`, one in each line. */
 function describeCells(kind: ObjectKind, object: KubeMap, nowMs: number): DescribedPart['rows'] {
@@ -83,7 +83,7 @@ function describeCells(kind: ObjectKind, object: KubeMap, nowMs: number): Descri
   const cells = table.cells(object, nowMs);
   return table.columns.flatMap(({ name }, index) => {
     const cell = cells[index];
-    return toldCells.has(name) || cell === null || cell === undefined || cell === '' || cell === '<none>'
+    return shownCells.has(name) || cell === null || cell === undefined || cell === '' || cell === '<none>'
       ? []
       : [[name, String(cell)] as const];
   });
@@ -143,21 +143,21 @@ function describeEnd(ended: KubeTree, nowMs: number): string {
 
 /** `Ready: no, since 5m: containers with unready status: [b] (ContainersNotReady)` */
 function describeConditions(object: KubeMap, nowMs: number): DescribedPart['rows'] {
-  const answers: Readonly<Record<string, string>> = { True: 'yes', False: 'no' };
+  const statusTexts: Readonly<Record<string, string>> = { True: 'yes', False: 'no' };
   return listAt(object, 'status', 'conditions').map((condition) => {
     const changed = textAt(condition, 'lastTransitionTime');
     const [message, reason] = [textAt(condition, 'message'), textAt(condition, 'reason')];
-    const answer = answers[textAt(condition, 'status')] ?? 'not known';
+    const statusText = statusTexts[textAt(condition, 'status')] ?? 'not known';
     const since = changed === '' ? '' : `, since ${formatAge(changed, nowMs)}`;
     const why = message === '' ? reason : reason === '' ? message : `${message} (${reason})`;
-    return [textAt(condition, 'type'), `${answer}${since}${why === '' ? '' : `: ${why}`}`] as const;
+    return [textAt(condition, 'type'), `${statusText}${since}${why === '' ? '' : `: ${why}`}`] as const;
   });
 }
 
-const toldStatus = /^(?:conditions|(?:init|ephemeral)?[cC]ontainerStatuses)$/u;
+const shownStatus = /^(?:conditions|(?:init|ephemeral)?[cC]ontainerStatuses)$/u;
 
-const withoutToldStatus = (status: KubeMap): KubeMap =>
-  new Map([...status].filter(([name]) => !toldStatus.test(name)));
+const withoutShownStatus = (status: KubeMap): KubeMap =>
+  new Map([...status].filter(([name]) => !shownStatus.test(name)));
 
 /** As YAML. Templates have no time of creation, which is decoded as null. */
 function describeTree(value: KubeTree): DescribedPart['rows'] {

@@ -99,9 +99,9 @@ export class EtcdObjects implements ObjectSource {
     const { from, to } = keysOf(this.root, range);
     const options = { ...requestOf(from, to), startRevision: revision + 1, prevKv: true, signal };
     this.#client.watch(options, (message) => {
-      const told = this.#translate(range, message);
-      if (told !== undefined) {
-        listener(told);
+      const translated = this.#translate(range, message);
+      if (translated !== undefined) {
+        listener(translated);
       }
     });
   }

@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { isList, isMap, type KubeTree } from '../codec/tree.js';
 
-/** The path is not one that `kubectl` takes; `message` says where. */
+/** The path is not valid for `kubectl`; `message` says where. */
 export class JsonPathError extends ExpectedError {
   override readonly name = 'JsonPathError';
 }

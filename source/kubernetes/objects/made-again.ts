@@ -3,7 +3,7 @@ import type { ObjectKind } from './kind.js';
 
 /** Why a deleted object is not worth creating again. */
 export type NeedlessReason =
-  /** A controller or a server makes it again. */
+  /** A controller or the API server recreates it. */
   | 'made-again'
   /** It has done its work, and would do it a second time. */
   | 'finished'
@@ -37,7 +37,7 @@ const replaceable: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns why an object needs not be created again, or undefined when it does.
+ * Returns why an object need not be recreated, or undefined when it does.
  * @param hasOwner true for the uid of an owner that exists, or that is created again, too
  */
 export function findNeedlessReason(

@@ -10,7 +10,7 @@ export interface ObjectRange {
   readonly name?: string | undefined;
 }
 
-/** An object as it is stored: `describeValue` of `source/kube` reads its value. */
+/** An object as it is stored: `describeValue` decodes its value. */
 export interface StoredObject {
   readonly key: ByteString;
   /** By its key; empty for kinds without namespaces. */
@@ -23,7 +23,7 @@ export interface StoredObject {
 
 export interface ObjectPage {
   readonly objects: readonly StoredObject[];
-  /** The revision that the page is of. All pages of one reading are of the first one's. */
+  /** All pages of one read have the revision of the first. */
   readonly revision: number;
   /** How many objects the range has, where the server says so. */
   readonly total?: number;
@@ -48,7 +48,7 @@ export type ObjectWatchMessage =
   | { readonly kind: 'changes'; readonly changes: readonly ObjectChange[]; readonly revision: number }
   /** Nothing at or below `revision` is missing. */
   | { readonly kind: 'progress'; readonly revision: number }
-  /** No member answers; the watch continues by itself. */
+  /** No member responds; the watch reconnects by itself. */
   | { readonly kind: 'interrupted'; readonly error: EtcdError }
   /** Changes were compacted before they could be read: read all objects again. */
   | { readonly kind: 'lost' }

@@ -4,7 +4,7 @@ import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../
 import { parseJsonPath } from './json-path.js';
 import type { ObjectKind } from './kind.js';
 
-/** A selector that cannot be followed; `message` is a sentence. */
+/** An invalid selector; `message` is a sentence. */
 export class SelectorError extends ExpectedError {
   override readonly name = 'SelectorError';
 }
@@ -179,7 +179,7 @@ function findField(typed: string, kind: ObjectKind): Field {
   }
   const others = [...known, ...declaredFields(kind).map((path) => path.slice(1))];
   throw new SelectorError(
-    `field label not supported: ${typed}; of ${kind.plural} there are ${others.join(', ')}`,
+    `field label not supported: ${typed}; the fields of ${kind.plural} are ${others.join(', ')}`,
   );
 }
 

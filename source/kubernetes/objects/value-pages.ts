@@ -1,5 +1,3 @@
-/** Bounds the size of each request for a list of objects. */
-
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import {
   type ByteString,
@@ -41,7 +39,10 @@ interface ValuePage {
   readonly total: number;
 }
 
-/** Reads the values of a range in pages of one revision, in the order of their keys. */
+/**
+ * Reads the values of a range in key order, in pages of one revision. Unlike `KeyScan` it is not rate-limited
+ * and lists keys only for huge ranges: 5,000 pods take 6 requests instead of 40.
+ */
 export class ValuePages {
   readonly #kv: Pick<EtcdClient['kv'], 'range'>;
   readonly #to: ByteString;
@@ -105,7 +106,7 @@ export class ValuePages {
       this.#listed = [...this.#listed, ...kvs.map(({ key }) => fromBytes(key))];
       this.#dropRead();
     } catch {
-      // Pages with a limit do without the list. If etcd does not answer at all, they say so.
+      // Pages with a limit do without the list. If etcd is unreachable, they report it.
     } finally {
       this.#isListing = false;
     }
@@ -165,8 +166,8 @@ export class ValuePages {
       serializable: true,
       ...options,
     };
-    const answer = await this.#kv.range(request, { signal });
-    this.#revision ||= answer.header?.revision ?? 0;
-    return answer;
+    const response = await this.#kv.range(request, { signal });
+    this.#revision ||= response.header?.revision ?? 0;
+    return response;
   }
 }

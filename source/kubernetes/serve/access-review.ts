@@ -4,7 +4,8 @@ import { textAt } from '../codec/tree.js';
 const readVerbs: ReadonlySet<string> = new Set(['get', 'list', 'watch', '']);
 
 /**
- * Answers a review of access: reading is allowed, and nothing else is. k9s opens no view without this answer. A body is JSON or Kubernetes' protobuf; the verb of one that cannot be read is taken for a reading one.
+ * Responds to a SelfSubjectAccessReview: only reads are allowed. k9s opens no view without it. A body is JSON
+ * or Kubernetes' protobuf; the verb of one that cannot be read is taken for a reading one.
  */
 export function accessReview(body: Uint8Array): unknown {
   const described = describeValue(body);

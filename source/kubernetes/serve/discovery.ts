@@ -46,7 +46,7 @@ export function listGroups({ kinds }: KindCatalog): readonly GroupVersions[] {
   }));
 }
 
-/** All kinds of the core group, or of the others, in one answer. */
+/** All kinds of the core group, or of the others, in one response. */
 export function groupDiscovery(groups: readonly GroupVersions[], form: 'v2' | 'v2beta1'): unknown {
   return {
     kind: 'APIGroupDiscoveryList',
@@ -82,7 +82,7 @@ export function groupList(groups: readonly GroupVersions[]): unknown {
   return { kind: 'APIGroupList', apiVersion: 'v1', groups: groups.map(describeGroup) };
 }
 
-export function groupAnswer(group: GroupVersions): unknown {
+export function groupResponse(group: GroupVersions): unknown {
   return { kind: 'APIGroup', apiVersion: 'v1', ...describeGroup(group) };
 }
 

@@ -1,4 +1,4 @@
-/** Routes and answers the requests of `kube serve`. */
+/** Routes and serves the requests of `kube serve`. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { explainError } from '../../base/errors/explain-error.js';
@@ -17,9 +17,9 @@ import {
   chooseDiscoveryForm,
   coreVersions,
   discoveryContentType,
-  groupAnswer,
   groupDiscovery,
   groupList,
+  groupResponse,
   listGroups,
   resourceList,
 } from './discovery.js';
@@ -35,7 +35,7 @@ import { addedEvent, initialEventsEnd, watchObjects } from './watch-objects.js';
 export interface ApiOptions {
   readonly source: ObjectSource;
   readonly showsSecrets: boolean;
-  /** Every request has to bring it. */
+  /** The bearer token that every request must have. */
   readonly token: string;
   /** The server version that `kubectl version` shows, such as `v1.34.3`. */
   readonly version: string;
@@ -55,7 +55,7 @@ const refusals: Readonly<Record<string, string>> = {
 /** An empty body is a whole message of protobuf, without any fields. */
 const emptyProtobuf = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
 const bodyBytesMax = 100_000;
-/** More text that a watching client has not taken ends its response; it connects again with its last version. */
+/** A watch with more unsent bytes than this is closed; the client reconnects with its last version. */
 const unsentBytesMax = 16_000_000;
 const watchSeconds = 1_800;
 /** New kinds are rare, and a client that finds one missing asks again. */
@@ -80,7 +80,7 @@ export class ApiHandler {
     const ending = new AbortController();
     response.once('close', () => ending.abort());
     try {
-      await this.#answer(request, response, ending.signal);
+      await this.#route(request, response, ending.signal);
     } catch (error) {
       if (ending.signal.aborted) {
         return;
@@ -93,7 +93,7 @@ export class ApiHandler {
     }
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse, signal: AbortSignal): Promise<void> {
+  async #route(request: IncomingMessage, response: ServerResponse, signal: AbortSignal): Promise<void> {
     const url = new URL(request.url ?? '/', 'https://localhost');
     if (request.headers.authorization !== `Bearer ${this.#options.token}`) {
       throw new ApiError(401, 'Unauthorized', 'Use the kubeconfig that etcdscope kube serve wrote.');
@@ -109,13 +109,13 @@ export class ApiHandler {
       throw new ApiError(405, 'MethodNotAllowed', refusals[subresource] ?? readOnly);
     }
     if (route.kind === 'objects') {
-      await this.#answerObjects(route, url.searchParams, request, response, signal);
+      await this.#serveObjects(route, url.searchParams, request, response, signal);
       return;
     }
-    await this.#answerDiscovery(route, request, response);
+    await this.#serveDiscovery(route, request, response);
   }
 
-  async #answerDiscovery(route: Route, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #serveDiscovery(route: Route, request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (route.kind === 'healthy') {
       response.end('ok');
       return;
@@ -141,14 +141,14 @@ export class ApiHandler {
         const form = chooseDiscoveryForm(request.headers.accept ?? '');
         const wanted = groups.filter(({ group }) => (group === '') === isCore);
         const plain = isCore ? coreVersions : groupList(wanted);
-        const answer = form === 'plain' ? plain : groupDiscovery(wanted, form);
-        sendJson(response, answer, { contentType: discoveryContentType(form) });
+        const body = form === 'plain' ? plain : groupDiscovery(wanted, form);
+        sendJson(response, body, { contentType: discoveryContentType(form) });
         return;
       }
       case 'group': {
         const group = groups.find((each) => each.group === route.group);
         if (group !== undefined) {
-          sendJson(response, groupAnswer(group));
+          sendJson(response, groupResponse(group));
           return;
         }
         break;
@@ -174,7 +174,7 @@ export class ApiHandler {
     throw notFound('the server could not find the requested resource');
   }
 
-  async #answerObjects(
+  async #serveObjects(
     route: ObjectsRoute,
     parameters: URLSearchParams,
     request: IncomingMessage,
@@ -196,12 +196,12 @@ export class ApiHandler {
     const filter = parseFilter(kind, parameters);
     const writer = this.#createWriter(kind, parameters, request.headers.accept ?? '', filter.isSet);
     if (route.name !== undefined) {
-      await this.#answerObject(range, writer, response, signal);
+      await this.#serveObject(range, writer, response, signal);
       return;
     }
     const list = { range, matches: filter.matches, writer, signal };
     if (parameters.get('watch') === 'true' || parameters.get('watch') === '1') {
-      await this.#answerWatch(list, parameters, response);
+      await this.#serveWatch(list, parameters, response);
       return;
     }
     const limit = Number(parameters.get('limit')) || Number.POSITIVE_INFINITY;
@@ -241,7 +241,7 @@ export class ApiHandler {
     return createTableWriter(kind, parseRowObject(parameters.get('includeObject')), filter, this.#options);
   }
 
-  async #answerObject(
+  async #serveObject(
     range: ObjectRange,
     writer: ObjectWriter,
     response: ServerResponse,
@@ -260,7 +260,7 @@ export class ApiHandler {
     throw notFound(`${qualified} ${JSON.stringify(name)} not found`, details);
   }
 
-  async #answerWatch(
+  async #serveWatch(
     list: Pick<Parameters<typeof watchObjects>[0], 'range' | 'matches' | 'writer' | 'signal'>,
     parameters: URLSearchParams,
     response: ServerResponse,

@@ -5,7 +5,7 @@ import { type LiveObject, type LiveObjects, liveObjectsMax, type ObjectsNow } fr
 import type { ObjectWriter } from './object-writer.js';
 import { ApiError } from './status.js';
 
-/** A client that names no limit gets all objects of a large kind in one answer, written page by page. */
+/** A client that names no limit gets all objects of a large kind in one response, written page by page. */
 export interface ListOptions {
   readonly range: ObjectRange;
   readonly matches: (object: KubeMap) => boolean;
@@ -45,9 +45,13 @@ function decodePosition(token: string): Position {
       return { revision, after };
     }
   } catch {
-    // Said below.
+    // Reported below.
   }
-  throw new ApiError(400, 'BadRequest', 'continue is no token of this server: list again without it.');
+  throw new ApiError(
+    400,
+    'BadRequest',
+    'The continue token is not valid for this server: list again without it.',
+  );
 }
 
 const isInRange = (range: ObjectRange, { namespace, name }: StoredObject): boolean =>

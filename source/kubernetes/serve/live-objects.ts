@@ -23,8 +23,8 @@ const liveBytesMax = 64_000_000;
 const idleMs = 60_000;
 
 /**
- * The objects of a kind, read once and then followed. k9s reads some kinds anew every two seconds; etcd hears of that
- * only once. An object source of a past revision is read once, too.
+ * The objects of a kind, read once and then watched. k9s relists some kinds every two seconds; only the first
+ * list reaches etcd. An object source of a past revision is read once, too.
  */
 class LiveKind {
   readonly #objects = new Map<ByteString, LiveObject>();
@@ -45,7 +45,7 @@ class LiveKind {
     return { objects: this.#sorted, revision: this.#revision, silentSinceMs: this.#silentSinceMs };
   }
 
-  /** False when the kind has too much to be kept. */
+  /** False when the kind has too much data to be cached. */
   async load(source: ObjectSource, kind: ObjectKind, nowMs: () => number): Promise<boolean> {
     let bytes = 0;
     for await (const { objects, revision, total = 0 } of source.readPages({ kind })) {
@@ -103,7 +103,7 @@ interface Entry {
   usedMs: number;
 }
 
-/** Keeps the kinds that were asked for within the last minute. */
+/** Caches the kinds that were requested within the last minute. */
 export class LiveObjects {
   readonly #source: ObjectSource;
   readonly #nowMs: () => number;
@@ -114,7 +114,7 @@ export class LiveObjects {
     this.#nowMs = nowMs;
   }
 
-  /** undefined for a kind that has too many objects to be kept. Rejects with an EtcdError. */
+  /** undefined for a kind that has too many objects to be cached. Rejects with an EtcdError. */
   async read(kind: ObjectKind): Promise<ObjectsNow | undefined> {
     this.#dropIdle();
     const entry = this.#entries.get(kind.directory) ?? this.#open(kind);

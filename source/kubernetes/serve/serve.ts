@@ -19,8 +19,8 @@ const clockSlackMs = 3_600_000;
 const loopback = '127.0.0.1';
 
 /**
- * Listens on loopback, with a certificate and a token that are made for this run: other users of the machine cannot read.
- * Rejects with the `ErrnoException` of the port.
+ * Listens on loopback, with a certificate and a token that are generated for this run: other users of the
+ * machine cannot read. Rejects with the `ErrnoException` of the port.
  */
 export async function serveApi(options: Omit<ApiOptions, 'token'>, port: number): Promise<ServedApi> {
   const token = randomBytes(24).toString('base64url');

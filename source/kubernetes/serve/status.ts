@@ -1,6 +1,6 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 
-/** A response that says why there is no other: clients of Kubernetes print its message. */
+/** An error response. Kubernetes clients print its message. */
 export class ApiError extends ExpectedError {
   override readonly name = 'ApiError';
   readonly code: number;

@@ -1,4 +1,4 @@
-/** Answers the watch requests of the Kubernetes API. */
+/** Serves the watch requests of the Kubernetes API. */
 
 import type { KubeMap, KubeTree } from '../codec/tree.js';
 import type { ObjectChange, ObjectRange, ObjectSource, StoredObject } from '../objects/object-source.js';
@@ -10,11 +10,11 @@ export interface ObjectWatch {
   readonly range: ObjectRange;
   readonly matches: (object: KubeMap) => boolean;
   readonly writer: ObjectWriter;
-  /** Changes after this revision are told. */
+  /** Changes after this revision are sent. */
   readonly revision: number;
   /** Writes one event; false when the client does not keep up. */
   readonly send: (event: string) => boolean;
-  /** Ends the response: the client connects again with its last version. */
+  /** Ends the response: the client reconnects with its last version. */
   readonly end: () => void;
   readonly signal: AbortSignal;
 }

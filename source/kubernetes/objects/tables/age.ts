@@ -1,5 +1,3 @@
-/** The ages in kubectl's tables. */
-
 import { type KubeMap, textAt } from '../../codec/tree.js';
 
 const minute = 60;

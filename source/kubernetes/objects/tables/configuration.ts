@@ -36,7 +36,7 @@ const roleBindings = defineTable({
 });
 
 /** A request for a certificate that waits longer than this waits for a person, or for a controller that is dead. */
-const signingPatienceMs = 120_000;
+const signingGraceMs = 120_000;
 
 const certificateSigningRequests = defineTable({
   columns: 'Name, Age, SignerName, Requestor, RequestedDuration, Condition',
@@ -54,7 +54,7 @@ const certificateSigningRequests = defineTable({
   },
   isHealthy: (request, nowMs) => {
     const status = signingStatus(request);
-    return status.includes('Issued') || (status === 'Pending' && ageMsOf(request, nowMs) < signingPatienceMs);
+    return status.includes('Issued') || (status === 'Pending' && ageMsOf(request, nowMs) < signingGraceMs);
   },
 });
 

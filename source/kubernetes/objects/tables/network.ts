@@ -17,8 +17,8 @@ function balancerAddresses(object: KubeMap): readonly string[] {
   return [...new Set(addresses)].filter((address) => address !== '').toSorted();
 }
 
-/** A cloud may take so long to give a load balancer its address. */
-const balancerPatienceMs = 300_000;
+/** Time that a cloud provider may take to assign the address of a load balancer. */
+const balancerGraceMs = 300_000;
 
 const services = defineTable({
   columns: 'Name, Type, Cluster-IP, External-IP, Port(s), Age, +Selector',
@@ -39,7 +39,7 @@ const services = defineTable({
     ];
   },
   isHealthy: (service, nowMs) =>
-    externalAddress(service) !== '<pending>' || ageMsOf(service, nowMs) < balancerPatienceMs,
+    externalAddress(service) !== '<pending>' || ageMsOf(service, nowMs) < balancerGraceMs,
 });
 
 function externalAddress(service: KubeMap): string {

@@ -1,5 +1,3 @@
-/** kubectl's columns for nodes. */
-
 import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
 import { ageOf } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';

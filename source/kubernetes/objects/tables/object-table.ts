@@ -25,7 +25,7 @@ export interface ObjectTable {
   readonly narrowSelection: FieldSelection | undefined;
   /** Cells in the order of `columns`, wide ones included, exactly as an API server prints them: ages as text at `nowMs`. */
   cells(object: KubeMap, nowMs: number): readonly Cell[];
-  /** False for an object that an operator should look at: a pod that crashes, a node that is not ready. */
+  /** False for an unhealthy object: a pod that crashes, a node that is not ready. */
   isHealthy(object: KubeMap, nowMs: number): boolean;
 }
 
@@ -39,13 +39,13 @@ export interface TableDefinition {
   /** Fields that are only read of few objects. */
   readonly readsMore?: { readonly fields: readonly string[]; isNeeded(object: KubeMap): boolean };
   readonly cells: ObjectTable['cells'];
-  /** False for what an operator should look at. Objects whose deletion hangs never are healthy. */
+  /** An object whose deletion is stuck is unhealthy, whatever this returns. */
   readonly isHealthy?: ObjectTable['isHealthy'];
 }
 
 const metadataFields = ['metadata.name', 'metadata.creationTimestamp', 'metadata.deletionTimestamp'];
 
-/** Columns and fields are worked out when they are first needed: the inspector starts with all tables, and shows none. */
+/** Columns and fields are computed lazily: the inspector starts with all tables, and shows none. */
 export function defineTable(definition: TableDefinition): ObjectTable {
   const { reads, wideReads = [], cells, isHealthy } = definition;
   let columns: readonly TableColumn[] | undefined;

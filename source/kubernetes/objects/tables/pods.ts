@@ -79,8 +79,8 @@ function needsConditions(pod: KubeMap): boolean {
   );
 }
 
-/** A pod may take so long to start before it is worth a look. */
-const startPatienceMs = 120_000;
+/** A pod that takes longer to start is unhealthy. */
+const startGraceMs = 120_000;
 const startingStatus = /^(?:Pending|ContainerCreating|PodInitializing|Init:\d+\/\d+|Running)$/u;
 
 function isPodHealthy(pod: KubeMap, nowMs: number): boolean {
@@ -91,7 +91,7 @@ function isPodHealthy(pod: KubeMap, nowMs: number): boolean {
   if (textAt(pod, 'status', 'phase') === 'Succeeded' || (status === 'Running' && ready === containers)) {
     return true;
   }
-  return startingStatus.test(status) && ageMsOf(pod, nowMs) < startPatienceMs;
+  return startingStatus.test(status) && ageMsOf(pod, nowMs) < startGraceMs;
 }
 
 function formatReadinessGates(pod: KubeMap): string {

@@ -19,13 +19,13 @@ export function isSet(value: KubeTree | undefined): value is KubeTree {
   return value !== undefined && value !== null;
 }
 
-/** Something is deleted that should be gone by now. The time of the deletion already includes the grace period. */
+/** True for an object that is stuck terminating. The time of the deletion already includes the grace period. */
 export function isDeletionLate(object: KubeMap, nowMs: number): boolean {
   const deadline = textAt(object, 'metadata', 'deletionTimestamp');
-  return deadline !== '' && nowMs - Date.parse(deadline) > deletionPatienceMs;
+  return deadline !== '' && nowMs - Date.parse(deadline) > deletionGraceMs;
 }
 
-const deletionPatienceMs = 60_000;
+const deletionGraceMs = 60_000;
 
 /** Milliseconds since an object was created. */
 export const ageMsOf = (object: KubeMap, nowMs: number): number =>

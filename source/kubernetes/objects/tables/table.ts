@@ -1,5 +1,3 @@
-/** Finds the table for any kind. */
-
 import type { ObjectKind } from '../kind.js';
 import { ageOf } from './age.js';
 import { configurationTables } from './configuration.js';

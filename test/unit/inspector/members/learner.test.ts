@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { Budget, cautiousRates } from '../../../../source/keyspace/tree/budget.js';
+import { Budget, defaultRates } from '../../../../source/keyspace/tree/budget.js';
 import { DirectoryListing } from '../../../../source/keyspace/tree/listing.js';
 import { RangeBatch } from '../../../../source/keyspace/tree/range-batch.js';
 import { collectEvidence } from '../../../../source/triage/collect/evidence.js';
@@ -53,7 +53,7 @@ for (const version of etcdVersions) {
     });
     assert.equal((await failure(client.kv.range({ key: bytes('c') }))).kind, 'learner');
 
-    const budget = new Budget(cautiousRates, { nowMs: Date.now, sleep: () => Promise.resolve() });
+    const budget = new Budget(defaultRates, { nowMs: Date.now, sleep: () => Promise.resolve() });
     const range = client.kv.range.bind(client.kv);
     const ports = { range, batch: new RangeBatch(client.kv), budget, pause: setImmediate, nowMs: Date.now };
     const listing = new DirectoryListing({ prefix: '', separator: '/' }, ports);

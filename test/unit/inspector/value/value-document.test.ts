@@ -77,7 +77,7 @@ describe('the format of a value', () => {
   test('of a damaged object is its bytes, below a description of the damage', () => {
     const document = documentFor(pod.subarray(0, -8));
     assert.ok(document.kind === 'bytes');
-    assert.match(document.about[0] ?? '', /begins like a Kubernetes object, but is broken/);
+    assert.match(document.about[0] ?? '', /begins like a Kubernetes object, but is damaged/);
   });
 
   test('of an encrypted object is its bytes, below a note on who can read it', () => {

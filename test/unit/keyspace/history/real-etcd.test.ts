@@ -148,7 +148,7 @@ for (const version of etcdVersions) {
     const none = await runCommand(historyCommand, etcd, '/nowhere', '-w', 'simple');
     assert.equal(none.stdout, 'the key does not exist; history is complete\n');
     const secret = await runCommand(historyCommand, etcd, '/registry/secrets/default/token');
-    assert.match(secret.stdout, /another value, masked/u);
+    assert.match(secret.stdout, /value changed, masked/u);
     assert.doesNotMatch(secret.stdout, /hunter/u);
 
     const same = await runCommand(diffCommand, etcd, '/config/limits');

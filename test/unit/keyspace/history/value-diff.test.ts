@@ -257,6 +257,6 @@ describe('a diff of objects that an API server stored as protobuf', () => {
     });
     const words = (isSecret: boolean) => describeStep(step(after, 2), step(before, 1), undefined, isSecret);
     assert.equal(words(false), 'data.mode slow→fast · data[app.conf] b→B by kubectl-edit');
-    assert.equal(words(true), 'another value, masked');
+    assert.equal(words(true), 'value changed, masked');
   });
 });

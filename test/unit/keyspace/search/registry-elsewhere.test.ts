@@ -4,7 +4,7 @@ import type { EtcdClient } from '../../../../source/etcd/client/api.js';
 import { findRegistries } from '../../../../source/inspector/keys/effects/registries.js';
 import { findMoment } from '../../../../source/keyspace/history/find-moment.js';
 import { listRows, readUsage, surveyUsage, type UsageRow } from '../../../../source/keyspace/search/usage.js';
-import { Budget, cautiousRates } from '../../../../source/keyspace/tree/budget.js';
+import { Budget, defaultRates } from '../../../../source/keyspace/tree/budget.js';
 import type { ListingPorts } from '../../../../source/keyspace/tree/listing.js';
 import { RangeBatch } from '../../../../source/keyspace/tree/range-batch.js';
 import { connect } from '../../../support/etcd/connect.js';
@@ -24,7 +24,7 @@ function portsOf({ kv }: EtcdClient): ListingPorts {
   return {
     range: (request, options) => kv.range(request, options),
     batch: new RangeBatch(kv),
-    budget: new Budget(cautiousRates, clock),
+    budget: new Budget(defaultRates, clock),
     nowMs: clock.nowMs,
   };
 }

@@ -28,6 +28,6 @@ test('a selector that cannot be followed is refused in a sentence', () => {
   assert.throws(() => parseFieldSelector('status.phase', pods), SelectorError);
   assert.throws(() => parseFieldSelector('spec.replicas=1', pods), {
     name: 'SelectorError',
-    message: /^field label not supported: spec\.replicas; of pods there are metadata\.name/u,
+    message: /^field label not supported: spec\.replicas; the fields of pods are metadata\.name/u,
   });
 });
