@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { packageEdits } from './package-edits.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -57,10 +58,13 @@ function noticeOf(folder) {
   );
   const id = license ?? licenses?.map(({ type }) => type).join(' or ') ?? 'see below';
   const texts = licenseTexts(folder);
+  const changes = packageEdits
+    .filter(({ file }) => file.startsWith(`${name}/`))
+    .map(({ file, change }) => `Modified: ${file} ${change}.`);
   return {
     title: `${name} ${version}`,
     license: id,
-    texts: texts.length > 0 ? texts : [textWithoutFile(name, id, author)],
+    texts: [...changes, ...(texts.length > 0 ? texts : [textWithoutFile(name, id, author)])],
   };
 }
 

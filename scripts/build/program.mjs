@@ -12,7 +12,7 @@ import { Script } from 'node:vm';
 import { build } from 'esbuild';
 import { nativeModules } from './native-modules.mjs';
 import { thirdPartyNotices } from './notices.mjs';
-import { packagePlugins } from './package-plugins.mjs';
+import { editPackages, packageEdits } from './package-edits.mjs';
 import { makeParts } from './parts.mjs';
 import { writeShellFiles } from './shell-files.mjs';
 
@@ -35,12 +35,18 @@ const settings = {
   keepNames: false,
   legalComments: 'none',
   external: ['native:*'],
+  alias: {
+    'node-gyp-build-optional-packages': './scripts/build/load-lmdb.mjs',
+    // Its entry for Node adds a native module for values that are stored as msgpack. There are none here.
+    msgpackr: './node_modules/msgpackr/index.js',
+  },
   define: {
     'process.env.NODE_ENV': '"production"',
-    'process.env.DEV': '"false"',
+    // lmdb's ordered-binary creates its reader of text keys with `eval`. All keys here are bytes, so it is never called.
+    // An indirect `eval` lets esbuild rename the variables around it.
+    eval: 'globalThis.eval',
     __ETCDSCOPE_VERSION__: JSON.stringify(version),
   },
-  plugins: packagePlugins,
   logLevel: 'warning',
 };
 
@@ -52,9 +58,16 @@ const banner = {
   js: "import{createRequire as __createRequire}from'node:module';const require=__createRequire(import.meta.url);",
 };
 
-/** Builds another program into one file, with the same settings. */
+/** Builds another program into one file, with the same settings. A `.tsx` file uses Ink, and gets its edits. */
 export const buildFile = (entry, outfile) =>
-  build({ ...settings, external: ['lmdb'], entryPoints: [entry], outfile, banner });
+  build({
+    ...settings,
+    external: ['lmdb'],
+    entryPoints: [entry],
+    plugins: entry.endsWith('.tsx') ? [editPackages(packageEdits)] : [],
+    outfile,
+    banner,
+  });
 
 /**
  * Builds the program's entry. It uses very old syntax, because old versions of Node must understand it before
@@ -105,6 +118,7 @@ async function buildParts() {
       __ETCDSCOPE_VALUE_WORKER__: JSON.stringify(valueWorker.outputFiles[0].text),
     },
     entryPoints: { cli: 'source/cli.ts' },
+    plugins: [editPackages(packageEdits)],
     outdir: root,
     outExtension: { '.js': '.mjs' },
     splitting: true,
