@@ -55,10 +55,8 @@ for (const version of ['3.4', '3.6'] as const) {
     const etcd = await startEtcd({ version, members: 2, flags: [quota] });
     t.after(() => etcd.stop());
     const endpoints = `--endpoints=${etcd.endpoints[0]}`;
-    await eventually('the plan of a new member names the quota', async () => {
-      const add = ['member', 'add', 'm3', 'http://127.0.0.1:2390', '--dry-run', '-w', 'json', endpoints];
-      return (await runProgram(add)).stdout.includes(quota);
-    });
+    const add = ['member', 'add', 'm3', 'http://127.0.0.1:2390', '--dry-run', '-w', 'json', endpoints];
+    assert.match((await runProgram(add)).stdout, new RegExp(quota, 'u'));
   });
 }
 

@@ -7,7 +7,7 @@ import type { EtcdVersion } from '../etcd/etcd-binaries.js';
 import { startEtcd } from '../etcd/start-etcd.js';
 import { eventually } from '../eventually.js';
 import { type PeerProxy, startPeerProxy } from '../network/peer-network.js';
-import { readEndpointStatus } from './endpoint-status.js';
+import { readEndpointStatus, waitForLeadership } from './endpoint-status.js';
 import { problemsIn, triage } from './run-triage.js';
 
 /**
@@ -38,10 +38,8 @@ export async function findCutOffMember(t: TestContext, version: EtcdVersion): Pr
     }
   }
   const title = `m${index + 1} sees no leader, the others see m${leaderIndex + 1}`;
-  const found = await eventually(title, async () => {
-    const result = await triage(etcd.endpoints);
-    return problemsIn(result).includes(title) && result;
-  });
+  await waitForLeadership(t, etcd.endpoints.slice(index, index + 1), 'no leader');
+  const found = await triage(etcd.endpoints);
   assert.deepEqual(problemsIn(found), [title]);
   assert.match(found.findings[0]?.why ?? '', /the next failure stops the cluster$/u);
   assert.ok(found.findings.some((finding) => finding.title === 'quorum 2/3, survives 0 failures'));

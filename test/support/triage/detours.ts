@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import type { TestContext } from 'node:test';
+import { connect } from '../etcd/connect.js';
 import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
-import { eventually } from '../eventually.js';
+import { eventuallySucceeds } from '../eventually.js';
 import { freePorts } from '../network/free-ports.js';
 import { start } from './advice.js';
-import { readEndpointStatus } from './endpoint-status.js';
+import { readEndpointStatus, waitForLeadership } from './endpoint-status.js';
 import { problemsIn, triage } from './run-triage.js';
 
 /** Ways to a cluster that hide its members. */
@@ -20,14 +21,12 @@ export async function lookThroughTunnel(t: TestContext, version: EtcdVersion): P
     await etcd.terminate(index);
     await etcd.restart([`--advertise-client-urls=http://127.0.0.1:${port}`]);
   }
+  await waitForLeadership(t, etcd.endpoints, 'leader');
   const { leaderIndex } = await readEndpointStatus(etcd);
   const expect = async (index: number, reason: string): Promise<void> => {
     const others = ['m1', 'm2', 'm3'].filter((_, at) => at !== index).join(' and ');
     const title = `${others} do not respond here, but ${reason}`;
-    const result = await eventually(title, async () => {
-      const now = await triage([etcd.endpoints[index] ?? '']);
-      return problemsIn(now).includes(title) && now;
-    });
+    const result = await triage([etcd.endpoints[index] ?? '']);
     assert.deepEqual(problemsIn(result), [title]);
     assert.deepEqual(result.findings[0]?.commands, []);
   };
@@ -51,10 +50,10 @@ export async function lookThroughProxy(t: TestContext, version: EtcdVersion): Pr
     { stdio: 'ignore' },
   );
   t.after(() => proxy.kill('SIGKILL'));
-  const result = await eventually('the proxy responds', async () => {
-    const now = await triage([`http://${address}`]);
-    return now.findings.some(({ rule, severity }) => rule === 'leader' && severity === 'ok') && now;
-  });
+  const client = connect(t, { endpoints: [`http://${address}`] });
+  await eventuallySucceeds('the proxy responds', () => client.kv.range({ key: Buffer.from('k') }));
+  const result = await triage([`http://${address}`]);
+  assert.equal(result.findings.find(({ rule }) => rule === 'leader')?.severity, 'ok');
   assert.deepEqual([problemsIn(result), result.code], [[], 3]);
   const margin = result.findings.find(({ rule }) => rule === 'quorum');
   assert.match(margin?.evidence ?? '', /a gRPC proxy responds, .* name their own URLs with --endpoints/u);

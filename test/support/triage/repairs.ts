@@ -4,6 +4,7 @@ import type { EtcdVersion } from '../etcd/etcd-binaries.js';
 import type { RunningEtcd } from '../etcd/start-etcd.js';
 import { eventually, eventuallySucceeds } from '../eventually.js';
 import { makeDirectory, start, typeAdvice } from './advice.js';
+import { waitForLeadership } from './endpoint-status.js';
 import { joinMember } from './join-member.js';
 import { problemsIn, type TriageFinding, triage } from './run-triage.js';
 
@@ -111,10 +112,8 @@ export async function removeReplacedMember(t: TestContext, version: EtcdVersion)
   const added = await joinMember(t, etcd, 'm4');
   await etcd.kill(0);
   const others = [...etcd.endpoints.slice(1), added.url];
-  const found = await eventually('the others have a leader', async () => {
-    const result = await triage(others);
-    return problemsIn(result).length === 1 && result;
-  });
+  await waitForLeadership(t, others, 'leader');
+  const found = await triage(others);
   assert.deepEqual(problemsIn(found), ['m1 does not respond: the next failure stops the cluster']);
   const [remove = '', ...more] = found.findings[0]?.commands ?? [];
   assert.deepEqual(more, []);
@@ -127,16 +126,15 @@ export async function removeReplacedMember(t: TestContext, version: EtcdVersion)
 export async function loseThreeOfFive(t: TestContext, version: EtcdVersion): Promise<void> {
   const etcd = await start(t, version, 5);
   const expectOne = async (title: string, code: number): Promise<void> => {
-    const result = await eventually(title, async () => {
-      // A read without a quorum takes as long as it may.
-      const now = await triage(etcd.endpoints, ['--command-timeout=10s']);
-      return now.findings.some((finding) => finding.title === title) && now;
-    });
+    // A read without a quorum takes as long as it may.
+    const result = await triage(etcd.endpoints, ['--command-timeout=10s']);
     assert.deepEqual([problemsIn(result), result.code], [[title], code]);
   };
   await etcd.kill(3);
   await etcd.kill(4);
+  await waitForLeadership(t, etcd.endpoints.slice(0, 3), 'leader');
   await expectOne('m4 and m5 do not respond: the next failure stops the cluster', 1);
   await etcd.kill(2);
+  await waitForLeadership(t, etcd.endpoints.slice(0, 2), 'no leader');
   await expectOne('quorum is lost: m3, m4 and m5 do not respond', 2);
 }
