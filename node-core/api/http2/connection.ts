@@ -1,13 +1,5 @@
 /** Turns the frames of HTTP/2 into streams, and streams into frames. */
 
-import { FieldReader } from './field-reader.js';
-import { FrameParser } from './frame-parser.js';
-import { withoutPadding } from './frame-payload.js';
-import { checkFrame } from './frame-rules.js';
-import type { FieldList } from './hpack-decoder.js';
-import type { ConnectionLimits } from './limits.js';
-import { parseSettings } from './peer-settings.js';
-import { PrefaceReader } from './preface.js';
 import {
   ConnectionError,
   defaultMaxFrameBytes,
@@ -17,7 +9,15 @@ import {
   FrameType,
   largestStreamId,
   SettingId,
-} from './protocol.js';
+} from '../../formats/http2.js';
+import { FieldReader } from './field-reader.js';
+import { FrameParser } from './frame-parser.js';
+import { withoutPadding } from './frame-payload.js';
+import { checkFrame } from './frame-rules.js';
+import type { FieldList } from './hpack-decoder.js';
+import type { ConnectionLimits } from './limits.js';
+import { parseSettings } from './peer-settings.js';
+import { PrefaceReader } from './preface.js';
 import { RateLimit } from './rate-limit.js';
 import { ReceiveWindow } from './receive-window.js';
 import { areTrailers, parseRequest } from './request-headers.js';

@@ -1,7 +1,7 @@
+import { ConnectionError, ErrorCode, Flag, FrameType } from '../../formats/http2.js';
 import { withoutPadding, withoutPriority } from './frame-payload.js';
 import { type FieldList, HpackDecoder } from './hpack-decoder.js';
 import type { ConnectionLimits } from './limits.js';
-import { ConnectionError, ErrorCode, Flag, FrameType } from './protocol.js';
 
 // Reads header and trailer fields, which can arrive in several frames.
 

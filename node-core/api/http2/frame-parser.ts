@@ -1,4 +1,4 @@
-import { ConnectionError, ErrorCode, frameHeaderBytes } from './protocol.js';
+import { ConnectionError, ErrorCode, frameHeaderBytes } from '../../formats/http2.js';
 
 export type FrameListener = (type: number, flags: number, streamId: number, payload: Buffer) => void;
 

@@ -1,4 +1,4 @@
-import { ConnectionError, ErrorCode, Flag } from './protocol.js';
+import { ConnectionError, ErrorCode, Flag } from '../../formats/http2.js';
 
 const priorityBytes = 5;
 

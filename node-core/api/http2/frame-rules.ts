@@ -1,6 +1,6 @@
 /** Checks an HTTP/2 frame against the rules for its type. */
 
-import { ConnectionError, ErrorCode, FrameType } from './protocol.js';
+import { ConnectionError, ErrorCode, FrameType } from '../../formats/http2.js';
 
 interface FrameRule {
   readonly name: string;

@@ -1,4 +1,10 @@
-import { defaultMaxFrameBytes, type ErrorCode, Flag, FrameType, frameHeaderBytes } from './protocol.js';
+import {
+  defaultMaxFrameBytes,
+  type ErrorCode,
+  Flag,
+  FrameType,
+  frameHeaderBytes,
+} from '../../formats/http2.js';
 
 const firstSlabBytes = 4 << 10;
 const slabBytes = 64 << 10;

@@ -1,9 +1,9 @@
 /** Decodes the compressed headers of HTTP/2. */
 
+import { ConnectionError, defaultHeaderTableBytes, ErrorCode } from '../../formats/http2.js';
 import { DynamicTable } from './dynamic-table.js';
 import { type HeaderField, headerField } from './header-field.js';
 import { decodeHuffman } from './huffman.js';
-import { ConnectionError, defaultHeaderTableBytes, ErrorCode } from './protocol.js';
 import { staticTable } from './static-table.js';
 
 /** Larger than any valid length or index. It also keeps the calculations below within 32 bits. */

@@ -7,7 +7,7 @@ import {
   largestMaxFrameBytes,
   largestWindowBytes,
   SettingId,
-} from './protocol.js';
+} from '../../formats/http2.js';
 
 const settingBytes = 6;
 

@@ -1,4 +1,4 @@
-import { ConnectionError, clientPreface, ErrorCode } from './protocol.js';
+import { ConnectionError, clientPreface, ErrorCode } from '../../formats/http2.js';
 
 const preface = Buffer.from(clientPreface);
 

@@ -1,7 +1,7 @@
+import { defaultHeaderTableBytes, defaultWindowBytes, largestWindowBytes } from '../../formats/http2.js';
 import { FrameWriter } from './frame-writer.js';
 import { noTable } from './hpack-encoder.js';
 import type { PeerSettings } from './peer-settings.js';
-import { defaultHeaderTableBytes, defaultWindowBytes, largestWindowBytes } from './protocol.js';
 import type { ServerStream } from './stream.js';
 
 /**

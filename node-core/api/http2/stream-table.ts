@@ -1,4 +1,4 @@
-import { ConnectionError, ErrorCode } from './protocol.js';
+import { ConnectionError, ErrorCode } from '../../formats/http2.js';
 import type { ServerStream } from './stream.js';
 
 /** Number of closed streams to remember. Late frames rarely belong to older ones. */

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { encodeFields } from '../../../node-core/api/http2/hpack-encoder.js';
-import { Flag, FrameType } from '../../../node-core/api/http2/protocol.js';
+import { Flag, FrameType } from '../../../node-core/formats/http2.js';
 import type { Dice } from '../../support/dice.js';
 import { data, frame, hello, request, settingsPayload, uint32 } from '../../support/node-core/raw-frames.js';
 

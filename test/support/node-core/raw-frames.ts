@@ -1,6 +1,6 @@
 import { FrameParser } from '../../../node-core/api/http2/frame-parser.js';
 import { encodeFields } from '../../../node-core/api/http2/hpack-encoder.js';
-import { clientPreface, Flag, FrameType } from '../../../node-core/api/http2/protocol.js';
+import { clientPreface, Flag, FrameType } from '../../../node-core/formats/http2.js';
 
 export interface Frame {
   readonly type: number;

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { HeaderField } from '../../../node-core/api/http2/header-field.js';
 import { HpackDecoder } from '../../../node-core/api/http2/hpack-decoder.js';
-import { Flag, FrameType } from '../../../node-core/api/http2/protocol.js';
+import { Flag, FrameType } from '../../../node-core/formats/http2.js';
 import { data, type Frame, fields, hello, parseFrames, request } from '../node-core/raw-frames.js';
 
 /** A call that may be invalid. */

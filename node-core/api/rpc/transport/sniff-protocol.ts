@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { clientPreface } from '../../http2/protocol.js';
+import { clientPreface } from '../../../formats/http2.js';
 
 /**
  * Detects the protocol of a connection by its first bytes, without consuming them. `PRI` and `POST` differ

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { HpackDecoder } from '../../../../../node-core/api/http2/hpack-decoder.js';
 import { encodeFields } from '../../../../../node-core/api/http2/hpack-encoder.js';
 import { decodeHuffman } from '../../../../../node-core/api/http2/huffman.js';
-import { ErrorCode } from '../../../../../node-core/api/http2/protocol.js';
+import { ErrorCode } from '../../../../../node-core/formats/http2.js';
 
 type Pairs = readonly (readonly [name: string, value: string])[];
 

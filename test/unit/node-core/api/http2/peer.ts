@@ -1,8 +1,8 @@
 import { Connection } from '../../../../../node-core/api/http2/connection.js';
 import { encodeFields } from '../../../../../node-core/api/http2/hpack-encoder.js';
 import { type ConnectionLimits, defaultLimits } from '../../../../../node-core/api/http2/limits.js';
-import { FrameType } from '../../../../../node-core/api/http2/protocol.js';
 import type { ServerStream } from '../../../../../node-core/api/http2/stream.js';
+import { FrameType } from '../../../../../node-core/formats/http2.js';
 import { type Frame, hello, parseFrames } from '../../../../support/node-core/raw-frames.js';
 
 export const okHeaders: Buffer = encodeFields([[':status', '200']]);

@@ -6,7 +6,7 @@ import {
   Flag,
   FrameType,
   SettingId,
-} from '../../../../../node-core/api/http2/protocol.js';
+} from '../../../../../node-core/formats/http2.js';
 import {
   data,
   fields,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorCode, Flag, FrameType, SettingId } from '../../../../../node-core/api/http2/protocol.js';
+import { ErrorCode, Flag, FrameType, SettingId } from '../../../../../node-core/formats/http2.js';
 import {
   data,
   fields,
