@@ -1,9 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { KVService, PutRequest } from '../../proto/generated/etcdserverpb.js';
+import type { BulkConnection } from '../../source/etcd/client/api.js';
 import type { Bench, Goal } from './bench.js';
 import { type ClusterTarget, portOf, startClusters, stopClusters } from './support/clusters.js';
 import { alternate } from './support/compare.js';
-import { grpcFrame, Http2Caller } from './support/http2-caller.js';
+import { connectBulk } from './support/connect-bulk.js';
 import { median } from './support/statistics.js';
 
 const goal: Goal = { must: 1.2, aim: 1 };
@@ -43,7 +44,7 @@ async function measureOutage(target: ClusterTarget): Promise<number> {
   await target.settle();
   const { cluster, leader } = target;
   const others = cluster.members.filter((member) => member !== leader);
-  const callers = await Promise.all(others.map((member) => Http2Caller.open(portOf(member))));
+  const callers = await Promise.all(others.map((member) => connectBulk(portOf(member))));
   const killedMs = performance.now();
   await leader.end('SIGKILL');
   // Nothing can commit a put that begins now but a new leader. Puts that the old one would get are lost.
@@ -56,18 +57,15 @@ async function measureOutage(target: ClusterTarget): Promise<number> {
 }
 
 /** Resolves with the time of the first response. */
-async function firstPut(callers: readonly Http2Caller[]): Promise<number> {
-  const body = grpcFrame(PutRequest.encode({ key: Buffer.from('/failover'), value: Buffer.from('v') }));
+async function firstPut(callers: readonly BulkConnection[]): Promise<number> {
+  const body = PutRequest.encode({ key: Buffer.from('/failover'), value: Buffer.from('v') });
   let servedMs: number | undefined;
-  const listener = {
-    data: () => undefined,
-    end: (ok: boolean) => {
-      servedMs ??= ok ? performance.now() : undefined;
-    },
+  const end = (isOk: boolean): void => {
+    servedMs ??= isOk ? performance.now() : undefined;
   };
   while (servedMs === undefined) {
     for (const caller of callers) {
-      caller.call(KVService.put.path, body, listener);
+      caller.call(KVService.put.path, body, end);
     }
     await pause(putEveryMs);
   }

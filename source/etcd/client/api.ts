@@ -169,13 +169,21 @@ export interface ServedCertificate {
   readonly validToMs: number;
 }
 
-/** Sends calls with very little CPU time, but says only whether they were answered. */
+export interface BulkCallOptions {
+  /** Gets the response in pieces, with gRPC's length prefixes. A piece is valid only during the callback. */
+  readonly onData?: (piece: Buffer) => void;
+  /** Keeps the request stream open, as a watch does. */
+  readonly staysOpen?: boolean;
+}
+
+/** Sends calls with very little CPU time, and does not decode their responses. */
 export interface BulkConnection {
   /**
-   * Sends a call of one message, which must be smaller than 16 kB. `end` is called once: with false when the server
-   * refuses the call or the connection breaks. The usual client finds out why.
+   * Sends a call of one message, which is copied. It must be smaller than 32 KiB, half of the initial flow-control
+   * window, because it is sent only as a whole. `end` is called once: with false when the server refuses the call
+   * or the connection breaks. The regular client finds out why.
    */
-  call(path: string, message: Uint8Array, end: (isAnswered: boolean) => void): void;
+  call(path: string, message: Uint8Array, end: (isOk: boolean) => void, options?: BulkCallOptions): void;
   /** Ends all calls. */
   close(): void;
 }

@@ -2,17 +2,21 @@
 
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import {
+  defaultMaxFrameBytes,
+  defaultWindowBytes,
+  Flag,
+  FrameType,
+  frameHeaderBytes,
+} from '../../../node-core/formats/http2.js';
 import { debugLog } from '../../base/debug/debug-log.js';
-import type { BulkConnection } from './api.js';
+import type { BulkCallOptions, BulkConnection } from './api.js';
 import type { EndpointAddress } from './endpoint-address.js';
 import {
   buildFrame,
   buildHeaderBlock,
   buildPreface,
-  frameFlag,
-  frameHeaderBytes,
-  frameType,
-  initialWindow,
+  buildWindowUpdate,
   readStreamsMax,
   writeFrameHeader,
 } from './http2-frames.js';
@@ -56,20 +60,24 @@ export function openBulkConnection(target: BulkTarget, signal: AbortSignal): Pro
 interface WaitingCall {
   readonly path: string;
   readonly message: Uint8Array;
-  readonly end: (isAnswered: boolean) => void;
+  readonly end: (isOk: boolean) => void;
+  readonly options: BulkCallOptions | undefined;
 }
 
 interface OpenCall {
-  readonly end: (isAnswered: boolean) => void;
-  hasAnswer: boolean;
+  readonly end: (isOk: boolean) => void;
+  readonly onData: BulkCallOptions['onData'];
+  hasResponse: boolean;
 }
 
 const outputBytes = 64 * 1024;
 /** In front of each message gRPC has a byte for compression, and the length. */
 const grpcPrefixBytes = 5;
+/** The connection's window is replenished each time that this much was received. */
+const windowUpdateBytes = 1024 * 1024;
 
 /**
- * Writes the frames of calls itself, and those of one turn of the event loop at once. It does not decode answers or
+ * Writes the frames of calls itself, and those of one turn of the event loop at once. It does not decode responses or
  * headers. So it takes about a tenth of the CPU time that grpc-js takes.
  */
 class Http2Connection implements BulkConnection {
@@ -81,7 +89,8 @@ class Http2Connection implements BulkConnection {
   readonly #waiting: WaitingCall[] = [];
   #nextStream = 1;
   #streamsMax = Number.POSITIVE_INFINITY;
-  #window = initialWindow;
+  #window = defaultWindowBytes;
+  #unacknowledgedBytes = 0;
   #input: Buffer = Buffer.alloc(0);
   #output = Buffer.allocUnsafe(outputBytes);
   #outputEnd = 0;
@@ -97,51 +106,68 @@ class Http2Connection implements BulkConnection {
     debugLog?.event('bulk-open', { endpoint: target.address.endpoint });
   }
 
-  call(path: string, message: Uint8Array, end: (isAnswered: boolean) => void): void {
+  call(path: string, message: Uint8Array, end: (isOk: boolean) => void, options?: BulkCallOptions): void {
     if (this.#isEnded) {
       setImmediate(() => end(false));
-      return;
+    } else if (this.#waiting.length === 0 && this.#maySend(message)) {
+      this.#send({ path, message, end, options });
+    } else {
+      this.#waiting.push({ path, message: Buffer.from(message), end, options });
     }
-    this.#waiting.push({ path, message, end });
-    this.#sendAllowed();
   }
 
   close(): void {
     this.#socket.destroy();
   }
 
-  #sendAllowed(): void {
-    for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
-      const bytes = grpcPrefixBytes + next.message.length;
-      if (this.#open.size >= this.#streamsMax || bytes > this.#window) {
-        return;
-      }
+  #maySend(message: Uint8Array): boolean {
+    return this.#open.size < this.#streamsMax && grpcPrefixBytes + message.length <= this.#window;
+  }
+
+  #sendWaiting(): void {
+    for (
+      let next = this.#waiting[0];
+      next !== undefined && this.#maySend(next.message);
+      next = this.#waiting[0]
+    ) {
       this.#waiting.shift();
-      this.#window -= bytes;
       this.#send(next);
     }
   }
 
-  #send({ path, message, end }: WaitingCall): void {
+  #send({ path, message, end, options }: WaitingCall): void {
     const stream = this.#nextStream;
     this.#nextStream += 2;
-    this.#open.set(stream, { end, hasAnswer: false });
+    this.#window -= grpcPrefixBytes + message.length;
+    this.#open.set(stream, { end, onData: options?.onData, hasResponse: false });
     const headers = this.#headerBlockOf(path);
-    const length = grpcPrefixBytes + message.length;
-    const at = this.#reserve(2 * frameHeaderBytes + headers.length + length);
-    const bytes = this.#output;
-    writeFrameHeader(bytes, at, {
-      length: headers.length,
-      type: frameType.headers,
-      flags: frameFlag.endHeaders,
+    const headersAt = this.#beginFrame(FrameType.HEADERS, Flag.END_HEADERS, stream, headers.length);
+    this.#output.set(headers, headersAt);
+    const lastFlags = options?.staysOpen === true ? 0 : Flag.END_STREAM;
+    const firstBytes = Math.min(message.length, defaultMaxFrameBytes - grpcPrefixBytes);
+    const isWhole = firstBytes === message.length;
+    const at = this.#beginFrame(
+      FrameType.DATA,
+      isWhole ? lastFlags : 0,
       stream,
-    });
-    bytes.set(headers, at + frameHeaderBytes);
-    const dataAt = at + frameHeaderBytes + headers.length;
-    writeFrameHeader(bytes, dataAt, { length, type: frameType.data, flags: frameFlag.endStream, stream });
-    bytes[dataAt + frameHeaderBytes] = 0;
-    bytes.writeUInt32BE(message.length, dataAt + frameHeaderBytes + 1);
-    bytes.set(message, dataAt + frameHeaderBytes + grpcPrefixBytes);
+      grpcPrefixBytes + firstBytes,
+    );
+    this.#output[at] = 0;
+    this.#output.writeUInt32BE(message.length, at + 1);
+    this.#output.set(isWhole ? message : message.subarray(0, firstBytes), at + grpcPrefixBytes);
+    for (let from = firstBytes; from < message.length; from += defaultMaxFrameBytes) {
+      const piece = message.subarray(from, from + defaultMaxFrameBytes);
+      const flags = from + piece.length === message.length ? lastFlags : 0;
+      const pieceAt = this.#beginFrame(FrameType.DATA, flags, stream, piece.length);
+      this.#output.set(piece, pieceAt);
+    }
+  }
+
+  /** Writes a frame's header. It may replace `#output`. @returns the position of the payload there */
+  #beginFrame(type: number, flags: number, stream: number, length: number): number {
+    const at = this.#reserve(frameHeaderBytes + length);
+    writeFrameHeader(this.#output, at, { length, type, flags, stream });
+    return at + frameHeaderBytes;
   }
 
   #headerBlockOf(path: string): Buffer {
@@ -187,8 +213,7 @@ class Http2Connection implements BulkConnection {
     }
   }
 
-  #sendFrame(type: number, flags: number, payload: Uint8Array): void {
-    const frame = buildFrame(type, flags, 0, payload);
+  #sendFrame(frame: Buffer): void {
     const at = this.#reserve(frame.length);
     this.#output.set(frame, at);
   }
@@ -205,7 +230,7 @@ class Http2Connection implements BulkConnection {
       at = end;
     }
     this.#input = bytes.subarray(at);
-    this.#sendAllowed();
+    this.#sendWaiting();
   }
 
   #handle(bytes: Buffer, at: number, payload: Buffer): void {
@@ -214,18 +239,18 @@ class Http2Connection implements BulkConnection {
     const stream = bytes.readUInt32BE(at + 5) & 0x7fff_ffff;
     const call = this.#open.get(stream);
     switch (type) {
-      case frameType.data:
-      case frameType.headers:
-        if (call !== undefined) {
-          // A refused call has no message, but only headers.
-          call.hasAnswer ||= type === frameType.data && payload.length > 0;
-          this.#endIf((flags & frameFlag.endStream) !== 0, stream, call.hasAnswer);
+      case FrameType.DATA:
+      case FrameType.HEADERS:
+        if (type === FrameType.DATA && payload.length > 0) {
+          this.#receiveData(call, payload);
         }
+        // A refused call has no message, but only headers.
+        this.#endIf((flags & Flag.END_STREAM) !== 0, stream, call?.hasResponse === true);
         return;
-      case frameType.resetStream:
+      case FrameType.RST_STREAM:
         this.#endIf(true, stream, false);
         return;
-      case frameType.windowUpdate:
+      case FrameType.WINDOW_UPDATE:
         this.#window += stream === 0 && payload.length === 4 ? payload.readUInt32BE(0) & 0x7fff_ffff : 0;
         return;
       default:
@@ -233,23 +258,35 @@ class Http2Connection implements BulkConnection {
     }
   }
 
+  #receiveData(call: OpenCall | undefined, payload: Buffer): void {
+    if (call !== undefined) {
+      call.hasResponse = true;
+      call.onData?.(payload);
+    }
+    this.#unacknowledgedBytes += payload.length;
+    if (this.#unacknowledgedBytes >= windowUpdateBytes) {
+      this.#sendFrame(buildWindowUpdate(this.#unacknowledgedBytes));
+      this.#unacknowledgedBytes = 0;
+    }
+  }
+
   #handleControl(type: number, flags: number, payload: Buffer): void {
-    const isAnswer = (flags & frameFlag.acknowledge) !== 0;
-    if (type === frameType.settings && !isAnswer) {
+    const isAck = (flags & Flag.ACK) !== 0;
+    if (type === FrameType.SETTINGS && !isAck) {
       this.#streamsMax = readStreamsMax(payload) ?? this.#streamsMax;
-      this.#sendFrame(frameType.settings, frameFlag.acknowledge, Buffer.alloc(0));
-    } else if (type === frameType.ping && !isAnswer) {
-      this.#sendFrame(frameType.ping, frameFlag.acknowledge, payload);
-    } else if (type === frameType.goAway) {
+      this.#sendFrame(buildFrame(FrameType.SETTINGS, Flag.ACK, 0, Buffer.alloc(0)));
+    } else if (type === FrameType.PING && !isAck) {
+      this.#sendFrame(buildFrame(FrameType.PING, Flag.ACK, 0, payload));
+    } else if (type === FrameType.GOAWAY) {
       this.#socket.destroy();
     }
   }
 
-  #endIf(isOver: boolean, stream: number, isAnswered: boolean): void {
+  #endIf(isOver: boolean, stream: number, isOk: boolean): void {
     const call = isOver ? this.#open.get(stream) : undefined;
     if (call !== undefined) {
       this.#open.delete(stream);
-      call.end(isAnswered);
+      call.end(isOk);
     }
   }
 

@@ -1,21 +1,13 @@
 /** Frames of HTTP/2 (RFC 9113) and header blocks (RFC 7541) for a client that sends the same call very often. */
 
-export const frameType = {
-  data: 0,
-  headers: 1,
-  resetStream: 3,
-  settings: 4,
-  ping: 6,
-  goAway: 7,
-  windowUpdate: 8,
-} as const;
-export const frameFlag = { endStream: 1, acknowledge: 1, endHeaders: 4 } as const;
-export const frameHeaderBytes = 9;
-/** The number of bytes that may be sent on a connection before the server allows more. */
-export const initialWindow = 65_535;
-const largestWindow = 0x7fff_ffff;
-
-const settingId = { enablePush: 2, maxConcurrentStreams: 3, initialWindowSize: 4 } as const;
+import {
+  clientPreface,
+  defaultWindowBytes,
+  FrameType,
+  frameHeaderBytes,
+  largestWindowBytes,
+  SettingId,
+} from '../../../node-core/formats/http2.js';
 
 export function writeFrameHeader(
   bytes: Buffer,
@@ -35,25 +27,30 @@ export function buildFrame(type: number, flags: number, stream: number, payload:
   return bytes;
 }
 
-/** The start of a connection. It allows the server to send as much as it likes, because answers are small. */
+/** Allows the server to send that many more bytes on the connection. */
+export function buildWindowUpdate(bytes: number): Buffer {
+  const increment = Buffer.alloc(4);
+  increment.writeUInt32BE(bytes);
+  return buildFrame(FrameType.WINDOW_UPDATE, 0, 0, increment);
+}
+
+/** The start of a connection. It opens the largest flow-control windows, because responses are never buffered. */
 export function buildPreface(): Buffer {
   const settings = Buffer.alloc(12);
-  settings.writeUInt16BE(settingId.enablePush, 0);
-  settings.writeUInt16BE(settingId.initialWindowSize, 6);
-  settings.writeUInt32BE(largestWindow, 8);
-  const window = Buffer.alloc(4);
-  window.writeUInt32BE(largestWindow - initialWindow);
+  settings.writeUInt16BE(SettingId.ENABLE_PUSH, 0);
+  settings.writeUInt16BE(SettingId.INITIAL_WINDOW_SIZE, 6);
+  settings.writeUInt32BE(largestWindowBytes, 8);
   return Buffer.concat([
-    Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1'),
-    buildFrame(frameType.settings, 0, 0, settings),
-    buildFrame(frameType.windowUpdate, 0, 0, window),
+    Buffer.from(clientPreface, 'latin1'),
+    buildFrame(FrameType.SETTINGS, 0, 0, settings),
+    buildWindowUpdate(largestWindowBytes - defaultWindowBytes),
   ]);
 }
 
 /** The number of streams that a SETTINGS frame allows at a time. Undefined when it does not say. */
 export function readStreamsMax(settings: Buffer): number | undefined {
   for (let at = 0; at + 6 <= settings.length; at += 6) {
-    if (settings.readUInt16BE(at) === settingId.maxConcurrentStreams) {
+    if (settings.readUInt16BE(at) === SettingId.MAX_CONCURRENT_STREAMS) {
       return settings.readUInt32BE(at + 2);
     }
   }

@@ -1,5 +1,6 @@
 /** The process of the load generator. It runs jobs from its parent, one at a time, and answers each. */
-import { Http2Caller } from './http2-caller.js';
+import type { BulkConnection } from '../../../source/etcd/client/api.js';
+import { connectBulk } from './connect-bulk.js';
 import type { Job, JobNotice, LoadJob, LoadResult } from './load-job.js';
 import { requestBodies } from './request-bodies.js';
 import { percentile } from './statistics.js';
@@ -28,7 +29,7 @@ async function runLoad(job: LoadJob): Promise<LoadResult> {
   const ports = [job.port, ...(job.otherPorts ?? [])];
   const callers = await Promise.all(
     Array.from({ length: Math.min(job.clients, job.connections) }, (_, position) =>
-      Http2Caller.open(ports[position % ports.length] ?? job.port),
+      connectBulk(ports[position % ports.length] ?? job.port),
     ),
   );
   const load = new Load(job);
@@ -77,7 +78,7 @@ class Load {
   }
 
   /** Acts as one client: it starts the next call when the previous one is answered. */
-  keepBusy(caller: Http2Caller, done: () => void): void {
+  keepBusy(caller: BulkConnection, done: () => void): void {
     let calledAt = 0;
     const call = (): void => {
       calledAt = performance.now();
@@ -89,22 +90,22 @@ class Load {
       }
       this.#left -= 1;
       this.#underWay += 1;
-      caller.call(this.#bodies.path, this.#bodies.next(), listener);
+      caller.call(this.#bodies.path, this.#bodies.next(), end, options);
     };
-    const listener = {
-      data: (piece: Buffer) => {
+    const options = {
+      onData: (piece: Buffer) => {
         this.bytes += piece.length;
       },
-      end: (ok: boolean) => {
-        this.#underWay -= 1;
-        if (ok) {
-          this.latencies.push(performance.now() - calledAt);
-        } else {
-          this.failed += 1;
-          this.#left = this.failed > failuresMax ? 0 : this.#left;
-        }
-        call();
-      },
+    };
+    const end = (isOk: boolean): void => {
+      this.#underWay -= 1;
+      if (isOk) {
+        this.latencies.push(performance.now() - calledAt);
+      } else {
+        this.failed += 1;
+        this.#left = this.failed > failuresMax ? 0 : this.#left;
+      }
+      call();
     };
     call();
   }

@@ -5,7 +5,6 @@ import {
   RequestOp,
   TxnRequest,
 } from '../../../proto/generated/etcdserverpb.js';
-import { grpcFrame } from './http2-caller.js';
 import type { LoadRequest } from './load-job.js';
 
 /** Creates the bodies of requests. Each body is only valid until the next one is made. */
@@ -38,7 +37,7 @@ export function requestBodies(request: LoadRequest): RequestBodies {
     case 'scan': {
       const { start, end, countOnly } = request;
       const message = { key: Buffer.from(start), rangeEnd: Buffer.from(end), countOnly };
-      const body = grpcFrame(RangeRequest.encode(message));
+      const body = Buffer.from(RangeRequest.encode(message));
       return { path: KVService.range.path, next: () => body };
     }
   }
@@ -53,7 +52,7 @@ function putOf({ prefix, valueBytes }: { readonly prefix: string; readonly value
 }
 
 function numberedBodies(path: string, message: Uint8Array, keys: number, step: number): RequestBodies {
-  const body = grpcFrame(message);
+  const body = Buffer.from(message);
   const places: number[] = [];
   for (let at = body.indexOf(digits); at >= 0; at = body.indexOf(digits, at + digits.length)) {
     places.push(at);

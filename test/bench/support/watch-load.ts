@@ -1,11 +1,12 @@
 import { WatchCreateRequest, WatchRequest, WatchService } from '../../../proto/generated/etcdserverpb.js';
-import { grpcFrame, Http2Caller } from './http2-caller.js';
+import type { BulkConnection } from '../../../source/etcd/client/api.js';
+import { connectBulk } from './connect-bulk.js';
 import type { WatchJob, WatchResult } from './load-job.js';
 
 /** Opens the job's watches, each on its own stream, and counts events until all have arrived. */
 export async function runWatch(job: WatchJob, onReady: () => void): Promise<WatchResult> {
   const callers = await Promise.all(
-    Array.from({ length: Math.min(job.watchers, job.connections) }, () => Http2Caller.open(job.port)),
+    Array.from({ length: Math.min(job.watchers, job.connections) }, () => connectBulk(job.port)),
   );
   const cpuBefore = process.cpuUsage();
   const started = performance.now();
@@ -18,7 +19,11 @@ export async function runWatch(job: WatchJob, onReady: () => void): Promise<Watc
   return { events, seconds, generatorCpu: (user + system) / 1e6 / seconds, endedMs: Date.now() };
 }
 
-function countEvents(job: WatchJob, callers: readonly Http2Caller[], onReady: () => void): Promise<number> {
+function countEvents(
+  job: WatchJob,
+  callers: readonly BulkConnection[],
+  onReady: () => void,
+): Promise<number> {
   const body = createRequest(job);
   let created = 0;
   let events = 0;
@@ -38,19 +43,22 @@ function countEvents(job: WatchJob, callers: readonly Http2Caller[], onReady: ()
     };
     for (let watcher = 0; watcher < job.watchers; watcher++) {
       const pieces = new MessagePieces(message);
-      const data = (piece: Buffer): void => pieces.push(piece);
+      const onData = (piece: Buffer): void => pieces.push(piece);
       const end = (): void => reject(new Error(`a watch ended after ${events} events of ${job.events}`));
-      callers[watcher % callers.length]?.call(WatchService.watch.path, body, { data, end }, true);
+      callers[watcher % callers.length]?.call(WatchService.watch.path, body, end, {
+        onData,
+        staysOpen: true,
+      });
     }
   });
 }
 
-function createRequest({ prefix, startRevision }: WatchJob): Buffer {
+function createRequest({ prefix, startRevision }: WatchJob): Uint8Array {
   const key = Buffer.from(prefix);
   const rangeEnd = Buffer.from(key);
   rangeEnd[rangeEnd.length - 1] = (rangeEnd.at(-1) ?? 0) + 1;
   const createRequest = WatchCreateRequest.create({ key, rangeEnd, startRevision });
-  return grpcFrame(WatchRequest.encode({ createRequest }));
+  return WatchRequest.encode({ createRequest });
 }
 
 /** Finds the messages in the pieces of a stream. A message within one piece is not copied. */
