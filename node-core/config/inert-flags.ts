@@ -69,7 +69,7 @@ const inertFlags: ReadonlyMap<string, InertFlag> = new Map([
   ...listInertFlags('noted', 'Node.js has no pprof. Start Node.js with --cpu-prof or --inspect instead', [
     ['enable-pprof', 'boolean', 'false'],
   ]),
-  ...listInertFlags('noted', 'etcdscope node always syncs a write before it responds', [
+  ...listInertFlags('noted', 'etcdscope node always fsyncs a write before it responds', [
     ['unsafe-no-fsync', 'boolean', 'false'],
   ]),
   ...listInertFlags('noted', noApplyLog, [['warning-apply-duration', 'duration', '100ms']]),

@@ -67,7 +67,7 @@ export interface PeerConfig {
   readonly tls: TlsSettings | undefined;
   /** Another certificate for connections to peers. */
   readonly clientCertificate: CertificateFiles | undefined;
-  /** Refuses peers whose certificate does not name the address that they call from. */
+  /** Refuses peers whose certificate does not have their source address as a SAN. */
   readonly checksAddress: boolean;
   /**
    * Addresses of this member, the first of which its connections to peers come from. Undefined lets the system

@@ -66,7 +66,7 @@ export function findOwnId(
 ): bigint {
   const { members, version } = cluster;
   if (version === undefined) {
-    throw new JoinError('the running cluster has not decided its version yet: try again in some seconds');
+    throw new JoinError('the running cluster has not decided its version yet: retry in a few seconds');
   }
   if (compareVersions(version, oldestVersion) < 0 || compareVersions(version, ownVersion) > 0) {
     throw new JoinError(

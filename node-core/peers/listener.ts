@@ -13,7 +13,7 @@ export interface PeerListenerOptions {
   /** Path of a Unix socket, which replaces host and port. */
   readonly path?: string | undefined;
   readonly tls: TlsSource | undefined;
-  /** With TLS: refuses peers whose certificate does not name the address that they call from. */
+  /** With TLS: refuses peers whose certificate does not have their source address as a SAN. */
   readonly checksAddress: boolean;
   readonly handle: RequestListener;
 }

@@ -171,7 +171,7 @@ async function* checkSum(
     yield chunk;
   }
   if (request.trailers[checksumTrailer.toLowerCase()] !== String(checksum)) {
-    throw new ExpectedError('the database was damaged on its way');
+    throw new ExpectedError('the database was damaged in transit');
   }
 }
 

@@ -54,7 +54,7 @@ export class Progress {
 
   /** Records that an append with the entries from `next` on was sent. */
   recordSentEntries(entries: readonly Entry[]): void {
-    invariant(this.state !== 'snapshot', 'no append is sent while a snapshot is on its way', {
+    invariant(this.state !== 'snapshot', 'no append is sent while a snapshot is in flight', {
       next: this.next,
     });
     if (this.state === 'probe') {

@@ -64,7 +64,7 @@ export class Raft {
       heartbeatTicks,
       electionTicks,
     });
-    invariant(maxInflightMessages > 0, 'at least one message may be on its way', { maxInflightMessages });
+    invariant(maxInflightMessages > 0, 'at least one message may be in flight', { maxInflightMessages });
     const { hardState, confState } = storage.initialState();
     this.id = id;
     this.config = config;

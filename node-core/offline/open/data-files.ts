@@ -69,7 +69,7 @@ async function findFiles(path: string, walDirectory: string | undefined): Promis
   requireNoEtcd(database);
   if (!(await hasWal(realDisk, log))) {
     throw new OfflineError(
-      `${path} has no write-ahead log, which may have newer data: copy the directory of etcd's --wal-dir to member/wal, or look into the database alone with etcdscope open ${shellWord(database)}`,
+      `${path} has no write-ahead log, which may have newer data: copy the directory of etcd's --wal-dir to member/wal, or inspect the database alone with etcdscope open ${shellWord(database)}`,
     );
   }
   return { format: 'bbolt', database, received: findReceived(join(member, 'snap'), names), log };

@@ -33,9 +33,9 @@ export async function requireConsent(places: EtcdPlaces, consent: Consent): Prom
     const flags = `--data-dir ${shellWord(directory)} --take-over${isShared ? ' --force-new-cluster' : ''}`;
     throw new TakeOverError(
       `${directory} has the data of an etcd that may still be running: ${await describeData({ ...places, ...etcd })}. ` +
-        `Once that etcd is stopped for good${isShared ? ', and the other members, too' : ''}, take its data over: ` +
+        `Once that etcd is stopped permanently${isShared ? ', and the other members, too' : ''}, take its data over: ` +
         `etcdscope node ${flags}. ${isOneWay ? 'Copy the directory before, because etcd 3.4 cannot start there afterwards. ' : ''}` +
-        `To only look into it: etcdscope open ${shellWord(directory)}`,
+        `To only inspect it: etcdscope open ${shellWord(directory)}`,
     );
   });
 }

@@ -273,7 +273,7 @@ export class Cooperation {
       const names = others.map(({ name, peerUrls }) => `${name || 'a member'} at ${peerUrls.join()}`);
       onOutnumbered(
         new DataDirectoryError(
-          `${dataDirectory} does not have the data of its cluster: other data was restored or set up for ${names.sort().join(', ')}. ` +
+          `${dataDirectory} does not have the data of its cluster: other data was restored or initialized for ${names.sort().join(', ')}. ` +
             'Restore the same snapshot with the same flags for every member, or add this member to the others as a new one',
         ),
       );

@@ -101,7 +101,7 @@ export class SnapshotExchange {
     const { dataDirectory, disk, openEngine, clock, logger, snapshots, appliedIndex, receive } = this.#parts;
     const metadata = message.snapshot?.metadata ?? SnapshotMetadata.create();
     if (this.#isReceiving || this.#isAdopting()) {
-      throw new ExpectedError('another snapshot is on its way');
+      throw new ExpectedError('another snapshot is in flight');
     }
     this.#isReceiving = true;
     try {

@@ -189,7 +189,7 @@ class FieldReader {
   #advance(length: number): void {
     this.#position += length;
     if (this.#position > this.#end) {
-      throw new DamagedStoreError(`A stored key-value of ${this.#end - this.#start} bytes is cut short.`);
+      throw new DamagedStoreError(`A stored key-value of ${this.#end - this.#start} bytes is truncated.`);
     }
   }
 

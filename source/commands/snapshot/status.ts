@@ -31,7 +31,7 @@ export async function runStatus({ io, flags }: Invocation, path: string): Promis
   if (!hasHash) {
     await write(
       io.stderr,
-      'the file has no SHA-256 at its end: it is cut off, or was copied from a data directory\n',
+      'the file has no SHA-256 at its end: it is truncated, or was copied from a data directory\n',
     );
   }
   return 0;

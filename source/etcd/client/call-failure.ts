@@ -33,12 +33,12 @@ const rulesByText: ReadonlyMap<string, Rule> = new Map([
   ['etcdserver: invalid auth token', renewTokenRule('was refused: the login expired, log in again.')],
   [
     'etcdserver: revision of auth store is old',
-    renewTokenRule('was refused: users or roles just changed, try again.'),
+    renewTokenRule('was refused: users or roles just changed, retry.'),
   ],
   [
     'etcdserver: user name is empty',
     renewTokenRule(
-      'was refused: the cluster asks for a login, give --user NAME and type the password, or add --password-file FILE.',
+      'was refused: the cluster requires a login, give --user NAME and type the password, or add --password-file FILE.',
     ),
   ],
   [
@@ -59,14 +59,14 @@ const rulesByText: ReadonlyMap<string, Rule> = new Map([
       'failed: the member sees no leader, check the other members and the quorum.',
     ),
   ],
-  ['etcdserver: leader changed', retryIfRepeatableRule('no-leader', 'was cut off: the leader changed.')],
+  ['etcdserver: leader changed', retryIfRepeatableRule('no-leader', 'was interrupted: the leader changed.')],
   [
     'etcdserver: not leader',
-    noRetryRule('failed-precondition', 'was refused: only the leader does this, ask that member.'),
+    noRetryRule('failed-precondition', 'was refused: only the leader does this, send the request there.'),
   ],
   [
     'etcdserver: rpc not supported for learner',
-    retryElsewhereRule('learner', 'was refused: the member is a learner, ask a voting member.'),
+    retryElsewhereRule('learner', 'was refused: the member is a learner, use a voting member.'),
   ],
   [
     'etcdserver: not capable',
@@ -74,7 +74,7 @@ const rulesByText: ReadonlyMap<string, Rule> = new Map([
   ],
   [
     'etcdserver: server stopped',
-    retryIfRepeatableRule('unreachable', 'was cut off: the member is shutting down.'),
+    retryIfRepeatableRule('unreachable', 'was interrupted: the member is shutting down.'),
   ],
   [
     'etcdserver: request timed out',
@@ -102,7 +102,7 @@ const rulesByText: ReadonlyMap<string, Rule> = new Map([
     'etcdserver: too many requests',
     retryElsewhereRule(
       'timeout',
-      'was refused: the member is behind with its work, wait and check its disk.',
+      'was refused: the member is overloaded (too many requests), wait and check its disk.',
     ),
   ],
   [
@@ -111,11 +111,11 @@ const rulesByText: ReadonlyMap<string, Rule> = new Map([
   ],
   [
     'etcdserver: mvcc: required revision has been compacted',
-    noRetryRule('compacted', 'was refused: that revision has been compacted away, ask for a newer one.'),
+    noRetryRule('compacted', 'was refused: that revision has been compacted, use a newer one.'),
   ],
   [
     'etcdserver: mvcc: required revision is a future revision',
-    noRetryRule('future-revision', 'was refused: that revision does not exist yet, ask for an older one.'),
+    noRetryRule('future-revision', 'was refused: that revision does not exist yet, use an older one.'),
   ],
   [
     'etcdserver: request is too large',
@@ -148,7 +148,7 @@ function renewTokenRule(text: string): Rule {
 
 /** Warns about a change that was sent but not answered. Empty for a repeatable call. */
 export function describeUncertainty(policy: CallPolicy): string {
-  return policy.repeatable ? '' : '; it may or may not have been done, so look before repeating it';
+  return policy.repeatable ? '' : '; it may or may not have been done, so check before you retry';
 }
 
 export function isServiceError(error: unknown): error is ServiceError {
@@ -176,7 +176,7 @@ export function classifyCallFailure(
     !policy.repeatable && (rule.remedy === 'elsewhere-if-repeatable' || rule.kind === 'no-space');
   const uncertainty =
     rule.kind === 'no-space'
-      ? '; it may have been applied, so look before repeating it'
+      ? '; it may have been applied, so check before you retry'
       : describeUncertainty(policy);
   const message = `${policy.verb} at ${endpoint} ${isUncertain ? rule.text.replace(/\.$/u, `${uncertainty}.`) : rule.text}`;
   const error = new (isUncertain ? UnknownOutcomeError : EtcdError)(rule.kind, message, detail, endpoint);
@@ -203,12 +203,12 @@ function findRuleByCode(code: grpcStatus, detail: string, policy: CallPolicy): R
     case grpcStatus.DEADLINE_EXCEEDED:
       return retryIfRepeatableRule(
         'timeout',
-        'got no response in time: try --command-timeout, and check the load of the member.',
+        'timed out: raise --command-timeout, and check the load of the member.',
       );
     case grpcStatus.UNAVAILABLE:
       return detail.startsWith('etcdserver: ')
         ? noRetryRule('failed-precondition', `was refused: ${said}.`)
-        : retryIfRepeatableRule('unreachable', `was cut off: the connection broke (${said}).`);
+        : retryIfRepeatableRule('unreachable', `was interrupted: the connection broke (${said}).`);
     case grpcStatus.UNIMPLEMENTED:
       return policy.inEveryEtcd === true || detail.startsWith('Received HTTP status code')
         ? noRetryRule('not-etcd', 'found a server that is not etcd: check the port.')
@@ -246,6 +246,6 @@ function findResourceRule(detail: string, said: string): Rule {
       )
     : noRetryRule(
         'too-large',
-        `failed: the response has ${size}, and etcdscope accepts ${limit} at most; ask for less at once.`,
+        `failed: the response has ${size}, and etcdscope accepts ${limit} at most; read less at once.`,
       );
 }

@@ -386,7 +386,7 @@ export class Caller {
           : `${policy.verb} at ${options.endpoint} found no connection within ${bound}: the server there does not respond.`;
       return new EtcdError('unreachable', message, 'no connection', options.endpoint);
     }
-    const advice = `give it more time with --command-timeout, or check the load of the member${describeUncertainty(policy)}`;
+    const advice = `raise --command-timeout, or check the load of the member${describeUncertainty(policy)}`;
     const message = `${policy.verb} at ${endpoint} got no response within ${bound}: ${advice}.`;
     return new (policy.repeatable ? EtcdError : UnknownOutcomeError)(
       'timeout',

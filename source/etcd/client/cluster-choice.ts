@@ -191,7 +191,7 @@ export class ClusterChoice {
     const isUnrecognized =
       clusterId === undefined ? this.#parts.identities.isSettled(client) : this.#unrelated.has(clusterId);
     if (isUnrecognized && this.#isUnverified(endpoint)) {
-      const message = `${endpoint} does not respond as a member of this host's cluster, so it is not asked: name it with --endpoints if it is one.`;
+      const message = `${endpoint} does not respond as a member of this host's cluster, so it is not used: name it with --endpoints if it is one.`;
       return new EtcdError('unreachable', message, 'not recognized', endpoint);
     }
     if (clusterId === undefined || this.#clusterId === undefined || clusterId === this.#clusterId) {
@@ -498,7 +498,7 @@ function undecidedError(clusters: readonly RespondingCluster[], unknown: readonl
   }));
   const message =
     second === undefined
-      ? `Only ${first?.at} responds, and its cluster (${first?.id}) does not know ${unknown.join(' and ')}: it may have been set up again on its own. Start the other members, or name ${first?.at} alone with --endpoints to inspect it anyway.`
+      ? `Only ${first?.at} responds, and its cluster (${first?.id}) does not know ${unknown.join(' and ')}: it may have been re-initialized. Start the other members, or name ${first?.at} alone with --endpoints to inspect it anyway.`
       : `${first?.at} and ${second.at} belong to two clusters (${first?.id} and ${second.id}): name the endpoints of one cluster only.`;
   return new EtcdError('two-clusters', message, 'endpoints of two clusters', first?.at);
 }
@@ -510,7 +510,7 @@ export function strayError(
   chosen: bigint,
   kind: EtcdErrorKind = 'other-cluster',
 ): EtcdError {
-  const message = `${endpoint} belongs to another cluster (${idText(clusterId)}) than the one in use (${idText(chosen)}), so it is not asked: see etcdscope triage.`;
+  const message = `${endpoint} belongs to another cluster (${idText(clusterId)}) than the one in use (${idText(chosen)}), so it is not used: see etcdscope triage.`;
   return new EtcdError(kind, message, 'another cluster', endpoint);
 }
 

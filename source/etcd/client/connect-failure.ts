@@ -62,7 +62,7 @@ function describeFailure(address: EndpointAddress, failure: ConnectFailure): Fai
         `accepts connections but stays silent for ${formatSeconds(failure.boundMs)}: the process there may be stuck, or is not etcd.`,
       );
     case 'closed':
-      return unreachableFailure('closes connections at once: check that it is etcd and look into its log.');
+      return unreachableFailure('closes connections at once: check that it is etcd, and read its log.');
     case 'tls-without-http2':
     case 'http1':
       return notEtcdFailure('is a web server that does not speak HTTP/2, not etcd: check the port.');
@@ -76,7 +76,7 @@ function describeFailure(address: EndpointAddress, failure: ConnectFailure): Fai
       return tlsFailure('speaks plain text, not TLS: write the endpoint with http://.');
     case 'server-speaks-tls':
       return tlsFailure(
-        'speaks TLS: write the endpoint with https:// and give --cacert, and --cert and --key if it asks for them.',
+        'speaks TLS: write the endpoint with https:// and give --cacert, and --cert and --key if it requires them.',
       );
     default:
       return describeCertificateFailure(failure);
@@ -102,33 +102,37 @@ function describeCertificateFailure(failure: CertificateFailure): FailureDescrip
     case 'unknown-authority': {
       const issuer = failure.issuer === undefined ? '' : ` ("${failure.issuer}")`;
       return tlsFailure(
-        `shows a certificate of an unknown authority${issuer}: give the cluster's CA file with --cacert.`,
+        `presents a certificate of an unknown authority${issuer}: give the cluster's CA file with --cacert.`,
       );
     }
     case 'server-expired': {
       const since = failure.validTo === undefined ? '' : ` on ${failure.validTo}`;
       return tlsFailure(
-        `shows a certificate that expired${since}: renew it, and check this machine's clock.`,
+        `presents a certificate that expired${since}: renew it, and check this machine's clock.`,
       );
     }
     case 'server-not-yet-valid': {
       const from = failure.validFrom === undefined ? '' : ` before ${failure.validFrom}`;
-      return tlsFailure(`shows a certificate that is not valid${from}: check the clocks of both machines.`);
+      return tlsFailure(
+        `presents a certificate that is not valid${from}: check the clocks of both machines.`,
+      );
     }
     case 'wrong-host': {
       const names = failure.names === undefined ? '' : ` (it is for ${failure.names})`;
       return tlsFailure(
-        `shows a certificate that is not for ${failure.name}${names}: give one of its names with --tls-server-name.`,
+        `presents a certificate that is not for ${failure.name}${names}: give one of its names with --tls-server-name.`,
       );
     }
     case 'client-certificate-required':
-      return tlsFailure('asks for a client certificate: give one with --cert and --key.');
+      return tlsFailure('requires a client certificate: give one with --cert and --key.');
     case 'client-certificate-refused':
       return tlsFailure(
         'refuses the client certificate: give one that its CA signed and that has not expired.',
       );
     case 'other-tls':
-      return tlsFailure(`cannot agree on TLS (${failure.detail}): check the certificates of both sides.`);
+      return tlsFailure(
+        `failed the TLS handshake (${failure.detail}): check the certificates of both sides.`,
+      );
   }
 }
 

@@ -336,7 +336,7 @@ function describeEnd(cause: unknown, endpoint: string): EtcdError {
   if (cause !== undefined) {
     return internalError(cause, watchPolicy, endpoint);
   }
-  const message = `watch at ${endpoint} was cut off: the server ended the stream.`;
+  const message = `watch at ${endpoint} was interrupted: the server ended the stream.`;
   return new EtcdError('unreachable', message, 'end', endpoint);
 }
 

@@ -98,14 +98,15 @@ export const connectionFlags = [
     type: 'string',
     placeholder: 'DURATION',
     description:
-      'how often to check an open connection (default 2s; at least 10s is used, because servers forbid less)',
+      'interval of keepalive pings (default 2s; at least 10s is used, because servers forbid less)',
     environment: 'ETCDCTL_KEEPALIVE_TIME',
   },
   {
     name: 'keepalive-timeout',
     type: 'string',
     placeholder: 'DURATION',
-    description: 'how long a check may take before the connection counts as lost (default 6s)',
+    description:
+      'how long to wait for the response to a keepalive ping before the connection counts as lost (default 6s)',
     environment: 'ETCDCTL_KEEPALIVE_TIMEOUT',
   },
 ] as const satisfies readonly ConnectionFlag[];

@@ -242,7 +242,7 @@ const loopback = '127.0.0.1:2379';
 function describeLoopbackProblem(answer: LoopbackAnswer): string {
   switch (answer) {
     case 'plain':
-      return 'it speaks without TLS, but certificates were given: leave them out to use it.';
+      return 'it does not use TLS, but certificates were given: leave them out to use it.';
     case 'tls':
       return 'it speaks TLS: give --cacert, --cert and --key.';
     case 'silence':

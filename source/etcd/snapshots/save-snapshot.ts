@@ -53,12 +53,12 @@ async function receiveChunks(
   }
   if (receivedBytes % sectorBytes !== hashBytes) {
     throw new ArchiveError(
-      `the stream ended after ${receivedBytes} bytes without its SHA-256: nothing was saved, try again.`,
+      `the stream ended after ${receivedBytes} bytes without its SHA-256: nothing was saved, retry.`,
     );
   }
   if (!hash.isValid()) {
     throw new ArchiveError(
-      'the data does not match the SHA-256 that the member sent with it: nothing was saved, try again.',
+      'the data does not match the SHA-256 that the member sent with it: nothing was saved, retry.',
     );
   }
   return receivedBytes;

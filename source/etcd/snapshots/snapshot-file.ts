@@ -68,7 +68,7 @@ export function createSnapshotFile(path: string, file: FileHandle, fileBytes: nu
   const createHashCheck = async () => {
     if (!hasHash) {
       throw new ArchiveError(
-        `${path} has no SHA-256 at its end: it is cut off, or was copied from a data directory; --skip-hash-check accepts it anyway.`,
+        `${path} has no SHA-256 at its end: it is truncated, or was copied from a data directory; --skip-hash-check accepts it anyway.`,
       );
     }
     const expected = await readAt(file, databaseBytes, hashBytes);

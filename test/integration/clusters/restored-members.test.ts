@@ -170,7 +170,7 @@ test('a member without the data of the restored cluster is refused in a sentence
   await restore(cluster, second, one);
   await Promise.all([first.start(), second.start()]);
   const refused = new RegExp(
-    `${third.dataDirectory} does not have the data of its cluster: other data was restored or set up for m1 at ${first.peerUrl}, m2 at`,
+    `${third.dataDirectory} does not have the data of its cluster: other data was restored or initialized for m1 at ${first.peerUrl}, m2 at`,
     'u',
   );
   await assert.rejects(third.start(), refused, 'it has the old data');

@@ -34,7 +34,7 @@ test('etcd 3.6: the inspector follows changes of permissions', async (t) => {
   await t.test('nobody is told that no member responds when a login is missing', async () => {
     await stranger.see('○ not live');
     stranger.type('6');
-    const screen = await stranger.see(/the cluster\s+│\n│\s+asks for a login, give --user NAME/u);
+    const screen = await stranger.see(/the cluster\s+│\n│\s+requires a login, give --user NAME/u);
     assert.doesNotMatch(screen, /no member responds/u);
     stranger.type('1');
   });

@@ -163,7 +163,7 @@ const isSecure = ({ endpoints }: ServerChoice): boolean => endpoints[0]?.startsW
 function listProblems({ evidence }: Candidate, { passedOver }: ClientChoice): readonly string[] {
   return passedOver.length > 0
     ? [`found ${evidence}, but no usable client certificate:`, ...passedOver]
-    : [`found ${evidence}, which asks for a client certificate but names none: give --cert and --key.`];
+    : [`found ${evidence}, which requires a client certificate but names none: give --cert and --key.`];
 }
 
 const soonMs = 30 * 86_400_000;

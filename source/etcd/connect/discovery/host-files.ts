@@ -97,7 +97,7 @@ async function resolveBelow(
     }
     links += 1;
     if (links > linksMax) {
-      throw createFileError('ELOOP', 'its symbolic links lead round in a circle');
+      throw createFileError('ELOOP', 'its symbolic links form a loop');
     }
     if (target.startsWith('/')) {
       names = [];
@@ -113,7 +113,7 @@ async function readBounded(path: string): Promise<Buffer> {
   try {
     const stats = await file.stat();
     if (!stats.isFile()) {
-      throw createFileError('EISDIR', 'is no file');
+      throw createFileError('EISDIR', 'is not a file');
     }
     const bytes = Buffer.alloc(fileBytesMax + 1);
     let length = 0;
@@ -134,7 +134,7 @@ async function readLastBytes(path: string, bytes: number): Promise<Buffer> {
   try {
     const stats = await file.stat();
     if (!stats.isFile()) {
-      throw createFileError('EISDIR', 'is no file');
+      throw createFileError('EISDIR', 'is not a file');
     }
     const buffer = Buffer.alloc(Math.min(bytes, stats.size));
     const { bytesRead } = await file.read(buffer, 0, buffer.length, stats.size - buffer.length);

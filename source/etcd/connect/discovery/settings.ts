@@ -76,7 +76,7 @@ export async function readYamlFile(host: HostFiles, file: NamedFile, word = ''):
   } catch (error) {
     if (error instanceof YamlError) {
       throw new ConnectionError(
-        `file ${file.value} (${file.source}) cannot be understood, ${error.message}: give --endpoints and the certificates instead.`,
+        `file ${file.value} (${file.source}) cannot be parsed, ${error.message}: give --endpoints and the certificates instead.`,
       );
     }
     throw error;

@@ -81,7 +81,7 @@ for (const version of etcdVersions) {
       const client = connect(t, { endpoints });
       const error = await failure(client.kv.range({ key: bytes('a') }));
       assert.equal(error.kind, 'unauthenticated');
-      assert.match(error.message, /asks for a login.*--user/u);
+      assert.match(error.message, /requires a login.*--user/u);
     });
 
     await t.test('a role that does not allow it', async () => {

@@ -75,7 +75,7 @@ for (const version of etcdVersions) {
       now = trusting;
       await eventually('it asks for ours', () =>
         failure(renewing.maintenance.status()).then(({ message }) =>
-          /asks for a client certificate/u.test(message),
+          /requires a client certificate/u.test(message),
         ),
       );
       now = showing(client);
@@ -83,7 +83,7 @@ for (const version of etcdVersions) {
       await renewing.maintenance.status();
     });
     await t.test('no client certificate', async () => {
-      assert.match(await refusal(trusting), /asks for a client certificate.*--cert and --key/u);
+      assert.match(await refusal(trusting), /requires a client certificate.*--cert and --key/u);
     });
     await t.test('a client certificate of another authority, an expired one', async () => {
       const stranger = await createAuthority('another CA');

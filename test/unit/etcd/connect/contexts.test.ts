@@ -154,7 +154,7 @@ test('the file is its owner’s alone, and nothing else is left beside it', asyn
   assert.deepEqual(await readdir(dirname(path)), ['contexts.json']);
 });
 
-test('a change that refuses, and a file that cannot be understood, leave it as it was', async (t) => {
+test('a change that refuses, and a file that cannot be parsed, leave it as it was', async (t) => {
   const path = contextsPath({ XDG_CONFIG_HOME: await configHome(t) }, '/');
   await updateContexts(path, (saved) => withContext(saved, 'a', context('https://a')));
   const before = await readFile(path, 'utf8');

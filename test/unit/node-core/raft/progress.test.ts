@@ -68,7 +68,7 @@ describe('Progress', () => {
     assert.deepEqual([progress.isPaused, progress.match, progress.next], [false, 6, 8]);
   });
 
-  test('sends nothing while a snapshot is on its way', () => {
+  test('sends nothing while a snapshot is in flight', () => {
     const progress = progressOf(0, 5);
     progress.becomeSnapshot(10);
     assert.deepEqual([progress.isPaused, progress.next], [true, 11]);

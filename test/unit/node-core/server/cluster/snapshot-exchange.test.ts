@@ -43,9 +43,9 @@ test('a member takes no other database while it adopts one', async (t) => {
   isAccepted = true;
   await exchange.receive(messageAt(200), chunks());
   assert.deepEqual(received(), ['backend.received-200'], 'Raft has refused the first one');
-  await assert.rejects(exchange.receive(messageAt(300), chunks()), /another snapshot is on its way/u);
+  await assert.rejects(exchange.receive(messageAt(300), chunks()), /another snapshot is in flight/u);
   assert.deepEqual(received(), ['backend.received-200']);
   await exchange.adopt(snapshotAt(200), undefined);
-  await assert.rejects(exchange.receive(messageAt(300), chunks()), /another snapshot is on its way/u);
+  await assert.rejects(exchange.receive(messageAt(300), chunks()), /another snapshot is in flight/u);
   assert.deepEqual(received(), ['backend.chosen-200']);
 });
