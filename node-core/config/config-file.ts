@@ -1,5 +1,3 @@
-/** Turns the text of `--config-file` into settings. */
-
 import { parseDocument } from 'yaml';
 import { ConfigError } from './errors.js';
 import type { FlagKind } from './flags.js';

@@ -37,8 +37,8 @@ export const implicit = (number: number, bytes: Uint8Array): Buffer => element(0
 /** @param value not negative */
 export function integer(value: bigint): Buffer {
   const bytes = Buffer.from(evenHex(value), 'hex');
-  const isNegativeLooking = ((bytes[0] ?? 0) & 0x80) !== 0;
-  return element(0x02, isNegativeLooking ? Buffer.concat([Buffer.of(0), bytes]) : bytes);
+  const hasSignBit = ((bytes[0] ?? 0) & 0x80) !== 0;
+  return element(0x02, hasSignBit ? Buffer.concat([Buffer.of(0), bytes]) : bytes);
 }
 
 /** @param dotted for example `1.2.840.10045.4.3.2` */

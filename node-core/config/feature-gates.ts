@@ -1,5 +1,3 @@
-/** etcd's feature gates, with their defaults. */
-
 import { parseBoolean } from './boolean.js';
 import { ConfigError } from './errors.js';
 import type { Settings } from './setting.js';

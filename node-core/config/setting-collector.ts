@@ -106,10 +106,10 @@ export class SettingCollector {
 
   /** Only the last value counts: a flag may reset the value of a variable. */
   #noteInert(name: string, { source, text }: Setting, { kind, initial, whenSet, because }: InertFlag): void {
-    const asksForNothing =
+    const isSwitchedOff =
       kind === 'boolean' ? parseBoolean(source, text) === (initial === 'true') : text === initial;
     this.#notes.delete(name);
-    if (asksForNothing) {
+    if (isSwitchedOff) {
       return;
     }
     if (whenSet === 'refused') {

@@ -29,7 +29,7 @@ export class JoinError extends ExpectedError {
   override readonly name = 'JoinError';
 }
 
-const answerWithinMs = 2_000;
+const responseTimeoutMs = 2_000;
 
 /** Asks the URLs for a running cluster, one after the other. @returns undefined when none responds */
 export async function findCluster(
@@ -38,15 +38,15 @@ export async function findCluster(
 ): Promise<FoundCluster | undefined> {
   for (const url of urls) {
     try {
-      const { status, headers, body } = await ask(client, url, '/members');
+      const { status, headers, body } = await get(client, url, '/members');
       const id = parseId(textHeader(headers, clusterIdHeader) ?? '');
       if (status === 200 && id !== undefined) {
-        const versions = parseMemberVersions((await ask(client, url, '/version')).body);
+        const versions = parseMemberVersions((await get(client, url, '/version')).body);
         const members = parseMembers(body.toString());
         return { id, members, version: versions.cluster, origin: textHeader(headers, originHeader) };
       }
     } catch {
-      // The next URL may answer.
+      // The next URL may respond.
     }
   }
   return undefined;
@@ -94,8 +94,8 @@ export function findOwnId(
   return id;
 }
 
-function ask(client: PeerClient, url: string, path: string) {
-  return exchange(client.request(url, path, { idleMs: answerWithinMs }));
+function get(client: PeerClient, url: string, path: string) {
+  return exchange(client.request(url, path, { idleMs: responseTimeoutMs }));
 }
 
 /** The array's members are objects without nested ones, and ids are 64-bit numbers. */

@@ -1,5 +1,3 @@
-/** Accepts the connections of other members. */
-
 import { createServer, type RequestListener } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { Socket } from 'node:net';
@@ -22,7 +20,7 @@ export interface PeerListener {
   close(): Promise<void>;
 }
 
-/** Requests may last: a stream is one answer without an end, and a database takes a while. */
+/** Requests may last: a stream is one response without an end, and a database takes a while. */
 const serverOptions = { requestTimeout: 0, noDelay: true };
 
 /** Opens a peer port, which speaks HTTP/1.1 only. @throws Node's errors, such as `EADDRINUSE` */
@@ -55,7 +53,7 @@ export async function openPeerListener(options: PeerListenerOptions): Promise<Pe
   };
 }
 
-/** Answers requests only after the address of their connection was checked, once for each connection. */
+/** Serves requests only after the address of their connection was checked, once for each connection. */
 function checkAddresses(tls: TlsSource, handle: RequestListener): RequestListener {
   const checks = new WeakMap<Socket, Promise<string | undefined>>();
   const check = (socket: Socket): Promise<string | undefined> => {

@@ -6,12 +6,12 @@ export interface MemberVersions {
   readonly cluster: string | undefined;
 }
 
-/** `not_decided` and other words are no versions. */
+/** `not_decided` and other texts are not versions. */
 const versionPattern = /^\d[\w.+-]*$/;
 
 /** @throws SyntaxError for a response that is not JSON */
-export function parseMemberVersions(answer: Uint8Array): MemberVersions {
-  const fields: unknown = JSON.parse(Buffer.from(answer).toString());
+export function parseMemberVersions(response: Uint8Array): MemberVersions {
+  const fields: unknown = JSON.parse(Buffer.from(response).toString());
   const { etcdserver, etcdcluster } = Object(fields) as Readonly<Record<string, unknown>>;
   const check = (value: unknown) =>
     typeof value === 'string' && versionPattern.test(value) ? value : undefined;

@@ -23,7 +23,7 @@ export interface PeerEvents {
   readonly onUnconnected: (id: bigint, url: string, reason: string) => void;
   /** Bytes of messages were sent to a peer, or received from it. */
   readonly onBytes: (id: bigint, direction: 'sent' | 'received', bytes: number) => void;
-  /** A connected peer has answered a probe, which is sent twice a minute. */
+  /** A connected peer has responded to a probe, which is sent twice a minute. */
   readonly onRoundTrip: (id: bigint, durationMs: number) => void;
   /** A peer says that this member was removed from the cluster. */
   readonly onRemoved: () => void;

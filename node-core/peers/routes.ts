@@ -24,9 +24,9 @@ class Refusal extends ExpectedError {
 
 /** etcd's limits: a message in a request of its own, and the message before a database. */
 const maxMessageBytes = 64 << 20;
-const maxQuestionBytes = 1 << 20;
+const maxRequestBytes = 1 << 20;
 
-/** Answers the requests of other members. */
+/** Serves the requests of other members. */
 export function peerRoutes(transport: Transport, service: PeerService): RequestListener {
   return (request, response) => {
     response.on('error', () => undefined);
@@ -82,13 +82,13 @@ async function route(
     await takeSnapshot(service, request);
     response.writeHead(204).end();
   } else {
-    const asksFor = textHeader(request.headers, clusterIdHeader);
-    if (asksFor !== undefined && asksFor !== identity.clusterId.toString(16)) {
+    const requestedCluster = textHeader(request.headers, clusterIdHeader);
+    if (requestedCluster !== undefined && requestedCluster !== identity.clusterId.toString(16)) {
       throw new Refusal(412, 'cluster ID mismatch');
     }
-    const body = await readBody(request, maxQuestionBytes);
+    const body = await readBody(request, maxRequestBytes);
     const { method = 'GET' } = request;
-    const { status, type = 'text/plain', body: text } = await service.answer({ method, path, body });
+    const { status, type = 'text/plain', body: text } = await service.handleRequest({ method, path, body });
     response.writeHead(status, { 'Content-Type': type }).end(text);
   }
 }

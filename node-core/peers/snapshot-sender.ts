@@ -16,7 +16,7 @@ export interface SentDatabase {
 
 /** The header of a database that only bundled servers can read. */
 export const formatHeader = 'X-Etcdscope-Database-Format';
-/** The trailer with the checksum of such a database, which nothing else would find damaged on its way. */
+/** The trailer with the checksum of such a database, which nothing else would find damaged in transit. */
 export const checksumTrailer = 'X-Etcdscope-Database-Crc32';
 
 const chunkBytes = 1 << 20;
@@ -46,7 +46,7 @@ export async function sendSnapshot(
   });
   const failed = new Promise<never>((_, reject) => {
     request.once('error', reject);
-    // A peer that refuses answers before it has read everything.
+    // A peer that refuses it responds before it has read everything.
     request.once('response', (response) => {
       if (response.statusCode !== 204) {
         reject(new ExpectedError(`the peer refused the snapshot with status ${response.statusCode}`));

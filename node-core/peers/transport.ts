@@ -1,4 +1,4 @@
-/** Carries Raft's messages, databases and questions between the members. */
+/** Carries Raft's messages, databases and other requests between the members. */
 
 import type { ServerResponse } from 'node:http';
 import type { Message } from '../../proto/generated/raftpb.js';
@@ -9,11 +9,11 @@ import type { PeerListener } from './listener.js';
 import { Peer } from './peer.js';
 import { exchange, type PeerClient, type PeerReply, usualIdleMs } from './peer-client.js';
 import { type SentDatabase, sendSnapshot } from './snapshot-sender.js';
-import type { AskOptions, PeerAddress, PeerTransport, PeerTransportOptions } from './types.js';
+import type { PeerAddress, PeerRequestOptions, PeerTransport, PeerTransportOptions } from './types.js';
 
 export interface TransportOptions extends PeerTransportOptions {
   readonly client: PeerClient;
-  /** Opens the peer ports, where `peerRoutes` answers. */
+  /** Opens the peer ports, where `peerRoutes` serves. */
   readonly listen: (transport: Transport) => Promise<PeerListener>;
 }
 
@@ -100,7 +100,7 @@ export class Transport implements PeerTransport {
     return this.#peers.get(id)?.activeSinceMs;
   }
 
-  async ask(id: bigint, path: string, options: AskOptions = {}): Promise<PeerReply> {
+  async sendRequest(id: bigint, path: string, options: PeerRequestOptions = {}): Promise<PeerReply> {
     const { client, identity } = this.#options;
     const { url = this.#peers.get(id)?.url, idleMs = usualIdleMs, body } = options;
     if (url === undefined) {

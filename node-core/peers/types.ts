@@ -12,7 +12,7 @@ export interface PeerAddress {
   readonly peerUrls: readonly string[];
 }
 
-export interface AskOptions {
+export interface PeerRequestOptions {
   readonly method?: 'GET' | 'POST';
   readonly body?: Uint8Array;
   /** One of the member's URLs. The default is the one that worked last, if the member is connected. */
@@ -33,7 +33,7 @@ export interface PeerResponse {
   readonly body?: string | Uint8Array;
 }
 
-/** The part of the server that answers other members. */
+/** The part of the server that serves other members. */
 export interface PeerService {
   isRemoved(id: bigint): boolean;
   /**
@@ -46,8 +46,8 @@ export interface PeerService {
     format: string | undefined,
   ): Promise<void>;
   receive(message: Message): void;
-  /** Answers a question that is not Raft's. */
-  answer(question: PeerRequest): Promise<PeerResponse>;
+  /** Handles a request that is not a Raft message. */
+  handleRequest(request: PeerRequest): Promise<PeerResponse>;
 }
 
 /** The parts that a member gives to its transport. */
@@ -72,6 +72,10 @@ export interface PeerTransport {
   /** The monotonic time since which a peer is connected. Undefined if it is not. */
   activeSinceMs(id: bigint): number | undefined;
   /** Asks a member. @throws the connection's error, or an Error for an unknown member */
-  ask(id: bigint, path: string, options?: AskOptions): Promise<Pick<PeerReply, 'status' | 'body'>>;
+  sendRequest(
+    id: bigint,
+    path: string,
+    options?: PeerRequestOptions,
+  ): Promise<Pick<PeerReply, 'status' | 'body'>>;
   close(): Promise<void>;
 }

@@ -6,7 +6,7 @@ export interface SocketClaim {
 }
 
 /** Time for the holder to send its process id, which is only needed for the error message. */
-const answerLimitMs = 500;
+const responseTimeoutMs = 500;
 
 /** @returns undefined if another socket already listens on that address */
 export function claimSocket(address: string): Promise<SocketClaim | undefined> {
@@ -35,16 +35,16 @@ function close(server: Server): Promise<void> {
  */
 export function findSocketHolder(address: string): Promise<{ pid: number | undefined } | undefined> {
   const socket = connect(address);
-  let answer = '';
+  let response = '';
   return new Promise((resolve) => {
     const finish = () => {
       socket.destroy();
-      const pid = Number.parseInt(answer, 10);
+      const pid = Number.parseInt(response, 10);
       resolve({ pid: Number.isSafeInteger(pid) ? pid : undefined });
     };
-    socket.setEncoding('latin1').setTimeout(answerLimitMs, finish);
+    socket.setEncoding('latin1').setTimeout(responseTimeoutMs, finish);
     socket.on('data', (text) => {
-      answer += text;
+      response += text;
     });
     socket.on('end', finish);
     socket.on('error', (error: NodeJS.ErrnoException) => {

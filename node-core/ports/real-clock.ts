@@ -1,5 +1,3 @@
-/** The clock and the timers of this host. */
-
 import { performance } from 'node:perf_hooks';
 import type { Clock, Timer } from './clock.js';
 

@@ -1,5 +1,3 @@
-/** Implements the disk port with Node's file system. */
-
 import { constants, write } from 'node:fs';
 import { type FileHandle, open, readdir, readFile, rename, rm, unlink } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';

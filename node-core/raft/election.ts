@@ -1,5 +1,3 @@
-/** Raft's elections: campaigns, pre-votes and votes. */
-
 import { type Message, MessageType } from '../../proto/generated/raftpb.js';
 import { isConfChangeEntry } from './conf-change.js';
 import { isVoter, voterIds } from './configuration.js';
@@ -12,7 +10,7 @@ import { type NodeId, noNode } from './types.js';
 type Campaign = 'pre-election' | 'election' | 'transfer';
 
 /**
- * Context of a vote request that the leader itself has asked for. Members answer it although the leader's
+ * Context of a vote request that the leader itself has asked for. Members respond to it although the leader's
  * lease still runs.
  */
 const transferContext = new TextEncoder().encode('CampaignTransfer');
@@ -62,10 +60,10 @@ export function isTransfer({ context }: Message): boolean {
 }
 
 /**
- * Answers a vote request. A member gives one vote a term, and only to a candidate whose log holds at least as
+ * Handles a vote request. A member gives one vote a term, and only to a candidate whose log holds at least as
  * much as its own (Raft thesis §3.4, §3.6.1).
  */
-export function answerVoteRequest(raft: Raft, request: Message): void {
+export function handleVoteRequest(raft: Raft, request: Message): void {
   const { from, type, term } = request;
   const preVote = type === MessageType.MsgPreVote;
   const free =

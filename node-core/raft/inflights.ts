@@ -1,4 +1,4 @@
-/** Flow control: limits what is on its way to one follower. */
+/** Flow control: limits what is in flight to one follower. */
 
 import { invariant } from './invariant.js';
 import type { RaftConfig } from './types.js';

@@ -1,4 +1,4 @@
-/** The protocol, or the contract between it and its driver, was violated. Going on could lose data. */
+/** The protocol, or the contract between it and its driver, was violated. Continuing could lose data. */
 export class InvariantError extends Error {
   override readonly name = 'InvariantError';
 }

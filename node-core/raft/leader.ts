@@ -12,7 +12,7 @@ import { becomeFollower } from './roles.js';
 import { continueTransfer, giveUpTransfer } from './transfer.js';
 import { type NodeId, noNode } from './types.js';
 
-/** Handles a peer's answer to an append or a snapshot. */
+/** Handles a peer's response to an append or a snapshot. */
 export function handleAppendResponse(raft: Raft, leadership: Leadership, response: Message): void {
   const { from, index, reject } = response;
   const progress = leadership.progress.get(from);

@@ -19,7 +19,7 @@ export class Progress {
   state: PeerProgress['state'] = 'probe';
   /** The member has responded since the last quorum check. */
   recentlyActive = false;
-  /** No append is sent until the member answers a heartbeat. */
+  /** No append is sent until the member responds to a heartbeat. */
   paused = false;
   readonly inflights: Inflights;
   /** Highest commit index sent to the member. */
@@ -91,7 +91,7 @@ export class Progress {
   /**
    * Records that the member has refused an append after `rejected`. It suggests `hint` as the last matching
    * index.
-   * @returns false when the refusal answers an outdated message
+   * @returns false when the rejection refers to an outdated message
    */
   reject(rejected: number, hint: number): boolean {
     const stale = this.state === 'replicate' ? rejected <= this.match : rejected !== this.next - 1;

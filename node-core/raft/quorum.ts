@@ -12,7 +12,7 @@ export function quorumIndex({ voters, outgoing }: Configuration, matchOf: (id: N
 
 /**
  * Returns the state of a vote.
- * @param votes answers so far, without the members that have not responded
+ * @param votes responses so far, without the members that have not responded
  */
 export function voteResult(
   { voters, outgoing }: Configuration,
@@ -45,9 +45,9 @@ export const quorumSize = (voters: number): number => Math.floor(voters / 2) + 1
 
 function majorityVote(voters: Voters, votes: ReadonlyMap<NodeId, boolean>): VoteResult {
   const quorum = quorumSize(voters.size);
-  const answers = [...voters].map((id) => votes.get(id));
-  const granted = answers.filter((answer) => answer === true).length;
-  const open = answers.filter((answer) => answer === undefined).length;
+  const cast = [...voters].map((id) => votes.get(id));
+  const granted = cast.filter((vote) => vote === true).length;
+  const open = cast.filter((vote) => vote === undefined).length;
   if (voters.size === 0 || granted >= quorum) {
     return 'won';
   }

@@ -52,14 +52,14 @@ export function releasePostponedReads(raft: Raft, leadership: Leadership): void 
   }
 }
 
-/** Records that a member has answered the heartbeat of a read. */
+/** Records that a member has acknowledged the heartbeat of a read. */
 export function acknowledgeRead(
   raft: Raft,
   leadership: Leadership,
   { from, context }: Pick<Message, 'from' | 'context'>,
 ): void {
   for (const read of leadership.reads.acknowledge(from, context, raft.configuration)) {
-    answerRead(raft, read);
+    respondToRead(raft, read);
   }
 }
 
@@ -83,7 +83,7 @@ function acknowledgeOwnReads(raft: Raft, leadership: Leadership): boolean {
   return leadership.reads.newestContext !== undefined;
 }
 
-function answerRead(raft: Raft, { from, context, index }: ConfirmedRead): void {
+function respondToRead(raft: Raft, { from, context, index }: ConfirmedRead): void {
   if (from === raft.id) {
     raft.readStates.push({ index, context });
     return;

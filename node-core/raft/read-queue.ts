@@ -35,7 +35,7 @@ export class ReadQueue {
   }
 
   /**
-   * Records that a member has answered the heartbeat with this context. @returns the reads that this confirms
+   * Records that a member has acknowledged the heartbeat with this context. @returns the reads that this confirms
    */
   acknowledge(from: NodeId, context: Uint8Array, configuration: Configuration): ConfirmedRead[] {
     const read = this.#pending.get(contextKey(context));

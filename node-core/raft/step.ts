@@ -2,7 +2,7 @@
 
 import { type Message, MessageType } from '../../proto/generated/raftpb.js';
 import { isMember } from './configuration.js';
-import { answerVoteRequest, campaignForTransfer, countVote, isTransfer, responseType } from './election.js';
+import { campaignForTransfer, countVote, handleVoteRequest, isTransfer, responseType } from './election.js';
 import { followLeader } from './follower.js';
 import { handleAppendResponse, handleHeartbeatResponse } from './leader.js';
 import type { Leadership } from './leadership.js';
@@ -44,7 +44,7 @@ const responses: ReadonlySet<MessageType> = new Set([
   MsgVoteResp,
 ]);
 
-/** Handles a message from a peer. It drops malformed messages, and answers from unknown members. */
+/** Handles a message from a peer. It drops malformed messages, and responses from unknown members. */
 export function stepFromPeer(raft: Raft, message: Message): void {
   const { from, to, type } = message;
   const fromStranger = responses.has(type) && !isMember(raft.configuration, from);
@@ -58,7 +58,7 @@ export function stepFromPeer(raft: Raft, message: Message): void {
 export function step(raft: Raft, message: Message): void {
   const { term } = message;
   if (term !== 0 && term < raft.term) {
-    answerStaleMessage(raft, message);
+    handleStaleMessage(raft, message);
     return;
   }
   if (term > raft.term) {
@@ -93,12 +93,12 @@ function adoptTerm(raft: Raft, { type, term, from, reject }: Message): void {
 }
 
 /**
- * Answers the few messages of an older term that need it. A leader of an older term must learn of the newer
+ * Responds to the few messages of an older term that need it. A leader of an older term must learn of the newer
  * one (Raft thesis §3.3). Otherwise a member with a higher term than the group could never rejoin it while
  * leases block its vote requests. The same holds for a pre-candidate, and for a candidate: this member may ask
  * only members for votes that are removed by now, and so never tell its term otherwise.
  */
-function answerStaleMessage(raft: Raft, { type, from: to }: Message): void {
+function handleStaleMessage(raft: Raft, { type, from: to }: Message): void {
   if (type === MsgHeartbeat || type === MsgApp) {
     raft.send({ to, type: MsgAppResp });
   } else if (type === MsgPreVote || type === MsgVote) {
@@ -109,7 +109,7 @@ function answerStaleMessage(raft: Raft, { type, from: to }: Message): void {
 function dispatch(raft: Raft, message: Message): void {
   const { leadership } = raft;
   if (message.type === MsgVote || message.type === MsgPreVote) {
-    answerVoteRequest(raft, message);
+    handleVoteRequest(raft, message);
   } else if (leadership !== undefined) {
     stepLeader(raft, leadership, message);
   } else if (fromLeader.has(message.type)) {

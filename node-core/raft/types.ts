@@ -27,7 +27,7 @@ export interface RaftStorage {
   lastIndex(): number;
   /**
    * Returns the newest snapshot.
-   * @throws UnavailableError while there is none; the caller tries again later
+   * @throws UnavailableError while there is none; the caller retries later
    */
   snapshot(): raftpb.Snapshot;
 }
@@ -61,7 +61,7 @@ export interface SoftState {
   readonly role: RaftRole;
 }
 
-/** Confirms a read. State that is applied up to `index` or later may answer it (Raft thesis §6.4). */
+/** Confirms a read. State that is applied up to `index` or later may serve it (Raft thesis §6.4). */
 export interface ReadState {
   readonly index: number;
   readonly context: Uint8Array;

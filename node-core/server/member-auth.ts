@@ -12,7 +12,7 @@ import { AuthError } from '../storage/auth/errors.js';
 import type { Passwords } from '../storage/auth/passwords.js';
 import type { TokenScheme } from '../storage/auth/token-scheme.js';
 import { anonymous, type Caller, type Credentials, type TokenProvider } from '../storage/auth/types.js';
-import type { Acknowledgement, AuthKind, LoginAnswer, ProposalAnswers } from './apply/results.js';
+import type { Acknowledgement, AuthKind, LoginResult, ProposalResults } from './apply/results.js';
 import type { Proposals } from './proposals/proposals.js';
 
 /** Settings for logins and passwords. */
@@ -128,15 +128,15 @@ export class MemberAuth {
     kind: K,
     encoded: Uint8Array,
     credentials: Credentials,
-  ): Promise<ProposalAnswers[K]> {
+  ): Promise<ProposalResults[K]> {
     return this.#parts.proposals.propose(kind, encoded, this.callerOf(credentials));
   }
 
   /**
    * Checks the password and logs the user in. The log entry does not hold the password, so the check comes
-   * before it, and is repeated when users have changed meanwhile.
+   * before it, and is retried when users have changed meanwhile.
    */
-  async authenticate({ name, password }: AuthenticateRequest): Promise<LoginAnswer> {
+  async authenticate({ name, password }: AuthenticateRequest): Promise<LoginResult> {
     const { store, tokens, passwords, proposals, linearizableRead } = this.#parts;
     await linearizableRead();
     for (;;) {
@@ -145,9 +145,9 @@ export class MemberAuth {
         throw new AuthError('login-failed');
       }
       const login = InternalAuthenticateRequest.encode({ name, simpleToken: tokens.drawPrefix() });
-      const answer = await proposals.propose('authenticate', login);
+      const result = await proposals.propose('authenticate', login);
       if (store.revision === authRevision) {
-        return answer;
+        return result;
       }
     }
   }

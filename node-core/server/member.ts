@@ -20,12 +20,12 @@ import type { WatchHub } from '../storage/watch/types.js';
 import type { Quota } from './apply/quota.js';
 import type {
   Acknowledgement,
-  AlarmAnswer,
-  DeleteRangeAnswer,
-  LeaseGrantAnswer,
-  PutAnswer,
-  RangeAnswer,
-  TxnAnswer,
+  AlarmResult,
+  DeleteRangeResult,
+  LeaseGrantResult,
+  PutResult,
+  RangeResult,
+  TxnResult,
 } from './apply/results.js';
 import type { MemberChanges } from './cluster/member-changes.js';
 import type { MemberAuth } from './member-auth.js';
@@ -47,7 +47,7 @@ export interface LeaseDetails extends LeaseView {
 }
 
 /**
- * A running member, as the RPC services use it. It takes etcd's requests and returns answers with the stored
+ * A running member, as the RPC services use it. It takes etcd's requests and returns results with the stored
  * bytes. It knows nothing of gRPC.
  * Methods throw RequestError, AuthError and the errors of mvcc and lease; rpc/errors.ts converts them to gRPC
  * statuses. Methods that need a permission take the credentials of their call. Without credentials the caller
@@ -108,25 +108,25 @@ export interface Member {
   /** Resolves when this member's state includes every write acknowledged before the call. */
   linearizableRead(): Promise<void>;
 
-  range(request: RangeRequest, credentials?: Credentials): Promise<RangeAnswer> | RangeAnswer;
+  range(request: RangeRequest, credentials?: Credentials): Promise<RangeResult> | RangeResult;
   /**
    * Applies a put through the log. Requests that always go through the log are passed encoded and checked,
    * and enter it unchanged.
    */
-  put(encoded: Uint8Array, credentials?: Credentials): Promise<PutAnswer>;
-  deleteRange(encoded: Uint8Array, credentials?: Credentials): Promise<DeleteRangeAnswer>;
-  txn(request: TxnRequest, encoded: Uint8Array, credentials?: Credentials): Promise<TxnAnswer>;
+  put(encoded: Uint8Array, credentials?: Credentials): Promise<PutResult>;
+  deleteRange(encoded: Uint8Array, credentials?: Credentials): Promise<DeleteRangeResult>;
+  txn(request: TxnRequest, encoded: Uint8Array, credentials?: Credentials): Promise<TxnResult>;
   /**
    * Compacts the history. With `physical` it resolves when the old revisions are removed from disk.
    * @returns the store's revision when the compaction was applied
    */
   compact(request: CompactionRequest): Promise<number>;
-  alarm(request: AlarmRequest): Promise<AlarmAnswer>;
+  alarm(request: AlarmRequest): Promise<AlarmResult>;
 
   /** @throws AuthError unless the caller may watch these keys */
   checkWatch(key: Uint8Array, rangeEnd: Uint8Array, credentials?: Credentials): void;
 
-  grantLease(request: LeaseGrantRequest, credentials?: Credentials): Promise<LeaseGrantAnswer>;
+  grantLease(request: LeaseGrantRequest, credentials?: Credentials): Promise<LeaseGrantResult>;
   revokeLease(id: bigint, credentials?: Credentials): Promise<Acknowledgement>;
   /** @returns the lease's whole TTL in seconds; 0 when the lease does not exist */
   renewLease(id: bigint, credentials?: Credentials): Promise<number>;

@@ -1,4 +1,4 @@
-/** Answers the requests of clients: reads from the state, and writes through the log. */
+/** Serves the requests of clients: reads from the state, and writes through the log. */
 
 import {
   type AlarmMember,
@@ -29,12 +29,12 @@ import type { Quota } from './apply/quota.js';
 import { executeRange } from './apply/range.js';
 import type {
   Acknowledgement,
-  AlarmAnswer,
-  DeleteRangeAnswer,
-  LeaseGrantAnswer,
-  PutAnswer,
-  RangeAnswer,
-  TxnAnswer,
+  AlarmResult,
+  DeleteRangeResult,
+  LeaseGrantResult,
+  PutResult,
+  RangeResult,
+  TxnResult,
 } from './apply/results.js';
 import type { SpaceGuard } from './apply/space-guard.js';
 import { checkTxn, isReadOnly, isSerializable, planTxn, readTxn } from './apply/txn.js';
@@ -211,7 +211,7 @@ export class RunningMember implements Member {
     return this.#parts.driver.linearizableRead();
   }
 
-  range(request: RangeRequest, credentials = noCredentials): Promise<RangeAnswer> | RangeAnswer {
+  range(request: RangeRequest, credentials = noCredentials): Promise<RangeResult> | RangeResult {
     const read = () => {
       this.auth.checkRead(credentials, (caller) => this.#permissions.checkRange(caller, request));
       this.activity.ranges += 1;
@@ -220,14 +220,14 @@ export class RunningMember implements Member {
     return request.serializable ? read() : this.linearizableRead().then(read);
   }
 
-  *#measureRange(steps: Steps<RangeAnswer>): Steps<RangeAnswer> {
+  *#measureRange(steps: Steps<RangeResult>): Steps<RangeResult> {
     const { clock } = this.#parts;
     const beganMs = clock.monotonicMs();
     let success = false;
     try {
-      const answer = yield* steps;
+      const result = yield* steps;
       success = true;
-      return answer;
+      return result;
     } finally {
       this.activity.rangeDurations.observeMs('range', success, clock.monotonicMs() - beganMs);
     }
@@ -237,15 +237,15 @@ export class RunningMember implements Member {
     return this.#parts.turns.run(steps);
   }
 
-  async put(encoded: Uint8Array, credentials = noCredentials): Promise<PutAnswer> {
+  async put(encoded: Uint8Array, credentials = noCredentials): Promise<PutResult> {
     return this.#parts.proposals.propose('put', encoded, this.auth.callerOf(credentials));
   }
 
-  async deleteRange(encoded: Uint8Array, credentials = noCredentials): Promise<DeleteRangeAnswer> {
+  async deleteRange(encoded: Uint8Array, credentials = noCredentials): Promise<DeleteRangeResult> {
     return this.#parts.proposals.propose('deleteRange', encoded, this.auth.callerOf(credentials));
   }
 
-  async txn(request: TxnRequest, encoded: Uint8Array, credentials = noCredentials): Promise<TxnAnswer> {
+  async txn(request: TxnRequest, encoded: Uint8Array, credentials = noCredentials): Promise<TxnResult> {
     if (!isReadOnly(request)) {
       return this.#parts.proposals.propose('txn', encoded, this.auth.callerOf(credentials));
     }
@@ -254,13 +254,13 @@ export class RunningMember implements Member {
     }
     this.auth.checkRead(credentials, (caller) => this.#permissions.checkTxn(caller, request));
     const { lessor } = this.#parts.state;
-    const answer = await this.#read(function* (view) {
+    const result = await this.#read(function* (view) {
       const plan = yield* planTxn(view, request);
       checkTxn(view, lessor, plan);
       return yield* readTxn(view, plan);
     });
-    this.activity.countTxn(answer);
-    return answer;
+    this.activity.countTxn(result);
+    return result;
   }
 
   async compact(request: CompactionRequest): Promise<number> {
@@ -277,7 +277,7 @@ export class RunningMember implements Member {
     return revision;
   }
 
-  alarm(request: AlarmRequest): Promise<AlarmAnswer> {
+  alarm(request: AlarmRequest): Promise<AlarmResult> {
     return this.#parts.proposals.propose('alarm', AlarmRequest.encode(request));
   }
 
@@ -285,7 +285,7 @@ export class RunningMember implements Member {
     this.#permissions.checkRange(this.auth.callerOf(credentials), { key, rangeEnd });
   }
 
-  async grantLease(request: LeaseGrantRequest, credentials = noCredentials): Promise<LeaseGrantAnswer> {
+  async grantLease(request: LeaseGrantRequest, credentials = noCredentials): Promise<LeaseGrantResult> {
     const caller = this.auth.requireLogin(credentials);
     const id = request.id === 0n ? this.#createLeaseId() : request.id;
     return this.#parts.proposals.propose('leaseGrant', LeaseGrantRequest.encode({ ...request, id }), caller);

@@ -1,5 +1,3 @@
-/** Assembles a member from its parts. */
-
 import { errorMessage } from '../ports/error-message.js';
 import { Turns } from '../ports/turns.js';
 import { createRaftNode } from '../raft/node.js';

@@ -17,7 +17,7 @@ import type { GrpcOptions } from '../rpc/transport/grpc-stream.js';
 import { RpcError, StatusCode } from '../rpc/transport/status.js';
 import { GatewayCall } from './gateway-call.js';
 import { JsonTooLargeError, parseJsonValues } from './json-values.js';
-import { answerReply, emptyStreamReply, errorReply, streamError, streamErrorReply } from './replies.js';
+import { emptyStreamReply, errorReply, streamError, streamErrorReply, successReply } from './replies.js';
 
 /** A method without the types of its messages. */
 interface GatewayMethod {
@@ -40,7 +40,7 @@ const methods: readonly GatewayMethod[] = [
 
 /**
  * etcd's JSON gateway. Each method that has an HTTP path accepts POST requests with its request as JSON, and
- * answers in JSON. Streams are answered line by line. The gateway calls the services as gRPC does, with the
+ * responds in JSON. Streams are sent line by line. The gateway calls the services as gRPC does, with the
  * rights of the token in the request.
  */
 export function jsonGateway(options: GrpcOptions): HttpHandler {
@@ -80,11 +80,11 @@ async function serveCall(
       return await streamReply(method, call);
     }
     Promise.resolve(handler.handle(message, call))
-      .then((answer) => call.send(answer))
+      .then((encoded) => call.send(encoded))
       .catch((error: unknown) => call.finish(error));
-    const answer = await call.next();
+    const encoded = await call.next();
     call.finish();
-    return answerReply(answer === undefined ? '' : JSON.stringify(toJson(method, answer)));
+    return successReply(encoded === undefined ? '' : JSON.stringify(toJson(method, encoded)));
   } catch (error) {
     call.finish(error);
     return errorReply(options.toStatus(error));
@@ -100,7 +100,7 @@ async function forward(requests: AsyncIterable<Uint8Array>, receiver: StreamRece
       receiver.message(message);
     }
   } catch {
-    // The answers continue.
+    // The responses continue.
   }
   receiver.end();
 }
@@ -109,7 +109,7 @@ async function forward(requests: AsyncIterable<Uint8Array>, receiver: StreamRece
 async function streamReply(method: GatewayMethod, call: GatewayCall): Promise<HttpReply> {
   try {
     const first = await call.next();
-    return first === undefined ? emptyStreamReply : answerReply(formatLines(method, call, first));
+    return first === undefined ? emptyStreamReply : successReply(formatLines(method, call, first));
   } catch (error) {
     if (error instanceof RpcError) {
       return streamErrorReply(error);
@@ -166,6 +166,6 @@ function toRpcError(error: unknown): unknown {
   return error instanceof SyntaxError ? new RpcError(StatusCode.INVALID_ARGUMENT, error.message) : error;
 }
 
-function toJson({ response }: GatewayMethod, answer: Uint8Array): Record<string, unknown> {
-  return messageToJson(response.typeName, response.decode(answer));
+function toJson({ response }: GatewayMethod, encoded: Uint8Array): Record<string, unknown> {
+  return messageToJson(response.typeName, response.decode(encoded));
 }

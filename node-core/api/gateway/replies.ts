@@ -1,10 +1,10 @@
-/** Formats answers and errors as etcd's JSON gateway does. */
+/** Formats responses and errors as etcd's JSON gateway does. */
 
 import type { HttpReply } from '../http/request.js';
 import { type RpcError, StatusCode } from '../rpc/transport/status.js';
 
 const json = { 'content-type': 'application/json' };
-const answered = { ...json, 'grpc-metadata-content-type': 'application/grpc' };
+const successHeaders = { ...json, 'grpc-metadata-content-type': 'application/grpc' };
 
 /** The HTTP status that grpc-gateway uses for each gRPC code. */
 const httpStatuses: Readonly<Record<StatusCode, number>> = {
@@ -26,8 +26,8 @@ const httpStatuses: Readonly<Record<StatusCode, number>> = {
   [StatusCode.UNAUTHENTICATED]: 401,
 };
 
-export function answerReply(body: HttpReply['body']): HttpReply {
-  return { status: 200, headers: answered, body };
+export function successReply(body: HttpReply['body']): HttpReply {
+  return { status: 200, headers: successHeaders, body };
 }
 
 /** The reply to a stream that ended before its first message. */

@@ -14,7 +14,7 @@ export class HealthCounts {
   readonly #checks = new Map<string, CheckCount>();
 
   /** Counts a reply of `/health`. */
-  countHealthAnswer(isHealthy: boolean): void {
+  countHealthResponse(isHealthy: boolean): void {
     this.#healthy += isHealthy ? 1 : 0;
     this.#unhealthy += isHealthy ? 0 : 1;
   }

@@ -20,7 +20,7 @@ const alarmNames: Readonly<Record<AlarmType, string>> = {
 /** Returns a short description of the problem, or undefined if there is none. */
 type Check = () => Promise<string | undefined>;
 
-/** Answers `/health`, `/livez` and `/readyz` in etcd's words. */
+/** Serves `/health`, `/livez` and `/readyz` with etcd's texts. */
 export class Health {
   readonly #member: Member;
   readonly #describeFailure: (error: unknown) => string;
@@ -42,13 +42,13 @@ export class Health {
     };
   }
 
-  /** `/health` answers 503 if an alarm is raised, if there is no leader, or if a read fails. */
+  /** `/health` returns 503 if an alarm is raised, if there is no leader, or if a read fails. */
   async check({ query }: HttpRequest): Promise<HttpReply> {
     const reason = await this.#unhealthyReason(
       new Set(query.getAll('exclude')),
       query.get('serializable') === 'true',
     );
-    this.#counts.countHealthAnswer(reason === '');
+    this.#counts.countHealthResponse(reason === '');
     const body = JSON.stringify({ health: reason === '' ? 'true' : 'false', reason });
     return reason === '' ? { status: 200, headers: textHeaders, body } : textError(503, body);
   }

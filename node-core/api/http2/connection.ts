@@ -54,10 +54,10 @@ export class Connection implements StreamHost {
   readonly #controlFrames: RateLimit;
   readonly #streams = new StreamTable();
   /**
-   * Streams that were answered before the client had sent everything. They are reset before the next write,
+   * Streams whose response ended before the client had sent everything. They are reset before the next write,
    * unless the client has finished by then.
    */
-  #answeredEarly: ServerStream[] = [];
+  #respondedEarly: ServerStream[] = [];
   #hasSettings = false;
   /** Streams with a higher id are not served. */
   #lastServedId = largestStreamId;
@@ -112,8 +112,8 @@ export class Connection implements StreamHost {
    * for more.
    */
   takeOutput(): Buffer[] {
-    const early = this.#answeredEarly;
-    this.#answeredEarly = [];
+    const early = this.#respondedEarly;
+    this.#respondedEarly = [];
     for (const stream of early) {
       if (!stream.isClosed) {
         this.#reset(stream, ErrorCode.NO_ERROR);
@@ -138,7 +138,7 @@ export class Connection implements StreamHost {
 
   /**
    * Lets open calls finish, and accepts no new ones. Calls that the client sent before it received the GOAWAY
-   * are still served (§6.8). The client's answer to a ping shows that it has received the GOAWAY.
+   * are still served (§6.8). The client's acknowledgement of a ping shows that it has received the GOAWAY.
    */
   drain(): void {
     if (!this.#isDraining && !this.#isFinished) {
@@ -180,7 +180,7 @@ export class Connection implements StreamHost {
     if (stream.remoteEnded) {
       this.#close(stream);
     } else {
-      this.#answeredEarly.push(stream);
+      this.#respondedEarly.push(stream);
     }
   }
 

@@ -1,5 +1,3 @@
-/** Decodes the compressed headers of HTTP/2. */
-
 import { ConnectionError, defaultHeaderTableBytes, ErrorCode } from '../../formats/http2.js';
 import { DynamicTable } from './dynamic-table.js';
 import { type HeaderField, headerField } from './header-field.js';

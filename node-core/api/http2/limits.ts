@@ -12,9 +12,9 @@ export interface ConnectionLimits {
   readonly maxHeaderBlockBytes: number;
   /** Number of frames for one field block. */
   readonly maxHeaderBlockFrames: number;
-  /** Size of all answers that the client has not read. Above it, new streams are refused. */
+  /** Size of all responses that the client has not read. Above it, new streams are refused. */
   readonly maxQueuedBytes: number;
-  /** Size of a stream's unsent answer above which its service pauses. */
+  /** Size of a stream's unsent response above which its service pauses. */
   readonly streamQueueBytes: number;
   /** Size of the framed output above which DATA waits in its stream. */
   readonly outputBytes: number;

@@ -9,7 +9,7 @@ export interface StreamListener {
   end(): void;
   /** The client has caught up after a `write` that returned false. */
   writable(): void;
-  /** Called once, when the stream was answered, cancelled or disconnected. */
+  /** Called once, when the stream was completed, cancelled or disconnected. */
   closed(): void;
 }
 

@@ -15,7 +15,7 @@ import { ownCalls } from './services/own-calls.js';
 import { watchService } from './services/watch-service.js';
 import type { CallContext, MethodHandler, ServiceTable } from './transport/call.js';
 
-/** Every method of etcd's client API. Some of them answer Unimplemented. */
+/** Every method of etcd's client API. Some of them return Unimplemented. */
 export function clientServices(member: Member, options: KvOptions): ServiceTable {
   const keysAndLeases = [...kvService(member, options), ...leaseService(member)];
   const calls = ownCalls(keysAndLeases);
@@ -33,7 +33,7 @@ export function clientServices(member: Member, options: KvOptions): ServiceTable
 }
 
 /**
- * Refuses calls instead of answering them with old data: those with the metadata `hasleader` while this member
+ * Refuses calls instead of serving them stale data: those with the metadata `hasleader` while this member
  * has no leader, and most calls to a learner.
  */
 function refuseWhileBehind(member: Member, path: string, handler: MethodHandler): MethodHandler {

@@ -146,7 +146,7 @@ class Level {
   }
 }
 
-/** Bytes to read at once. They fit into the processor's cache. */
+/** Bytes to read at once. They fit into the CPU cache. */
 const runBytesMax = 256 << 10;
 /** Reading this many bytes in vain takes less time than another read. */
 const gapBytesMax = 64 << 10;

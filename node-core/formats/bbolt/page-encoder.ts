@@ -1,5 +1,3 @@
-/** Encodes the leaf and branch pages of a bbolt file. */
-
 import {
   bucketElementFlag,
   elementBytes,

@@ -240,7 +240,7 @@ export class FileWal implements Wal {
 
   /**
    * Begins the next segment. If the disk has no space for it, the log continues in the current one, beyond its
-   * size, and tries again a little later. `save` reports a disk that is full.
+   * size, and retries a little later. `save` reports a disk that is full.
    */
   async #cut(): Promise<void> {
     const name = segmentName((this.#segments.at(-1)?.seq ?? -1) + 1, this.#state.lastIndex + 1);

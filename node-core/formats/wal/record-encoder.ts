@@ -1,5 +1,3 @@
-/** Writes the records of the write-ahead log in etcd's format. */
-
 import * as raftpb from '../../../proto/generated/raftpb.js';
 import * as walpb from '../../../proto/generated/walpb.js';
 import { crc32c } from '../checksum/crc32c.js';

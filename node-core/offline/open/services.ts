@@ -62,7 +62,7 @@ export function offlineServices(member: Member, options: OfflineServiceOptions):
 }
 
 /**
- * Answers that a running cluster would make by its log. The member list has the file alone: the members that it
+ * Responses that a running cluster would produce through its log. The member list has the file alone: the members that it
  * names may run, and clients would ask them.
  */
 function ownServices(member: Member, name: string, refusal: RpcError): ServiceEntry[] {

@@ -1,5 +1,3 @@
-/** The step of a restore that writes the database file. */
-
 import { createHash } from 'node:crypto';
 import type { ReadAt } from '../../formats/bbolt/read-at.js';
 import type { DiskFile } from '../../ports/disk.js';

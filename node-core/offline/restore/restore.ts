@@ -1,5 +1,3 @@
-/** Runs the steps of a restore in order. */
-
 import { join, resolve } from 'node:path';
 import { Metadata } from '../../../proto/generated/etcdserverpb.js';
 import { ConfState, HardState } from '../../../proto/generated/raftpb.js';

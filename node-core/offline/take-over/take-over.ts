@@ -1,5 +1,3 @@
-/** Carries out `--take-over`. */
-
 import { statfs } from 'node:fs/promises';
 import {
   ConfChange,

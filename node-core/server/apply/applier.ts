@@ -37,7 +37,7 @@ import { AuthApplier } from './auth-applier.js';
 import { Permissions } from './permissions.js';
 import { leaseCostBytes, putCostBytes, type Quota, txnCostBytes } from './quota.js';
 import { isRequestFailure } from './request-failure.js';
-import type { Acknowledgement, ProposalAnswers } from './results.js';
+import type { Acknowledgement, ProposalResults } from './results.js';
 import { checkPut, checkTxn, executeDeleteRange, executePut, executeTxn, planTxn } from './txn.js';
 
 export interface ApplierOptions {
@@ -77,9 +77,9 @@ export class Applier {
     const beganMs = clock.monotonicMs();
     let outcome: Outcome;
     try {
-      const answers = yield* this.#dispatch(request, entry);
-      activity.countApplied(answers);
-      outcome = { answers };
+      const results = yield* this.#dispatch(request, entry);
+      activity.countApplied(results);
+      outcome = { results };
     } catch (error) {
       if (!isRequestFailure(error)) {
         throw error;
@@ -89,12 +89,12 @@ export class Applier {
     if (store.applied.index < entry.index) {
       store.markApplied(entry);
     }
-    const success = outcome.answers !== undefined || outcome.error instanceof CompactedError;
+    const success = outcome.results !== undefined || outcome.error instanceof CompactedError;
     activity.applyDurations.observeMs(request.kind, success, clock.monotonicMs() - beganMs);
     return outcome;
   }
 
-  *#dispatch({ kind, body, caller }: LoggedRequest, entry: AppliedEntry): Steps<Partial<ProposalAnswers>> {
+  *#dispatch({ kind, body, caller }: LoggedRequest, entry: AppliedEntry): Steps<Partial<ProposalResults>> {
     switch (kind) {
       case 'put':
         return this.#put(PutRequest.decode(body), caller, entry);
@@ -136,21 +136,21 @@ export class Applier {
    * Sets the cluster version, and the storage version with it. The layout of the buckets is the same, so
    * nothing is converted. Storage versions begin with 3.6.0.
    */
-  #setClusterVersion({ ver }: ClusterVersionSetRequest): Partial<ProposalAnswers> {
+  #setClusterVersion({ ver }: ClusterVersionSetRequest): Partial<ProposalResults> {
     const { cluster } = this.#options;
     cluster.setVersion(ver);
     cluster.setStorageVersion(storesVersion(ver) ? ver : undefined);
     return { clusterVersionSet: this.#acknowledgement };
   }
 
-  #setMemberAttributes(request: ClusterMemberAttrSetRequest): Partial<ProposalAnswers> {
+  #setMemberAttributes(request: ClusterMemberAttrSetRequest): Partial<ProposalResults> {
     const { memberID, memberAttributes } = request;
     const name = memberAttributes?.name ?? '';
     this.#options.cluster.setAttributes(memberID, name, memberAttributes?.clientUrls ?? []);
     return { clusterMemberAttrSet: this.#acknowledgement };
   }
 
-  #put(request: PutRequest, caller: Caller, entry: AppliedEntry): Partial<ProposalAnswers> {
+  #put(request: PutRequest, caller: Caller, entry: AppliedEntry): Partial<ProposalResults> {
     const { store, lessor } = this.#options;
     this.#refuseUnder(AlarmType.CORRUPT);
     this.#refuseUnder(AlarmType.NOSPACE);
@@ -168,7 +168,7 @@ export class Applier {
     request: DeleteRangeRequest,
     caller: Caller,
     entry: AppliedEntry,
-  ): Steps<Partial<ProposalAnswers>> {
+  ): Steps<Partial<ProposalResults>> {
     this.#refuseUnder(AlarmType.CORRUPT);
     this.#permissions.checkDeleteRange(caller, request);
     return yield* this.#write(entry, function* (writes) {
@@ -176,7 +176,7 @@ export class Applier {
     });
   }
 
-  *#txn(request: TxnRequest, caller: Caller, entry: AppliedEntry): Steps<Partial<ProposalAnswers>> {
+  *#txn(request: TxnRequest, caller: Caller, entry: AppliedEntry): Steps<Partial<ProposalResults>> {
     const { store, lessor } = this.#options;
     const costBytes = txnCostBytes(request);
     this.#refuseUnder(AlarmType.CORRUPT);
@@ -192,7 +192,7 @@ export class Applier {
     return { txn: { revision: store.revision, succeeded: plan.succeeded, responses } };
   }
 
-  #compact(request: CompactionRequest, entry: AppliedEntry): Partial<ProposalAnswers> {
+  #compact(request: CompactionRequest, entry: AppliedEntry): Partial<ProposalResults> {
     const { store } = this.#options;
     this.#refuseUnder(AlarmType.CORRUPT);
     const { done } = store.compact(request.revision, entry);
@@ -201,7 +201,7 @@ export class Applier {
     return { compaction: { revision: store.revision, done } };
   }
 
-  #grantLease(request: LeaseGrantRequest): Partial<ProposalAnswers> {
+  #grantLease(request: LeaseGrantRequest): Partial<ProposalResults> {
     const { lessor, clock, minLeaseTtlSeconds, quota } = this.#options;
     this.#refuseUnder(AlarmType.CORRUPT);
     this.#refuseUnder(AlarmType.NOSPACE);
@@ -220,7 +220,7 @@ export class Applier {
     request: LeaseRevokeRequest,
     caller: Caller,
     entry: AppliedEntry,
-  ): Steps<Partial<ProposalAnswers>> {
+  ): Steps<Partial<ProposalResults>> {
     this.#refuseUnder(AlarmType.CORRUPT);
     this.#permissions.checkLeaseKeys(caller, 'write', request.id);
     const keys = this.#options.lessor.revoke(request.id);
@@ -235,7 +235,7 @@ export class Applier {
   }
 
   /** Stores checkpoints. As in etcd, alarms do not prevent that, and missing leases are ignored. */
-  #checkpointLeases({ checkpoints }: LeaseCheckpointRequest): Partial<ProposalAnswers> {
+  #checkpointLeases({ checkpoints }: LeaseCheckpointRequest): Partial<ProposalResults> {
     const { lessor, clock } = this.#options;
     for (const { id, remainingTTL } of checkpoints) {
       lessor.checkpoint({ id, remainingTtlSeconds: remainingTTL }, clock.monotonicMs());

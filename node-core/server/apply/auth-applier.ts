@@ -16,10 +16,10 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 import type { AuthStore } from '../../storage/auth/auth-store.js';
 import type { Caller } from '../../storage/auth/types.js';
-import type { AuthKind, ProposalAnswers } from './results.js';
+import type { AuthKind, ProposalResults } from './results.js';
 
 type Handlers = {
-  readonly [K in AuthKind]: (body: Uint8Array, index: number) => Omit<ProposalAnswers[K], 'revision'>;
+  readonly [K in AuthKind]: (body: Uint8Array, index: number) => Omit<ProposalResults[K], 'revision'>;
 };
 
 const nothingMore = {};
@@ -47,7 +47,7 @@ export class AuthApplier {
     body: Uint8Array,
     caller: Caller,
     { index, revision }: { readonly index: number; readonly revision: number },
-  ): Partial<ProposalAnswers> {
+  ): Partial<ProposalResults> {
     if (!openKinds.includes(kind)) {
       this.#auth.requireRoot(caller);
     } else if (kind === 'authUserGet') {

@@ -77,6 +77,6 @@ export class EntryApplier {
     if (failure === undefined) {
       onMembersChanged(change);
     }
-    settle(change.id, failure === undefined ? { answers: {} } : { error: new RequestError(failure) });
+    settle(change.id, failure === undefined ? { results: {} } : { error: new RequestError(failure) });
   }
 }

@@ -1,4 +1,4 @@
-/** Answers a range request from the store. */
+/** Serves a range request from the store. */
 
 import {
   type RangeRequest,
@@ -8,7 +8,7 @@ import {
 import type { Steps } from '../../ports/turns.js';
 import { packKeyValues } from '../../storage/mvcc/packed-key-values.js';
 import type { RangeReader, StoredKeyValue } from '../../storage/mvcc/types.js';
-import type { RangeAnswer } from './results.js';
+import type { RangeResult } from './results.js';
 import { sortKeyValues } from './sort-key-values.js';
 
 /**
@@ -20,7 +20,7 @@ export function executeRange(
   reader: RangeReader,
   request: RangeRequest,
   revision: number,
-): Steps<RangeAnswer> {
+): Steps<RangeResult> {
   return isFiltered(request) || isReordered(request)
     ? readSortedRange(reader, request, revision)
     : readPackedRange(reader, request, revision);
@@ -32,7 +32,7 @@ function isReordered({ sortOrder, sortTarget }: RangeRequest): boolean {
 }
 
 /** Reads a range without decoding its key-values. */
-function* readPackedRange(reader: RangeReader, request: RangeRequest, revision: number): Steps<RangeAnswer> {
+function* readPackedRange(reader: RangeReader, request: RangeRequest, revision: number): Steps<RangeResult> {
   const limit = Math.max(request.limit, 0);
   const { kvs, count } = yield* reader.packRange(request.key, request.rangeEnd, {
     revision: Math.max(request.revision, 0),
@@ -44,7 +44,7 @@ function* readPackedRange(reader: RangeReader, request: RangeRequest, revision: 
 }
 
 /** Reads a range that must be filtered or sorted before the limit applies. */
-function* readSortedRange(reader: RangeReader, request: RangeRequest, revision: number): Steps<RangeAnswer> {
+function* readSortedRange(reader: RangeReader, request: RangeRequest, revision: number): Steps<RangeResult> {
   const limit = Math.max(request.limit, 0);
   const late = isFiltered(request) || request.sortOrder !== SortOrder.NONE;
   const result = yield* reader.rangeInSteps(request.key, request.rangeEnd, {

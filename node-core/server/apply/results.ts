@@ -4,7 +4,7 @@ import type { PackedKeyValues, StoredKeyValue } from '../../storage/mvcc/types.j
 
 /** Results of requests, before they are encoded. Stored key-values keep their bytes. */
 
-export interface RangeAnswer {
+export interface RangeResult {
   /** The store's revision, not the requested one. */
   readonly revision: number;
   readonly kvs: PackedKeyValues;
@@ -12,67 +12,67 @@ export interface RangeAnswer {
   readonly count: number;
 }
 
-export interface PutAnswer {
+export interface PutResult {
   readonly revision: number;
   readonly previous: StoredKeyValue | undefined;
 }
 
-export interface DeleteRangeAnswer {
+export interface DeleteRangeResult {
   readonly revision: number;
   readonly deleted: number;
   readonly previous: readonly StoredKeyValue[];
 }
 
-export interface TxnAnswer {
+export interface TxnResult {
   /** Undefined for a nested transaction. */
   readonly revision: number | undefined;
   readonly succeeded: boolean;
-  readonly responses: readonly OperationAnswer[];
+  readonly responses: readonly OperationResult[];
 }
 
-export type OperationAnswer =
-  | { readonly kind: 'range'; readonly range: RangeAnswer }
-  | { readonly kind: 'put'; readonly put: PutAnswer }
-  | { readonly kind: 'delete-range'; readonly deleteRange: DeleteRangeAnswer }
-  | { readonly kind: 'txn'; readonly txn: TxnAnswer };
+export type OperationResult =
+  | { readonly kind: 'range'; readonly range: RangeResult }
+  | { readonly kind: 'put'; readonly put: PutResult }
+  | { readonly kind: 'delete-range'; readonly deleteRange: DeleteRangeResult }
+  | { readonly kind: 'txn'; readonly txn: TxnResult };
 
 /** A response with the revision at which its entry was applied. Clients start to watch from there. */
 export interface Acknowledgement {
   readonly revision: number;
 }
 
-export interface LeaseGrantAnswer extends Acknowledgement {
+export interface LeaseGrantResult extends Acknowledgement {
   readonly id: bigint;
   readonly ttlSeconds: number;
 }
 
-export interface AlarmAnswer extends Acknowledgement {
+export interface AlarmResult extends Acknowledgement {
   readonly alarms: readonly AlarmMember[];
 }
 
-export interface CompactAnswer extends Acknowledgement {
+export interface CompactResult extends Acknowledgement {
   /** Resolves when the old revisions are removed from disk. */
   readonly done: Promise<void>;
 }
 
-export interface AuthStatusAnswer extends Acknowledgement {
+export interface AuthStatusResult extends Acknowledgement {
   readonly enabled: boolean;
   readonly authRevision: number;
 }
 
-export interface LoginAnswer extends Acknowledgement {
+export interface LoginResult extends Acknowledgement {
   readonly token: string;
 }
 
-export interface UserAnswer extends Acknowledgement {
+export interface UserResult extends Acknowledgement {
   readonly roles: readonly string[];
 }
 
-export interface UsersAnswer extends Acknowledgement {
+export interface UsersResult extends Acknowledgement {
   readonly users: readonly string[];
 }
 
-export interface RoleAnswer extends Acknowledgement {
+export interface RoleResult extends Acknowledgement {
   /** Permissions of the role. */
   readonly perm: readonly Permission[];
 }
@@ -121,33 +121,33 @@ export const proposalKinds = [
 
 export type ProposalKind = (typeof proposalKinds)[number];
 
-export interface ProposalAnswers {
-  readonly put: PutAnswer;
-  readonly deleteRange: DeleteRangeAnswer;
-  readonly txn: TxnAnswer;
-  readonly compaction: CompactAnswer;
-  readonly leaseGrant: LeaseGrantAnswer;
+export interface ProposalResults {
+  readonly put: PutResult;
+  readonly deleteRange: DeleteRangeResult;
+  readonly txn: TxnResult;
+  readonly compaction: CompactResult;
+  readonly leaseGrant: LeaseGrantResult;
   readonly leaseRevoke: Acknowledgement;
   readonly leaseCheckpoint: Acknowledgement;
-  readonly alarm: AlarmAnswer;
+  readonly alarm: AlarmResult;
   readonly clusterVersionSet: Acknowledgement;
   readonly clusterMemberAttrSet: Acknowledgement;
   readonly downgradeInfoSet: Acknowledgement;
   readonly authEnable: Acknowledgement;
   readonly authDisable: Acknowledgement;
-  readonly authStatus: AuthStatusAnswer;
-  readonly authenticate: LoginAnswer;
+  readonly authStatus: AuthStatusResult;
+  readonly authenticate: LoginResult;
   readonly authUserAdd: Acknowledgement;
   readonly authUserDelete: Acknowledgement;
-  readonly authUserGet: UserAnswer;
+  readonly authUserGet: UserResult;
   readonly authUserChangePassword: Acknowledgement;
   readonly authUserGrantRole: Acknowledgement;
   readonly authUserRevokeRole: Acknowledgement;
-  readonly authUserList: UsersAnswer;
-  readonly authRoleList: UserAnswer;
+  readonly authUserList: UsersResult;
+  readonly authRoleList: UserResult;
   readonly authRoleAdd: Acknowledgement;
   readonly authRoleDelete: Acknowledgement;
-  readonly authRoleGet: RoleAnswer;
+  readonly authRoleGet: RoleResult;
   readonly authRoleGrantPermission: Acknowledgement;
   readonly authRoleRevokePermission: Acknowledgement;
 }

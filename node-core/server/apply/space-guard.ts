@@ -34,7 +34,7 @@ export class SpaceGuard {
     throw new RequestError('no-space');
   }
 
-  /** Answers the client of a request that was applied. It may have crossed the quota in the meantime. */
+  /** Responds to the client of a request that was applied. It may have crossed the quota in the meantime. */
   settle(requestId: bigint, outcome: Outcome): void {
     const { proposals, alarms } = this.#parts;
     const isRefused = outcome.error instanceof RequestError && outcome.error.failure === 'no-space';

@@ -16,7 +16,7 @@ import type { RangeReader, StoredKeyValue, StoreView, WriteTransaction } from '.
 import { RequestError } from '../errors.js';
 import { allHold } from './compare.js';
 import { executeRange } from './range.js';
-import type { DeleteRangeAnswer, OperationAnswer, PutAnswer, TxnAnswer } from './results.js';
+import type { DeleteRangeResult, OperationResult, PutResult, TxnResult } from './results.js';
 import { readStoredValue } from './stored-value.js';
 
 /**
@@ -118,15 +118,15 @@ function checkLease(lessor: Lessor, request: PutRequest): void {
 }
 
 /** Runs a plan that `checkTxn` has accepted. */
-export function* executeTxn(writes: WriteTransaction, plan: TxnPlan): Steps<readonly OperationAnswer[]> {
-  const responses: OperationAnswer[] = [];
+export function* executeTxn(writes: WriteTransaction, plan: TxnPlan): Steps<readonly OperationResult[]> {
+  const responses: OperationResult[] = [];
   for (const operation of plan.operations) {
     responses.push(yield* executeOperation(writes, operation));
   }
   return responses;
 }
 
-function* executeOperation(writes: WriteTransaction, operation: PlannedOperation): Steps<OperationAnswer> {
+function* executeOperation(writes: WriteTransaction, operation: PlannedOperation): Steps<OperationResult> {
   switch (operation.kind) {
     case 'range':
       return {
@@ -138,13 +138,13 @@ function* executeOperation(writes: WriteTransaction, operation: PlannedOperation
     case 'delete-range':
       return { kind: 'delete-range', deleteRange: yield* executeDeleteRange(writes, operation.request) };
     case 'txn':
-      return { kind: 'txn', txn: toNestedAnswer(operation.plan, yield* executeTxn(writes, operation.plan)) };
+      return { kind: 'txn', txn: toNestedResult(operation.plan, yield* executeTxn(writes, operation.plan)) };
   }
 }
 
 /** Runs a transaction that only reads. All its ranges see the same revision. */
-export function* readTxn(view: StoreView, plan: TxnPlan): Steps<TxnAnswer> {
-  const responses: OperationAnswer[] = [];
+export function* readTxn(view: StoreView, plan: TxnPlan): Steps<TxnResult> {
+  const responses: OperationResult[] = [];
   for (const operation of plan.operations) {
     if (operation.kind !== 'range') {
       throw new Error(`a read-only transaction holds a ${operation.kind}`);
@@ -154,11 +154,11 @@ export function* readTxn(view: StoreView, plan: TxnPlan): Steps<TxnAnswer> {
   return { revision: view.revision, succeeded: plan.succeeded, responses };
 }
 
-function toNestedAnswer(plan: TxnPlan, responses: readonly OperationAnswer[]): TxnAnswer {
+function toNestedResult(plan: TxnPlan, responses: readonly OperationResult[]): TxnResult {
   return { revision: undefined, succeeded: plan.succeeded, responses };
 }
 
-export function executePut(writes: WriteTransaction, request: PutRequest): PutAnswer {
+export function executePut(writes: WriteTransaction, request: PutRequest): PutResult {
   const needsPrevious = request.ignoreValue || request.ignoreLease || request.prevKv;
   const previous = needsPrevious ? findCurrent(writes, request.key) : undefined;
   const value = request.ignoreValue && previous !== undefined ? readStoredValue(previous) : request.value;
@@ -170,7 +170,7 @@ export function executePut(writes: WriteTransaction, request: PutRequest): PutAn
 export function* executeDeleteRange(
   writes: WriteTransaction,
   { key, rangeEnd, prevKv }: DeleteRangeRequest,
-): Steps<DeleteRangeAnswer> {
+): Steps<DeleteRangeResult> {
   const { count, previous } = yield* writes.deleteRange(key, rangeEnd, prevKv);
   return { revision: visibleRevision(writes), deleted: count, previous };
 }
@@ -190,7 +190,7 @@ export function isReadOnly(request: TxnRequest): boolean {
 }
 
 /**
- * Returns whether this member may answer every range alone. As in etcd, this includes a transaction without
+ * Returns whether this member may serve every range alone. As in etcd, this includes a transaction without
  * operations.
  */
 export function isSerializable(request: TxnRequest): boolean {

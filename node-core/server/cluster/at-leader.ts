@@ -39,7 +39,7 @@ export class AtLeader {
   async renewLease(id: bigint, here: () => Promise<number>): Promise<number> {
     return this.#run(here, async (leader) => {
       const body = LeaseKeepAliveRequest.encode({ id });
-      const reply = await this.#parts.transport.ask(leader, '/leases', { body });
+      const reply = await this.#parts.transport.sendRequest(leader, '/leases', { body });
       if (reply.status === 404) {
         return 0;
       }
@@ -56,7 +56,7 @@ export class AtLeader {
   ): Promise<T | undefined> {
     return this.#run(here, async (leader) => {
       const body = LeaseInternalRequest.encode({ leaseTimeToLiveRequest: request });
-      const reply = await this.#parts.transport.ask(leader, '/leases/internal', { body });
+      const reply = await this.#parts.transport.sendRequest(leader, '/leases/internal', { body });
       if (reply.status === 404) {
         return undefined;
       }
@@ -69,7 +69,9 @@ export class AtLeader {
   /** Promotes a learner. @throws RequestError with the leader's reason to refuse */
   async promoteMember(id: bigint, here: () => Promise<void>): Promise<void> {
     await this.#run(here, async (leader) => {
-      const reply = await this.#parts.transport.ask(leader, `/members/promote/${id}`, { method: 'POST' });
+      const reply = await this.#parts.transport.sendRequest(leader, `/members/promote/${id}`, {
+        method: 'POST',
+      });
       if (reply.status === 404) {
         throw new RequestError('member-not-found');
       }

@@ -24,7 +24,7 @@ import { fetchPeerHashes } from '../upkeep/peer-hashes.js';
 import { AtLeader } from './at-leader.js';
 import { MemberChanges } from './member-changes.js';
 import { PeerNetwork, type PeerSettings } from './peer-network.js';
-import { answerPeer, type RespondingMember } from './peer-responses.js';
+import { handlePeerRequest, type RespondingMember } from './peer-responses.js';
 import { SnapshotExchange } from './snapshot-exchange.js';
 import { WaitingProposals } from './waiting-proposals.js';
 
@@ -49,7 +49,7 @@ export interface CooperationParts {
   readonly raftStatus: () => RaftStatus;
   readonly appliedIndex: () => number;
   readonly own: OwnProposals;
-  /** Answers the questions of other members. */
+  /** Handles the requests of other members. */
   readonly member: Omit<RespondingMember, 'cluster' | 'store' | 'promoteMember' | 'findDatabaseFormat'>;
   /** Called when this member was removed from the cluster, and must stop permanently. */
   readonly onRemoved: (error: MemberRemovedError) => void;
@@ -93,8 +93,8 @@ export class Cooperation {
       onStopped: (id) => driver().runOnNode((node) => node.reportStopped(id)),
       onRemoved: () => this.#stopAfterRemoval(),
       onOutnumbered: (others) => this.#stopAlone(others),
-      answer: (question) =>
-        answerPeer(
+      handleRequest: (request) =>
+        handlePeerRequest(
           {
             ...member,
             cluster,
@@ -102,7 +102,7 @@ export class Cooperation {
             promoteMember: (id) => this.changes.promote(id),
             findDatabaseFormat: () => snapshots.findOwnFormat(),
           },
-          question,
+          request,
         ),
     });
     const { transport } = this.#network;
@@ -257,7 +257,7 @@ export class Cooperation {
 
   /**
    * Stops this member permanently, after a while. Until then, the others learn from it that its removal is committed. If
-   * they have applied the removal first, this member still has to do so, and to answer the client that asked for it.
+   * they have applied the removal first, this member still has to do so, and to respond to the client that asked for it.
    */
   #stopAfterRemoval(): void {
     const { identity, dataDirectory, clock, electionMs, onRemoved } = this.#parts;

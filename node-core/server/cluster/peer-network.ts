@@ -39,10 +39,10 @@ export interface PeerNetworkParts {
   readonly onRemoved: () => void;
   /** Called when so many members have other data that the rest is no majority. */
   readonly onOutnumbered: (others: readonly ClusterMember[]) => void;
-  readonly answer: PeerService['answer'];
+  readonly handleRequest: PeerService['handleRequest'];
 }
 
-/** Time for a removed member to hear that its removal is committed, so that it can answer its client. */
+/** Time for a removed member to hear that its removal is committed, so that it can respond to its client. */
 const farewellMs = 1_000;
 
 /** Connects this member with the others, and follows changes of the members. */
@@ -54,12 +54,12 @@ export class PeerNetwork {
 
   constructor(parts: PeerNetworkParts) {
     const { settings, identity, version, peerUrls, cluster, clock, logger, activity } = parts;
-    const { receive, receiveSnapshot, answer } = parts;
+    const { receive, receiveSnapshot, handleRequest } = parts;
     this.#parts = parts;
     this.transport = settings.createTransport({
       identity: { ...identity, version, peerUrls },
       clock,
-      service: { isRemoved: (id) => cluster.isRemoved(id), receive, receiveSnapshot, answer },
+      service: { isRemoved: (id) => cluster.isRemoved(id), receive, receiveSnapshot, handleRequest },
       onUnreachable: (id) => {
         activity.countFailure(id);
         parts.onUnreachable(id);

@@ -17,7 +17,7 @@ import type { MvccStore } from '../../storage/mvcc/types.js';
 import { RequestError } from '../errors.js';
 import type { LeaseDetails } from '../member.js';
 
-/** The questions that other members may ask. They have checked the permissions of their clients. */
+/** The requests that other members may send. They have checked the permissions of their clients. */
 export interface RespondingMember {
   readonly version: string;
   readonly cluster: Cluster;
@@ -37,8 +37,8 @@ export const databaseFormatPath = '/etcdscope/database-format';
 const notFound: PeerResponse = { status: 404, body: '404 page not found\n' };
 const notPrimary = 'not a primary lessor\n';
 
-/** Answers the questions of other members that are not Raft's. */
-export async function answerPeer(
+/** Handles the requests of other members that are not Raft messages. */
+export async function handlePeerRequest(
   member: RespondingMember,
   { method, path, body }: PeerRequest,
 ): Promise<PeerResponse> {

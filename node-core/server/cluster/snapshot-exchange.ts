@@ -32,7 +32,7 @@ export interface SnapshotExchangeParts {
   readonly logger: Logger;
   readonly wal: Pick<Wal, 'saveSnapshot' | 'save'>;
   readonly snapshots: Pick<SnapshotMaker, 'make' | 'findOwnFormat'>;
-  readonly transport: Pick<PeerTransport, 'ask' | 'sendSnapshot'>;
+  readonly transport: Pick<PeerTransport, 'sendRequest' | 'sendSnapshot'>;
   readonly appliedIndex: () => number;
   readonly raftStatus: () => Pick<RaftStatus, 'commit'>;
   /** Passes the message to Raft, after the database was stored. */
@@ -163,7 +163,7 @@ export class SnapshotExchange {
     const { snapshots, transport } = this.#parts;
     let state: { index: number; term: number; confState: ConfState | undefined } | undefined;
     let members: readonly ClusterMember[] = [];
-    const known = await this.#askFormat(message.to);
+    const known = await this.#requestFormat(message.to);
     const file = await snapshots.make((snapshot) => {
       state = { ...snapshot.consistent, confState: readConfState(snapshot) };
       delivery.index = state.index;
@@ -185,12 +185,12 @@ export class SnapshotExchange {
   }
 
   /** Returns the format of the member's own database. Undefined if it only takes databases of etcd. */
-  async #askFormat(id: bigint): Promise<string | undefined> {
+  async #requestFormat(id: bigint): Promise<string | undefined> {
     if (this.#refusing.has(id)) {
       return undefined;
     }
     try {
-      const { status, body } = await this.#parts.transport.ask(id, databaseFormatPath);
+      const { status, body } = await this.#parts.transport.sendRequest(id, databaseFormatPath);
       return status === 200 && body.length > 0 ? body.toString('latin1') : undefined;
     } catch {
       return undefined;

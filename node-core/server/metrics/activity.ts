@@ -1,4 +1,4 @@
-import type { OperationAnswer, ProposalAnswers, TxnAnswer } from '../apply/results.js';
+import type { OperationResult, ProposalResults, TxnResult } from '../apply/results.js';
 import { CompactionActivity } from './compaction-activity.js';
 import { Histogram, leaseBoundsSeconds } from './histogram.js';
 import { OutcomeDurations } from './outcome-durations.js';
@@ -33,7 +33,7 @@ export class Activity {
   }
 
   /** Counts an applied entry of the log by its response. */
-  countApplied({ put, deleteRange, txn, leaseGrant, leaseRevoke }: Partial<ProposalAnswers>): void {
+  countApplied({ put, deleteRange, txn, leaseGrant, leaseRevoke }: Partial<ProposalResults>): void {
     this.puts += put === undefined ? 0 : 1;
     this.deletes += deleteRange === undefined ? 0 : 1;
     if (leaseGrant !== undefined) {
@@ -46,17 +46,17 @@ export class Activity {
     }
   }
 
-  countTxn(txn: TxnAnswer): void {
+  countTxn(txn: TxnResult): void {
     const operations = this.#countOperations(txn);
     this.txns += operations > 1 ? 1 : 0;
   }
 
   /** @returns the number of operations */
-  #countOperations({ responses }: TxnAnswer): number {
+  #countOperations({ responses }: TxnResult): number {
     return responses.reduce((total, response) => total + this.#countOperation(response), 0);
   }
 
-  #countOperation(response: OperationAnswer): number {
+  #countOperation(response: OperationResult): number {
     switch (response.kind) {
       case 'range':
         this.ranges += 1;

@@ -7,7 +7,7 @@ export interface PeerCounts {
   readonly disconnects: number;
   readonly sentBytes: number;
   readonly receivedBytes: number;
-  /** Messages that were lost on their way to the peer, or before they left. */
+  /** Messages that were lost in transit to the peer, or before they left. */
   readonly sendFailures: number;
   readonly roundTrips: Histogram;
 }

@@ -2,15 +2,15 @@ import type { ConfChange } from '../../../proto/generated/raftpb.js';
 import type { Clock } from '../../ports/clock.js';
 import type { ProposalOutcome } from '../../raft/types.js';
 import { anonymous, type Caller } from '../../storage/auth/types.js';
-import type { ProposalAnswers, ProposalKind } from '../apply/results.js';
+import type { ProposalKind, ProposalResults } from '../apply/results.js';
 import { RequestError, type RequestFailure } from '../errors.js';
 import { encodeProposal } from './proposal-codec.js';
 import type { RequestIds } from './request-ids.js';
 
 /** The result of an applied entry: the response under its kind, or the error for its client. */
 export type Outcome =
-  | { readonly answers: Partial<ProposalAnswers>; readonly error?: undefined }
-  | { readonly answers?: undefined; readonly error: unknown };
+  | { readonly results: Partial<ProposalResults>; readonly error?: undefined }
+  | { readonly results?: undefined; readonly error: unknown };
 
 interface Waiting {
   readonly settle: (outcome: Outcome) => void;
@@ -69,7 +69,7 @@ export class Proposals {
     kind: K,
     body: Uint8Array,
     caller: Caller = anonymous,
-  ): Promise<ProposalAnswers[K]> {
+  ): Promise<ProposalResults[K]> {
     return this.#propose(kind, body, caller, this.#options.submit);
   }
 
@@ -81,7 +81,7 @@ export class Proposals {
     kind: K,
     body: Uint8Array,
     caller: Caller = anonymous,
-  ): Promise<ProposalAnswers[K]> {
+  ): Promise<ProposalResults[K]> {
     return this.#propose(kind, body, caller, this.#options.submitAsLeader);
   }
 
@@ -90,7 +90,7 @@ export class Proposals {
     body: Uint8Array,
     caller: Caller,
     submit: ProposalOptions['submit'],
-  ): Promise<ProposalAnswers[K]> {
+  ): Promise<ProposalResults[K]> {
     return new Promise((resolve, reject) => {
       const id = this.#options.ids.next();
       const data = encodeProposal({ id, caller, kind, body });
@@ -98,12 +98,12 @@ export class Proposals {
         throw new RequestError('request-too-large');
       }
       this.#requireAccepted(submit(data));
-      this.#wait(id, ({ answers, error }) => {
-        const answer = answers?.[kind];
-        if (answer === undefined) {
+      this.#wait(id, ({ results, error }) => {
+        const result = results?.[kind];
+        if (result === undefined) {
           reject(error ?? new Error(`entry ${id} was applied as something else than ${kind}`));
         } else {
-          resolve(answer);
+          resolve(result);
         }
       });
     });
@@ -136,7 +136,7 @@ export class Proposals {
   }
 
   /**
-   * Answers the request of an applied entry. Entries of other members or of earlier runs have no waiting
+   * Settles the request of an applied entry. Entries of other members or of earlier runs have no waiting
    * client.
    */
   settle(id: bigint, outcome: Outcome): void {

@@ -47,7 +47,7 @@ export interface RaftDriverOptions {
    */
   readonly replaceState?: (snapshot: Snapshot, hardState: HardState | undefined) => Promise<void>;
   readonly onTick: () => void;
-  /** Called when the disk refuses to make data durable. Nothing more is written, applied or answered. */
+  /** Called when the disk refuses to make data durable. Nothing more is written, applied or acknowledged. */
   readonly onFailure: (error: MemberFailedError) => void;
 }
 
@@ -259,7 +259,7 @@ export class RaftDriver {
     return true;
   }
 
-  /** Handles a Ready. Committed entries are applied and answered while the disk writes the new ones. */
+  /** Handles a Ready. Committed entries are applied and acknowledged while the disk writes the new ones. */
   async #handle(ready: Ready): Promise<void> {
     this.#commitTimer?.cancel();
     this.#commitTimer = undefined;
@@ -349,7 +349,7 @@ export class RaftDriver {
 
   #updateLeadership(state: SoftState): void {
     this.#leader = state.leader;
-    this.#reads.repeat(this.#options.node);
+    this.#reads.resend(this.#options.node);
     this.#options.onLeadership(state);
   }
 

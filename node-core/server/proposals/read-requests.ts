@@ -19,7 +19,7 @@ interface ReadBatch {
   readonly index: number | undefined;
 }
 
-/** Time after which a request without a response is repeated, as in etcd. */
+/** Time after which a request without a response is resent, as in etcd. */
 const retryAfterMs = 500;
 
 /** Linearizable reads (Raft thesis §6.4). All reads that arrive before the next request to Raft share it. */
@@ -62,11 +62,11 @@ export class ReadRequests {
     if (this.#arriving.length > 0) {
       const readers = this.#arriving;
       this.#arriving = [];
-      this.#ask(node, readers, this.#clock.monotonicMs() + this.#timeoutMs);
+      this.#request(node, readers, this.#clock.monotonicMs() + this.#timeoutMs);
     }
   }
 
-  /** Records Raft's answers. A response for a batch that was given up is ignored. */
+  /** Records Raft's responses. A response for a batch that was given up is ignored. */
   confirm(states: readonly ReadState[]): void {
     for (const { index, context } of states) {
       const key = contextKey(context);
@@ -89,7 +89,7 @@ export class ReadRequests {
     }
   }
 
-  /** Repeats requests without a response, and gives up those that have timed out. */
+  /** Resends requests without a response, and fails those that have timed out. */
   tick(node: RaftNode): void {
     const nowMs = this.#clock.monotonicMs();
     for (const [key, batch] of [...this.#batches]) {
@@ -99,17 +99,17 @@ export class ReadRequests {
         rejectAll(batch.readers, 'timeout');
       } else if (batch.index === undefined && batch.retryAtMs <= nowMs) {
         this.#batches.delete(key);
-        this.#ask(node, batch.readers, batch.expiresAtMs);
+        this.#request(node, batch.readers, batch.expiresAtMs);
       }
     }
   }
 
-  /** Repeats the requests without a response, because the leader that had them may be gone. */
-  repeat(node: RaftNode): void {
+  /** Resends the requests without a response, because the leader that had them may be gone. */
+  resend(node: RaftNode): void {
     for (const [key, { index, readers, expiresAtMs }] of [...this.#batches]) {
       if (index === undefined) {
         this.#batches.delete(key);
-        this.#ask(node, readers, expiresAtMs);
+        this.#request(node, readers, expiresAtMs);
       }
     }
   }
@@ -125,10 +125,10 @@ export class ReadRequests {
     rejectAll(arriving, failure);
   }
 
-  #ask(node: RaftNode, readers: readonly Reader[], expiresAtMs: number): void {
+  #request(node: RaftNode, readers: readonly Reader[], expiresAtMs: number): void {
     const context = Buffer.alloc(8);
     context.writeBigUInt64BE(this.#ids.next());
-    // Without a leader the request is repeated until there is one.
+    // Without a leader the request is retried until there is one.
     if (node.readIndex(context) === 'no-leader') {
       this.#failedCount += 1;
     }

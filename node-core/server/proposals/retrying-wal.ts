@@ -12,7 +12,7 @@ import type { Logger } from '../logger.js';
 const retryEveryMs = 500;
 
 /**
- * A log that waits while its disk is full. It repeats a write until the disk accepts it, and nothing that
+ * A log that waits while its disk is full. It retries a write until the disk accepts it, and nothing that
  * depends on the write happens before. Serializable reads continue meanwhile; other requests wait. All other
  * failures are passed on.
  */

@@ -70,7 +70,7 @@ export class ClusterVersion {
       return withoutPatch(transport.identity.version);
     }
     try {
-      const { server } = parseMemberVersions((await transport.ask(id, '/version')).body);
+      const { server } = parseMemberVersions((await transport.sendRequest(id, '/version')).body);
       return server === undefined ? undefined : withoutPatch(server);
     } catch {
       return undefined;

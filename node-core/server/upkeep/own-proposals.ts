@@ -83,7 +83,7 @@ export class OwnProposals {
     }
   }
 
-  /** Revokes an expired lease. A failure is logged, and the lease is tried again. */
+  /** Revokes an expired lease. A failure is logged, and the revocation is retried. */
   async revokeLease(id: bigint): Promise<void> {
     const { proposals, activity, root } = this.#parts;
     try {
@@ -91,7 +91,7 @@ export class OwnProposals {
       activity.leasesExpired += 1;
     } catch (error) {
       if (error instanceof RequestError && error.failure === 'no-space') {
-        // The revocation is tried again twice a second, and the full disk is in the log already.
+        // The revocation is retried twice a second, and the full disk is in the log already.
         return;
       }
       this.#warn(`failed to revoke lease ${formatId(id)}`, error);

@@ -20,7 +20,7 @@ export interface PeerHash {
 
 export interface PeerHashesParts {
   readonly cluster: Cluster;
-  readonly transport: Pick<PeerTransport, 'ask' | 'identity'>;
+  readonly transport: Pick<PeerTransport, 'sendRequest' | 'identity'>;
   readonly timeoutMs: number;
   readonly logger: Logger;
 }
@@ -40,11 +40,11 @@ async function fetchHash(
   for (const url of peerUrls) {
     try {
       const options = { method: 'GET', body, url, idleMs: timeoutMs } as const;
-      const answer = await transport.ask(id, '/members/hashkv', options);
-      if (answer.status !== 200) {
-        throw new ExpectedError(answer.body.toString().trim());
+      const response = await transport.sendRequest(id, '/members/hashkv', options);
+      if (response.status !== 200) {
+        throw new ExpectedError(response.body.toString().trim());
       }
-      return { id, found: parseHash(answer.body.toString()) };
+      return { id, found: parseHash(response.body.toString()) };
     } catch (error) {
       logger('warn', 'failed hash kv request', {
         'remote-peer-id': id.toString(16),

@@ -1,5 +1,3 @@
-/** Issues and checks the login tokens of `--auth-token jwt`. */
-
 import type { KeyObject } from 'node:crypto';
 import type { Clock } from '../../ports/clock.js';
 import { AuthError } from './errors.js';

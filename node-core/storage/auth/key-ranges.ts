@@ -41,12 +41,12 @@ export function mergeRanges(ranges: readonly KeyRange[]): readonly KeyRange[] {
 }
 
 /** Checks whether one of the merged ranges contains all of `asked`. */
-export function covers(merged: readonly KeyRange[], asked: KeyRange): boolean {
+export function covers(merged: readonly KeyRange[], requested: KeyRange): boolean {
   return merged.some(
     ({ begin, end }) =>
-      compareBytes(begin, asked.begin) <= 0 &&
-      compareToEnd(asked.begin, end) < 0 &&
-      compareEnds(asked.end, end) <= 0,
+      compareBytes(begin, requested.begin) <= 0 &&
+      compareToEnd(requested.begin, end) < 0 &&
+      compareEnds(requested.end, end) <= 0,
   );
 }
 

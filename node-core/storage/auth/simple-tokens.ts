@@ -1,5 +1,3 @@
-/** Issues and checks the login tokens of `--auth-token simple`. */
-
 import type { Clock } from '../../ports/clock.js';
 import type { Entropy } from '../../ports/entropy.js';
 import type { Caller, TokenProvider } from './types.js';

@@ -306,8 +306,8 @@ export class BufferedBackend implements Backend {
     }
     this.#timer?.cancel();
     this.#timerIsUrgent = urgent;
-    const patience = this.#isRefused ? refusedIntervals : 1;
-    const delayMs = urgent ? 0 : this.#options.commitIntervalMs * patience;
+    const backoffFactor = this.#isRefused ? refusedIntervals : 1;
+    const delayMs = urgent ? 0 : this.#options.commitIntervalMs * backoffFactor;
     this.#timer = this.#options.clock.startTimer(delayMs, () => {
       this.#commit().catch(this.#options.onWriteError);
     });

@@ -1,5 +1,3 @@
-/** The backend's engine on LMDB. */
-
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BucketName } from '../../formats/schema/buckets.js';

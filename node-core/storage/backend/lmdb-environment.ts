@@ -1,5 +1,3 @@
-/** Reads and writes one LMDB database. */
-
 import { type Database, open, type RangeOptions, type RootDatabase, type Transaction } from 'lmdb';
 import { type BucketName, bucketNames } from '../../formats/schema/buckets.js';
 import type { ByteString } from '../../formats/schema/byte-string.js';

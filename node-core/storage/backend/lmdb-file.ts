@@ -7,7 +7,7 @@ import type { BackendFile } from './types.js';
 
 /** LMDB writes the roots of its trees to the first two pages in turns. It never changes other pages that a view sees. */
 const rootPages = 2;
-/** The first bytes are the same in all files with the same version of the format, processor type and page size. */
+/** The first bytes are the same in all files with the same version of the format, CPU architecture and page size. */
 const formatBytes = 52;
 
 /** Opens the file of an LMDB environment as it is now. Nothing may be written there until this resolves. */

@@ -59,7 +59,7 @@ const foundingTerm = 1;
 const mostMembers = 100;
 
 /**
- * Looks at the database that etcd has, or a restore has made, in a data directory. It changes nothing.
+ * Inspects the database that etcd has, or a restore has made, in a data directory. It changes nothing.
  * @throws ImportError
  */
 export async function inspectEtcdDatabase(places: EtcdPlaces): Promise<EtcdDatabase> {

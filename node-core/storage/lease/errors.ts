@@ -1,5 +1,3 @@
-/** The failures of requests about leases. */
-
 import { ExpectedError } from '../../ports/expected-error.js';
 
 export class LeaseNotFoundError extends ExpectedError {

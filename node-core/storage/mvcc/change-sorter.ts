@@ -5,7 +5,7 @@ import { DigitOrder } from './digit-order.js';
 
 /** Bytes of a key that are sorted at once. */
 const digitBytes = 3;
-/** So many changes fit into the processor's nearest cache. */
+/** So many changes fit into the L1 cache. */
 const batchLength = 128;
 
 /** A part of the order whose keys have the first `depth` bytes in common. */
@@ -28,7 +28,7 @@ export class ChangeSorter {
     const parts: Part[] = places.length === 0 ? [] : [{ from: 0, to: places.length, depth: 0 }];
     let visited = 0;
     for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
-      // The changes before this part are sorted. A visit now finds many of them in the processor's cache.
+      // The changes before this part are sorted. A visit now finds many of them in the CPU cache.
       onSorted(visited, part.from);
       visited = part.from;
       this.#sortByDigit(order, part, parts);
@@ -82,7 +82,7 @@ export class ChangeSorter {
   }
 
   /**
-   * Brings changes into the processor's cache. In a loop as short as this one, it waits for many of them at once. The
+   * Brings changes into the CPU cache. In a loop as short as this one, it waits for many of them at once. The
    * sums mean nothing, but V8 would drop reads that are not used.
    */
   #preload({ places, digits }: DigitOrder, { from, to, depth }: Part): void {

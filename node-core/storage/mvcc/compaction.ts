@@ -1,5 +1,3 @@
-/** Carries out a compaction of the history. */
-
 import { type ByteString, fromBytes } from '../../formats/schema/byte-string.js';
 import { encodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
 import { pause } from '../../ports/pause.js';
@@ -10,7 +8,7 @@ import { dropChange } from './revision-log.js';
 export interface CompactionPace {
   /** Revisions that one batch removes. */
   readonly batchRevisions: number;
-  /** Pause between two batches, in which requests are answered. */
+  /** Pause between two batches, in which requests are served. */
   readonly pauseMs: number;
 }
 

@@ -11,7 +11,7 @@ const wireBytes = 2;
 
 /**
  * Wraps an encoded mvccpb.KeyValue. Its fields are decoded on first use, and never for a range that is
- * answered with the stored bytes.
+ * served from the stored bytes.
  */
 export function decodeKeyValue(bytes: Uint8Array): StoredKeyValue {
   return new EncodedKeyValue(bytes);

@@ -14,8 +14,8 @@ import type {
   PackOptions,
   RangeOptions,
   RangeReader,
-  RangeResult,
   StoredKeyValue,
+  StoreRangeResult,
 } from './types.js';
 
 /** The revisions that a reader may see. Both grow when the reader follows its store. */
@@ -43,11 +43,11 @@ export class RevisionReader implements RangeReader {
     this.#bounds = bounds;
   }
 
-  range(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): RangeResult {
+  range(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): StoreRangeResult {
     return runToEnd(this.rangeInSteps(key, rangeEnd, options));
   }
 
-  *rangeInSteps(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): Steps<RangeResult> {
+  *rangeInSteps(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): Steps<StoreRangeResult> {
     const kvs: StoredKeyValue[] = [];
     const count = yield* this.#visit(key, rangeEnd, options, () => (main, sub) => {
       const bytes = readChange(this.#backend, main, sub);
@@ -75,10 +75,10 @@ export class RevisionReader implements RangeReader {
   *#visit(
     key: Uint8Array,
     rangeEnd: Uint8Array,
-    { revision: asked, limit, countOnly }: RangeOptions,
+    { revision: requested, limit, countOnly }: RangeOptions,
     begin: (wanted: number) => TakePut,
   ): Steps<number> {
-    const revision = readableRevision(asked, this.#bounds);
+    const revision = readableRevision(requested, this.#bounds);
     const range = keyRange(key, rangeEnd);
     if (range.single) {
       const put = this.#index.find(range.start)?.findPutAt(revision);
@@ -126,15 +126,15 @@ function* takePuts(puts: readonly number[], take: TakePut): Steps<void> {
  * Checks a requested revision; 0 means the current one.
  * @throws CompactedError, FutureRevisionError
  */
-export function readableRevision(asked: number, { revision, compactRevision }: RevisionBounds): number {
-  if (asked <= 0) {
+export function readableRevision(requested: number, { revision, compactRevision }: RevisionBounds): number {
+  if (requested <= 0) {
     return revision;
   }
-  if (asked > revision) {
-    throw new FutureRevisionError(asked, revision);
+  if (requested > revision) {
+    throw new FutureRevisionError(requested, revision);
   }
-  if (asked < compactRevision) {
-    throw new CompactedError(asked, compactRevision);
+  if (requested < compactRevision) {
+    throw new CompactedError(requested, compactRevision);
   }
-  return asked;
+  return requested;
 }

@@ -24,8 +24,8 @@ import type {
   PackOptions,
   RangeOptions,
   RangeReader,
-  RangeResult,
   StoredEvent,
+  StoreRangeResult,
   StoreView,
   WriteTransaction,
 } from './types.js';
@@ -118,11 +118,11 @@ class BackendStore implements MvccStore {
     return this.#backend.durable;
   }
 
-  range(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): RangeResult {
+  range(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): StoreRangeResult {
     return this.#reader.range(key, rangeEnd, options);
   }
 
-  rangeInSteps(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): Steps<RangeResult> {
+  rangeInSteps(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): Steps<StoreRangeResult> {
     return this.#reader.rangeInSteps(key, rangeEnd, options);
   }
 

@@ -27,7 +27,7 @@ export interface PackOptions extends RangeOptions {
   readonly keysOnly: boolean;
 }
 
-export interface RangeResult {
+export interface StoreRangeResult {
   /** Sorted by key. */
   readonly kvs: readonly StoredKeyValue[];
   /** Number of keys in the range at that revision, regardless of the limit. */
@@ -65,9 +65,9 @@ export interface RangeReader {
    * `[key, rangeEnd)`.
    * @throws CompactedError, FutureRevisionError
    */
-  range(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): RangeResult;
+  range(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): StoreRangeResult;
   /** Does the same as `range` in steps, for ranges that may be large. */
-  rangeInSteps(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): Steps<RangeResult>;
+  rangeInSteps(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): Steps<StoreRangeResult>;
   /** Does the same in steps, for responses that contain the stored bytes or only the keys. */
   packRange(key: Uint8Array, rangeEnd: Uint8Array, options: PackOptions): Steps<PackedRange>;
 }

@@ -18,9 +18,9 @@ import type {
   PackOptions,
   RangeOptions,
   RangeReader,
-  RangeResult,
   StoredEvent,
   StoredKeyValue,
+  StoreRangeResult,
   WriteTransaction,
 } from './types.js';
 
@@ -66,11 +66,11 @@ export class RevisionTransaction implements WriteTransaction {
     return this.#putBytes;
   }
 
-  range(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): RangeResult {
+  range(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): StoreRangeResult {
     return this.#reader.range(key, rangeEnd, options);
   }
 
-  rangeInSteps(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): Steps<RangeResult> {
+  rangeInSteps(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): Steps<StoreRangeResult> {
     return this.#reader.rangeInSteps(key, rangeEnd, options);
   }
 

@@ -5,7 +5,7 @@ import { sizeOfVarint } from '../mvcc/varint.js';
 import type { EventFrame } from './event-frame.js';
 import type { WatchBatch, WatchSpec } from './types.js';
 
-/** Space for the header, id and flags of a watch answer. */
+/** Space for the header, id and flags of a watch response. */
 const envelopeBytes = 128;
 
 /** Events to encode before other requests get their turn. */
@@ -53,7 +53,7 @@ export class BatchMaker {
       this.#encoded = yield* encodeAll(frames, watch.spec.prevKv);
       this.#made = undefined;
     }
-    if (this.#made === undefined || !isAnsweredAlike(this.#made.watch, watch)) {
+    if (this.#made === undefined || !hasSameResponse(this.#made.watch, watch)) {
       this.#made = { watch, batches: this.#cut(watch, this.#encoded) };
     }
     return this.#made.batches;
@@ -85,7 +85,7 @@ function isEncodingOf(encoded: Encoded, { spec }: BatchedWatch, frames: readonly
   );
 }
 
-function isAnsweredAlike(one: BatchedWatch, other: BatchedWatch): boolean {
+function hasSameResponse(one: BatchedWatch, other: BatchedWatch): boolean {
   return one.id === other.id && one.spec.fragment === other.spec.fragment;
 }
 

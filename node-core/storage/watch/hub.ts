@@ -1,5 +1,3 @@
-/** Keeps all watchers of a member. */
-
 import type { Clock } from '../../ports/clock.js';
 import type { Steps } from '../../ports/turns.js';
 import type { MvccStore, StoredEvent } from '../mvcc/types.js';
@@ -24,7 +22,7 @@ export interface WatchHubOptions {
 }
 
 /** Approximate size of the responses that deliver the events of one turn of the event loop. */
-const answerBytes = 256 << 10;
+const responseBytes = 256 << 10;
 /** Events to handle before other requests get their turn. */
 const eventsPerStep = 64;
 
@@ -159,7 +157,7 @@ class StoreWatchHub implements WatchHub {
     }
   }
 
-  /** Delivers whole revisions, as many as make one answer of about `answerBytes`. */
+  /** Delivers whole revisions, as many as make one response of about `responseBytes`. */
   *#deliverSome(): Steps<void> {
     const collector = new EventCollector(this.#synced, this.#store);
     const revision = yield* this.#collect(collector);
@@ -186,7 +184,7 @@ class StoreWatchHub implements WatchHub {
     let bytes = 0;
     let seen = 0;
     let last = 0;
-    while (bytes < answerBytes) {
+    while (bytes < responseBytes) {
       const next = this.#pending.shift();
       if (next === undefined) {
         break;

@@ -2,7 +2,7 @@ import type { ByteString } from '../../formats/schema/byte-string.js';
 import { RangeIndex } from './range-index.js';
 import type { Watcher } from './watcher.js';
 
-/** Watchers by the keys that they watch. All watchers of a single key are found with one look-up. */
+/** Watchers by the keys that they watch. All watchers of a single key are found with one lookup. */
 export class WatcherIndex {
   readonly #byKey = new Map<ByteString, Set<Watcher>>();
   readonly #byRange = new RangeIndex<Watcher>();

@@ -26,7 +26,7 @@ import type { CommandIo } from '../shared/command.js';
 import { fullCommandFlags } from '../shared/command-flags.js';
 import { openClient } from '../shared/connection.js';
 import { addHostKnowledge, openHost } from '../shared/host-knowledge.js';
-import { acceptsConnections, askLoopback } from '../shared/reachability.js';
+import { acceptsConnections, probeLoopback } from '../shared/reachability.js';
 
 /** The cluster that a session started with, and everything needed to return to it. */
 export interface StartedCluster {
@@ -61,7 +61,7 @@ export function createClusters(started: StartedCluster, flags: GivenFlags, io: C
       nowMs: io.now(),
       openHost: () => openHost(io),
       readContexts: () => (contextName === undefined ? Promise.resolve(noContexts) : readContexts(path)),
-      askLoopback,
+      probeLoopback,
       acceptsConnections,
     });
   const resolveHost = () => resolveCluster(undefined, removeClusterVariables(io.env));

@@ -22,7 +22,7 @@ import { fileFlag } from './file-flag.js';
 import { addHostKnowledge, openHost } from './host-knowledge.js';
 import { createPrinter } from './output/printer.js';
 import { linesText } from './output/write.js';
-import { acceptsConnections, askLoopback } from './reachability.js';
+import { acceptsConnections, probeLoopback } from './reachability.js';
 import type { ServedFile } from './served-file.js';
 
 /** The cluster that a command connects to, and how it was found. */
@@ -163,7 +163,7 @@ function resolveInvocation({ flags, io }: Invocation): Promise<Resolved> {
     nowMs: io.now(),
     openHost: () => openHost(io),
     readContexts: () => readContexts(contextsPath(io.env, userHome())),
-    askLoopback,
+    probeLoopback,
     acceptsConnections,
   });
 }

@@ -5,7 +5,7 @@ import { parseEndpoint } from '../../etcd/client/endpoint-address.js';
 import { systemEnvironment } from '../../etcd/client/environment.js';
 import { probe } from '../../etcd/client/probe.js';
 import { createSecureConnection } from '../../etcd/client/secure-connection.js';
-import type { LoopbackAnswer } from '../../etcd/connect/resolve-connection.js';
+import type { LoopbackState } from '../../etcd/connect/resolve-connection.js';
 
 /** A server on loopback responds much faster. */
 const timeoutMs = 300;
@@ -13,7 +13,7 @@ const timeoutMs = 300;
 /**
  * Finds out whether a server listens on etcd's default address, and whether it uses TLS. Sends no request.
  */
-export async function askLoopback(): Promise<LoopbackAnswer> {
+export async function probeLoopback(): Promise<LoopbackState> {
   const failure = await probe({
     address: parseEndpoint('http://127.0.0.1:2379'),
     secure: createSecureConnection(undefined),

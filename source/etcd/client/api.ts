@@ -24,7 +24,7 @@ export interface CallOptions {
 export type ConnectionState =
   | { readonly kind: 'connecting' }
   | { readonly kind: 'ready'; readonly endpoint: Endpoint }
-  /** No endpoint answers; the client keeps trying. `sinceMs` is wall time. */
+  /** No endpoint responds; the client keeps retrying. `sinceMs` is wall time. */
   | { readonly kind: 'down'; readonly error: EtcdError; readonly sinceMs: number };
 
 export interface WatchOptions {
@@ -54,7 +54,7 @@ export type WatchMessage =
     }
   /** All changes up to `revision` were delivered. */
   | { readonly kind: 'progress'; readonly revision: number }
-  /** The stream broke. The client tries again and resumes at `nextRevision`. */
+  /** The stream broke. The client retries and resumes at `nextRevision`. */
   | { readonly kind: 'interrupted'; readonly error: EtcdError; readonly nextRevision: number }
   /** Changes from `fromRevision` to `toRevision` are gone: they were compacted before they could be read. */
   | { readonly kind: 'hole'; readonly fromRevision: number; readonly toRevision: number }

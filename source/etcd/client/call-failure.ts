@@ -4,7 +4,7 @@ import type { CallPolicy } from './call-policy.js';
 import { EtcdError, type EtcdErrorKind, UnknownOutcomeError } from './errors.js';
 import { sanitizeText } from './sanitize-text.js';
 
-/** The way in which a failed call may be repeated. */
+/** The way in which a failed call may be retried. */
 export type Remedy =
   /** Not at all: the response is final. */
   | 'none'
@@ -12,8 +12,8 @@ export type Remedy =
   | 'renew-token'
   /** At another member: this one certainly did nothing. */
   | 'elsewhere'
-  /** At another member, but only a repeatable call: this one may have carried it out. */
-  | 'elsewhere-if-repeatable';
+  /** At another member, but only an idempotent call: this one may have carried it out. */
+  | 'elsewhere-if-idempotent';
 
 /** A failed attempt at one endpoint. */
 export interface CallFailure {
@@ -59,7 +59,7 @@ const rulesByText: ReadonlyMap<string, Rule> = new Map([
       'failed: the member sees no leader, check the other members and the quorum.',
     ),
   ],
-  ['etcdserver: leader changed', retryIfRepeatableRule('no-leader', 'was interrupted: the leader changed.')],
+  ['etcdserver: leader changed', retryIfIdempotentRule('no-leader', 'was interrupted: the leader changed.')],
   [
     'etcdserver: not leader',
     noRetryRule('failed-precondition', 'was refused: only the leader does this, send the request there.'),
@@ -74,29 +74,29 @@ const rulesByText: ReadonlyMap<string, Rule> = new Map([
   ],
   [
     'etcdserver: server stopped',
-    retryIfRepeatableRule('unreachable', 'was interrupted: the member is shutting down.'),
+    retryIfIdempotentRule('unreachable', 'was interrupted: the member is shutting down.'),
   ],
   [
     'etcdserver: request timed out',
-    retryIfRepeatableRule(
+    retryIfIdempotentRule(
       'timeout',
       'got no response from the quorum in time: check the members and their disks.',
     ),
   ],
   [
     'etcdserver: request timed out, possibly due to previous leader failure',
-    retryIfRepeatableRule('no-leader', 'got no response: the leader failed.'),
+    retryIfIdempotentRule('no-leader', 'got no response: the leader failed.'),
   ],
   [
     'etcdserver: request timed out, possibly due to connection lost',
-    retryIfRepeatableRule(
+    retryIfIdempotentRule(
       'timeout',
       'got no response: the member lost its connection to the others, check the network between them.',
     ),
   ],
   [
     'etcdserver: request timed out, waiting for the applied index took too long',
-    retryIfRepeatableRule('timeout', 'got no response: the member is far behind, check its disk.'),
+    retryIfIdempotentRule('timeout', 'got no response: the member is far behind, check its disk.'),
   ],
   [
     'etcdserver: too many requests',
@@ -139,16 +139,16 @@ function noRetryRule(kind: EtcdErrorKind, text: string): Rule {
 function retryElsewhereRule(kind: EtcdErrorKind, text: string): Rule {
   return { kind, remedy: 'elsewhere', text };
 }
-function retryIfRepeatableRule(kind: EtcdErrorKind, text: string): Rule {
-  return { kind, remedy: 'elsewhere-if-repeatable', text };
+function retryIfIdempotentRule(kind: EtcdErrorKind, text: string): Rule {
+  return { kind, remedy: 'elsewhere-if-idempotent', text };
 }
 function renewTokenRule(text: string): Rule {
   return { kind: 'unauthenticated', remedy: 'renew-token', text };
 }
 
-/** Warns about a change that was sent but not answered. Empty for a repeatable call. */
+/** Warns about a change that was sent but got no response. Empty for an idempotent call. */
 export function describeUncertainty(policy: CallPolicy): string {
-  return policy.repeatable ? '' : '; it may or may not have been done, so check before you retry';
+  return policy.isIdempotent ? '' : '; it may or may not have been done, so check before you retry';
 }
 
 export function isServiceError(error: unknown): error is ServiceError {
@@ -173,7 +173,7 @@ export function classifyCallFailure(
   const rule = rulesByText.get(detail) ?? findRuleByCode(failure.code, detail, policy);
   // etcd applies the write that crosses the quota, and returns NOSPACE for it all the same.
   const isUncertain =
-    !policy.repeatable && (rule.remedy === 'elsewhere-if-repeatable' || rule.kind === 'no-space');
+    !policy.isIdempotent && (rule.remedy === 'elsewhere-if-idempotent' || rule.kind === 'no-space');
   const uncertainty =
     rule.kind === 'no-space'
       ? '; it may have been applied, so check before you retry'
@@ -199,16 +199,16 @@ function findRuleByCode(code: grpcStatus, detail: string, policy: CallPolicy): R
   const said = sanitizeText(detail);
   switch (code) {
     case grpcStatus.CANCELLED:
-      return retryIfRepeatableRule('cancelled', `was cancelled by the server (${said}).`);
+      return retryIfIdempotentRule('cancelled', `was cancelled by the server (${said}).`);
     case grpcStatus.DEADLINE_EXCEEDED:
-      return retryIfRepeatableRule(
+      return retryIfIdempotentRule(
         'timeout',
         'timed out: raise --command-timeout, and check the load of the member.',
       );
     case grpcStatus.UNAVAILABLE:
       return detail.startsWith('etcdserver: ')
         ? noRetryRule('failed-precondition', `was refused: ${said}.`)
-        : retryIfRepeatableRule('unreachable', `was interrupted: the connection broke (${said}).`);
+        : retryIfIdempotentRule('unreachable', `was interrupted: the connection broke (${said}).`);
     case grpcStatus.UNIMPLEMENTED:
       return policy.inEveryEtcd === true || detail.startsWith('Received HTTP status code')
         ? noRetryRule('not-etcd', 'found a server that is not etcd: check the port.')

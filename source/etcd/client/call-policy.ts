@@ -3,10 +3,10 @@ export interface CallPolicy {
   /** The name of the call in messages: `put`, `member list`. */
   readonly verb: string;
   /**
-   * True when the call does no harm if it is carried out twice. It is then repeated when its outcome is
+   * True when the call does no harm if it is carried out twice. It is then retried when its outcome is
    * unknown.
    */
-  readonly repeatable: boolean;
+  readonly isIdempotent: boolean;
   /** Makes a member without a leader refuse the call at once, before it does anything, instead of waiting. */
   readonly needsLeader: boolean;
   /** True when every etcd v3 has this call, so that a server without it is not etcd. */
@@ -16,17 +16,25 @@ export interface CallPolicy {
 }
 
 /** The policy of reads that need a quorum. */
-export const quorumReadPolicy = (verb: string): CallPolicy => ({ verb, repeatable: true, needsLeader: true });
+export const quorumReadPolicy = (verb: string): CallPolicy => ({
+  verb,
+  isIdempotent: true,
+  needsLeader: true,
+});
 
 /** The policy of reads that one member serves alone. */
-export const localReadPolicy = (verb: string): CallPolicy => ({ verb, repeatable: true, needsLeader: false });
+export const localReadPolicy = (verb: string): CallPolicy => ({
+  verb,
+  isIdempotent: true,
+  needsLeader: false,
+});
 
 /** The policy of changes to the cluster, which go through the leader. */
-export const writePolicy = (verb: string): CallPolicy => ({ verb, repeatable: false, needsLeader: true });
+export const writePolicy = (verb: string): CallPolicy => ({ verb, isIdempotent: false, needsLeader: true });
 
 /** The policy of changes to one member. */
 export const localWritePolicy = (verb: string): CallPolicy => ({
   verb,
-  repeatable: false,
+  isIdempotent: false,
   needsLeader: false,
 });

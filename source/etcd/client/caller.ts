@@ -1,4 +1,4 @@
-/** The way of one call to the cluster. */
+/** Endpoint choice, login, timeout and retries of one call. */
 
 import { AuthService } from '../../../proto/generated/etcdserverpb.js';
 import type { MethodDefinition } from '../../../proto/wire.js';
@@ -64,24 +64,24 @@ const longestPauseMs = 500;
  */
 const serverSlackMs = 500;
 /**
- * Limits for repeating a call whose connection broke. A stale connection breaks at once. One that breaks
+ * Limits for retrying a call whose connection broke. A stale connection breaks at once. One that breaks
  * later, or again and again, may mean that the request crashes members, so it is not sent to the next.
  */
-const repeatWithinMs = 1_000;
-const repeatsMax = 2;
+const retryWithinMs = 1_000;
+const retriesMax = 2;
 /** Longest wait for a leader. An election takes a second or two. */
 const electionMs = 2_500;
 const loginPolicy = quorumReadPolicy('login');
 /** How long the roles that explain a refusal are kept. Many refusals often come together. */
 const grantsLastMs = 5_000;
 
-/** Makes calls: picks an endpoint, logs in, and repeats the call when that is safe. */
+/** Makes calls: picks an endpoint, logs in, and retries the call when that is safe. */
 export class Caller {
   readonly tokens: TokenSource;
   readonly #parts: CallerParts;
   readonly #check: ClusterCheck;
   /** The grants of the user that were read last. */
-  #grants: { readonly untilMs: number; readonly answer: ReturnType<typeof readGrants> } | undefined;
+  #grants: { readonly untilMs: number; readonly reading: ReturnType<typeof readGrants> } | undefined;
 
   constructor(parts: CallerParts) {
     this.#parts = parts;
@@ -103,7 +103,7 @@ export class Caller {
     return this.call(policy, options, (attempt) => attemptUnaryCall(definition, request, attempt));
   }
 
-  /** Sends a call until it is answered, finally refused, or out of time. */
+  /** Sends a call until it succeeds, fails permanently, or times out. */
   async call<Response>(policy: CallPolicy, options: CallOptions, send: Send<Response>): Promise<Response> {
     try {
       return await this.#callInTime(policy, options, send);
@@ -118,13 +118,13 @@ export class Caller {
 
   /**
    * Adds to a `permission-denied` error what the user may do instead. Returns every other error unchanged.
-   * @param asks - false: use the roles that were read last, and send no request
+   * @param mayRequest - false: use the roles that were read last, and send no request
    */
-  async explainRefusal(error: EtcdError, asks = true): Promise<EtcdError> {
+  async explainRefusal(error: EtcdError, mayRequest = true): Promise<EtcdError> {
     if (error.kind !== 'permission-denied') {
       return error;
     }
-    const limits = await this.#readRoles(asks);
+    const limits = await this.#readRoles(mayRequest);
     if (limits === undefined) {
       return error;
     }
@@ -139,20 +139,22 @@ export class Caller {
     if (this.#parts.user === undefined) {
       return undefined;
     }
-    return (await isLimited((...asked) => this.callUnary(...asked))) ? this.#readRoles() : undefined;
+    return (await isLimited((...parameters) => this.callUnary(...parameters)))
+      ? this.#readRoles()
+      : undefined;
   }
 
-  async #readRoles(asks = true): Promise<Limits | undefined> {
+  async #readRoles(mayRequest = true): Promise<Limits | undefined> {
     const { user, environment } = this.#parts;
     if (user === undefined) {
       return undefined;
     }
     const nowMs = environment.nowMs();
-    if (asks && (this.#grants === undefined || nowMs >= this.#grants.untilMs)) {
-      const answer = readGrants((...asked) => this.callUnary(...asked), user.name);
-      this.#grants = { untilMs: nowMs + grantsLastMs, answer };
+    if (mayRequest && (this.#grants === undefined || nowMs >= this.#grants.untilMs)) {
+      const reading = readGrants((...parameters) => this.callUnary(...parameters), user.name);
+      this.#grants = { untilMs: nowMs + grantsLastMs, reading };
     }
-    const grants = await this.#grants?.answer;
+    const grants = await this.#grants?.reading;
     return grants && { grants, inWords: describeGrants(user.name, grants) };
   }
 
@@ -174,7 +176,7 @@ export class Caller {
       end();
     }
     try {
-      return await this.#sendUntilAnswered(send, {
+      return await this.#sendWithRetries(send, {
         policy,
         options,
         timeoutMs,
@@ -194,7 +196,7 @@ export class Caller {
     }
   }
 
-  async #sendUntilAnswered<Response>(send: Send<Response>, state: CallState): Promise<Response> {
+  async #sendWithRetries<Response>(send: Send<Response>, state: CallState): Promise<Response> {
     let lastError: EtcdError | undefined;
     for (let attempt = 1; ; attempt += 1) {
       const at = await this.#pick(state, lastError);
@@ -204,7 +206,7 @@ export class Caller {
         return outcome.response;
       }
       lastError = outcome.failure.error;
-      if (!(await this.#mayTryAgain(at, sentMs, outcome, state))) {
+      if (!(await this.#mayRetry(at, sentMs, outcome, state))) {
         throw lastError;
       }
       debugLog?.event('retry', {
@@ -259,7 +261,7 @@ export class Caller {
     }
     if (error instanceof EtcdError) {
       // A member of the chosen cluster may have the response.
-      return { error, remedy: error.kind === 'other-cluster' ? 'elsewhere-if-repeatable' : 'none' };
+      return { error, remedy: error.kind === 'other-cluster' ? 'elsewhere-if-idempotent' : 'none' };
     }
     if (state.signal.aborted) {
       return { error: this.#abortError({ ...state, policy }, endpoint, undefined), remedy: 'none' };
@@ -270,7 +272,7 @@ export class Caller {
   }
 
   /** Prepares another attempt. Returns false when there may be none. */
-  async #mayTryAgain(
+  async #mayRetry(
     at: ReadyEndpoint,
     sentMs: number,
     failed: FailedAttempt,
@@ -284,8 +286,8 @@ export class Caller {
         return this.#renewToken(at, failed.token, state);
       case 'elsewhere':
         return this.#mayWaitForVoter(failed.failure, state) && this.#goElsewhere(at, state);
-      case 'elsewhere-if-repeatable':
-        return this.#mayRepeat(failed.failure, sentMs, state) && this.#goElsewhere(at, state);
+      case 'elsewhere-if-idempotent':
+        return this.#mayResend(failed.failure, sentMs, state) && this.#goElsewhere(at, state);
     }
   }
 
@@ -306,13 +308,13 @@ export class Caller {
     return nowMs - state.leaderlessSinceMs < electionMs;
   }
 
-  #mayRepeat(failure: CallFailure, sentMs: number, state: CallState): boolean {
+  #mayResend(failure: CallFailure, sentMs: number, state: CallState): boolean {
     if (failure.error.kind !== 'unreachable') {
-      return state.policy.repeatable;
+      return state.policy.isIdempotent;
     }
     state.breaks += 1;
     const tookMs = this.#parts.environment.nowMs() - sentMs;
-    return state.policy.repeatable && tookMs < repeatWithinMs && state.breaks <= repeatsMax;
+    return state.policy.isIdempotent && tookMs < retryWithinMs && state.breaks <= retriesMax;
   }
 
   /**
@@ -388,7 +390,7 @@ export class Caller {
     }
     const advice = `raise --command-timeout, or check the load of the member${describeUncertainty(policy)}`;
     const message = `${policy.verb} at ${endpoint} got no response within ${bound}: ${advice}.`;
-    return new (policy.repeatable ? EtcdError : UnknownOutcomeError)(
+    return new (policy.isIdempotent ? EtcdError : UnknownOutcomeError)(
       'timeout',
       message,
       'deadline exceeded',

@@ -1,5 +1,3 @@
-/** Assembles the etcd client from its parts. */
-
 import { setMaxListeners } from 'node:events';
 import { type ChannelOptions, Client as GrpcClient, logVerbosity, setLogVerbosity } from '@grpc/grpc-js';
 import { debugLog } from '../../base/debug/debug-log.js';
@@ -34,7 +32,7 @@ import { WatchHub } from './watch-hub.js';
  * Largest response. A larger one fails with `too-large`, so that it cannot fill the memory of the operator's
  * machine. The default of grpc-js is 4 MB.
  */
-const answerBytesMax = 256 * 1024 * 1024;
+const responseBytesMax = 256 * 1024 * 1024;
 
 /**
  * Bytes that a server may send before the client has read those before them. With Node's 64 kB a large response waits again
@@ -72,13 +70,13 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
   // Every call listens to this signal, and Node prints a warning about more than ten listeners.
   setMaxListeners(0, closed);
   const { endpoints, otherMembers, user, dialTimeoutMs, commandTimeoutMs } = options;
-  const questions = new MemberProbes({
+  const probes = new MemberProbes({
     tokens: () => (user === undefined ? undefined : caller.tokens),
     environment,
     timeoutMs: dialTimeoutMs,
     closed,
   });
-  const identities = new Identities((at) => questions.identify(at));
+  const identities = new Identities((at) => probes.identify(at));
   const pool = new Pool({
     endpoints,
     otherMembers,
@@ -87,7 +85,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     identities,
     dialTimeoutMs,
     openLink: (endpoint, onChange) => dialer.createLink(endpoint, onChange),
-    listMembers: (at) => questions.listMembers(at),
+    listMembers: (at) => probes.listMembers(at),
   });
   const caller = new Caller({ pool, identities, user, commandTimeoutMs, environment, closed });
   const watches = new WatchHub({ pool, caller, environment, haveUser: user !== undefined, closed });
@@ -211,7 +209,7 @@ class Dialer {
 
   #channelOptions(): ChannelOptions {
     return {
-      'grpc.max_receive_message_length': answerBytesMax,
+      'grpc.max_receive_message_length': responseBytesMax,
       'grpc.max_send_message_length': -1,
       'grpc-node.flow_control_window': flowWindowBytes,
       'grpc.keepalive_time_ms': Math.max(this.#options.keepaliveTimeMs, keepaliveTimeMsMin),

@@ -13,7 +13,7 @@ interface CheckedCall {
   readonly signal: AbortSignal;
 }
 
-/** Refuses calls to members of other clusters, and answers from them. */
+/** Refuses calls to members of other clusters, and responses from them. */
 export class ClusterCheck {
   readonly #pool: Pool;
   readonly #identities: Identities;
@@ -39,10 +39,10 @@ export class ClusterCheck {
     if (problem !== undefined) {
       throw problem;
     }
-    if (policy.repeatable && policy.isAnonymous !== true) {
+    if (policy.isIdempotent && policy.isAnonymous !== true) {
       return;
     }
-    const identity = await this.#identities.askIdentity(at);
+    const identity = await this.#identities.requestIdentity(at);
     if (identity !== undefined && chosen !== undefined && identity.clusterId !== chosen) {
       throw strayError(at.endpoint, identity.clusterId, chosen);
     }
@@ -63,7 +63,7 @@ export class ClusterCheck {
   }
 }
 
-/** The cluster id in the header of a response. undefined for the few answers without one. */
+/** The cluster id in the header of a response. undefined for the few responses without one. */
 function clusterIdOf(response: unknown): bigint | undefined {
   if (typeof response !== 'object' || response === null || !('header' in response)) {
     return undefined;

@@ -18,7 +18,7 @@ export interface ClusterChoiceParts {
   readonly identities: Identities;
   readonly environment: ClientEnvironment;
   /** Longest wait for endpoints that are still connecting, in milliseconds. */
-  readonly patienceMs: number;
+  readonly graceMs: number;
   /** Reads the member list that the member has; empty when it cannot be read. */
   listMembers(at: ReadyEndpoint): Promise<readonly ListedMember[]>;
   /** Connects to a member outside the endpoints; undefined when it does not respond. */
@@ -27,7 +27,7 @@ export interface ClusterChoiceParts {
 }
 
 /** A member that responds, and the connection to it. */
-interface Answer {
+interface Responder {
   readonly at: ReadyEndpoint;
   readonly identity: Identity;
 }
@@ -39,7 +39,7 @@ interface SurveyedCluster extends RespondingCluster {
 
 type KnownMembers = Awaited<ReturnType<NonNullable<ConnectOptions['readKnownMembers']>>>;
 
-const surveyAgainMs = 2_000;
+const surveyIntervalMs = 2_000;
 
 /**
  * Decides which cluster the client talks to, and keeps it from talking to any other.
@@ -63,7 +63,7 @@ export class ClusterChoice {
   /** Clusters that respond at guessed URLs, and have nothing to do with this host's member. */
   readonly #unrelated = new Set<bigint>();
   #problem: EtcdError | undefined;
-  #isPatient = true;
+  #isInGracePeriod = true;
   #isSurveying = false;
   #isClosed = false;
   #stopTimer: () => void = () => {};
@@ -74,10 +74,10 @@ export class ClusterChoice {
   }
 
   #beginWaiting(): void {
-    this.#isPatient = true;
+    this.#isInGracePeriod = true;
     this.#stopTimer();
-    this.#stopTimer = this.#parts.environment.after(this.#parts.patienceMs, () => {
-      this.#isPatient = false;
+    this.#stopTimer = this.#parts.environment.after(this.#parts.graceMs, () => {
+      this.#isInGracePeriod = false;
       this.#consider();
       this.#parts.onChange();
     });
@@ -133,7 +133,7 @@ export class ClusterChoice {
     this.#links = links;
     for (const at of this.#ready()) {
       if (!this.#parts.identities.isSettled(at.client)) {
-        void this.#parts.identities.askIdentity(at).then(() => {
+        void this.#parts.identities.requestIdentity(at).then(() => {
           this.#consider();
           this.#parts.onChange();
         });
@@ -207,7 +207,7 @@ export class ClusterChoice {
   }
 
   /** The endpoints that have named their cluster. */
-  #answers(): readonly Answer[] {
+  #responders(): readonly Responder[] {
     return this.#ready().flatMap((at) => {
       const identity = this.#parts.identities.findKnownIdentity(at.client);
       return identity === undefined || this.#isUnrelated(at.endpoint, identity) ? [] : [{ at, identity }];
@@ -228,8 +228,8 @@ export class ClusterChoice {
   }
 
   /** True when this host's member cannot speak for its cluster, so that the others have to be asked. */
-  #needsOthers(answers: readonly Answer[]): boolean {
-    const isServing = answers.some(({ at, identity }) => identity.isServing && this.#isOwn(at.endpoint));
+  #needsOthers(responders: readonly Responder[]): boolean {
+    const isServing = responders.some(({ at, identity }) => identity.isServing && this.#isOwn(at.endpoint));
     return this.#parts.readKnownMembers !== undefined && !isServing;
   }
 
@@ -237,7 +237,7 @@ export class ClusterChoice {
   #isWaiting(): boolean {
     const { identities } = this.#parts;
     return (
-      this.#isPatient &&
+      this.#isInGracePeriod &&
       this.#links.some(
         ({ endpoint, state }) =>
           // This host's member has had its time when the others are looked for.
@@ -251,13 +251,13 @@ export class ClusterChoice {
     if (this.#isClosed) {
       return;
     }
-    const answers = this.#answers();
-    const ids = new Set(answers.map(({ identity }) => identity.clusterId));
+    const responders = this.#responders();
+    const ids = new Set(responders.map(({ identity }) => identity.clusterId));
     const [only] = ids;
     if (only === undefined) {
       return;
     }
-    if (ids.size === 1 && (only === this.#clusterId || this.#isObvious(answers))) {
+    if (ids.size === 1 && (only === this.#clusterId || this.#isObvious(responders))) {
       this.#settle(this.#clusterId === undefined ? only : this.#clusterId, undefined);
     } else {
       void this.#survey();
@@ -267,13 +267,13 @@ export class ClusterChoice {
   /**
    * True when most endpoints name the same cluster, and no files name members that could belong to another.
    */
-  #isObvious(answers: readonly Answer[]): boolean {
+  #isObvious(responders: readonly Responder[]): boolean {
     const { endpoints, otherMembers } = this.#parts;
     return (
       this.#clusterId === undefined &&
       otherMembers.length === 0 &&
-      2 * answers.length > endpoints.length &&
-      !this.#needsOthers(answers)
+      2 * responders.length > endpoints.length &&
+      !this.#needsOthers(responders)
     );
   }
 
@@ -292,13 +292,13 @@ export class ClusterChoice {
       return;
     }
     this.#isSurveying = true;
-    const before = this.#answers();
+    const before = this.#responders();
     const clusters = await this.#readClusters(before);
     this.#isSurveying = false;
     if (this.#isClosed) {
       return;
     }
-    const now = this.#answers();
+    const now = this.#responders();
     if (now.length !== before.length || now.some(({ at }, index) => at.client !== before[index]?.at.client)) {
       this.#consider();
       this.#parts.onChange();
@@ -314,13 +314,13 @@ export class ClusterChoice {
 
   /** A member outside the endpoints may come back without a change of any connection here. */
   #surveyLater(): void {
-    this.#isPatient = false;
+    this.#isInGracePeriod = false;
     this.#stopTimer();
-    this.#stopTimer = this.#parts.environment.after(surveyAgainMs, () => this.#consider());
+    this.#stopTimer = this.#parts.environment.after(surveyIntervalMs, () => this.#consider());
   }
 
   /** Reads the clusters that respond at the endpoints and, when these leave a doubt, at all known members. */
-  async #readClusters(given: readonly Answer[]): Promise<readonly SurveyedCluster[]> {
+  async #readClusters(given: readonly Responder[]): Promise<readonly SurveyedCluster[]> {
     if (this.#needsOthers(given)) {
       await this.readKnownMembers();
     }
@@ -335,12 +335,12 @@ export class ClusterChoice {
     if (isPlain) {
       return clusters;
     }
-    const asked = new Set(given.map(({ at }) => at.endpoint));
+    const probed = new Set(given.map(({ at }) => at.endpoint));
     const others = this.#urlsToAsk(known, [...unlisted, ...(this.#known?.clientUrls ?? [])]).filter(
-      (url) => !asked.has(url),
+      (url) => !probed.has(url),
     );
-    const answers = await Promise.all(others.map((endpoint) => this.#ask(endpoint)));
-    return this.#groupByCluster([...given, ...answers.flatMap((answer) => answer ?? [])]);
+    const responders = await Promise.all(others.map((endpoint) => this.#probe(endpoint)));
+    return this.#groupByCluster([...given, ...responders.flatMap((responder) => responder ?? [])]);
   }
 
   #judge(clusters: readonly SurveyedCluster[]): void {
@@ -371,14 +371,14 @@ export class ClusterChoice {
 
   /** The endpoints that do not respond and that the cluster does not list. */
   #unknownTo(cluster: RespondingCluster): readonly Endpoint[] {
-    const answering = new Set(this.#answers().map(({ at }) => at.endpoint));
+    const responding = new Set(this.#responders().map(({ at }) => at.endpoint));
     const urls = new Set([...this.#parts.endpoints, ...(this.#known?.clientUrls ?? [])]);
-    return [...urls].filter((url) => !answering.has(url) && !listsEndpoint(cluster, url));
+    return [...urls].filter((url) => !responding.has(url) && !listsEndpoint(cluster, url));
   }
 
   /**
    * True when the only cluster that responds may be the wrong one: most endpoints are silent, and it does not
-   * list them. A member that was set up again as a cluster of its own looks like this while the others are
+   * list them. A member that was re-initialized as a cluster of its own looks like this while the others are
    * down.
    */
   #isDoubtful(cluster: SurveyedCluster): boolean {
@@ -398,11 +398,13 @@ export class ClusterChoice {
 
   /** Endpoints and members of the chosen cluster that do not respond. */
   #silent(clusters: readonly RespondingCluster[]): readonly Endpoint[] {
-    const answering = new Set(clusters.flatMap(({ answers }) => answers.map(({ endpoint }) => endpoint)));
+    const responding = new Set(
+      clusters.flatMap(({ responders }) => responders.map(({ endpoint }) => endpoint)),
+    );
     const members = this.#members.flatMap(({ isLearner, clientURLs: [url] }) =>
       isLearner || url === undefined ? [] : [url],
     );
-    return [...new Set([...this.#parts.endpoints, ...members])].filter((url) => !answering.has(url));
+    return [...new Set([...this.#parts.endpoints, ...members])].filter((url) => !responding.has(url));
   }
 
   /**
@@ -427,21 +429,21 @@ export class ClusterChoice {
     return [...new Set(urls)];
   }
 
-  async #ask(endpoint: Endpoint): Promise<Answer | undefined> {
+  async #probe(endpoint: Endpoint): Promise<Responder | undefined> {
     const at = await this.#parts.reach(endpoint);
-    const identity = at && (await this.#parts.identities.askIdentity(at));
+    const identity = at && (await this.#parts.identities.requestIdentity(at));
     return at && identity && { at, identity };
   }
 
   /** Compares a cluster with the members that this host knows, unless this host's member responds for it. */
   #recognize({
     clusterId,
-    answers,
+    responders,
     members,
     revision,
     hasLeader,
   }: SurveyedCluster): ReturnType<KnownMembers['recognize']> {
-    const endpoints = answers.map(({ endpoint }) => endpoint);
+    const endpoints = responders.map(({ endpoint }) => endpoint);
     if (
       this.#known === undefined ||
       clusterId === this.#clusterId ||
@@ -463,18 +465,18 @@ export class ClusterChoice {
   }
 
   /** Reads the member list of each cluster that responds, and leaves out the unrelated clusters. */
-  async #groupByCluster(answers: readonly Answer[]): Promise<readonly SurveyedCluster[]> {
-    const ids = [...new Set(answers.map(({ identity }) => identity.clusterId))];
+  async #groupByCluster(responders: readonly Responder[]): Promise<readonly SurveyedCluster[]> {
+    const ids = [...new Set(responders.map(({ identity }) => identity.clusterId))];
     const clusters = await Promise.all(
       ids.map(async (clusterId) => {
-        const own = answers.filter(({ identity }) => identity.clusterId === clusterId);
+        const own = responders.filter(({ identity }) => identity.clusterId === clusterId);
         const [first] = own;
         return {
           clusterId,
           revision: Math.max(...own.map(({ identity }) => identity.revision)),
           hasLeader: own.some(({ identity }) => identity.isServing),
           members: first === undefined ? [] : await this.#parts.listMembers(first.at),
-          answers: own.map(({ at, identity }) => ({ endpoint: at.endpoint, memberId: identity.memberId })),
+          responders: own.map(({ at, identity }) => ({ endpoint: at.endpoint, memberId: identity.memberId })),
         };
       }),
     );
@@ -492,9 +494,9 @@ export class ClusterChoice {
 const idText = (clusterId: bigint): string => clusterId.toString(16);
 
 function undecidedError(clusters: readonly RespondingCluster[], unknown: readonly Endpoint[]): EtcdError {
-  const [first, second] = clusters.map(({ clusterId, answers }) => ({
+  const [first, second] = clusters.map(({ clusterId, responders }) => ({
     id: idText(clusterId),
-    at: answers[0]?.endpoint ?? '',
+    at: responders[0]?.endpoint ?? '',
   }));
   const message =
     second === undefined

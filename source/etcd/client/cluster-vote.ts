@@ -6,7 +6,7 @@ export interface RespondingCluster {
   /** The cluster's own member list; empty when it could not be read. */
   readonly members: readonly ListedMember[];
   /** The members that responded for this cluster, and where. */
-  readonly answers: readonly { readonly endpoint: Endpoint; readonly memberId: bigint }[];
+  readonly responders: readonly { readonly endpoint: Endpoint; readonly memberId: bigint }[];
 }
 
 export interface ListedMember {
@@ -33,8 +33,8 @@ export function electCluster(
     (endpoint) => !clusters.some((each) => listsEndpoint(each, endpoint)),
   );
   const votes = countSeats(clusters) + unlisted.length;
-  const [winner, ...rivals] = clusters.filter(({ answers, members }) => {
-    const voters = answers.filter(({ memberId }) => !isLearner(members, memberId));
+  const [winner, ...rivals] = clusters.filter(({ responders, members }) => {
+    const voters = responders.filter(({ memberId }) => !isLearner(members, memberId));
     return 2 * new Set(voters.map(({ memberId }) => memberId)).size > votes;
   });
   if (winner === undefined || rivals.length > 0) {
@@ -62,9 +62,12 @@ const isLearner = (members: readonly ListedMember[], memberId: bigint): boolean 
 /** Counts the voters in all lists. One that several clusters list, by the same id or URL, counts once. */
 function countSeats(clusters: readonly RespondingCluster[]): number {
   const seats: (readonly string[])[] = [];
-  for (const { members, answers } of clusters) {
+  for (const { members, responders } of clusters) {
     const own = members.filter((member) => !member.isLearner).map(listIdentityMarks);
-    const withoutList = answers.map(({ endpoint, memberId }) => [`id ${memberId}`, normalizeUrl(endpoint)]);
+    const withoutList = responders.map(({ endpoint, memberId }) => [
+      `id ${memberId}`,
+      normalizeUrl(endpoint),
+    ]);
     for (const marks of members.length > 0 ? own : withoutList) {
       if (!seats.some((seat) => seat.some((mark) => marks.includes(mark)))) {
         seats.push(marks);
@@ -74,15 +77,15 @@ function countSeats(clusters: readonly RespondingCluster[]): number {
   return seats.length;
 }
 
-/** The id and URLs of a member. Its URLs identify it even after it was set up again. */
+/** The id and URLs of a member. Its URLs identify it even after it was re-initialized. */
 function listIdentityMarks({ id, peerURLs, clientURLs }: ListedMember): readonly string[] {
   return [`id ${id}`, ...[...peerURLs, ...clientURLs].map(normalizeUrl)];
 }
 
 /** Returns true when `real` lists all members that respond for the other cluster. */
-function isBreakaway({ answers, members }: RespondingCluster, real: RespondingCluster): boolean {
+function isBreakaway({ responders, members }: RespondingCluster, real: RespondingCluster): boolean {
   const listed = new Set(real.members.flatMap(listIdentityMarks));
-  return answers.every(({ endpoint, memberId }) => {
+  return responders.every(({ endpoint, memberId }) => {
     const itself = members.find(({ id }) => id === memberId);
     const marks = [
       `id ${memberId}`,

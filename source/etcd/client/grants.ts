@@ -10,7 +10,7 @@ import { EtcdError, type Grant } from './errors.js';
 import { sanitizeText } from './sanitize-text.js';
 
 /** Sends one request to etcd. */
-type Ask = <Request, Response>(
+type CallUnary = <Request, Response>(
   definition: MethodDefinition<Request, Response>,
   request: Partial<Request>,
   policy: CallPolicy,
@@ -23,21 +23,21 @@ type Ask = <Request, Response>(
 export const grantsPolicy = quorumReadPolicy('user get');
 
 /** Longest wait for the explanation of a refusal. */
-const askedMs = 2_000;
+const grantsTimeoutMs = 2_000;
 
 /**
  * Reads what a user's roles allow. Users may ask this about themselves (etcd: applierV3 UserGet, RoleGet).
  * undefined when the server does not respond. Each request is an entry in the Raft log, so ask only after a
  * refusal that is shown.
  */
-export async function readGrants(ask: Ask, user: string): Promise<readonly Grant[] | undefined> {
-  const options = { timeoutMs: askedMs };
+export async function readGrants(call: CallUnary, user: string): Promise<readonly Grant[] | undefined> {
+  const options = { timeoutMs: grantsTimeoutMs };
   try {
-    const { roles } = await ask(AuthService.userGet, { name: user }, grantsPolicy, options);
-    const answers = await Promise.all(
-      roles.map((role) => ask(AuthService.roleGet, { role }, grantsPolicy, options)),
+    const { roles } = await call(AuthService.userGet, { name: user }, grantsPolicy, options);
+    const responses = await Promise.all(
+      roles.map((role) => call(AuthService.roleGet, { role }, grantsPolicy, options)),
     );
-    return answers
+    return responses
       .flatMap(({ perm }) => perm)
       .map(({ permType, key, rangeEnd }) => ({
         key,
@@ -52,9 +52,9 @@ export async function readGrants(ask: Ask, user: string): Promise<readonly Grant
 }
 
 /** Returns true when roles limit the user. They do not while authentication is off, and never limit root. */
-export async function isLimited(ask: Ask): Promise<boolean> {
+export async function isLimited(call: CallUnary): Promise<boolean> {
   try {
-    await ask(AuthService.userList, {}, grantsPolicy, { timeoutMs: askedMs });
+    await call(AuthService.userList, {}, grantsPolicy, { timeoutMs: grantsTimeoutMs });
     return false;
   } catch (error) {
     return error instanceof EtcdError && error.kind === 'permission-denied';
@@ -62,17 +62,17 @@ export async function isLimited(ask: Ask): Promise<boolean> {
 }
 
 /** Returns true when a grant covers the key for all that `needs` names. */
-export function covers({ key, rangeEnd, ...may }: Grant, asked: Uint8Array, needs: Needs): boolean {
+export function covers({ key, rangeEnd, ...may }: Grant, requested: Uint8Array, needs: Needs): boolean {
   if ((needs.read && !may.mayRead) || (needs.write && !may.mayWrite)) {
     return false;
   }
   if (rangeEnd.length === 0) {
-    return Buffer.compare(key, asked) === 0;
+    return Buffer.compare(key, requested) === 0;
   }
-  if (Buffer.compare(key, asked) > 0) {
+  if (Buffer.compare(key, requested) > 0) {
     return false;
   }
-  return isZeroByte(rangeEnd) || Buffer.compare(asked, rangeEnd) < 0;
+  return isZeroByte(rangeEnd) || Buffer.compare(requested, rangeEnd) < 0;
 }
 
 interface Needs {

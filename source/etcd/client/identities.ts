@@ -21,38 +21,38 @@ export type Identify = (at: ReadyEndpoint) => Promise<Identity | undefined>;
  */
 export class Identities {
   readonly #identify: Identify;
-  readonly #asked = new WeakMap<GrpcClient, Promise<Identity | undefined>>();
-  readonly #answers = new WeakMap<GrpcClient, Identity | undefined>();
+  readonly #requests = new WeakMap<GrpcClient, Promise<Identity | undefined>>();
+  readonly #responses = new WeakMap<GrpcClient, Identity | undefined>();
 
   constructor(identify: Identify) {
     this.#identify = identify;
   }
 
-  askIdentity(at: ReadyEndpoint): Promise<Identity | undefined> {
-    const asked = this.#asked.get(at.client);
-    if (asked !== undefined) {
-      return asked;
+  requestIdentity(at: ReadyEndpoint): Promise<Identity | undefined> {
+    const pending = this.#requests.get(at.client);
+    if (pending !== undefined) {
+      return pending;
     }
-    const asking = this.#ask(at);
-    this.#asked.set(at.client, asking);
-    return asking;
+    const request = this.#request(at);
+    this.#requests.set(at.client, request);
+    return request;
   }
 
   /** Returns the identity without asking. undefined when it is not known. */
   findKnownIdentity(client: GrpcClient): Identity | undefined {
-    return this.#answers.get(client);
+    return this.#responses.get(client);
   }
 
   /** Returns true once the member was asked, and has responded or failed to. */
   isSettled(client: GrpcClient): boolean {
-    return this.#answers.has(client);
+    return this.#responses.has(client);
   }
 
-  async #ask(at: ReadyEndpoint): Promise<Identity | undefined> {
+  async #request(at: ReadyEndpoint): Promise<Identity | undefined> {
     const identity = await this.#identify(at);
-    this.#answers.set(at.client, identity);
+    this.#responses.set(at.client, identity);
     if (identity === undefined) {
-      this.#asked.delete(at.client);
+      this.#requests.delete(at.client);
     }
     return identity;
   }

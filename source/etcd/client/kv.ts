@@ -30,7 +30,7 @@ function txnPolicy(request: Partial<TxnRequest>): CallPolicy {
 }
 
 /**
- * Returns true when one member answers the transaction alone. In etcd, it does if all its ranges are
+ * Returns true when one member serves the transaction alone. In etcd, it does if all its ranges are
  * serializable.
  */
 function isLocal({ success = [], failure = [] }: Partial<TxnRequest>): boolean {

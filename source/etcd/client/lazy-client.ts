@@ -172,7 +172,7 @@ function createLazyApi<Api extends object>(
   ready: () => Promise<Api>,
   streams: { readonly [Name in StreamNames<Api>]: true },
 ): Api {
-  const ask = async (name: string | symbol, parameters: readonly unknown[]): Promise<unknown> => {
+  const call = async (name: string | symbol, parameters: readonly unknown[]): Promise<unknown> => {
     const api = await ready();
     const method: unknown = Reflect.get(api as object, name);
     if (typeof method !== 'function') {
@@ -181,12 +181,12 @@ function createLazyApi<Api extends object>(
     return Reflect.apply(method, api, parameters);
   };
   async function* stream(name: string | symbol, parameters: readonly unknown[]): AsyncIterable<unknown> {
-    yield* (await ask(name, parameters)) as AsyncIterable<unknown>;
+    yield* (await call(name, parameters)) as AsyncIterable<unknown>;
   }
   return new Proxy({} as Api, {
     get: (_, name) =>
       Object.hasOwn(streams, name)
         ? (...parameters: unknown[]) => stream(name, parameters)
-        : (...parameters: unknown[]) => ask(name, parameters),
+        : (...parameters: unknown[]) => call(name, parameters),
   });
 }

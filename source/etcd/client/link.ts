@@ -5,7 +5,7 @@ import type { EndpointAddress } from './endpoint-address.js';
 import type { ClientEnvironment } from './environment.js';
 import type { EtcdError } from './errors.js';
 
-/** An endpoint that can be asked now. */
+/** An endpoint that can take requests now. */
 export interface ReadyEndpoint {
   readonly endpoint: Endpoint;
   readonly client: GrpcClient;

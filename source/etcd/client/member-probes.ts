@@ -38,7 +38,7 @@ export class MemberProbes {
    * time.
    */
   async identify(at: ReadyEndpoint): Promise<Identity | undefined> {
-    const response = await this.#ask(at, (attempt) =>
+    const response = await this.#request(at, (attempt) =>
       attemptUnaryCall(MaintenanceService.status, {}, attempt),
     );
     if (response?.header === undefined) {
@@ -50,7 +50,7 @@ export class MemberProbes {
 
   /** Reads the member list that this member has. Empty when it refuses, or does not respond in time. */
   async listMembers(at: ReadyEndpoint): Promise<readonly ListedMember[]> {
-    const response = await this.#ask(at, (attempt) =>
+    const response = await this.#request(at, (attempt) =>
       attemptUnaryCall(ClusterService.memberList, {}, attempt),
     );
     return response?.members ?? [];
@@ -60,18 +60,18 @@ export class MemberProbes {
    * Logs in if the member asks for it: etcd 3.6.16 serves neither request without a login while
    * authentication is on.
    */
-  async #ask<Response>(
+  async #request<Response>(
     at: ReadyEndpoint,
     send: (attempt: Attempt) => Promise<Response>,
   ): Promise<Response | undefined> {
     const { environment, timeoutMs, closed } = this.#parts;
     const deadlineMs = environment.nowMs() + timeoutMs;
-    const ask = (token: string | undefined) =>
+    const sendWith = (token: string | undefined) =>
       send({ ...at, metadata: callMetadata(policy, token), deadlineMs, signal: closed });
     const tokens = this.#parts.tokens();
     const token = tokens?.latest;
     try {
-      return await ask(token);
+      return await sendWith(token);
     } catch (error) {
       const isLoginWanted =
         isServiceError(error) && classifyCallFailure(error, policy, at.endpoint).remedy === 'renew-token';
@@ -81,7 +81,7 @@ export class MemberProbes {
     }
     return tokens
       .renewToken(token, at)
-      .then(ask)
+      .then(sendWith)
       .catch(() => undefined);
   }
 }

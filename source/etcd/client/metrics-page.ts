@@ -1,5 +1,3 @@
-/** Fetches the metrics of a member over HTTP. */
-
 import { once } from 'node:events';
 import { type IncomingMessage, request as requestHttp } from 'node:http';
 import { connect as connectTcp, type Socket } from 'node:net';

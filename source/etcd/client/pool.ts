@@ -63,7 +63,7 @@ export class Pool {
       readKnownMembers,
       identities,
       environment,
-      patienceMs: dialTimeoutMs / 2,
+      graceMs: dialTimeoutMs / 2,
       listMembers: (at) => parts.listMembers(at),
       reach: (endpoint) => this.#reach(endpoint),
       onChange: () => this.#choiceChanged(),
@@ -112,34 +112,34 @@ export class Pool {
         settle(foundAtOnce);
         return;
       }
-      const look = () => {
+      const check = () => {
         const found = this.#find(options);
         if (found !== undefined) {
-          this.#waiting.delete(look);
-          options.signal.removeEventListener('abort', look);
+          this.#waiting.delete(check);
+          options.signal.removeEventListener('abort', check);
           settle(found);
         }
       };
-      this.#waiting.add(look);
-      options.signal.addEventListener('abort', look);
+      this.#waiting.add(check);
+      options.signal.addEventListener('abort', check);
     });
   }
 
   /** Waits until the endpoints have named their clusters and one is chosen, or none can be. */
   waitUntilSettled(signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
-      const look = () => {
+      const check = () => {
         const isOpen = this.#state.kind === 'connecting' || this.#choice.isDeciding;
         if (isOpen && !signal.aborted && !this.#closed) {
           return;
         }
-        this.#waiting.delete(look);
-        signal.removeEventListener('abort', look);
+        this.#waiting.delete(check);
+        signal.removeEventListener('abort', check);
         resolve();
       };
-      this.#waiting.add(look);
-      signal.addEventListener('abort', look);
-      look();
+      this.#waiting.add(check);
+      signal.addEventListener('abort', check);
+      check();
     });
   }
 
@@ -334,8 +334,8 @@ export class Pool {
   }
 
   #wake(): void {
-    for (const look of [...this.#waiting]) {
-      look();
+    for (const check of [...this.#waiting]) {
+      check();
     }
   }
 

@@ -5,7 +5,7 @@ import { EtcdError } from './errors.js';
 
 /**
  * The first key to try, which etcdctl uses for its health check. A count of one key costs the server a single
- * look into its index, whatever the key.
+ * lookup in its index, whatever the key.
  */
 const usual = new TextEncoder().encode('health');
 
@@ -26,18 +26,18 @@ export async function findProbeKey(
   signal: AbortSignal | undefined,
 ): Promise<Probe> {
   const options: CallOptions = signal === undefined ? {} : { signal };
-  const askForKey = async (key: Uint8Array): Promise<Probe> => {
+  const probeWith = async (key: Uint8Array): Promise<Probe> => {
     const { header } = await kv.range({ key, countOnly: true, serializable: true }, options);
     return { key, revision: header?.revision ?? 0 };
   };
   try {
-    return await askForKey(usual);
+    return await probeWith(usual);
   } catch (error) {
     const grants = error instanceof EtcdError ? error.grants : undefined;
     const readable = grants?.find(({ mayRead, key }) => mayRead && key.length > 0);
     if (readable === undefined) {
       throw error;
     }
-    return askForKey(readable.key);
+    return probeWith(readable.key);
   }
 }

@@ -37,7 +37,7 @@ export async function probe(options: ProbeOptions): Promise<ConnectFailure | und
 async function probePlain(options: ProbeOptions): Promise<ConnectFailure | undefined> {
   const failure = await converse(options, speakHttp2);
   const mayBeTls = failure?.reason === 'closed' || failure?.reason === 'not-http2';
-  return mayBeTls && (await answersTls(options)) ? { reason: 'server-speaks-tls' } : failure;
+  return mayBeTls && (await speaksTls(options)) ? { reason: 'server-speaks-tls' } : failure;
 }
 
 async function probeSecure(options: ProbeOptions): Promise<ConnectFailure | undefined> {
@@ -50,7 +50,7 @@ async function probeSecure(options: ProbeOptions): Promise<ConnectFailure | unde
 }
 
 /** Returns true when the server speaks TLS, whatever certificate it shows or asks for. */
-async function answersTls(options: ProbeOptions): Promise<boolean> {
+async function speaksTls(options: ProbeOptions): Promise<boolean> {
   const failure = await converse(options, shakeHands);
   return failure === undefined || tlsReasons.has(failure.reason);
 }

@@ -1,5 +1,3 @@
-/** The client's side of the method `RangeStream`. */
-
 import { type Client as GrpcClient, status as grpcStatus } from '@grpc/grpc-js';
 import {
   KVService,

@@ -14,7 +14,7 @@ export function isRevisionGone(error: unknown): boolean {
 }
 
 /**
- * Returns true when the server is too old for the call, or is a learner, which answers only single ranges.
+ * Returns true when the server is too old for the call, or is a learner, which serves only single ranges.
  */
 export function isUnimplemented(error: unknown): boolean {
   const kind = kindOf(error);

@@ -16,7 +16,7 @@ const refusalLastsMsMax = 30_000;
 
 /**
  * The login failed, so the call itself was never sent. It may go to another member even if it is not
- * repeatable.
+ * idempotent.
  */
 export class LoginFailed extends ExpectedError {
   readonly failure: CallFailure;
@@ -24,7 +24,7 @@ export class LoginFailed extends ExpectedError {
   constructor(failure: CallFailure) {
     super(failure.error.message);
     this.failure =
-      failure.remedy === 'elsewhere-if-repeatable' ? { ...failure, remedy: 'elsewhere' } : failure;
+      failure.remedy === 'elsewhere-if-idempotent' ? { ...failure, remedy: 'elsewhere' } : failure;
   }
 }
 
@@ -49,7 +49,7 @@ export class TokenSource {
 
   /** Returns the token to send. The first caller logs in, at the endpoint of its call. */
   getToken(at: ReadyEndpoint): Promise<string | undefined> {
-    return this.#login === undefined ? this.#logInAgain(at) : Promise.resolve(this.#login.token);
+    return this.#login === undefined ? this.#startLogin(at) : Promise.resolve(this.#login.token);
   }
 
   /**
@@ -57,10 +57,10 @@ export class TokenSource {
    */
   renewToken(refused: string | undefined, at: ReadyEndpoint): Promise<string | undefined> {
     const haveAnother = this.#login !== undefined && this.#login.token !== refused;
-    return haveAnother ? this.getToken(at) : this.#logInAgain(at);
+    return haveAnother ? this.getToken(at) : this.#startLogin(at);
   }
 
-  #logInAgain(at: ReadyEndpoint): Promise<string | undefined> {
+  #startLogin(at: ReadyEndpoint): Promise<string | undefined> {
     if (this.#refusal !== undefined && this.#environment.nowMs() < this.#refusal.untilMs) {
       return Promise.reject(this.#refusal.error);
     }

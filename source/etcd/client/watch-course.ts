@@ -13,7 +13,7 @@ export class WatchCourse {
   /** 0: start with the next change. The server's response then gives the revision. */
   #nextRevision: number;
   /** The start revision of the latest request. */
-  #askedFrom = 0;
+  #requestedFrom = 0;
   #fragments: Event[] = [];
   #lastReport: 'nothing' | 'created' | 'interrupted' | 'refused' = 'nothing';
 
@@ -28,7 +28,7 @@ export class WatchCourse {
    * events
    */
   createRequest(watchId: bigint, inFragments = false): Partial<WatchCreateRequest> {
-    this.#askedFrom = this.#nextRevision;
+    this.#requestedFrom = this.#nextRevision;
     const { key, rangeEnd, prevKv, filters } = this.#options;
     return {
       key,
@@ -58,8 +58,8 @@ export class WatchCourse {
     if (response.events.length === 0 && this.#fragments.length === 0) {
       return this.receiveProgress(revisionOf(response));
     }
-    const asked = this.#withoutOlder(response.events);
-    const events = this.#fragments.length === 0 ? asked : this.#fragments.concat(asked);
+    const requested = this.#withoutOlder(response.events);
+    const events = this.#fragments.length === 0 ? requested : this.#fragments.concat(requested);
     if (response.fragment) {
       this.#fragments = events;
       return [];
@@ -79,7 +79,7 @@ export class WatchCourse {
    * snapshot repeats them (etcd before 3.4.25 and 3.5.8: "watch response traveling back in time").
    */
   #withoutOlder(events: Event[]): Event[] {
-    const isOlder = (event: Event) => event.kv !== undefined && event.kv.modRevision < this.#askedFrom;
+    const isOlder = (event: Event) => event.kv !== undefined && event.kv.modRevision < this.#requestedFrom;
     return events.some(isOlder) ? events.filter((event) => !isOlder(event)) : events;
   }
 

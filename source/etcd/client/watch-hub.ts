@@ -9,7 +9,7 @@ import type { ClientEnvironment } from './environment.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
 import type { ReadyEndpoint } from './link.js';
 import type { Pool } from './pool.js';
-import { answersProgressInOrder } from './progress-requests.js';
+import { sendsProgressInOrder } from './progress-requests.js';
 import { LoginFailed } from './token-source.js';
 import { WatchCourse } from './watch-course.js';
 import { type Watch, WatchStream, watchPolicy } from './watch-stream.js';
@@ -29,7 +29,7 @@ const longestPauseMs = 2_000;
  * Pause before a refused watch is requested again. The request is cheap, because it adds nothing to the Raft
  * log.
  */
-const askAgainMs = 5_000;
+const retryIntervalMs = 5_000;
 
 /** Errors that a retry does not fix. */
 const permanentErrors: ReadonlySet<EtcdErrorKind> = new Set([
@@ -58,7 +58,7 @@ export class WatchHub {
   #inFragments = false;
   #pauseMs = 0;
   #stopTimer: () => void = () => {};
-  #stopAskingAgain: () => void = () => {};
+  #stopRetrying: () => void = () => {};
   #lastId = 0n;
 
   constructor(parts: WatchHubParts) {
@@ -97,7 +97,7 @@ export class WatchHub {
     this.#leaving.delete(watch);
     this.#refused.delete(watch);
     if (this.#refused.size === 0) {
-      this.#stopAskingAgain();
+      this.#stopRetrying();
     }
     this.#leave(watch);
   }
@@ -134,7 +134,7 @@ export class WatchHub {
     }
   }
 
-  /** Waits for a cluster that is down. Repeats a failed login only if it may succeed. */
+  /** Waits for a cluster that is down. Retries a failed login only if it may succeed. */
   #handleOpenFailure(error: unknown): void {
     if (this.#parts.closed.aborted) {
       return;
@@ -178,7 +178,7 @@ export class WatchHub {
     const status = await this.#parts.caller
       .callUnary(MaintenanceService.status, {}, localReadPolicy('status'), options)
       .catch(() => undefined);
-    if (status !== undefined && answersProgressInOrder(status.version) && this.#stream === stream) {
+    if (status !== undefined && sendsProgressInOrder(status.version) && this.#stream === stream) {
       stream.requestProgress();
     }
   }
@@ -302,21 +302,21 @@ export class WatchHub {
 
   #keepRefused(watch: Watch): void {
     if (this.#refused.size === 0) {
-      this.#stopAskingAgain = this.#parts.environment.after(askAgainMs, () => this.#askAgain());
+      this.#stopRetrying = this.#parts.environment.after(retryIntervalMs, () => this.#retryRefused());
     }
     this.#refused.add(watch);
   }
 
-  #askAgain(): void {
-    const asking = [...this.#refused];
+  #retryRefused(): void {
+    const refused = [...this.#refused];
     this.#refused.clear();
-    for (const watch of asking) {
+    for (const watch of refused) {
       watch.loginRenewed = false;
       this.#watches.add(watch);
     }
     const stream = this.#stream;
     if (stream !== undefined && stream.token === this.#parts.caller.tokens.latest) {
-      for (const watch of asking) {
+      for (const watch of refused) {
         stream.add(watch);
       }
       return;

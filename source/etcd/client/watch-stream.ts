@@ -69,7 +69,7 @@ export class WatchStream {
   readonly #live = new Map<bigint, Live>();
   #creating: { readonly id: bigint; readonly watch: Watch } | undefined;
   #progressRequests = 0;
-  #progressAnswers = 0;
+  #progressResponses = 0;
   #stopTimer: () => void = () => {};
   #closed = false;
   /** True once a watch was created on this stream. */
@@ -114,7 +114,7 @@ export class WatchStream {
   }
 
   /**
-   * Asks regularly up to which revision all changes were sent. Call this only where `answersProgressInOrder`.
+   * Asks regularly up to which revision all changes were sent. Call this only where `sendsProgressInOrder`.
    */
   requestProgress(): void {
     this.#stopTimer = this.#parts.environment.after(progressEveryMs, () => {
@@ -238,9 +238,9 @@ export class WatchStream {
    * belongs to the n-th request or a later one, and holds for the watches that were created before that.
    */
   #receiveProgressForAll(response: WatchResponse): void {
-    this.#progressAnswers += 1;
+    this.#progressResponses += 1;
     for (const { watch, createdAfterRequests } of this.#live.values()) {
-      if (createdAfterRequests < this.#progressAnswers) {
+      if (createdAfterRequests < this.#progressResponses) {
         watch.deliver(watch.course.receiveProgress(revisionOf(response)));
       }
     }

@@ -19,7 +19,7 @@ import {
 import { hasGivenEndpoints } from './parse-connection.js';
 
 /** The protocol of the server on 127.0.0.1:2379, if there is one. */
-export type LoopbackAnswer = 'plain' | 'tls' | 'silence';
+export type LoopbackState = 'plain' | 'tls' | 'silence';
 
 export interface ResolveInputs {
   readonly flags: GivenFlags;
@@ -32,7 +32,7 @@ export interface ResolveInputs {
   readonly openHost: () => HostFiles;
   readonly readContexts: () => Promise<SavedContexts>;
   /** Tries to connect to 127.0.0.1:2379 for a moment. */
-  readonly askLoopback: () => Promise<LoopbackAnswer>;
+  readonly probeLoopback: () => Promise<LoopbackState>;
   /** Returns true when the endpoint accepts connections. Tries for a moment. */
   readonly acceptsConnections: (endpoint: string) => Promise<boolean>;
 }
@@ -172,9 +172,9 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     };
   }
   const wantsTls = isGiven('cacert', 'cert', 'insecure-skip-tls-verify', 'tls-server-name');
-  const answer = await inputs.askLoopback();
-  if (answer !== (wantsTls ? 'tls' : 'plain')) {
-    throw new ConnectionError(describeNothingFound(discovery, describeLoopbackProblem(answer)));
+  const state = await inputs.probeLoopback();
+  if (state !== (wantsTls ? 'tls' : 'plain')) {
+    throw new ConnectionError(describeNothingFound(discovery, describeLoopbackProblem(state)));
   }
   const endpoint = `${wantsTls ? 'https' : 'http'}://${loopback}`;
   const ground: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };
@@ -211,10 +211,10 @@ async function resolveEndpoints(
   const [own] = endpoints;
   const others = otherEndpoints.filter((endpoint) => !endpoints.includes(endpoint));
   const isDown = own !== undefined && etcd !== undefined && !(await acceptsConnections(own));
-  const asked = isDown ? [...endpoints, ...others] : endpoints;
+  const tried = isDown ? [...endpoints, ...others] : endpoints;
   const { status, log } = etcdCommands(etcd?.installation);
   return {
-    ground: { source, values: new Map([...settings, ['endpoints', asked.join(',')]]) },
+    ground: { source, values: new Map([...settings, ['endpoints', tried.join(',')]]) },
     source,
     // A server name belongs to one member, so no other member can be verified with it.
     otherMembers: settings.has('tls-server-name') ? undefined : others,
@@ -239,8 +239,8 @@ function flagsText(settings: FoundEtcd['settings'], endpoints: readonly string[]
 
 const loopback = '127.0.0.1:2379';
 
-function describeLoopbackProblem(answer: LoopbackAnswer): string {
-  switch (answer) {
+function describeLoopbackProblem(state: LoopbackState): string {
+  switch (state) {
     case 'plain':
       return 'it does not use TLS, but certificates were given: leave them out to use it.';
     case 'tls':

@@ -1,5 +1,3 @@
-/** Finds the backups in a directory. */
-
 import { lstat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDraftName, parseBackupName } from './backup-name.js';
@@ -11,7 +9,7 @@ import { isFutureDated } from './retention.js';
 const managerFile = 'etcd.backup.gz';
 
 /**
- * Looks at each file in a directory, and at etcd-manager's backups in the directories below. A few pages of each file
+ * Inspects each file in a directory, and etcd-manager's backups in the directories below. A few pages of each file
  * are read. The newest snapshot comes first, and other files come last.
  * @throws ArchiveError when the directory cannot be read, and the reason of the signal
  */

@@ -24,7 +24,7 @@ export interface CompressedFile extends ListedFile {
   readonly unpack: string | undefined;
 }
 
-/** A file in a directory of backups, as a quick look shows it. */
+/** A file in a directory of backups, as its first pages show it. */
 export type ListedSnapshot =
   | (ListedFile & {
       readonly kind: 'snapshot';
@@ -78,7 +78,7 @@ async function inspectCompressed(file: ListedFile, { name, unpack }: Packer): Pr
 }
 
 /**
- * Unpacks a compressed file to look at it. It stays as it is listed when there is no room for that.
+ * Unpacks a compressed file to inspect it. It stays as it is listed when there is no room for that.
  * @param onProgress gets the share of the file that was read, from 0 to 1
  * @throws the reason of the signal
  */

@@ -1,16 +1,16 @@
 /**
- * Encodes answers of the KV service as protobuf. Stored key-values are copied as bytes; the generated codecs
+ * Encodes responses of the KV service as protobuf. Stored key-values are copied as bytes; the generated codecs
  * would have to decode them first. Field numbers are those of proto/rpc.proto.
  */
 
 import { emptyBytes, newWriter, write64 } from '../../../../proto/wire.js';
 import type { Steps } from '../../../ports/turns.js';
 import type {
-  DeleteRangeAnswer,
-  OperationAnswer,
-  PutAnswer,
-  RangeAnswer,
-  TxnAnswer,
+  DeleteRangeResult,
+  OperationResult,
+  PutResult,
+  RangeResult,
+  TxnResult,
 } from '../../../server/apply/results.js';
 import { sizeOfVarint, writeVarint } from '../../../storage/mvcc/varint.js';
 import { type Message, totalLength } from '../transport/message.js';
@@ -25,25 +25,28 @@ const varintTag = (field: number) => field << 3;
 
 const headerField = 1;
 
-export function encodeRangeAnswer(answer: RangeAnswer, header: HeaderEncoder): Message {
-  return encodeRange(answer, encodeHeader(header(answer.revision)));
+export function encodeRangeResponse(result: RangeResult, header: HeaderEncoder): Message {
+  return encodeRange(result, encodeHeader(header(result.revision)));
 }
 
 /** A RangeStreamResponse, which holds a part of a response. Only the last part has a header. */
-export function encodeRangeChunk(answer: RangeAnswer, header: Uint8Array | undefined): Uint8Array {
-  return encodeField(1, encodeRange(answer, header === undefined ? emptyBytes : encodeHeader(header)));
+export function encodeRangeChunk(result: RangeResult, header: Uint8Array | undefined): Uint8Array {
+  return encodeField(1, encodeRange(result, header === undefined ? emptyBytes : encodeHeader(header)));
 }
 
-export function encodePutAnswer(answer: PutAnswer, header: HeaderEncoder): Uint8Array {
-  return encodePut(answer, header(answer.revision));
+export function encodePutResponse(result: PutResult, header: HeaderEncoder): Uint8Array {
+  return encodePut(result, header(result.revision));
 }
 
-export function encodeDeleteRangeAnswer(answer: DeleteRangeAnswer, header: HeaderEncoder): Steps<Uint8Array> {
-  return encodeDeleteRange(answer, header(answer.revision));
+export function encodeDeleteRangeResponse(
+  result: DeleteRangeResult,
+  header: HeaderEncoder,
+): Steps<Uint8Array> {
+  return encodeDeleteRange(result, header(result.revision));
 }
 
-export function encodeTxnAnswer(answer: TxnAnswer, header: HeaderEncoder): Steps<Uint8Array> {
-  return encodeTxn(answer, header(answer.revision ?? 0));
+export function encodeTxnResponse(result: TxnResult, header: HeaderEncoder): Steps<Uint8Array> {
+  return encodeTxn(result, header(result.revision ?? 0));
 }
 
 /** The header's field, with which every response begins. */
@@ -52,7 +55,7 @@ function encodeHeader(header: Uint8Array): Uint8Array {
 }
 
 /** @param head the encoded header field, or nothing */
-function encodeRange({ kvs, more, count }: RangeAnswer, head: Uint8Array): Uint8Array[] {
+function encodeRange({ kvs, more, count }: RangeResult, head: Uint8Array): Uint8Array[] {
   return [head, ...kvs.parts, encodeEndOfRange(more, count)];
 }
 
@@ -78,37 +81,37 @@ function encodeEndOfRange(more: boolean, count: number): Uint8Array {
   return end;
 }
 
-function encodePut(answer: PutAnswer, header: Uint8Array): Uint8Array {
+function encodePut(result: PutResult, header: Uint8Array): Uint8Array {
   const writer = newWriter().uint32(bytesTag(headerField)).bytes(header);
-  if (answer.previous !== undefined) {
-    writer.uint32(bytesTag(2)).bytes(answer.previous.bytes);
+  if (result.previous !== undefined) {
+    writer.uint32(bytesTag(2)).bytes(result.previous.bytes);
   }
   return writer.finish();
 }
 
-function encodeDeleteRange(answer: DeleteRangeAnswer, header: Uint8Array): Steps<Uint8Array> {
+function encodeDeleteRange(result: DeleteRangeResult, header: Uint8Array): Steps<Uint8Array> {
   const head = newWriter().uint32(bytesTag(headerField)).bytes(header);
-  if (answer.deleted > 0) {
-    write64(head.uint32(varintTag(2)), answer.deleted);
+  if (result.deleted > 0) {
+    write64(head.uint32(varintTag(2)), result.deleted);
   }
-  const previous = answer.previous.map((kv) => kv.bytes);
+  const previous = result.previous.map((kv) => kv.bytes);
   return spliceFields(head.finish(), bytesTag(3), previous, emptyBytes);
 }
 
-function* encodeTxn(answer: TxnAnswer, header: Uint8Array): Steps<Uint8Array> {
+function* encodeTxn(result: TxnResult, header: Uint8Array): Steps<Uint8Array> {
   const head = newWriter().uint32(bytesTag(headerField)).bytes(header);
-  if (answer.succeeded) {
+  if (result.succeeded) {
     head.uint32(varintTag(2)).bool(true);
   }
   const responses: Uint8Array[] = [];
   const rangeHead = rangeHeads();
-  for (const response of answer.responses) {
+  for (const response of result.responses) {
     responses.push(yield* encodeOperation(response, rangeHead));
   }
   return yield* spliceFields(head.finish(), bytesTag(3), responses, emptyBytes);
 }
 
-function* encodeOperation(response: OperationAnswer, rangeHead: HeaderEncoder): Steps<Uint8Array> {
+function* encodeOperation(response: OperationResult, rangeHead: HeaderEncoder): Steps<Uint8Array> {
   switch (response.kind) {
     case 'range':
       return encodeField(1, encodeRange(response.range, rangeHead(response.range.revision)));

@@ -1,5 +1,3 @@
-/** Writes the responses of the watch service as protobuf. */
-
 import { emptyBytes, newWriter, write64 } from '../../../../proto/wire.js';
 import { runToEnd, type Steps } from '../../../ports/turns.js';
 import type { WatchBatch } from '../../../storage/watch/types.js';
@@ -20,7 +18,7 @@ const eventsTag = (11 << 3) | 2;
 export class WatchEncoder {
   readonly #header: HeaderEncoder;
   readonly #fields = new WeakMap<readonly Uint8Array[], Uint8Array>();
-  readonly #answers = new WeakMap<WatchBatch, Message>();
+  readonly #responses = new WeakMap<WatchBatch, Message>();
 
   constructor(header: HeaderEncoder) {
     this.#header = header;
@@ -34,14 +32,14 @@ export class WatchEncoder {
   }
 
   encode(batch: WatchBatch): Message {
-    const known = this.#answers.get(batch);
+    const known = this.#responses.get(batch);
     if (known !== undefined) {
       return known;
     }
     runToEnd(this.prepare(batch));
-    const answer = [this.#head(batch), this.#fields.get(batch.events) ?? emptyBytes];
-    this.#answers.set(batch, answer);
-    return answer;
+    const response = [this.#head(batch), this.#fields.get(batch.events) ?? emptyBytes];
+    this.#responses.set(batch, response);
+    return response;
   }
 
   #head({ watchId, revision, fragment }: WatchBatch): Uint8Array {

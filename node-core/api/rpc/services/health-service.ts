@@ -1,5 +1,3 @@
-/** Serves the gRPC service `grpc.health.v1.Health`. */
-
 import {
   HealthCheckRequest,
   HealthCheckResponse,

@@ -1,5 +1,3 @@
-/** Serves ranges, puts, deletions, transactions and compactions. */
-
 import {
   CompactionRequest,
   CompactionResponse,
@@ -13,10 +11,10 @@ import { putCostBytes, txnCostBytes } from '../../../server/apply/quota.js';
 import type { Member } from '../../../server/member.js';
 import type { ServiceEntry } from '../transport/service-entry.js';
 import {
-  encodeDeleteRangeAnswer,
-  encodePutAnswer,
-  encodeRangeAnswer,
-  encodeTxnAnswer,
+  encodeDeleteRangeResponse,
+  encodePutResponse,
+  encodeRangeResponse,
+  encodeTxnResponse,
 } from './encode-response.js';
 import { checkOverlap } from './overlap.js';
 import { checkRangeStream, streamRange } from './range-stream.js';
@@ -40,10 +38,10 @@ export function kvService(member: Member, options: KvOptions): ServiceEntry[] {
         handle: (bytes, context) => {
           const request = RangeRequest.decode(bytes);
           checkRange(request);
-          const answer = member.range(request, context);
-          return answer instanceof Promise
-            ? answer.then((ready) => encodeRangeAnswer(ready, header))
-            : encodeRangeAnswer(answer, header);
+          const result = member.range(request, context);
+          return result instanceof Promise
+            ? result.then((ready) => encodeRangeResponse(ready, header))
+            : encodeRangeResponse(result, header);
         },
       },
     ],
@@ -69,7 +67,7 @@ export function kvService(member: Member, options: KvOptions): ServiceEntry[] {
           const request = PutRequest.decode(bytes);
           await member.requireSpace(putCostBytes(request));
           checkPut(request);
-          return encodePutAnswer(await member.put(bytes, context), header);
+          return encodePutResponse(await member.put(bytes, context), header);
         },
       },
     ],
@@ -79,8 +77,8 @@ export function kvService(member: Member, options: KvOptions): ServiceEntry[] {
         kind: 'unary',
         handle: async (bytes, context) => {
           checkDeleteRange(DeleteRangeRequest.decode(bytes));
-          const answer = await member.deleteRange(bytes, context);
-          return member.runInTurns(encodeDeleteRangeAnswer(answer, header));
+          const result = await member.deleteRange(bytes, context);
+          return member.runInTurns(encodeDeleteRangeResponse(result, header));
         },
       },
     ],
@@ -93,8 +91,8 @@ export function kvService(member: Member, options: KvOptions): ServiceEntry[] {
           await member.requireSpace(txnCostBytes(request));
           checkTxn(request, options.maxTxnOperations);
           checkOverlap(request);
-          const answer = await member.txn(request, bytes, context);
-          return member.runInTurns(encodeTxnAnswer(answer, header));
+          const result = await member.txn(request, bytes, context);
+          return member.runInTurns(encodeTxnResponse(result, header));
         },
       },
     ],

@@ -6,7 +6,7 @@ import type { Member } from '../../../server/member.js';
 import { rpcError } from '../errors.js';
 
 /** Calls that a learner always serves, as in etcd. */
-const answered: ReadonlySet<string> = new Set(
+const allowed: ReadonlySet<string> = new Set(
   [
     MaintenanceService.status,
     MaintenanceService.snapshot,
@@ -21,7 +21,7 @@ const answered: ReadonlySet<string> = new Set(
  * @param request absent for a stream of requests
  */
 export function refuseAsLearner(member: Member, path: string, request: Uint8Array | undefined): void {
-  if (!member.isLearner || answered.has(path)) {
+  if (!member.isLearner || allowed.has(path)) {
     return;
   }
   const mayBeOld =

@@ -1,5 +1,3 @@
-/** Serves the gRPC service `etcdserverpb.Lease`. */
-
 import {
   LeaseGrantRequest,
   LeaseKeepAliveRequest,
@@ -12,7 +10,7 @@ import type { StreamContext, StreamReceiver } from '../transport/call.js';
 import { type ServiceEntry, unary } from '../transport/service-entry.js';
 import { responseHeader } from './response-header.js';
 
-/** LeaseTimeToLive answers this TTL for a lease that does not exist. */
+/** LeaseTimeToLive returns this TTL for a lease that does not exist. */
 const noLeaseTtl = -1;
 
 /** etcd's lease service: grants, renews, revokes and lists leases. */

@@ -1,5 +1,3 @@
-/** Serves the gRPC service `etcdserverpb.Maintenance`. */
-
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   type AlarmMember,

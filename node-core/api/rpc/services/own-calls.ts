@@ -25,8 +25,8 @@ export function ownCalls(entries: readonly ServiceEntry[]): OwnCalls {
       throw new Error(`${definition.path} is not a unary method of this server`);
     }
     try {
-      const answer = await handler.handle(definition.request.encode(request), context);
-      return definition.response.decode(joinMessage(answer));
+      const response = await handler.handle(definition.request.encode(request), context);
+      return definition.response.decode(joinMessage(response));
     } catch (error) {
       throw new RpcError(StatusCode.UNKNOWN, toStatus(error).message);
     }

@@ -42,7 +42,7 @@ class WatchCall implements StreamReceiver {
   readonly #context: StreamContext;
   readonly #encoder: WatchEncoder;
   readonly #stream: WatchStream;
-  /** Messages for a watch whose `created` answer has not been sent yet. That answer must come first. */
+  /** Messages for a watch whose `created` response has not been sent yet. That response must come first. */
   #held: (() => void)[] | undefined;
 
   constructor(member: Member, context: StreamContext, encoder: WatchEncoder) {
@@ -104,7 +104,7 @@ class WatchCall implements StreamReceiver {
     }
   }
 
-  /** The reason why the caller may not watch these keys, in the words of Go's gRPC. Undefined if it may. */
+  /** The reason why the caller may not watch these keys, with the text of Go's gRPC. Undefined if it may. */
   #denialOf({ key, rangeEnd }: WatchSpec): string | undefined {
     try {
       this.#member.checkWatch(key, rangeEnd, this.#context);

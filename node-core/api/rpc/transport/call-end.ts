@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../../ports/clock.js';
 import { RpcError, StatusCode } from './status.js';
 
-/** The end of a call. A call ends only once: it is answered, cancelled or past its deadline. */
+/** The end of a call. A call ends only once: it is completed, cancelled or past its deadline. */
 export class CallEnd {
   #isOver = false;
   #listeners: (() => void)[] = [];

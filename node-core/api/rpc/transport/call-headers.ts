@@ -5,7 +5,7 @@ import { parseTimeoutMs, RpcError, StatusCode, timeoutProblem } from './status.j
 
 const grpcContentType = 'application/grpc';
 
-/** The headers of a call, and their errors in grpc-go's words and order. */
+/** The headers of a call, and their errors with grpc-go's texts and order. */
 export class CallHeaders {
   readonly #headers: RequestHeaders;
   /**

@@ -111,7 +111,7 @@ function wrapHandler(
       return {
         kind: 'unary',
         handle: (request, context) =>
-          countAnswer(() => handler.handle(request, context), request.length, statistics, slowCalls),
+          countResponse(() => handler.handle(request, context), request.length, statistics, slowCalls),
       };
     case 'server-stream':
       return {
@@ -130,7 +130,7 @@ function wrapHandler(
   }
 }
 
-function countAnswer(
+function countResponse(
   handle: () => Message | Promise<Message>,
   requestBytes: number,
   statistics: MethodStatistics,
@@ -144,20 +144,20 @@ function countAnswer(
       slowCalls.log({ path: statistics.path, durationMs, requestBytes, responseBytes });
     }
   };
-  const countSuccess = (answer: Message) => {
-    const bytes = sizeOfMessage(answer);
+  const countSuccess = (response: Message) => {
+    const bytes = sizeOfMessage(response);
     statistics.countSent(bytes);
     countEnd(StatusCode.OK, bytes);
   };
   const countFailure = (error: unknown) => countEnd(toStatus(error).code);
   try {
-    const answer = handle();
-    if (answer instanceof Promise) {
-      answer.then(countSuccess, countFailure);
+    const response = handle();
+    if (response instanceof Promise) {
+      response.then(countSuccess, countFailure);
     } else {
-      countSuccess(answer);
+      countSuccess(response);
     }
-    return answer;
+    return response;
   } catch (error) {
     countFailure(error);
     throw error;

@@ -41,7 +41,7 @@ export function serveGrpcStream(stream: ServerStream, socket: Socket, options: G
 }
 
 /**
- * A gRPC call on an HTTP/2 stream. It converts incoming data to messages, and answers to frames and trailers.
+ * A gRPC call on an HTTP/2 stream. It converts incoming data to messages, and responses to frames and trailers.
  */
 export class GrpcStream implements StreamContext, StreamListener {
   readonly #stream: ServerStream;
@@ -250,7 +250,7 @@ export class GrpcStream implements StreamContext, StreamListener {
   }
 
   /**
-   * Receives the request of a call that is answered by a stream. As in grpc-go, the handler runs after the
+   * Receives the request of a server-streaming call. As in grpc-go, the handler runs after the
    * client has ended its side, when it is certain that there is only one message.
    */
   #onlyRequest(handle: (request: Uint8Array) => void): StreamReceiver {

@@ -24,7 +24,7 @@ export interface ListenerOptions {
   /** Absent for plain TCP. */
   readonly tls: TlsSource | undefined;
   /**
-   * Only with TLS: the port also accepts connections without TLS, and this handler answers their plain HTTP
+   * Only with TLS: the port also accepts connections without TLS, and this handler serves their plain HTTP
    * requests.
    */
   readonly httpWithoutTls?: HttpHandler | undefined;

@@ -22,7 +22,7 @@ const text = { 'content-type': 'text/plain; charset=utf-8' };
 /** Limit for the unread part of a request body. */
 const maxUnreadBytes = 4 << 20;
 
-/** Answers a request over HTTP/1. */
+/** Serves a request over HTTP/1. */
 export function serveHttp1(request: IncomingMessage, response: ServerResponse, handle: HttpHandler): void {
   response.on('error', ignoreError);
   const transport: HttpTransport = {
@@ -31,7 +31,7 @@ export function serveHttp1(request: IncomingMessage, response: ServerResponse, h
     commonName: () => verifiedCommonName(request.socket),
     onClose: (listener) => response.once('close', listener),
   };
-  void answer(handle, request.method, request.url, transport).then(({ status, headers, body }) => {
+  void respond(handle, request.method, request.url, transport).then(({ status, headers, body }) => {
     if (typeof body === 'string') {
       response.writeHead(status, { ...headers, 'content-length': Buffer.byteLength(body) });
       response.end(body);
@@ -46,11 +46,11 @@ function firstOf(value: string | readonly string[] | undefined): string | undefi
   return typeof value === 'object' ? value[0] : value;
 }
 
-/** Answers a request over HTTP/2 that is not a gRPC call. */
+/** Serves a request over HTTP/2 that is not a gRPC call. */
 export function servePlainStream(stream: ServerStream, socket: Socket, handle: HttpHandler): void {
   const { method, path } = stream.headers;
   const exchange = new StreamExchange(stream, socket);
-  void answer(handle, method, path, exchange)
+  void respond(handle, method, path, exchange)
     .then((ready) => exchange.send(ready))
     .catch(ignoreError);
 }
@@ -132,7 +132,7 @@ class StreamExchange implements StreamListener, HttpTransport {
   }
 }
 
-async function answer(
+async function respond(
   handle: HttpHandler,
   method: string | undefined,
   target: string | undefined,

@@ -97,7 +97,7 @@ export function parseTimeoutMs(header: string): number | undefined {
   return unit === undefined || !/^\d{1,8}$/.test(digits) ? undefined : Number(digits) * unit;
 }
 
-/** Describes an invalid `grpc-timeout` header in grpc-go's words. */
+/** Describes an invalid `grpc-timeout` header with grpc-go's text. */
 export function timeoutProblem(header: string): string {
   if (header.length < 2) {
     return `transport: timeout string is too short: ${goQuote(header)}`;

@@ -10,12 +10,12 @@ export async function removeUnusedSocket(path: string): Promise<void> {
     (stats) => stats.isSocket(),
     () => false,
   );
-  if (isSocket && !(await answers(path))) {
+  if (isSocket && !(await acceptsConnections(path))) {
     await unlink(path);
   }
 }
 
-function answers(path: string): Promise<boolean> {
+function acceptsConnections(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path, () => {
       socket.destroy();

@@ -52,11 +52,11 @@ const createRancherFinder =
 
 /**
  * Finds the API server of this host and its settings.
- * @throws ConnectionError when it is not found, but a file that may describe it cannot be read or understood.
+ * @throws ConnectionError when it is not found, but a file that may describe it cannot be read or parsed.
  */
 export async function findApiServer(host: HostFiles): Promise<ApiServer | undefined> {
   let problem: ConnectionError | undefined;
-  for (const look of [
+  for (const detect of [
     findInManifest,
     findInService,
     findInRke2,
@@ -64,7 +64,7 @@ export async function findApiServer(host: HostFiles): Promise<ApiServer | undefi
     createRancherFinder('rke2'),
   ]) {
     try {
-      const found = await look(host);
+      const found = await detect(host);
       if (found !== undefined) {
         return found;
       }

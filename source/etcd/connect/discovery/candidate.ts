@@ -44,10 +44,10 @@ export interface Candidate {
 export interface Place {
   readonly source: string;
   /** The paths that are searched, for messages. */
-  readonly looksAt: string;
+  readonly searchedPaths: string;
   /**
-   * Looks for the installation. undefined when the host has no files of it.
-   * @throws ConnectionError when its files cannot be read or understood.
+   * Detects the installation. undefined when the host has no files of it.
+   * @throws ConnectionError when its files cannot be read or parsed.
    */
-  look(host: HostFiles): Promise<Candidate | undefined>;
+  detect(host: HostFiles): Promise<Candidate | undefined>;
 }

@@ -16,8 +16,8 @@ export function isContainerRun(command: readonly string[]): boolean {
 /** Parses the options of a `docker run`, wherever they stand in the command. */
 export function parseContainerRun(command: readonly string[]): ContainerRun {
   const findValues = (...names: readonly string[]): readonly string[] =>
-    command.flatMap((word, index) => {
-      const [name = '', ...value] = word.split('=');
+    command.flatMap((argument, index) => {
+      const [name = '', ...value] = argument.split('=');
       if (!names.includes(name)) {
         return [];
       }

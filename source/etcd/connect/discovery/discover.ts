@@ -89,7 +89,11 @@ export async function discover(inputs: DiscoveryInputs): Promise<Discovery> {
     try {
       const candidate = await probePlace(place, inputs.host);
       if (candidate === undefined) {
-        attempts.push({ source: place.source, isThere: false, problems: [`nothing at ${place.looksAt}.`] });
+        attempts.push({
+          source: place.source,
+          isThere: false,
+          problems: [`nothing at ${place.searchedPaths}.`],
+        });
         continue;
       }
       files = joinFiles(files, await readCertificateFiles(candidate, inputs));

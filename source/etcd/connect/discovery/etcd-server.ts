@@ -38,7 +38,7 @@ export function createCandidate(settings: Settings, context: ServerContext): Can
   const [certificate, clientAuthority] = [findServingCertificate(settings, path), path('trusted-ca-file')];
   const authorities = [clientAuthority, path('peer-trusted-ca-file'), certificate];
   // etcd: ClientAuth is required as soon as there is a trusted CA, whatever client-cert-auth says.
-  const asks = clientAuthority !== undefined || settings.get('client-cert-auth') === 'true';
+  const requiresCertificate = clientAuthority !== undefined || settings.get('client-cert-auth') === 'true';
   const { source, evidence } = context;
   return {
     source,
@@ -50,7 +50,7 @@ export function createCandidate(settings: Settings, context: ServerContext): Can
     servingCertificate: certificate,
     authorities: [...new Set(authorities.filter((each) => each !== undefined))],
     clientAuthority,
-    clients: asks
+    clients: requiresCertificate
       ? [...context.clients, ...listOwnPairs(settings, context)].map((pair) => ({
           ...pair,
           renewal: pair.renewal ?? clientRenewal(context.installation),

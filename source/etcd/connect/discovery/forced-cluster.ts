@@ -18,7 +18,7 @@ export async function probePlace(place: Place, host: HostFiles): Promise<Candida
     paths.add(path);
     return host.read(path);
   };
-  const candidate = await place.look({ ...host, read });
+  const candidate = await place.detect({ ...host, read });
   if (candidate?.etcd === undefined || !(await isForced(candidate.etcd, host))) {
     return candidate;
   }

@@ -32,18 +32,18 @@ const namesMax = 1_000;
  * `/host` in a debug pod. Each file is read once and then remembered. To see changes, open the host again.
  */
 export function machineHostFiles(root: string): HostFiles {
-  const linkAt = cacheAnswers((path: string) => readlink(path).catch(() => undefined));
-  const actualPath = cacheAnswers((path: string) =>
+  const linkAt = cacheByPath((path: string) => readlink(path).catch(() => undefined));
+  const actualPath = cacheByPath((path: string) =>
     root === '/' ? Promise.resolve(path) : resolveBelow(root, path, linkAt),
   );
   return {
     actualPath,
-    read: cacheAnswers(async (path: string) => readBounded(await actualPath(path))),
+    read: cacheByPath(async (path: string) => readBounded(await actualPath(path))),
     readEnd: async (path, bytes) => readLastBytes(await actualPath(path), bytes),
-    list: cacheAnswers(async (path: string) =>
+    list: cacheByPath(async (path: string) =>
       (await readdir(await actualPath(path))).sort().slice(0, namesMax),
     ),
-    exists: cacheAnswers(async (path: string) => {
+    exists: cacheByPath(async (path: string) => {
       try {
         await access(await actualPath(path));
         return true;
@@ -55,12 +55,12 @@ export function machineHostFiles(root: string): HostFiles {
 }
 
 /** Remembers each response, and each failure. */
-function cacheAnswers<T>(ask: (path: string) => Promise<T>): (path: string) => Promise<T> {
-  const answers = new Map<string, Promise<T>>();
+function cacheByPath<T>(load: (path: string) => Promise<T>): (path: string) => Promise<T> {
+  const results = new Map<string, Promise<T>>();
   return (path) => {
-    const answer = answers.get(path) ?? ask(path);
-    answers.set(path, answer);
-    return answer;
+    const result = results.get(path) ?? load(path);
+    results.set(path, result);
+    return result;
   };
 }
 

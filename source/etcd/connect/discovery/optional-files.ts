@@ -13,7 +13,7 @@ export async function ignoreMissing<T>(reading: Promise<T>): Promise<T | undefin
 }
 
 /**
- * Returns undefined when a file cannot be read or understood. Use this for files that a connection does not
+ * Returns undefined when a file cannot be read or parsed. Use this for files that a connection does not
  * need.
  */
 export async function ignoreUnreadable<T>(reading: Promise<T>): Promise<T | undefined> {

@@ -36,29 +36,29 @@ export function findCall(
 
 /** The script of `sh -c SCRIPT`. */
 function findScript(command: readonly string[]): string | undefined {
-  const shell = command.findIndex((word) => /^(ba|da|a)?sh$/u.test(baseName(word)));
-  const flag = command.findIndex((word, index) => index > shell && /^-[a-z]*c$/u.test(word));
+  const shell = command.findIndex((argument) => /^(ba|da|a)?sh$/u.test(baseName(argument)));
+  const flag = command.findIndex((argument, index) => index > shell && /^-[a-z]*c$/u.test(argument));
   return shell < 0 || flag < 0 ? undefined : command[flag + 1];
 }
 
 /** Finds the call in a script, which may run other programs first, and set variables. */
 function findCallInScript(script: string, program: string, given: Variables): ProgramCall | undefined {
   const variables = new Map(given);
-  for (const words of splitCommands(script, variables)) {
-    const call = parseCall(program, words, variables);
+  for (const argv of splitCommands(script, variables)) {
+    const call = parseCall(program, argv, variables);
     if (call !== undefined) {
       return call;
     }
-    for (const [name, value] of parseAssignments(words[0] === 'export' ? words.slice(1) : words)) {
+    for (const [name, value] of parseAssignments(argv[0] === 'export' ? argv.slice(1) : argv)) {
       variables.set(name, value);
     }
   }
   return undefined;
 }
 
-function parseCall(program: string, words: readonly string[], variables: Variables): ProgramCall | undefined {
-  const assigned = parseAssignments(words);
-  const command = words.slice(assigned.length);
+function parseCall(program: string, argv: readonly string[], variables: Variables): ProgramCall | undefined {
+  const assigned = parseAssignments(argv);
+  const command = argv.slice(assigned.length);
   const start = isContainerRun(command)
     ? findProgramInContainer(program, command)
     : findProgram(program, command);
@@ -72,10 +72,10 @@ function parseCall(program: string, words: readonly string[], variables: Variabl
  * Parses the assignments at the beginning of a command. A `$(…)` counts as empty, because its output is not
  * known.
  */
-function parseAssignments(words: readonly string[]): readonly (readonly [string, string])[] {
+function parseAssignments(argv: readonly string[]): readonly (readonly [string, string])[] {
   const assignments: (readonly [string, string])[] = [];
-  for (const word of words) {
-    const [, name, value = ''] = /^([A-Za-z_]\w*)=(.*)$/su.exec(word) ?? [];
+  for (const argument of argv) {
+    const [, name, value = ''] = /^([A-Za-z_]\w*)=(.*)$/su.exec(argument) ?? [];
     if (name === undefined) {
       break;
     }
@@ -88,14 +88,14 @@ function parseAssignments(words: readonly string[]): readonly (readonly [string,
 function findProgram(program: string, command: readonly string[]): number {
   // Flatcar Linux runs etcd in a container, by an `etcd-wrapper` that takes etcd's flags.
   const names = [program, `${program}-wrapper`];
-  for (const [index, word] of command.entries()) {
-    if (names.includes(baseName(word))) {
+  for (const [index, argument] of command.entries()) {
+    if (names.includes(baseName(argument))) {
       return index;
     }
     const before = command[index - 1] ?? '';
     const isOfWrapper =
-      wrappers.has(baseName(word)) ||
-      (index > 0 && /^(-|[\d.]+[smhd]?$|\w+=)/u.test(word)) ||
+      wrappers.has(baseName(argument)) ||
+      (index > 0 && /^(-|[\d.]+[smhd]?$|\w+=)/u.test(argument)) ||
       /^-\w$|^--\w[\w-]*$/u.test(before) ||
       /^(su-exec|gosu|chroot)$/u.test(baseName(before));
     if (!isOfWrapper) {
@@ -110,10 +110,11 @@ function findProgram(program: string, command: readonly string[]): number {
  * Options and their values also contain its name, so they are skipped.
  */
 function findProgramInContainer(program: string, command: readonly string[]): number {
-  const find = (isWanted: (word: string) => boolean): number =>
+  const find = (isWanted: (argument: string) => boolean): number =>
     command.findIndex(
-      (word, index) => isWanted(word) && !word.startsWith('-') && !/^-[^=]*$/u.test(command[index - 1] ?? ''),
+      (argument, index) =>
+        isWanted(argument) && !argument.startsWith('-') && !/^-[^=]*$/u.test(command[index - 1] ?? ''),
     );
-  const start = find((word) => baseName(word) === program);
-  return start < 0 ? find((word) => isImageOf(program, word)) : start;
+  const start = find((argument) => baseName(argument) === program);
+  return start < 0 ? find((argument) => isImageOf(program, argument)) : start;
 }

@@ -40,7 +40,7 @@ export class RancherFlags {
   }
 }
 
-/** @throws ConnectionError when a file cannot be read or understood. */
+/** @throws ConnectionError when a file cannot be read or parsed. */
 export async function readRancherFlags(host: HostFiles, name: 'k3s' | 'rke2'): Promise<RancherFlags> {
   const service = await findService(host, name, (args) => args[0] === 'server');
   const typed = parseFlags(service?.args ?? []);
@@ -107,8 +107,8 @@ function mergeFile(values: Map<string, readonly string[]>, file: YamlValue | und
 
 function parseFlags(args: readonly string[]): ReadonlyMap<string, readonly string[]> {
   const flags = new Map<string, readonly string[]>();
-  for (const [index, word] of args.entries()) {
-    const [, name, value] = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/su.exec(word) ?? [];
+  for (const [index, argument] of args.entries()) {
+    const [, name, value] = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/su.exec(argument) ?? [];
     if (name === undefined) {
       continue;
     }

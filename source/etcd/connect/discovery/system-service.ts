@@ -76,13 +76,13 @@ async function readService(
   }
   const unit = parseServiceUnit(name, [text, ...(await listDropIns(host, name))], await readHostname(host));
   const variables = new Map([...unit.environment, ...(await readVariables(host, unit.environmentFiles))]);
-  const words = splitWords(unit.execStart ?? '', variables);
-  const container = isContainerRun(words) ? parseContainerRun(words) : undefined;
+  const argv = splitWords(unit.execStart ?? '', variables);
+  const container = isContainerRun(argv) ? parseContainerRun(argv) : undefined;
   const inContainer = container && [
     ...(await readVariables(host, container.environmentFiles)),
     ...container.variables,
   ];
-  const call = findCall(program, words, new Map(inContainer ?? variables));
+  const call = findCall(program, argv, new Map(inContainer ?? variables));
   return (
     call && {
       path,

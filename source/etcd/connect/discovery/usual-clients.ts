@@ -1,5 +1,3 @@
-/** The usual places of client certificates. */
-
 import { findApiServer } from './api-server.js';
 import type { ClientPair } from './candidate.js';
 import { listPairsNextTo } from './etcd-server.js';

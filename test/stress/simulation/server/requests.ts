@@ -1,4 +1,4 @@
-import type { OperationAnswer, RangeAnswer } from '../../../../node-core/server/apply/results.js';
+import type { OperationResult, RangeResult } from '../../../../node-core/server/apply/results.js';
 import type { Member } from '../../../../node-core/server/member.js';
 import type { Credentials } from '../../../../node-core/storage/auth/types.js';
 import {
@@ -210,13 +210,13 @@ function drawTransaction(random: Random, value: string, present: number): Reques
   };
 }
 
-function rangeOf(answer: OperationAnswer | undefined): RangeAnswer | undefined {
+function rangeOf(answer: OperationResult | undefined): RangeResult | undefined {
   return answer?.kind === 'range' ? answer.range : undefined;
 }
 
 function judgeRange(
   revisions: Revisions,
-  { kvs, count }: RangeAnswer,
+  { kvs, count }: RangeResult,
   keys: Keys,
   revision: number,
 ): string | undefined {

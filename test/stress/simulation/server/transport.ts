@@ -1,6 +1,6 @@
 import type {
-  AskOptions,
   PeerAddress,
+  PeerRequestOptions,
   PeerService,
   PeerTransport,
   PeerTransportOptions,
@@ -18,7 +18,7 @@ type SentDatabase = Parameters<PeerTransport['sendSnapshot']>[1];
 /** The limits of the product's transport. */
 const greetEveryMs = 1_666;
 const longestSilenceMs = 5_000;
-const answerWithinMs = 5_000;
+const responseTimeoutMs = 5_000;
 const databaseWithinMs = 20_000;
 const chunkBytes = 8_192;
 
@@ -131,7 +131,7 @@ export class SimulatedTransport implements PeerTransport {
     return this.#peers.get(id)?.sinceMs;
   }
 
-  async ask(id: bigint, path: string, { body, method, url }: AskOptions = {}) {
+  async sendRequest(id: bigint, path: string, { body, method, url }: PeerRequestOptions = {}) {
     if (url === undefined) {
       this.#requirePeer(id);
     }
@@ -144,7 +144,9 @@ export class SimulatedTransport implements PeerTransport {
       method: method ?? (body === undefined ? 'GET' : 'POST'),
       body: body ?? new Uint8Array(0),
     };
-    const answer = await this.#request(id, answerWithinMs, (receiver) => receiver.#service.answer(question));
+    const answer = await this.#request(id, responseTimeoutMs, (receiver) =>
+      receiver.#service.handleRequest(question),
+    );
     return { status: answer.status, body: Buffer.from(answer.body ?? '') };
   }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { WatchMessage } from '../../../../source/etcd/client/api.js';
 import { type ClientEnvironment, systemEnvironment } from '../../../../source/etcd/client/environment.js';
-import { answersProgressInOrder } from '../../../../source/etcd/client/progress-requests.js';
+import { sendsProgressInOrder } from '../../../../source/etcd/client/progress-requests.js';
 import { bytes, connect } from '../../../support/etcd/connect.js';
 import { haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../../support/etcd/start-etcd.js';
@@ -59,7 +59,7 @@ test('the server tells progress by itself when it is set up so', async (t) => {
 });
 
 test('only versions that respond in order are asked for progress', () => {
-  const inOrder = (version: string) => answersProgressInOrder(version);
+  const inOrder = (version: string) => sendsProgressInOrder(version);
   assert.deepEqual(
     ['3.4.23', '3.4.24', '3.4.25', '3.5.0', '3.5.7', '3.3.99', '2.9.9', '', 'x'].filter(inOrder),
     [],

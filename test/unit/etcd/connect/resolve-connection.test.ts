@@ -33,7 +33,7 @@ interface Situation {
   readonly context?: string;
   readonly saved?: SavedContexts;
   readonly host?: HostTree;
-  readonly loopback?: Awaited<ReturnType<ResolveInputs['askLoopback']>>;
+  readonly loopback?: Awaited<ReturnType<ResolveInputs['probeLoopback']>>;
   readonly isDown?: boolean;
 }
 
@@ -45,7 +45,7 @@ function inputs(situation: Situation): ResolveInputs {
     nowMs: Date.now(),
     openHost: () => machineHostFiles(situation.host?.root ?? '/nonexistent'),
     readContexts: async () => situation.saved ?? noContexts,
-    askLoopback: async () => situation.loopback ?? 'silence',
+    probeLoopback: async () => situation.loopback ?? 'silence',
     acceptsConnections: async () => situation.isDown !== true,
   };
 }

@@ -72,7 +72,7 @@ async function startParty(
       }
       databases.push(Buffer.concat(chunks));
     },
-    answer: async () => ({ status: 404 }),
+    handleRequest: async () => ({ status: 404 }),
   };
   const transport = new Transport({
     identity: { memberId: id, clusterId: cluster, version: '3.6.16', peerUrls: [url], origin },

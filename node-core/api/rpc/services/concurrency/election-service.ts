@@ -1,5 +1,3 @@
-/** Serves the gRPC service `v3electionpb.Election`. */
-
 import {
   DeleteRangeRequest,
   KVService,
@@ -65,13 +63,13 @@ export function electionService(member: Member, calls: OwnCalls): ServiceEntry[]
 }
 
 async function campaign(
-  { name, value, lease: asked }: CampaignRequest,
+  { name, value, lease: requested }: CampaignRequest,
   member: Member,
   calls: OwnCalls,
   context: CallContext,
 ): Promise<Partial<CampaignResponse>> {
   const queue = new Queue(name, member, calls, context);
-  const lease = await leaseFor(asked, calls, context);
+  const lease = await leaseFor(requested, calls, context);
   const key = queue.keyOf(lease);
   const joined = await calls(
     KVService.txn,

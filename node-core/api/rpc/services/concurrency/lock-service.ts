@@ -1,5 +1,3 @@
-/** Serves the gRPC service `v3lockpb.Lock`. */
-
 import { KVService, type ResponseHeader } from '../../../../../proto/generated/etcdserverpb.js';
 import { type LockRequest, type LockResponse, LockService } from '../../../../../proto/generated/v3lockpb.js';
 import type { Member } from '../../../../server/member.js';

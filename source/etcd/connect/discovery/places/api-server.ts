@@ -13,11 +13,11 @@ const source = 'API server';
 /** An etcd that only the API server's flags name: it runs on another host, or leaves no files on this one. */
 export const apiServer: Place = {
   source,
-  looksAt: `${manifestDirectory}/kube-apiserver.yaml and kube-apiserver.service`,
-  look,
+  searchedPaths: `${manifestDirectory}/kube-apiserver.yaml and kube-apiserver.service`,
+  detect,
 };
 
-async function look(host: HostFiles): Promise<Candidate | undefined> {
+async function detect(host: HostFiles): Promise<Candidate | undefined> {
   const found = await findApiServer(host);
   const endpoints = splitUrls(found?.settings.get('etcd-servers') ?? '');
   if (found === undefined || endpoints.length === 0) {

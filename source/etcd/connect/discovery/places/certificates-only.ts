@@ -55,7 +55,7 @@ function createPlace(
   installation: Installation,
   find: (host: HostFiles, directory: string) => Promise<Certificates>,
 ): Place {
-  const look = async (host: HostFiles): Promise<Candidate | undefined> => {
+  const detect = async (host: HostFiles): Promise<Candidate | undefined> => {
     const { authority, clients } = await find(host, directory);
     if (clients.length === 0) {
       return undefined;
@@ -73,5 +73,5 @@ function createPlace(
       clients,
     });
   };
-  return { source, looksAt: directory, look };
+  return { source, searchedPaths: directory, detect };
 }

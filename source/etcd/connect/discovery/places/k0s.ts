@@ -1,5 +1,3 @@
-/** Finds the etcd of k0s. */
-
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
 import type { Candidate, Place } from '../candidate.js';
@@ -16,9 +14,9 @@ const source = 'k0s';
 const defaultDirectory = '/var/lib/k0s';
 
 /** An etcd that the k0s controller starts as a process. */
-export const k0s: Place = { source, looksAt: `${defaultDirectory} and k0scontroller.service`, look };
+export const k0s: Place = { source, searchedPaths: `${defaultDirectory} and k0scontroller.service`, detect };
 
-async function look(host: HostFiles): Promise<Candidate | undefined> {
+async function detect(host: HostFiles): Promise<Candidate | undefined> {
   const service = await findService(host, 'k0s', (args) => args[0] === 'controller');
   const directory = service?.settings.get('data-dir') ?? defaultDirectory;
   if (service === undefined && !(await host.exists(`${directory}/pki/etcd`))) {

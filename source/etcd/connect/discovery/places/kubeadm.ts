@@ -1,5 +1,3 @@
-/** Finds the etcd of kubeadm. */
-
 import { clientRenewal, type Installation } from '../../../distributions/installation.js';
 import { parking } from '../../../distributions/service-control.js';
 import { ConnectionError } from '../../connection-error.js';
@@ -25,16 +23,16 @@ const manifestPath = `${manifestDirectory}/etcd.yaml`;
 /**
  * An etcd that runs as a static pod next to the API server, set up by kubeadm or a tool that uses kubeadm.
  */
-export const kubeadm: Place = { source, looksAt: manifestPath, look };
+export const kubeadm: Place = { source, searchedPaths: manifestPath, detect };
 
 /** The same, while its manifest is outside the kubelet's directory, so that it does not run. */
 export const parkedPod: Place = {
   source: 'stopped pod',
-  looksAt: `${parking.directory}/etcd.yaml${parking.suffix}`,
-  look: findParked,
+  searchedPaths: `${parking.directory}/etcd.yaml${parking.suffix}`,
+  detect: findParked,
 };
 
-async function look(host: HostFiles): Promise<Candidate | undefined> {
+async function detect(host: HostFiles): Promise<Candidate | undefined> {
   const pod = await findStaticPod(host, 'etcd', source, (name) => name === 'etcd-pod.yaml');
   if (pod === undefined) {
     if (await host.exists(manifestPath)) {

@@ -1,5 +1,3 @@
-/** Finds the etcd of OpenShift. */
-
 import type { Candidate, ClientPair, Place } from '../candidate.js';
 import { createCandidate, splitUrls } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
@@ -14,9 +12,9 @@ const resources = '/etc/kubernetes/static-pod-resources';
 const etcdCertificates = `${resources}/etcd-certs`;
 
 /** An etcd that OpenShift's cluster-etcd-operator runs as a static pod. */
-export const openshift: Place = { source, looksAt: `${manifestPath} and ${resources}`, look };
+export const openshift: Place = { source, searchedPaths: `${manifestPath} and ${resources}`, detect };
 
-async function look(host: HostFiles): Promise<Candidate | undefined> {
+async function detect(host: HostFiles): Promise<Candidate | undefined> {
   const pod = await findPod(host);
   const apiServersClients = await findApiServerClients(host);
   if (pod === undefined) {

@@ -28,12 +28,12 @@ function nameOf(source: Distribution): 'k3s' | 'rke2' {
 function createPlace(source: Distribution): Place {
   return {
     source,
-    looksAt: `/var/lib/rancher/${nameOf(source)}/server`,
-    look: (host) => look(source, host),
+    searchedPaths: `/var/lib/rancher/${nameOf(source)}/server`,
+    detect: (host) => detect(source, host),
   };
 }
 
-async function look(source: Distribution, host: HostFiles): Promise<Candidate | undefined> {
+async function detect(source: Distribution, host: HostFiles): Promise<Candidate | undefined> {
   const name = nameOf(source);
   const flags = await readRancherFlags(host, name);
   const datastore = flags.get('datastore-endpoint');

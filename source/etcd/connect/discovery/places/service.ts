@@ -25,15 +25,15 @@ import { findUsualClients } from '../usual-clients.js';
  */
 export const service: Place = {
   source: 'service',
-  looksAt: 'etcd.service, /etc/etcd/*.yml, /etc/etcd.env and /etc/default/etcd',
-  look,
+  searchedPaths: 'etcd.service, /etc/etcd/*.yml, /etc/etcd.env and /etc/default/etcd',
+  detect,
 };
 
 /** A service that sets no address, as Debian installs it. It counts once it has run, and when there is no other. */
 export const defaultService: Place = {
   source: 'plain service',
-  looksAt: 'the data directory of an etcd.service without addresses',
-  look: lookForDefaults,
+  searchedPaths: 'the data directory of an etcd.service without addresses',
+  detect: detectDefaults,
 };
 
 interface Configured {
@@ -47,7 +47,7 @@ interface Configured {
   readonly user?: string | undefined;
 }
 
-async function look(host: HostFiles): Promise<Candidate | undefined> {
+async function detect(host: HostFiles): Promise<Candidate | undefined> {
   const unit = await readUnit(host);
   const configured = unit !== undefined && isConfigured(unit.settings) ? unit : await readFiles(host);
   if (configured !== undefined) {
@@ -61,7 +61,7 @@ async function look(host: HostFiles): Promise<Candidate | undefined> {
   return undefined;
 }
 
-async function lookForDefaults(host: HostFiles): Promise<Candidate | undefined> {
+async function detectDefaults(host: HostFiles): Promise<Candidate | undefined> {
   const unit = await ignoreUnreadable(readUnit(host));
   const candidate =
     unit === undefined || isConfigured(unit.settings) ? undefined : await createServiceCandidate(host, unit);

@@ -13,7 +13,7 @@ export const canonical: Place = createPlace('Canonical K8s', '/var/snap/k8s/comm
 
 function createPlace(source: string, directory: string): Place {
   const path = `${directory}/args/kube-apiserver`;
-  const look = async (host: HostFiles): Promise<Candidate | undefined> => {
+  const detect = async (host: HostFiles): Promise<Candidate | undefined> => {
     const text = await ignoreMissing(readNamedText({ value: path, source }, 'file', host.read));
     if (text === undefined && !(await host.exists(directory))) {
       return undefined;
@@ -34,5 +34,5 @@ function createPlace(source: string, directory: string): Place {
       clientName: "API server's",
     });
   };
-  return { source, looksAt: directory, look };
+  return { source, searchedPaths: directory, detect };
 }

@@ -12,7 +12,7 @@ test('a renewal that finds its leader deposed continues at the next one', async 
   const asked: bigint[] = [];
   const transport = {
     identity: { memberId: 1n },
-    ask: async (id: bigint) => {
+    sendRequest: async (id: bigint) => {
       asked.push(id);
       return { status: 200, body: Buffer.from(LeaseKeepAliveResponse.encode({ id: 7n, ttl: 5 })) };
     },

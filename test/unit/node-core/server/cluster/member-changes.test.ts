@@ -24,7 +24,7 @@ async function changesOf(t: TestContext, { size, down }: { size: number; down: n
       send: fail,
       setPeer: fail,
       removePeer: fail,
-      ask: fail,
+      sendRequest: fail,
       sendSnapshot: fail,
       activeSinceMs: (id) => (id > BigInt(size - down) ? undefined : Number.NEGATIVE_INFINITY),
     },

@@ -40,7 +40,7 @@ class Wire {
       setPeer: () => undefined,
       removePeer: () => undefined,
       activeSinceMs: () => 0,
-      ask: async () => ({ status: 404, body: Buffer.alloc(0) }),
+      sendRequest: async () => ({ status: 404, body: Buffer.alloc(0) }),
       sendSnapshot: async () => undefined,
     };
   }

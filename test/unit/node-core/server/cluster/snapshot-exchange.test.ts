@@ -29,7 +29,7 @@ test('a member takes no other database while it adopts one', async (t) => {
     logger: () => undefined,
     wal: { saveSnapshot: async () => undefined, save: async () => undefined },
     snapshots: { make: isNotNeeded, findOwnFormat: isNotNeeded },
-    transport: { ask: isNotNeeded, sendSnapshot: isNotNeeded },
+    transport: { sendRequest: isNotNeeded, sendSnapshot: isNotNeeded },
     appliedIndex: () => 1,
     raftStatus: () => ({ commit }),
     receive: ({ snapshot }) => {

@@ -38,12 +38,12 @@ test('each request gets the response of its own entry', async () => {
   assert.ok(firstId !== undefined && secondId !== undefined && firstId < secondId);
   assert.equal(firstId >> 48n, 0x1234n);
   assert.equal(proposals.pendingCount, 2);
-  proposals.settle(secondId, { answers: acknowledged });
+  proposals.settle(secondId, { results: acknowledged });
   assert.deepEqual(await second, { revision: 7 });
   proposals.settle(firstId, { error: new RequestError('no-space') });
   await assert.rejects(first, { failure: 'no-space' });
   assert.equal(proposals.pendingCount, 0);
-  proposals.settle(99n, { answers: acknowledged });
+  proposals.settle(99n, { results: acknowledged });
 });
 
 test('a request that is too large, or that Raft refuses, never waits', async () => {
@@ -74,8 +74,8 @@ test('requests that have waited too long fail, oldest first', async () => {
   await first;
   assert.equal(proposals.pendingCount, 1);
   assert.equal(proposals.failedCount, 1);
-  proposals.settle(submitted[0] ?? 0n, { answers: acknowledged });
-  proposals.settle(submitted[1] ?? 0n, { answers: acknowledged });
+  proposals.settle(submitted[0] ?? 0n, { results: acknowledged });
+  proposals.settle(submitted[1] ?? 0n, { results: acknowledged });
   await second;
 });
 

@@ -4,7 +4,11 @@ import type { Backend } from '../../../../../node-core/storage/backend/types.js'
 import { createLessor } from '../../../../../node-core/storage/lease/lessor.js';
 import type { Lessor } from '../../../../../node-core/storage/lease/types.js';
 import { openMvccStore } from '../../../../../node-core/storage/mvcc/store.js';
-import type { MvccStore, RangeResult, StoredKeyValue } from '../../../../../node-core/storage/mvcc/types.js';
+import type {
+  MvccStore,
+  StoredKeyValue,
+  StoreRangeResult,
+} from '../../../../../node-core/storage/mvcc/types.js';
 import { KeyValue } from '../../../../../proto/generated/mvccpb.js';
 import { bytesOf, textOf } from '../../../../support/node-core/byte-strings.js';
 import { testClock } from '../../../../support/node-core/clocks.js';
@@ -45,7 +49,7 @@ export class TemporaryStore {
     return this.store.compact(revision, this.nextEntry()).done;
   }
 
-  range(key: string, rangeEnd = '', revision = 0, limit = 0): RangeResult {
+  range(key: string, rangeEnd = '', revision = 0, limit = 0): StoreRangeResult {
     return this.store.range(bytesOf(key), bytesOf(rangeEnd), { revision, limit, countOnly: false });
   }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { encodeRangeAnswer } from '../../../../../../node-core/api/rpc/services/encode-response.js';
+import { encodeRangeResponse } from '../../../../../../node-core/api/rpc/services/encode-response.js';
 import { checkRangeStream, streamRange } from '../../../../../../node-core/api/rpc/services/range-stream.js';
 import { headerEncoder } from '../../../../../../node-core/api/rpc/services/response-header.js';
 import { joinMessage } from '../../../../../../node-core/api/rpc/transport/message.js';
@@ -46,7 +46,7 @@ function mergeResponses(parts: readonly RangeResponse[]): RangeResponse {
 
 async function whole(member: Member, fields: Partial<RangeRequest>): Promise<RangeResponse> {
   const answer = await member.range(RangeRequest.create(fields));
-  return RangeResponse.decode(joinMessage(encodeRangeAnswer(answer, headerEncoder(member))));
+  return RangeResponse.decode(joinMessage(encodeRangeResponse(answer, headerEncoder(member))));
 }
 
 test('the chunks together are the response of a Range, and only the last has header, count and more', async (t) => {
