@@ -189,7 +189,7 @@ test('TLS on loopback is taken when there is something to show, and named when t
   await assert.rejects(resolve({ loopback: 'tls' }), /127\.0\.0\.1:2379 {2}it speaks TLS: give --cacert/u);
   const flags = { cacert: authority.certificateFile };
   assert.deepEqual((await connection({ loopback: 'tls', flags })).endpoints, ['https://127.0.0.1:2379']);
-  await assert.rejects(resolve({ loopback: 'plain', flags }), /without TLS/u);
+  await assert.rejects(resolve({ loopback: 'plain', flags }), /does not use TLS/u);
 });
 
 test('what was in the way before loopback responded is said', async (t) => {
