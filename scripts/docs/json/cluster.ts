@@ -97,11 +97,7 @@ export const clusterShapes: readonly Shape[] = [
     title: 'Finding',
     about: 'A finding in `triage` and in the report file.',
     fields: [
-      [
-        'rule',
-        'string',
-        'id of the rule, as in [Triage](triage.md) and [for Kubernetes](kubernetes-triage.md)',
-      ],
+      ['rule', 'string', 'id of the rule, such as `quorum` or `member-answers`'],
       ['severity', severity, '`unknown`: the check could not run'],
       ['subject', 'prose', 'the members or objects that it is about'],
       ['title', 'prose', 'what was found'],
