@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../support/etcd/etcd-binaries.js';
+import { type EtcdVersion, haveEtcd, oldestAndNewest, skip } from '../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
 import { freePorts } from '../support/network/free-ports.js';
 import { runProgram, startProgram } from '../support/program/run-program.js';
@@ -262,4 +263,21 @@ test('a watch whose reader went away ends', async (t) => {
   const { code, stderr } = await watch.finished;
   assert.equal(code, 0);
   assert.equal(stderr, '');
+});
+
+test('ps does not show the password of a running command', async (t) => {
+  if (process.platform !== 'linux') {
+    skip(t, 'only Linux has /proc');
+    return;
+  }
+  const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+  const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const program = startProgram(['watch', '/', '--user', 'root:secret', '--endpoints', endpoint]);
+  await once(server, 'connection');
+  const shown = await readFile(`/proc/${program.pid}/cmdline`, 'utf8');
+  program.signal('SIGINT');
+  await program.finished;
+  assert.equal(shown.replaceAll('\0', ''), 'etcdscope');
 });

@@ -15,6 +15,7 @@ export interface RunOptions {
 
 /** A running instance of the built program, without a terminal. */
 export interface RunningProgram {
+  readonly pid: number | undefined;
   /** Resolves when stdout contains the text. Fails if the program ends before. */
   see(text: string): Promise<void>;
   signal(name: NodeJS.Signals): void;
@@ -74,6 +75,7 @@ export function startProgram(args: readonly string[], options: RunOptions = {}):
       );
     });
   return {
+    pid: child.pid,
     see,
     signal: (name) => child.kill(name),
     closeStdout: () => child.stdout.destroy(),

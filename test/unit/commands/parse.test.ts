@@ -71,3 +71,12 @@ test('the registry has the same names as the commands', async () => {
     assert.deepEqual(command.aliases ?? [], aliases);
   }
 });
+
+test('a switch in camel case is on, and does not take the next operand for its value', () => {
+  const { operands, flags } = parseArguments(['--keysOnly', '/registry/'], specs);
+  assert.deepEqual([operands, [...flags]], [['/registry/'], [['keys-only', true]]]);
+});
+
+test('a flag that is given twice is named as it is written', () => {
+  refused(['--write-out', 'json', '-w', 'table'], /^the flag --write-out can only be set once$/u);
+});
