@@ -4,7 +4,7 @@ import path from 'node:path';
 import { spawn } from '@lydell/node-pty';
 import { bundle } from '../support/program/bundle.js';
 import { plainEnvironment } from '../support/program/terminal.js';
-import type { Bench, BenchRow } from './bench.js';
+import type { Bench, BenchRow, Goal } from './bench.js';
 import { buildProgram } from './support/build-program.js';
 import { threadSeconds } from './support/process-usage.js';
 import { startRealEtcd } from './support/real-etcd.js';
@@ -24,9 +24,9 @@ interface Starter {
 
 /**
  * Measures the time from the fork to the bytes of the first complete frame in a pseudo-terminal, in turns
- * with the unavoidable minimum. The programs use the compiled code from the build. Without it, the program is
- * compiled at the start, as on the first start with another version of Node. Each program is ended by a key,
- * as an operator does it.
+ * with an empty Ink program that is bundled with the same settings. Both are measured with cached code: etcdscope
+ * has that of the build, and the peer Node's compile cache. Both are also measured without it, as on the first
+ * start with another version of Node. Each program is ended by a key, as an operator does it.
  */
 export const coldStart: Bench = {
   name: 'cold-start',
@@ -40,10 +40,12 @@ export const coldStart: Bench = {
       await etcd.etcdctl('put', 'the-first-key', 'value');
       const ours = [bundle, '--endpoints', etcd.endpoints[0] ?? ''];
       const env = { XDG_CACHE_HOME: path.join(directory, 'cache') };
+      const peer = { args: [emptyInk], firstFrame: /an empty Ink program/u };
       await compare(
         {
           bareNode: { args: ['-e', '0'] },
-          emptyInk: { args: [emptyInk], firstFrame: /an empty Ink program/u },
+          compilingInk: peer,
+          emptyInk: { ...peer, env: { NODE_COMPILE_CACHE: path.join(directory, 'peer-cache') } },
           compiling: {
             args: ours,
             env: { ...env, NODE_DISABLE_COMPILE_CACHE: '1' },
@@ -61,7 +63,7 @@ export const coldStart: Bench = {
   },
 };
 
-const measured = ['bareNode', 'emptyInk', 'compiling', 'firstFrame', 'firstKey'] as const;
+const measured = ['bareNode', 'compilingInk', 'emptyInk', 'compiling', 'firstFrame', 'firstKey'] as const;
 type Measured = (typeof measured)[number];
 
 async function compare(
@@ -70,12 +72,13 @@ async function compare(
 ): Promise<void> {
   const starts: Record<Measured, Start[]> = {
     bareNode: [],
+    compilingInk: [],
     emptyInk: [],
     compiling: [],
     firstFrame: [],
     firstKey: [],
   };
-  // The first round only reads the files into the page cache, and does not count.
+  // The first round fills the page cache and the peer's compile cache, and does not count.
   for (let round = 0; round <= rounds; round++) {
     for (const name of measured) {
       const start = await startOnce(starters[name]);
@@ -84,20 +87,20 @@ async function compare(
       }
     }
   }
-  const row = (what: string, ours: Measured, peerName: string, peer: Measured): void => {
+  const row = (what: string, ours: Measured, peerName: string, peer: Measured, goal?: Goal): void => {
     const both = { peerName, unit: 'ms', better: 'less' } as const;
     const middle = (name: Measured, figure: (start: Start) => number) => median(starts[name].map(figure));
     const took = ({ tookMs }: Start) => tookMs;
-    report({ what, ours: middle(ours, took), peer: middle(peer, took), ...both });
+    report({ what, ours: middle(ours, took), peer: middle(peer, took), ...both, ...(goal && { goal }) });
     if (peer === 'bareNode') {
       return;
     }
     const used = ({ cpuMs }: Start) => cpuMs;
     report({ what: '  CPU until then', ours: middle(ours, used), peer: middle(peer, used), ...both });
   };
-  row('start that compiles, to first frame', 'compiling', 'empty Ink', 'emptyInk');
+  row('start that compiles, to first frame', 'compiling', 'empty Ink', 'compilingInk');
   row('start to first frame', 'firstFrame', 'bare Node', 'bareNode');
-  row('start to first frame', 'firstFrame', 'empty Ink', 'emptyInk');
+  row('start to first frame', 'firstFrame', 'empty Ink', 'emptyInk', { must: 1.5, aim: 1.2 });
   row('start to first key', 'firstKey', 'bare Node', 'bareNode');
   row('start to first key', 'firstKey', 'empty Ink', 'emptyInk');
 }
