@@ -10,7 +10,7 @@ import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { FakeClock } from '../../../support/inspector/fake-clock.js';
 import { startMs } from '../../../support/inspector/harness.js';
 
-function openWithoutEffects(switching?: Services['switching']) {
+function openWithoutEffects(switching?: Services['switching'], onDefect?: (error: unknown) => void) {
   const client = new FakeClient(demoCluster);
   const clock = new FakeClock(startMs);
   const ending = new AbortController();
@@ -22,7 +22,7 @@ function openWithoutEffects(switching?: Services['switching']) {
     after: (delayMs, callback) => clock.after(delayMs, callback),
     switching,
   };
-  const runtime = new Runtime(services);
+  const runtime = new Runtime(services, onDefect);
   return { client, clock, runtime };
 }
 
@@ -48,6 +48,21 @@ describe('the runtime', () => {
     runtime.dispatch({ to: 'ui', event: { type: 'focus', pane: 'members' } });
     assert.equal(runtime.getState().ui.focus, 'members');
     assert.deepEqual(seen, ['members']);
+    runtime.stop();
+  });
+
+  test('reports what a reducer throws as a defect, and not to the sender of the event', () => {
+    const defects: unknown[] = [];
+    const { runtime } = openWithoutEffects(undefined, (error) => defects.push(error));
+    const defect = new RangeError('a broken reducer');
+    const event = {
+      type: 'focus',
+      get pane(): never {
+        throw defect;
+      },
+    } as const;
+    runtime.dispatch({ to: 'ui', event });
+    assert.deepEqual(defects, [defect]);
     runtime.stop();
   });
 
