@@ -38,6 +38,8 @@ export interface MethodDefinition<Request, Response> {
 /** The bytes cannot be decoded as the expected message type. */
 export class MalformedMessageError extends Error {
   override readonly name = 'MalformedMessageError';
+  /** Damaged bytes are no defect of the program; see `isDefect`. */
+  readonly isExpected = true;
 }
 
 export const emptyBytes = new Uint8Array(0);

@@ -5,7 +5,10 @@
  * what to do next. Any other error that does not come from the system is reported as a defect.
  */
 export class ExpectedError extends Error {
-  /** Checked instead of `instanceof`, because the built program's loader has its own copy of this class. */
+  /**
+   * Checked instead of `instanceof`: the built program's loader has its own copy of this class, and `proto/`
+   * does not import it.
+   */
   get isExpected(): true {
     return true;
   }

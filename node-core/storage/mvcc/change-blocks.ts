@@ -1,5 +1,6 @@
 /** Keeps changes in blocks of memory, and compares them there. */
 
+import { ExpectedError } from '../../ports/expected-error.js';
 import type { Revision } from './key-record.js';
 import type { KeyValueHead } from './key-value-decoding.js';
 
@@ -213,7 +214,7 @@ export class ChangeBlocks {
 
   #addBlock(block: Block): void {
     if (this.#blocks.length === blocksMax) {
-      throw new RangeError(`the keys of all changes take more than ${blocksMax} MiB`);
+      throw new ExpectedError(`the keys of all changes take more than ${blocksMax} MiB`);
     }
     this.#blocks.push(block);
   }

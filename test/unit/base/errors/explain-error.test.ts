@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { PutRequest } from '../../../../proto/generated/etcdserverpb.js';
 import { explainDefect, explainError } from '../../../../source/base/errors/explain-error.js';
 import { InvariantError } from '../../../../source/base/errors/invariant-error.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
@@ -27,6 +28,7 @@ test('a foreseen failure, or one of the system, is told by its own message', asy
     new ExpectedError('the key is missing'),
     new EtcdError('timeout', 'get timed out.', ''),
     await caught(() => readFileSync('/no/such/file')),
+    await caught(() => PutRequest.decode(Uint8Array.of(0x0e))),
     await caught(() => gunzipSync(Buffer.from('not gzip'))),
     await caught(() => new X509Certificate('not PEM')),
     await caught(() => AbortSignal.abort().throwIfAborted()),
