@@ -128,21 +128,3 @@ export function wrap(text: string, width: number): readonly string[] {
   }
   return line === undefined ? lines : [...lines, line];
 }
-
-/**
- * Drops the first `width` cells of a text. The second half of a character that is cut in two becomes a blank.
- */
-export function dropCells(text: string, width: number): string {
-  if (width <= 0) {
-    return text;
-  }
-  if (oneCellEach.test(text)) {
-    return text.slice(width);
-  }
-  const taken = takeCells(text, width);
-  const rest = split(text.slice(taken.length));
-  const isCutInTwo = cellWidth(taken) < width && rest.length > 0;
-  return isCutInTwo
-    ? blanks(cellWidth(taken) + cellWidth(rest[0] ?? '') - width) + rest.slice(1).join('')
-    : rest.join('');
-}
