@@ -16,6 +16,8 @@ import {
 } from '../../triage/etcd/responding-members.js';
 import { type Actor, type AuditEntry, AuditError, type AuditLog, auditLine } from './audit.js';
 import { checkDisarm } from './disarm-plan.js';
+import { canResume, restartAdvice, stopsAtOnce } from './interruption.js';
+import { joinSizes } from './join-sizes.js';
 import { checkLoad } from './load/load-plan.js';
 import { checkLeaderMove, checkMembership, findOtherLeader, isBack } from './membership-checks.js';
 import { replacementDetails } from './new-member-log.js';
@@ -29,7 +31,7 @@ import {
 } from './plan.js';
 import { checkCompact, checkDefragment, checkDiskSpace, checkWrite } from './plan-checks.js';
 import { describeRestoredKeys } from './restore-keys-step.js';
-import { joinSizes, performStep, type SizeChange, type StepOutcome, type StepReport } from './steps.js';
+import { performStep, type SizeChange, type StepOutcome, type StepReport } from './steps.js';
 import { type WriteOutcome, writeAction, writeDetails } from './write-step.js';
 
 /** The I/O that a run needs. */
@@ -141,16 +143,6 @@ export async function runPlan(
   return endRun('done', plan.action === 'reclaim' ? freedText(steps) : `done: ${plan.title}`);
 }
 
-const stoppable: ReadonlySet<PlanStep['kind']> = new Set([
-  'save-snapshot',
-  'load-test',
-  'await-member',
-  'replace-data',
-]);
-
-/** True for a step that ends in the middle when the run is stopped, because that leaves nothing half done. */
-export const stopsAtOnce = ({ kind }: PlanStep): boolean => stoppable.has(kind);
-
 const progressPauseMs = 250;
 
 function limitRate(
@@ -169,15 +161,6 @@ function limitRate(
 function addRestartAdvice(message: string, plan: MaintenancePlan): string {
   return canResume(plan) ? `${dropPeriod(message)}. ${restartAdvice}` : message;
 }
-
-/** True for a plan that has only the steps that are left, so that it can be made again after any end. */
-export function canResume({ action, steps }: MaintenancePlan): boolean {
-  return (
-    action === 'reclaim' || action === 'replace-member' || steps.some(({ kind }) => kind === 'await-member')
-  );
-}
-
-export const restartAdvice = 'Run it again to resume: what is done stays done';
 
 /** Says how much smaller the files of all members are now. */
 function freedText(steps: readonly StepResult[]): string {

@@ -21,15 +21,6 @@ export interface SizeChange {
   readonly after: FileSizes;
 }
 
-/** Joins the changes of each member: from its size before the first step to that after the last. */
-export function joinSizes(steps: readonly Pick<StepOutcome, 'sizes'>[]): readonly SizeChange[] {
-  const joined = new Map<string, SizeChange>();
-  for (const change of steps.flatMap(({ sizes }) => sizes)) {
-    joined.set(change.member, { ...change, before: joined.get(change.member)?.before ?? change.before });
-  }
-  return [...joined.values()];
-}
-
 /** Sizes in bytes. `inUse` is undefined when the server does not report it. */
 export interface FileSizes {
   readonly dbSize: number;

@@ -50,11 +50,3 @@ export class LoadMeter {
     return this.#metrics.addMetrics(withHost, { isNow: true });
   }
 }
-
-/** Returns the result in a few words, such as `fast enough for load m`. */
-export function describeVerdict({ step, figures, isPassed }: JudgedLoad): string {
-  if (figures.failure !== undefined) {
-    return `writes fail under load ${step.load}`;
-  }
-  return isPassed ? `fast enough for load ${step.load}` : `too slow for load ${step.load}`;
-}

@@ -1,7 +1,8 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { describeSpeed } from '../../actions/plans/load/find-limit.js';
 import type { RunResult } from '../../actions/plans/run.js';
-import { describeVerdict, type JudgedLoad, LoadMeter } from '../../actions/prepare/measure-load.js';
+import { describeVerdict } from '../../actions/prepare/load-verdict.js';
+import { type JudgedLoad, LoadMeter } from '../../actions/prepare/measure-load.js';
 import type { Json } from '../../base/text/json-output.js';
 import { severitySign } from '../../base/text/severity-sign.js';
 import type { EtcdClient } from '../../etcd/client/api.js';

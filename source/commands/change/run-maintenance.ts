@@ -1,11 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { auditPath, machineActor, machineFiles, openAuditLog } from '../../actions/plans/audit-file.js';
+import { joinSizes } from '../../actions/plans/join-sizes.js';
 import { nameStep } from '../../actions/plans/name-step.js';
 import { canRun, failedChecks, type MaintenancePlan, type PlanResult } from '../../actions/plans/plan.js';
 import { listPlanSections, type PlanSection, sizeText } from '../../actions/plans/plan-sections.js';
 import { type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
-import { joinSizes, type StepReport } from '../../actions/plans/steps.js';
+import type { StepReport } from '../../actions/plans/steps.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { Json } from '../../base/text/json-output.js';
 import { dropPeriod } from '../../base/text/sentence.js';

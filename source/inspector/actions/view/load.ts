@@ -1,5 +1,6 @@
 import { describeSpeed } from '../../../actions/plans/load/find-limit.js';
-import { describeVerdict, type JudgedLoad } from '../../../actions/prepare/measure-load.js';
+import { describeVerdict } from '../../../actions/prepare/load-verdict.js';
+import type { JudgedLoad } from '../../../actions/prepare/measure-load.js';
 import type { Row } from '../../../base/text/row.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import { labelledRows, paragraph } from '../../components/plan-rows.js';

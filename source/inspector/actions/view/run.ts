@@ -1,10 +1,11 @@
 /** Draws the progress of a plan, and its result. */
 
+import { canResume, restartAdvice, stopsAtOnce } from '../../../actions/plans/interruption.js';
+import { joinSizes } from '../../../actions/plans/join-sizes.js';
 import { nameStep } from '../../../actions/plans/name-step.js';
 import type { MaintenancePlan, PlanStep } from '../../../actions/plans/plan.js';
 import { sizeText } from '../../../actions/plans/plan-sections.js';
-import { canResume, type RunResult, restartAdvice, stopsAtOnce } from '../../../actions/plans/run.js';
-import { joinSizes } from '../../../actions/plans/steps.js';
+import type { RunResult } from '../../../actions/plans/run.js';
 import { fit, fitRight, wrap } from '../../../base/text/cells.js';
 import { byteSize, duration } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
