@@ -20,10 +20,10 @@ export async function runOnTerminal(
   { flags, io }: Invocation,
   target: StartedCluster & { readonly notes: readonly string[] },
 ): Promise<number> {
-  setTimeout(() => void finishStart(), deferredWorkMs).unref();
   const { runInspector } = await loadInspector();
   const file = settingsPath(io.env, userHome());
   const kept = await loadSettings(file);
+  setTimeout(() => void finishStart(), deferredWorkMs).unref();
   return runInspector({
     client,
     contextName: target.contextName,
