@@ -45,6 +45,11 @@ interface WaitingEvent {
 
 const secondMs = 1_000;
 
+/** The inspector is idle after this time without input. */
+const idleAfterMs = 20_000;
+/** While idle, the clock is at most this old. Probes of a quiet cluster come a little more often. */
+const idleRedrawMs = 6_000;
+
 /**
  * Holds the state, applies events in the order they come, and runs their effects. It is synchronous: when
  * `dispatch` returns, the state is up to date and the listeners have been called. An event that is dispatched
@@ -62,6 +67,8 @@ export class Runtime {
   readonly #sentRooms = new Map<PaneId, string>();
   #state: AppState = initialApp;
   #measured: UiState | undefined;
+  #inputMs = 0;
+  #notifiedMs = 0;
   #isDispatching = false;
   #isStopped = false;
   #stopFollowingConnection: () => void = () => {};
@@ -118,17 +125,20 @@ export class Runtime {
     this.#listeners.clear();
   }
 
-  readonly dispatch = (event: AppEvent): void => this.#receive({ event });
+  readonly dispatch = (event: AppEvent): void => {
+    this.#inputMs = this.#services.nowMs();
+    this.#receive({ event });
+  };
 
-  #receive(next: WaitingEvent): void {
+  #receive(next: WaitingEvent, isSilent = false): void {
     if (this.#isStopped || next.run?.isReplaced === true) {
       return;
     }
     this.#waiting.push(next);
-    this.#update();
+    this.#update(isSilent);
   }
 
-  #update(): void {
+  #update(isSilent = false): void {
     if (this.#isDispatching || this.#isStopped) {
       return;
     }
@@ -143,6 +153,13 @@ export class Runtime {
     } finally {
       this.#isDispatching = false;
     }
+    if (!isSilent) {
+      this.#notify();
+    }
+  }
+
+  #notify(): void {
+    this.#notifiedMs = this.#services.nowMs();
     for (const listener of this.#listeners) {
       listener();
     }
@@ -254,8 +271,26 @@ export class Runtime {
   #waitForSecond(): void {
     const delayMs = secondMs - (this.#services.nowMs() % secondMs);
     this.#services.after(delayMs, () => {
-      this.dispatch({ to: 'all', event: { type: 'second-passed', nowMs: this.#services.nowMs() } });
+      const nowMs = this.#services.nowMs();
+      this.#receive(
+        { event: { to: 'all', event: { type: 'second-passed', nowMs } } },
+        this.#canSkipFrame(nowMs),
+      );
       this.#waitForSecond();
     });
+  }
+
+  /**
+   * Ink draws the whole screen for any change, and one frame a second costs over 1 % of a core. So while the
+   * inspector is idle, the time alone causes no frame: clock and ages advance with the next probe or change.
+   */
+  #canSkipFrame(nowMs: number): boolean {
+    const { connection, dialog, toast } = this.#state.ui;
+    const isIdle =
+      nowMs - this.#inputMs >= idleAfterMs &&
+      connection.kind === 'ready' &&
+      dialog.title === undefined &&
+      toast === undefined;
+    return isIdle && nowMs - this.#notifiedMs < idleRedrawMs;
   }
 }

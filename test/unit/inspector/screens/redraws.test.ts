@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { keysPane } from '../../../../source/inspector/keys/view/pane.js';
+import { membersPane } from '../../../../source/inspector/members/view/pane.js';
+import { valuePane } from '../../../../source/inspector/value/view/pane.js';
+import { demoCluster } from '../../../support/inspector/demo-cluster.js';
+import { FakeClient } from '../../../support/inspector/fake-client.js';
+import { type Screen, withScreen } from '../../../support/inspector/harness.js';
+
+test('a change in one pane does not recompute the others', async (context) => {
+  await withScreen({ client: new FakeClient(demoCluster).up(), columns: 120, rows: 40 }, async (screen) => {
+    await screen.advance(2_000);
+    await screen.press('4');
+    const views = [
+      context.mock.method(membersPane, 'view'),
+      context.mock.method(keysPane, 'view'),
+      context.mock.method(valuePane, 'view'),
+    ];
+    await screen.press('down');
+    assert.deepEqual(
+      views.map(({ mock }) => mock.callCount()),
+      [1, 0, 0],
+    );
+  });
+});
+
+/** Returns how far the clock on the screen is behind, in seconds, after each of the next seconds. */
+async function measureClockLag(screen: Screen, seconds: number): Promise<readonly number[]> {
+  const lags: number[] = [];
+  for (let second = 0; second < seconds; second += 1) {
+    await screen.advance(1_000);
+    const shown = Number(/:(\d\d)$/u.exec(screen.lines[0] ?? '')?.[1]);
+    lags.push((new Date(screen.clock.nowMs()).getSeconds() - shown + 60) % 60);
+  }
+  return lags;
+}
+
+test('an idle screen is drawn every few seconds, and every second again after a key', async () => {
+  await withScreen({ client: new FakeClient(demoCluster).up() }, async (screen) => {
+    await screen.advance(30_000);
+    const lags = await measureClockLag(screen, 20);
+    assert.ok(Math.max(...lags) <= 5, `${lags}`);
+    assert.ok(lags.filter((lag) => lag === 0).length <= 5, `${lags}`);
+    await screen.press('down');
+    assert.deepEqual(await measureClockLag(screen, 6), [0, 0, 0, 0, 0, 0]);
+  });
+});
+
+test('an outage is counted every second, also on an idle screen', async () => {
+  const client = new FakeClient(demoCluster).up();
+  await withScreen({ client }, async (screen) => {
+    client.down(screen.clock.nowMs());
+    await screen.advance(30_000);
+    assert.deepEqual(await measureClockLag(screen, 6), [0, 0, 0, 0, 0, 0]);
+  });
+});
