@@ -8,6 +8,8 @@ export interface BenchRow {
   /** `more` if a larger number is better. */
   readonly better: 'more' | 'less';
   readonly goal?: Goal;
+  /** A bound for `ours` itself, in `unit`: an upper one if less is better. It takes the place of a goal. */
+  readonly limit?: number;
   readonly note?: string;
 }
 

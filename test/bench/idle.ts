@@ -10,7 +10,7 @@ import { startRealEtcd } from './support/real-etcd.js';
 import { WatchedScreen } from './support/watched-screen.js';
 
 const keys = 20;
-/** By then the start is over, and quiet members are polled less often. */
+/** By then the start is over, quiet members are probed less often, and the clock moves with the probes. */
 const settleMs = 30_000;
 const restMs = 40_000;
 
@@ -20,10 +20,7 @@ interface Rest {
   readonly residentBytes: number;
 }
 
-/**
- * Compares the inspector on an idle cluster with an Ink program that shows a clock. Both have to redraw the
- * time.
- */
+/** Compares the inspector on an idle cluster with an Ink program that shows a clock. */
 export const idle: Bench = {
   name: 'idle',
   summary: 'CPU time on a quiet cluster at 120×40, compared with an Ink program that shows a clock',
@@ -40,7 +37,7 @@ export const idle: Bench = {
         atRest([clock], /\d:\d/u),
       ]);
       const both = { peerName: 'Ink with a clock', better: 'less' } as const;
-      report({ what: 'CPU', unit: '%', ours: ours.cpuPercent, peer: peer.cpuPercent, ...both });
+      report({ what: 'CPU', unit: '%', ours: ours.cpuPercent, peer: peer.cpuPercent, limit: 1, ...both });
       report({ what: 'written', unit: 'B/s', ours: ours.bytesPerSecond, peer: peer.bytesPerSecond, ...both });
       const [mine, its] = [ours.residentBytes / 1e6, peer.residentBytes / 1e6];
       report({ what: 'resident', unit: 'MB', ours: mine, peer: its, ...both });

@@ -159,7 +159,12 @@ function startWriter(program: string, etcd: RunningEtcd): ChildProcess {
 }
 
 function tell(ours: readonly Measured[], peer: readonly Measured[], report: (row: BenchRow) => void): void {
-  const compare = (what: string, unit: string, figure: (measured: readonly Measured[]) => number): void =>
+  const compare = (
+    what: string,
+    unit: string,
+    figure: (measured: readonly Measured[]) => number,
+    goal: Pick<BenchRow, 'limit'> = {},
+  ): void =>
     report({
       what,
       unit,
@@ -167,6 +172,7 @@ function tell(ours: readonly Measured[], peer: readonly Measured[], report: (row
       peer: figure(peer),
       peerName: 'raw ANSI writer',
       better: 'less',
+      ...goal,
     });
   const latency = (share: number) => (measured: readonly Measured[]) =>
     percentile(
@@ -175,7 +181,7 @@ function tell(ours: readonly Measured[], peer: readonly Measured[], report: (row
     );
   const middle = (figure: (measured: Measured) => number) => (measured: readonly Measured[]) =>
     median(measured.map(figure));
-  compare('key to screen, p50', 'ms', latency(0.5));
+  compare('key to screen, p50', 'ms', latency(0.5), { limit: 16 });
   compare('key to screen, p99', 'ms', latency(0.99));
   compare(
     'written under load',
@@ -188,7 +194,7 @@ function tell(ours: readonly Measured[], peer: readonly Measured[], report: (row
     middle(({ loadCpu }) => loadCpu * 100),
   );
   compare(
-    'CPU at rest',
+    'CPU just after the load',
     '%',
     middle(({ restCpu }) => restCpu * 100),
   );

@@ -2,7 +2,7 @@
  * `npm run bench [-- NAME...]` runs each benchmark in turns with a peer on this machine, and prints the
  * ratio. Absolute numbers depend on the machine and its load, so compare the ratios.
  */
-import type { Bench, BenchRow, Goal } from './bench.js';
+import type { Bench, BenchRow } from './bench.js';
 import { catchUp } from './catch-up.js';
 import { clusterFailover } from './cluster-failover.js';
 import { clusterPuts, clusterReads } from './cluster-load.js';
@@ -68,20 +68,29 @@ const formatValue = (value: number, unit: string): string => {
   return `${value.toLocaleString('en', { maximumFractionDigits: digits })} ${unit}`;
 };
 
-function formatRow({ what, ours, peer, peerName, unit, better, goal, note }: BenchRow): string {
+function formatRow(row: BenchRow): string {
+  const { what, ours, peer, peerName, unit, note } = row;
   // There is no ratio to a peer with the value 0.
   const ratio = peer === 0 ? `against ${peerName}` : `${(ours / peer).toFixed(2)} × ${peerName}`;
-  const judgement = goal === undefined ? `${better} is better` : describeVerdict(ours / peer, better, goal);
   const cells = [
     what.padEnd(44),
     formatValue(ours, unit).padStart(14),
     formatValue(peer, unit).padStart(14),
     ratio.padStart(24),
   ];
-  return `${cells.join('  ')}  (${judgement})${note === undefined ? '' : `  ${note}`}`;
+  return `${cells.join('  ')}  (${describeVerdict(row)})${note === undefined ? '' : `  ${note}`}`;
 }
 
-function describeVerdict(ratio: number, better: BenchRow['better'], { must, aim }: Goal): string {
+function describeVerdict({ ours, peer, unit, better, goal, limit }: BenchRow): string {
+  if (limit !== undefined) {
+    const isReached = better === 'more' ? ours >= limit : ours <= limit;
+    return `${isReached ? 'reached' : 'SHORT'}: must ${limit} ${unit}, ${better} is better`;
+  }
+  if (goal === undefined) {
+    return `${better} is better`;
+  }
+  const { must, aim } = goal;
+  const ratio = ours / peer;
   const reaches = (bound: number): boolean => (better === 'more' ? ratio >= bound : ratio <= bound);
   const verdict = reaches(aim) ? 'aim reached' : reaches(must) ? 'reached' : 'SHORT';
   return `${verdict}: must ${must} ×, aim ${aim} ×, ${better} is better`;
