@@ -3,7 +3,7 @@
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { cellWidth, cutMiddle, wrap } from '../../../base/text/cells.js';
 import { byteSize, formatCount, formatNumber, perSecond } from '../../../base/text/quantities.js';
-import type { Row } from '../../../base/text/row.js';
+import type { Row, Span } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { describeChange } from '../../../keyspace/watch/describe-change.js';
@@ -171,6 +171,12 @@ function fitLines(lines: readonly PaneLine[], rows: number): readonly PaneLine[]
   return lines.slice(Math.max(0, end - rows), end);
 }
 
+/**
+ * In a flood only the sign of a change, its one bold span, keeps its colour. Ink parses every colour on the
+ * screen again for each key press, and most of them are in the log.
+ */
+const keepSignColour = ({ text, tone, bold }: Span): Span => span(text, bold === true ? tone : undefined);
+
 function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
   const shown = shownEntries(state);
   const isLegible = isReadable(state, shown);
@@ -183,7 +189,7 @@ function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
     const rows = entryRows(entry, size.columns, (change) => (isLegible ? describeChange(change) : undefined));
     return rows.map((row, index) => ({
       key: `${number} ${entry.kind} ${index}`,
-      row,
+      row: isLegible || entry.kind !== 'change' ? row : row.map(keepSignColour),
       selected: isSelected && index === 0,
     }));
   });
