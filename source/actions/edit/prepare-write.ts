@@ -15,7 +15,7 @@ export async function prepareWrite(
     const [limit, evidence, { kvs }] = await Promise.all([
       findWriteLimit(client, request.key),
       collectPlanEvidence(ports),
-      client.kv.range({ key: request.key }, signal === undefined ? {} : { signal }),
+      client.kv.range({ key: request.key }, { signal }),
     ]);
     if (limit !== undefined) {
       return refuseWrite(limit);

@@ -1,6 +1,7 @@
 import { open } from 'node:fs/promises';
 import { hostname, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { stateDirectory } from '../../base/files/state-directory.js';
 import { type Actor, AuditError, type AuditLog } from './audit.js';
@@ -40,7 +41,7 @@ export function openAuditLog(path: string, files: AuditFiles): AuditLog {
         await files.makeDirectory(dirname(path));
         await files.appendDurably(path, `${line}\n`);
       } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = errorMessage(error);
         throw new AuditError(
           `the audit log ${path} cannot be written (${reason}): free some disk space, or set XDG_STATE_HOME to a writable directory`,
         );

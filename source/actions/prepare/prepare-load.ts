@@ -25,7 +25,7 @@ export async function prepareLoad(
 async function findExistingKeys({ client, signal }: PlanningPorts, prefix: string): Promise<ExistingKeys> {
   const from = fromBytes(Buffer.from(prefix));
   const range = { key: rangeStart(from), rangeEnd: rangeEnd(prefixEnd(from)) };
-  const options = signal === undefined ? {} : { signal };
+  const options = { signal };
   const { kvs, count } = await client.kv.range({ ...range, limit: 1, keysOnly: true }, options);
   const lease = kvs[0]?.lease ?? 0n;
   const ttl = lease === 0n ? undefined : (await client.lease.timeToLive({ id: lease }, options)).ttl;

@@ -30,7 +30,7 @@ import { planReclaim, type SnapshotChoice } from '../plans/reclaim-plan.js';
 /** The I/O that planning needs. */
 export interface PlanningPorts {
   readonly client: EtcdClient;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** Reads this host's files. They may have the quota, which members before 3.6 do not report. */
   readonly readHost?: ReadHost | undefined;
   /** Wall time in milliseconds. */

@@ -7,6 +7,7 @@ import { findProbeKey } from '../../etcd/client/probe-key.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import { describeEnd } from '../../keyspace/history/describe-end.js';
 import { KeyHistory } from '../../keyspace/history/key-history.js';
+import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { compareMoments, findDeletions, type KeyRanges, surveyHistory } from './deletions.js';
 import { findLastRevisions } from './last-revisions.js';
@@ -72,7 +73,6 @@ export interface LostPorts {
   readonly signal: AbortSignal;
 }
 
-const unaskedKeysMax = 100_000;
 /** The names of all moments that are compared. */
 const historyNamesMax = 200_000;
 /** More is not held in memory. */

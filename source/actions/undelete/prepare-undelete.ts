@@ -51,7 +51,7 @@ async function findLivingLeases(
   signal: AbortSignal | undefined,
 ): Promise<ReadonlySet<bigint>> {
   const ids = [...new Set(lost.map((each) => each.lease))].filter((id) => id !== 0n).slice(0, leasesMax);
-  const options = signal === undefined ? {} : { signal };
+  const options = { signal };
   const responses = await Promise.all(ids.map((id) => lease.timeToLive({ id }, options)));
   return new Set(ids.filter((_, index) => (responses[index]?.ttl ?? 0) > 0));
 }

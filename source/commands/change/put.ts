@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { inputName, readInput } from '../read/decode-input.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
@@ -78,7 +79,7 @@ async function readGivenValue({ operands, flags, io }: Invocation): Promise<Uint
   try {
     return await readInput(file, io);
   } catch (error) {
-    throw new ExpectedError(`${inputName(file)}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new ExpectedError(`${inputName(file)}: ${errorMessage(error)}`);
   }
 }
 

@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -77,7 +78,7 @@ async function makeDataDirectory(directory: string): Promise<string> {
   try {
     await makeDirectory(absolute);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new ExpectedError(`--data-dir ${absolute} cannot be created: ${reason}`, { cause: error });
   }
   return absolute;

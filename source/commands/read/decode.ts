@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findPacker } from '../../etcd/snapshots/compression.js';
 import { DamageFinder, findDamage, withoutCarriageReturns } from '../../kubernetes/codec/damage.js';
@@ -129,7 +130,7 @@ async function decodeInput(
     }));
   } catch (error) {
     io.signal.throwIfAborted();
-    return [{ name, printed: toFailedValue(error instanceof Error ? error.message : String(error)) }];
+    return [{ name, printed: toFailedValue(errorMessage(error)) }];
   }
 }
 

@@ -12,6 +12,7 @@ import {
   type KeyVersion,
 } from '../../keyspace/history/keys-diff.js';
 import { describeDiff, diffLines, diffValues, type ValueDiff } from '../../keyspace/history/value-diff.js';
+import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { detectNature } from '../../keyspace/values/document.js';
 import { type Invocation, UsageError } from '../shared/command.js';
@@ -20,9 +21,6 @@ import { parseCountFlag } from '../shared/numbers.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
-
-/** Most keys that are compared without `--limit`. */
-const unaskedKeysMax = 100_000;
 
 /** One of the two states that are compared. */
 export interface DiffSide {

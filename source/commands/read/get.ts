@@ -12,6 +12,7 @@ import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { ResponseSize } from '../../etcd/client/response-size.js';
 import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
+import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import {
   type Command,
   type CommandIo,
@@ -33,8 +34,6 @@ import { KeyPrinter } from './get-printer.js';
 /** Keys in the first request, which serves most calls alone. 128 values of etcd's default maximum fit one response. */
 const firstKeys = 2_000;
 const firstValues = 128;
-/** Most keys that are read without `--limit`. */
-const unaskedKeysMax = 100_000;
 
 export const getCommand: Command = {
   name: 'get',

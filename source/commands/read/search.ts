@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { boundHeap } from '../../base/heap-bounds.js';
@@ -117,9 +118,7 @@ function parseSearchFlags({ operands, flags }: Invocation): Omit<SearchOptions, 
   try {
     keyMatcher(mode, pattern);
   } catch (error) {
-    throw new UsageError(
-      `PATTERN is not a valid regular expression: ${error instanceof Error ? error.message : error}`,
-    );
+    throw new UsageError(`PATTERN is not a valid regular expression: ${errorMessage(error)}`);
   }
   return {
     prefix: fromBytes(parseKeyOperand(prefix, flags.has('hex'))),

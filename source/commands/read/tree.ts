@@ -146,7 +146,7 @@ class TreeReader {
     this.#batch = new RangeBatch(client.kv);
     this.#budget = new Budget(ratesFor(client), {
       nowMs: io.now,
-      sleep: (delayMs, signal) => sleep(delayMs, undefined, signal === undefined ? {} : { signal }),
+      sleep: (delayMs, signal) => sleep(delayMs, undefined, { signal }),
     });
   }
 
@@ -173,8 +173,7 @@ class TreeReader {
     return new DirectoryListing(
       { prefix, separator, total, layout: registryLayout(prefix), ...past },
       {
-        range: (request, { signal }) =>
-          this.#client.kv.range(request, signal === undefined ? {} : { signal }),
+        range: (request, { signal }) => this.#client.kv.range(request, { signal }),
         batch: this.#batch,
         budget: this.#budget,
         nowMs: this.#io.now,

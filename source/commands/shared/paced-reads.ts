@@ -13,7 +13,7 @@ export function createPacedReads(client: EtcdClient, io: CommandIo): ListingPort
     batch: new RangeBatch(client.kv),
     budget: new Budget(ratesFor(client), {
       nowMs: io.now,
-      sleep: (delayMs, signal) => sleep(delayMs, undefined, signal === undefined ? {} : { signal }),
+      sleep: (delayMs, signal) => sleep(delayMs, undefined, { signal }),
     }),
     pause: () => setImmediate(),
     nowMs: io.now,

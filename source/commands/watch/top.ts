@@ -1,7 +1,7 @@
 import { parseGoDuration } from '../../../node-core/ports/duration.js';
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
-import { byteSize, clockTime, formatNumber, perSecond } from '../../base/text/quantities.js';
+import { byteSize, clockTime, formatNumber, perSecond, secondMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
 import type { EtcdError } from '../../etcd/client/errors.js';
@@ -107,8 +107,6 @@ function parseInterval(flags: FlagValues): number {
   }
   return seconds;
 }
-
-const secondMs = 1_000;
 
 async function showTop(
   client: EtcdClient,

@@ -8,7 +8,7 @@ import type { EtcdError, Limits } from './errors.js';
 export type Endpoint = string;
 
 export interface CallOptions {
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** Milliseconds; the client's command timeout when left out. */
   readonly timeoutMs?: number;
   /** Sends the call only to this member. Without it, the call goes to a healthy member and fails over. */
@@ -34,7 +34,7 @@ export interface WatchOptions {
   readonly startRevision?: number;
   readonly prevKv?: boolean;
   readonly filters?: readonly etcd.WatchCreateRequest_FilterType[];
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**

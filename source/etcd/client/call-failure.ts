@@ -1,4 +1,5 @@
 import { status as grpcStatus, type ServiceError, type StatusObject } from '@grpc/grpc-js';
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import type { CallPolicy } from './call-policy.js';
 import { EtcdError, type EtcdErrorKind, UnknownOutcomeError } from './errors.js';
@@ -158,7 +159,7 @@ export function isServiceError(error: unknown): error is ServiceError {
 /** An error inside this client, such as a response that cannot be decoded. */
 export function internalError(error: unknown, policy: CallPolicy, endpoint: string): EtcdError {
   debugLog?.error('error', error);
-  const detail = error instanceof Error ? error.message : String(error);
+  const detail = errorMessage(error);
   const message = `${policy.verb} at ${endpoint} failed inside the client: ${sanitizeText(detail)}.`;
   return new EtcdError('internal', message, detail, endpoint);
 }

@@ -38,7 +38,7 @@ async function isReadable(
 ): Promise<boolean> {
   const request = { ...asked, countOnly: true, serializable: true };
   try {
-    await kv.range(request, signal === undefined ? {} : { signal });
+    await kv.range(request, { signal });
     return true;
   } catch (error) {
     if (error instanceof EtcdError && error.kind === 'compacted') {

@@ -1,5 +1,6 @@
 /** Keeps the gRPC code out of the inspector's start. */
 
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import type { ConnectOptions } from '../connect/options.js';
 import type {
@@ -156,7 +157,7 @@ function asEtcdError(error: unknown): EtcdError {
   if (error instanceof EtcdError) {
     return error;
   }
-  const detail = error instanceof Error ? error.message : String(error);
+  const detail = errorMessage(error);
   return new EtcdError(
     'internal',
     `The client could not be loaded (${detail}): start etcdscope again.`,

@@ -25,7 +25,7 @@ export async function findProbeKey(
   { kv }: Pick<EtcdClient, 'kv'>,
   signal: AbortSignal | undefined,
 ): Promise<Probe> {
-  const options: CallOptions = signal === undefined ? {} : { signal };
+  const options: CallOptions = { signal };
   const probeWith = async (key: Uint8Array): Promise<Probe> => {
     const { header } = await kv.range({ key, countOnly: true, serializable: true }, options);
     return { key, revision: header?.revision ?? 0 };

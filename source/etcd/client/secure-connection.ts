@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { type ConnectionOptions, createSecureContext, type SecureContext } from 'node:tls';
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import type { ConnectOptions, TlsOptions } from '../connect/options.js';
 import type { EndpointAddress } from './endpoint-address.js';
 import { EtcdError } from './errors.js';
@@ -61,7 +62,7 @@ function secureContext(tls: TlsOptions | undefined): SecureContext {
       minVersion: 'TLSv1.2',
     });
   } catch (error) {
-    const detail = error instanceof Error ? error.message : String(error);
+    const detail = errorMessage(error);
     throw new EtcdError(
       'tls',
       `The TLS certificates cannot be used (${detail}): check the CA, certificate and key files.`,

@@ -1,4 +1,5 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { plainPem, textOfFile } from '../../../node-core/ports/text-file.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { ConnectionError, type ConnectionFault } from './connection-error.js';
@@ -54,7 +55,7 @@ export function describeReadError(error: unknown): {
     case 'EISDIR':
       return { text: 'is a directory: give the file in it.', fault: 'other' };
     default: {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = errorMessage(error);
       return { text: `cannot be read (${why}): check the path.`, fault: 'other' };
     }
   }

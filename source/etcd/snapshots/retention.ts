@@ -3,7 +3,7 @@
  * saving. So the signs of an accident are read from the directory at every run, and hold back all backups from before it.
  */
 
-import { duration, formatCount } from '../../base/text/quantities.js';
+import { dayMs, duration, formatCount } from '../../base/text/quantities.js';
 import type { Backup } from './keep-backups.js';
 
 /** How many of the newest backups to keep, or for how long. */
@@ -24,7 +24,6 @@ interface Hold {
 
 /** By age, this many stay in any case. The new backup is one of them. */
 const newestKept = 3;
-const dayMs = 86_400_000;
 
 /** Hosts that save into one directory may have clocks that differ by minutes. */
 export const isFutureDated = (savedAtMs: number, nowMs: number): boolean => savedAtMs - nowMs > 300_000;

@@ -3,7 +3,7 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
 import { unixTimeMs } from '../../base/text/unix-time.js';
-import type { CallOptions, EtcdClient } from '../../etcd/client/api.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findProbeKey } from '../../etcd/client/probe-key.js';
@@ -86,9 +86,6 @@ async function findRequested(wanted: Past, newest: number, ports: SearchPorts): 
 
 const rootsOf = ({ registryRoots = usualRoots }: MomentPorts): readonly ByteString[] => registryRoots;
 
-const optionsOf = ({ signal }: Pick<MomentPorts, 'signal'>): CallOptions =>
-  signal === undefined ? {} : { signal };
-
 /** Reads the newest revision of the member that responds. */
 export async function readNewestRevision(ports: Pick<MomentPorts, 'client' | 'signal'>): Promise<number> {
   return (await findProbeKey(ports.client, ports.signal)).revision;
@@ -107,7 +104,7 @@ function futureReason(revision: number, newest: number): string {
 async function findAtRevision(revision: number, newest: number, ports: SearchPorts): Promise<MomentResult> {
   try {
     const request = { key: ports.probeKey, revision, countOnly: true, serializable: true };
-    await ports.client.kv.range(request, optionsOf(ports));
+    await ports.client.kv.range(request, { signal: ports.signal });
   } catch (error) {
     if (!isCompacted(error)) {
       throw error;
@@ -126,7 +123,7 @@ async function findAtRevision(revision: number, newest: number, ports: SearchPor
 const leaseIntervalMs = 10_000;
 
 async function findTimeByLease(revision: number, ports: MomentPorts): Promise<MomentTime | undefined> {
-  const options = optionsOf(ports);
+  const options = { signal: ports.signal };
   const lease = await findLeaseClock(ports.client, rootsOf(ports), options);
   const tick = lease === undefined ? undefined : await readLeaseTick(ports.client, lease, revision, options);
   return tick === undefined ? undefined : { atMs: tick.atMs, doubtMs: leaseIntervalMs };
@@ -134,7 +131,7 @@ async function findTimeByLease(revision: number, ports: MomentPorts): Promise<Mo
 
 async function findLeaseAnywhere(ports: MomentPorts): Promise<ByteString | undefined> {
   const roots = rootsOf(ports);
-  const lease = await findLeaseClock(ports.client, roots, optionsOf(ports));
+  const lease = await findLeaseClock(ports.client, roots, { signal: ports.signal });
   if (lease !== undefined || ports.reads === undefined) {
     return lease;
   }
@@ -142,7 +139,7 @@ async function findLeaseAnywhere(ports: MomentPorts): Promise<ByteString | undef
   if (root === undefined || roots.includes(root)) {
     return undefined;
   }
-  return findLeaseClock(ports.client, [root], optionsOf(ports));
+  return findLeaseClock(ports.client, [root], { signal: ports.signal });
 }
 
 /** A user who may not read all keys still gets times from the other sources. */
@@ -180,7 +177,7 @@ async function findByLease(
   atMs: number,
   ports: SearchPorts,
 ): Promise<MomentResult> {
-  const tickAt = (revision: number) => readLeaseTick(ports.client, lease, revision, optionsOf(ports));
+  const tickAt = (revision: number) => readLeaseTick(ports.client, lease, revision, { signal: ports.signal });
   const start = before ?? (await tickAt(oldest));
   if (start !== undefined && start.atMs > atMs) {
     return refuseMoment(tooOldReason(atMs, { ...start, revision: oldest }), true);
@@ -203,7 +200,7 @@ async function findByEvents(
   atMs: number,
   ports: SearchPorts,
 ): Promise<MomentResult> {
-  const samples = (await readEventSamples(ports.client, rootsOf(ports), optionsOf(ports))).filter(
+  const samples = (await readEventSamples(ports.client, rootsOf(ports), { signal: ports.signal })).filter(
     ({ revision }) => revision >= oldest && revision < after.revision,
   );
   const lower = samples.findLast((sample) => sample.atMs <= atMs) ?? before;

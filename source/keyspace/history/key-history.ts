@@ -158,7 +158,7 @@ export class KeyHistory {
     const startMs = nowMs();
     const request = { key: this.#key, revision, keysOnly, limit: 1, serializable: true };
     try {
-      const response = await range(request, signal === undefined ? {} : { signal });
+      const response = await range(request, { signal });
       this.#head ??= response.header?.revision;
       this.#spend(response.kvs[0]?.value.length ?? 0, nowMs() - startMs);
       return validateResponse(response, revision);

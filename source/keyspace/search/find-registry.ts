@@ -29,7 +29,7 @@ export async function findRegistry(
   for (const { firstKey } of largest.slice(0, directoriesMax)) {
     await ports.budget.waitForRequest(signal);
     const request = { key: toBytes(firstKey), serializable: true, revision: revision ?? 0 };
-    const [kv] = (await ports.range(request, signal === undefined ? {} : { signal })).kvs;
+    const [kv] = (await ports.range(request, { signal })).kvs;
     const found = kv && registryKey(firstKey, kv.value);
     if (found !== undefined) {
       return found.root;

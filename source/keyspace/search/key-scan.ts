@@ -158,7 +158,7 @@ export class KeyScan {
     stream: RangeStreamFunction,
     signal: AbortSignal | undefined,
   ): Promise<AsyncIterator<RangeResponse, void>> {
-    const options = signal === undefined ? {} : { signal };
+    const options = { signal };
     const key = rangeStart(this.#position);
     if (this.#revision === undefined) {
       const { header } = await this.#ports.range({ key, keysOnly: true, serializable: true }, options);
@@ -237,7 +237,7 @@ export class KeyScan {
       serializable: true,
       revision: this.#revision ?? 0,
     };
-    const response = await range(request, signal === undefined ? {} : { signal });
+    const response = await range(request, { signal });
     this.#requests += 1;
     this.#waiting = this.#waiting.slice(values);
     return this.#takeChunk(response);

@@ -84,7 +84,7 @@ export async function measureExtent(
       serializable: true,
       revision: revision ?? 0,
     },
-    signal === undefined ? {} : { signal },
+    { signal },
   );
   ports.budget.countKeysVisited(count);
   const at = revision ?? header?.revision ?? 0;

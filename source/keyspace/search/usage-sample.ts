@@ -136,7 +136,7 @@ export class UsageSampler {
     const { batch, budget, range } = this.#ports;
     await budget.waitForRequest(this.#signal);
     const requests = spans.map((span) => buildRequest(span, limit, this.#revision));
-    const options = this.#signal === undefined ? {} : { signal: this.#signal };
+    const options = { signal: this.#signal };
     const responses =
       batch === undefined
         ? await Promise.all(requests.map((request) => range(request, options)))

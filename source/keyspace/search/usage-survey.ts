@@ -341,7 +341,7 @@ export class UsageSurveyor {
 
   async #readCounts(spans: readonly Span[]): Promise<readonly RangeResponse[]> {
     const { batch, range } = this.#ports;
-    const options = this.#signal === undefined ? {} : { signal: this.#signal };
+    const options = { signal: this.#signal };
     const requests = spans.map(({ from, to }) => ({
       key: rangeStart(from),
       rangeEnd: rangeEnd(to),

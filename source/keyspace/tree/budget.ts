@@ -14,6 +14,9 @@ export const defaultRates: BudgetRates = {
   savedSeconds: 20,
 };
 
+/** The most keys that a command reads or compares without `--limit` or a confirmation. */
+export const unaskedKeysMax = 100_000;
+
 /** More than a server can send. */
 const unlimitedRates: BudgetRates = { requestsPerSecond: 1e9, keysPerSecond: 1e12, savedSeconds: 1 };
 

@@ -17,7 +17,7 @@ export async function countKeys(
       serializable: true,
       revision: revision ?? 0,
     },
-    signal === undefined ? {} : { signal },
+    { signal },
   );
   ports.budget.countKeysVisited(response.count);
   return response.count;

@@ -18,13 +18,13 @@ import type { RangeBatch } from './range-batch.js';
 
 export type RangeFunction = (
   request: Partial<RangeRequest>,
-  options: { readonly signal?: AbortSignal },
+  options: { readonly signal?: AbortSignal | undefined },
 ) => Promise<RangeResponse>;
 
 /** Reads a range in chunks. Rejects with the kind `unimplemented` when the server does not support it. */
 export type RangeStreamFunction = (
   request: Partial<RangeRequest>,
-  options: { readonly signal?: AbortSignal },
+  options: { readonly signal?: AbortSignal | undefined },
 ) => AsyncIterable<RangeResponse>;
 
 /** The ports of all code that reads keys. */
@@ -236,7 +236,7 @@ export class DirectoryListing {
     queries: readonly RangeQuery[],
     signal: AbortSignal | undefined,
   ): Promise<readonly RangeResponse[]> {
-    const options = signal === undefined ? {} : { signal };
+    const options = { signal };
     const requests = queries.map(({ range }) => rangeRequest(range, this.#revision));
     const { range, batch } = this.#ports;
     if (batch !== undefined) {

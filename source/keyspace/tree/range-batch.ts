@@ -8,7 +8,7 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 
 interface ReadOptions {
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The calls of a client that read ranges: one, or several in a read-only transaction. */

@@ -1,6 +1,7 @@
 /** Decodes objects that Kubernetes has stored as CBOR. */
 
 import { type DecodeOptions, decode } from 'cborg';
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { textOf } from './text.js';
 import type { KubeTree } from './tree.js';
 
@@ -67,7 +68,7 @@ export function readCbor(value: Uint8Array): { readonly tree: KubeTree } | strin
   try {
     return { tree: treeOf(decode(value, options)) };
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     return `its CBOR cannot be read: ${reason.replace(/^CBOR decode error: /, '')}`;
   }
 }

@@ -1,3 +1,4 @@
+import { capitalize } from '../../base/text/sentence.js';
 import { yamlText } from '../codec/print-yaml.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
 import { apiVersionOf, type ObjectKind } from './kind.js';
@@ -39,8 +40,6 @@ export function describeObject(kind: ObjectKind, object: KubeMap, nowMs: number)
 }
 
 const shownMembers: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata', 'status']);
-
-const capitalize = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1);
 
 function describeIdentity(kind: ObjectKind, object: KubeMap, nowMs: number): DescribedPart['rows'] {
   const metadata = mapAt(object, 'metadata');

@@ -107,7 +107,7 @@ export class EtcdObjects implements ObjectSource {
   }
 
   #range(request: Partial<RangeRequest>, signal: AbortSignal | undefined) {
-    const options = signal === undefined ? {} : { signal };
+    const options = { signal };
     return this.#client.kv.range({ ...request, serializable: true }, options);
   }
 

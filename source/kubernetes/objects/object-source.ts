@@ -30,7 +30,7 @@ export interface ObjectPage {
 }
 
 export interface ReadObjectsOptions {
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** Objects at and before this key are left out: a reading continues where another one stopped. */
   readonly after?: ByteString;
   /** At this revision instead of the source's. */

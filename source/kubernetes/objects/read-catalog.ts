@@ -7,7 +7,7 @@ export async function readCatalog(source: ObjectSource, signal?: AbortSignal): P
   const definitions = new KindCatalog().findServed('apiextensions.k8s.io', 'customresourcedefinitions');
   const trees = [];
   if (definitions !== undefined) {
-    const options = signal === undefined ? {} : { signal };
+    const options = { signal };
     for await (const { objects } of source.readPages({ kind: definitions }, options)) {
       for (const { value } of objects) {
         const described = describeValue(value);

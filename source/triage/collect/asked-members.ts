@@ -28,7 +28,7 @@ export interface EndpointResult {
 }
 
 export function callOptions({ client, signal }: ProbeContext): CallOptions {
-  return { timeoutMs: responseTimeoutMs(client), ...(signal === undefined ? {} : { signal }) };
+  return { timeoutMs: responseTimeoutMs(client), signal };
 }
 
 /** Reasons that concern only the member that was asked, so that another member may still respond. */

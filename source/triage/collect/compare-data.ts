@@ -116,7 +116,7 @@ async function requestHash(
   const options = {
     endpoint: member.endpoint ?? '',
     timeoutMs: hashTimeoutMs,
-    ...(signal === undefined ? {} : { signal }),
+    signal,
   };
   try {
     return await client.maintenance.hashKv(revision, options);

@@ -70,7 +70,7 @@ export async function requestStatus(
     endpoint,
     timeoutMs: responseTimeoutMs(client),
     anyCluster: true,
-    ...(signal === undefined ? {} : { signal }),
+    signal,
   };
   const result = await captureResult(client.maintenance.status(options));
   if (!result.known) {

@@ -1,10 +1,9 @@
-import { formatCount } from '../../base/text/quantities.js';
+import { formatCount, minuteMs } from '../../base/text/quantities.js';
 import type { ClusterHistory } from './evidence.js';
 import type { RespondingMember } from './responding-members.js';
 
 /** Estimates when a database will be full from how it grew while it was watched. */
 
-const minuteMs = 60_000;
 /** Kubernetes compacts every five minutes. What grew for less than two such rounds may stop growing. */
 const settledMs = 10 * minuteMs;
 /** An estimate reaches at most this many times as far as the time that it is based on. */

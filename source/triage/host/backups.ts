@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { errorCode } from '../../base/files/error-code.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { readRancherFlags } from '../../etcd/connect/discovery/rancher-flags.js';
@@ -53,7 +54,7 @@ async function readDirectory(
     return { path, newest, usualGapMs, problem: undefined, ...future };
   } catch (error) {
     const isMissing = error instanceof Error && errorCode(error.cause) === 'ENOENT';
-    const problem = isMissing ? undefined : error instanceof Error ? error.message : String(error);
+    const problem = isMissing ? undefined : errorMessage(error);
     return { path, newest: undefined, usualGapMs: undefined, problem };
   }
 }

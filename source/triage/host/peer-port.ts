@@ -56,7 +56,7 @@ export async function readPeerTls(host: HostFiles, etcd: HostEtcd | undefined): 
 export interface PeerOptions {
   readonly tls: PeerTls;
   readonly timeoutMs: number;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface PeerCluster {

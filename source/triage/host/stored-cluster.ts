@@ -3,6 +3,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { errorCode } from '../../base/files/error-code.js';
 import type { StoredCluster, StoredMember } from '../../etcd/distributions/known-members.js';
@@ -79,7 +80,7 @@ async function listFiles(directory: string): Promise<readonly string[]> {
 }
 
 function describeUnreadable(path: string, error: unknown): Error {
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = errorMessage(error);
   return new ExpectedError(
     errorCode(error) === 'EACCES'
       ? `${path} cannot be read by this user: run etcdscope as root, or as the user of etcd`

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
+import { errorMessage } from '../../../../node-core/ports/error-message.js';
 import { KVService } from '../../../../proto/generated/etcdserverpb.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
@@ -86,7 +87,7 @@ function explainOpening(error: unknown, endpoint: string): EtcdError {
   if (error instanceof EtcdError) {
     return error;
   }
-  const detail = error instanceof Error ? error.message : String(error);
+  const detail = errorMessage(error);
   return new EtcdError(
     'unreachable',
     `${endpoint} accepts no more connections (${detail})`,

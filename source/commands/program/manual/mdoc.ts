@@ -1,5 +1,6 @@
 /** Writes text in mdoc, the language of manual pages. */
 
+import { capitalize } from '../../../base/text/sentence.js';
 import type { Example, FlagSpec } from '../../shared/command.js';
 import { describeFlag } from '../help.js';
 
@@ -64,8 +65,7 @@ function breakLine(text: string): readonly string[] {
 }
 
 /** Makes a sentence of a help text. */
-export const sentence = (text: string): string =>
-  paragraph(`${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
+export const sentence = (text: string): string => paragraph(`${capitalize(text)}.`);
 
 /** Formats a command line on a line of its own. */
 export const commandLine = (line: string): string => `.Dl ${asArguments(line)}`;

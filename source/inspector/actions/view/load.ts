@@ -2,6 +2,7 @@ import { describeSpeed } from '../../../actions/plans/load/find-limit.js';
 import { describeVerdict } from '../../../actions/prepare/load-verdict.js';
 import type { JudgedLoad } from '../../../actions/prepare/measure-load.js';
 import type { Row } from '../../../base/text/row.js';
+import { capitalize } from '../../../base/text/sentence.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import { labelledRows, paragraph } from '../../components/plan-rows.js';
 
@@ -25,5 +26,3 @@ export function loadRows(load: JudgedLoad, width: number): readonly Row[] {
     ),
   ];
 }
-
-const capitalize = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1);

@@ -1,11 +1,10 @@
-import { duration } from '../../../base/text/quantities.js';
+import { dayMs, duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { BackupDirectory, ClusterEvidence } from '../evidence.js';
 import { reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { formatList } from '../responding-members.js';
 import { etcdscopeCommand, hostCommand, type TypedCommand } from '../typed-command.js';
 
-const dayMs = 86_400_000;
 /** The age that is too old when nothing shows how often there should be a backup. */
 const ageMaxMs = 8 * dayMs;
 /** Backups that may fail in a row. */

@@ -1,5 +1,6 @@
 import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { capitalize } from '../../../base/text/sentence.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf, findHostEtcd } from '../host.js';
@@ -196,7 +197,7 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: strin
   return {
     next: parts
       .filter((part) => part !== '')
-      .map((part, index) => (index === 0 ? part : part.charAt(0).toUpperCase() + part.slice(1)))
+      .map((part, index) => (index === 0 ? part : capitalize(part)))
       .join('. '),
     commands: [
       ...(down === undefined || isWaiting ? [] : listStartCommands(down)),

@@ -1,10 +1,9 @@
-import { calendarDay, duration } from '../../../base/text/quantities.js';
+import { calendarDay, dayMs, duration } from '../../../base/text/quantities.js';
 import type { Renewal } from '../../../etcd/distributions/installation.js';
 import type { CertificateEvidence } from '../evidence.js';
 import type { Verdict } from '../finding.js';
 import { shellCommand } from '../typed-command.js';
 
-const dayMs = 86_400_000;
 const warningMs = 30 * dayMs;
 const criticalMs = 7 * dayMs;
 
