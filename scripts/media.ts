@@ -78,11 +78,18 @@ async function planDefragmentation(terminal: Terminal): Promise<void> {
 async function loseMember(terminal: Terminal): Promise<void> {
   terminal.type(escapeKey);
   await terminal.unsee('etcdctl');
+  // The command of the finding then fits on its line.
+  terminal.resize(110, 24);
   await showPane(terminal, '4', 'Members');
+  // A lost leader would add findings about the election.
+  if (/❯.* leader /u.test(await terminal.see(/❯.* (?:leader|follower) /u))) {
+    terminal.type(down);
+    await terminal.see(/❯.* follower /u);
+  }
   terminal.type('K');
   await terminal.see('2/3');
   await showPane(terminal, '5', 'Triage');
-  // The rule's id and the command of its next step are stable, unlike the words. A new leader may be needed first.
+  // The rule's id and the command of its next step are stable, unlike the words.
   await terminal.see(/❯.*member-answers[\s\S]*etcdscope member replace/u);
 }
 
