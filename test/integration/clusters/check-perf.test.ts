@@ -69,7 +69,7 @@ test('the inspector tests a load, and removes the keys also when it is stopped',
   await confirmLoad('s 1s');
   const done = await shell.see(/─ done/u);
   assert.match(done, /(?:Fast enough|Too slow) for load s/u);
-  assert.match(done, /Limit +\S/u);
+  assert.match(done, /Bottleneck +\S/u);
   assert.match(done, /all are removed again/u);
   assert.equal(await countKeys(), '');
   shell.type('\r');

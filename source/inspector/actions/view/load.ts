@@ -16,11 +16,11 @@ export function loadRows(load: JudgedLoad, width: number): readonly Row[] {
   return [
     ...paragraph(`${text} ${capitalize(describeVerdict(load))}`, width, tone),
     [],
-    ...labelledRows('Limit', [limit.text], width),
+    ...labelledRows('Bottleneck', [limit.text], width),
     ...labelledRows('Advice', limit.help, width, 'accent'),
     ...labelledRows('Measured', measured, width),
     ...labelledRows(
-      'Slowest 1 %',
+      'p99 latency',
       speeds.map((speed) => `${speed.name}: ${describeSpeed(speed)}`),
       width,
     ),
