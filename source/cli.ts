@@ -13,7 +13,7 @@ import { connectionFlags } from './commands/shared/connection-flags.js';
 import { informationFlags } from './commands/shared/information-flags.js';
 import { findNearestWord } from './commands/shared/nearest-word.js';
 import { write } from './commands/shared/output/write.js';
-import { processIo, Stopped } from './process-io.js';
+import { lostOutputExitCode, processIo, Stopped } from './process-io.js';
 
 /** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
 const usageExitCode = 64;
@@ -25,7 +25,11 @@ export async function main(argv: readonly string[]): Promise<number> {
   exitOnUnhandledError('uncaughtException');
   exitOnUnhandledError('unhandledRejection');
   try {
-    return await runCommandLine(await startDebugLog(argv, io), io);
+    const exitCode = await runCommandLine(await startDebugLog(argv, io), io);
+    // A command that runs until it is stopped, such as `watch`, takes every stop for a success.
+    const { reason } = io.signal;
+    const isOutputLost = reason instanceof Stopped && reason.exitCode === lostOutputExitCode;
+    return isOutputLost ? await reportError(reason, io) : exitCode;
   } catch (error) {
     return reportError(error, io);
   }

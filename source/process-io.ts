@@ -2,6 +2,9 @@ import { constants } from 'node:os';
 import { ExpectedError } from '../node-core/ports/expected-error.js';
 import type { CommandIo } from './commands/shared/command.js';
 
+/** EX_IOERR of sysexits. It differs from the verdicts of `triage` and `diff`. */
+export const lostOutputExitCode = 74;
+
 /** The `reason` of `CommandIo.signal` when a command is stopped from outside. */
 export class Stopped extends ExpectedError {
   override readonly name = 'Stopped';
@@ -21,6 +24,12 @@ export class Stopped extends ExpectedError {
   static byReader(): Stopped {
     return new Stopped('', 0);
   }
+
+  /** The output is lost, as on a full disk. */
+  static byWriteError(name: string, error: Error): Stopped {
+    const message = `cannot write to ${name} (${error.message}): the output is incomplete; redirect it elsewhere`;
+    return new Stopped(message, lostOutputExitCode);
+  }
 }
 
 /** The process's own streams, environment, clock and signals. */
@@ -31,8 +40,12 @@ export function processIo(): CommandIo {
     process.once(signal, () => stop.abort(Stopped.bySignal(signal)));
   }
   // Without a listener, a closed pipe would end the process with a stack trace.
-  process.stdout.on('error', () => stop.abort(Stopped.byReader()));
-  process.stderr.on('error', () => stop.abort(Stopped.byReader()));
+  for (const name of ['stdout', 'stderr'] as const) {
+    process[name].on('error', (error: NodeJS.ErrnoException) => {
+      const isReaderGone = process[name].isTTY || error.code === 'EPIPE' || error.code === 'ECONNRESET';
+      stop.abort(isReaderGone ? Stopped.byReader() : Stopped.byWriteError(name, error));
+    });
+  }
   return {
     stdin: process.stdin,
     stdout: process.stdout,

@@ -240,3 +240,18 @@ test('get writes values into a pipe byte for byte, sorted or not', async (t) => 
     assert.deepEqual(stdout, Buffer.concat([value, Buffer.from('\n')]));
   }
 });
+
+test('output to a full disk is a failure', async (t) => {
+  if (!haveEtcd(t, '3.4')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.4' });
+  t.after(() => etcd.stop());
+  await connect(t, { endpoints: etcd.endpoints }).kv.put({ key: Buffer.from('/a'), value: Buffer.from('1') });
+  for (const line of ['get /a', 'status', 'triage', 'watch /a --rev 1', 'diff /a --from 1', '--version']) {
+    const args = ['-c', `exec "$@" ${line} >/dev/full`, 'sh', process.execPath, bundle, ...endpoints(etcd)];
+    const { code, stderr } = await promisify(execFile)('sh', args).catch((error) => error);
+    assert.equal(code, 74, `${line}: ${stderr}`);
+    assert.match(stderr, /cannot write to stdout \(ENOSPC.*incomplete/u);
+  }
+});
