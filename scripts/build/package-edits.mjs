@@ -1,52 +1,72 @@
-/**
- * The changes without which packages cannot be bundled. A part of the program is evaluated synchronously, so no module
- * in it may have a top-level `await`. Only the bundle has these changes: tests load the packages as they were published.
- */
+/** Changes to packages. Only the bundle has them: tests load the packages as they were published. */
 
 import { readFileSync } from 'node:fs';
-
-/** @typedef {{ file: string, change: string, replacements: [RegExp, string][] }} PackageEdit */
+import { applyPatch, parsePatch } from 'diff';
 
 /**
- * `file` is a path below `node_modules/`. `change` is printed in the third-party notices.
+ * @typedef {object} PackageEdit
+ * @property {string} file a path below `node_modules/`
+ * @property {string} change printed in the third-party notices
+ * @property {(text: string) => string | false} apply returns false if the text is not as expected
+ */
+
+const readProjectFile = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
+
+/**
+ * @param {[RegExp, string][]} replacements
+ * @returns {PackageEdit['apply']}
+ */
+export const replacing =
+  (...replacements) =>
+  (text) =>
+    replacements.every(([from]) => text.search(from) >= 0) &&
+    replacements.reduce((source, [from, to]) => source.replace(from, to), text);
+
+/**
+ * A part of the program is evaluated synchronously, so no module in it may have a top-level `await`.
  * @type {readonly PackageEdit[]}
  */
-export const packageEdits = [
+const editsForBundling = [
   {
     // esbuild's `define` cannot remove these blocks, because Ink imports `process`.
     file: 'ink/build/reconciler.js',
     change: "does not load React's developer tools",
-    replacements: [[/^if \(process\.env\['DEV'\] === 'true'\) \{[\s\S]*?^\}\n/gmu, '']],
+    apply: replacing([/^if \(process\.env\['DEV'\] === 'true'\) \{[\s\S]*?^\}\n/gmu, '']),
   },
   {
     file: 'yoga-layout/dist/binaries/yoga-wasm-base64-esm.js',
     change: 'instantiates its WebAssembly synchronously',
-    replacements: [
+    apply: replacing(
       [
         /\(function\(\)\{return w\|\|"function"!=typeof WebAssembly\.instantiateStreaming[\s\S]*?\}\)\(\)\.catch\(ca\);return\{\}/u,
         'a(new WebAssembly.Instance(new WebAssembly.Module(Buffer.from(H.slice(37),"base64")),d));return{}',
       ],
       [/return loadYoga\.ready/u, 'return h'],
-    ],
+    ),
   },
   {
     file: 'yoga-layout/dist/src/index.js',
     change: 'does not await its WebAssembly',
-    replacements: [[/await loadYoga\(\)/u, 'loadYoga()']],
+    apply: replacing([/await loadYoga\(\)/u, 'loadYoga()']),
   },
 ];
 
-const advice = 'review its edit in scripts/build/package-edits.mjs';
+/**
+ * The patches for speed that `bundlePatches` in package.json names. Each file says why it exists.
+ * @type {readonly PackageEdit[]}
+ */
+const patches = Object.entries(JSON.parse(readProjectFile('package.json')).bundlePatches).flatMap(
+  ([name, file]) =>
+    parsePatch(readProjectFile(file)).map((patch) => ({
+      file: patch.newFileName.replace(/^b\//u, `${name}/`),
+      change: `is patched with etcdscope's ${file}`,
+      apply: (text) => applyPatch(text, patch),
+    })),
+);
 
-/** @param {PackageEdit} edit */
-function applyEdit({ file, replacements }, text) {
-  return replacements.reduce((source, [from, to]) => {
-    if (source.search(from) < 0) {
-      throw new Error(`${file} no longer has the text ${from}: ${advice}`);
-    }
-    return source.replace(from, to);
-  }, text);
-}
+export const packageEdits = [...editsForBundling, ...patches];
+
+const advice = 'review its edit or patch (see scripts/build/package-edits.mjs)';
 
 /**
  * Applies the edits. The build fails if the text of one is gone, or if its file is not in the bundle.
@@ -61,7 +81,10 @@ export const editPackages = (edits) => ({
       const pattern = `/node_modules/${edit.file}$`.replaceAll('.', '\\.').replaceAll('/', '[\\\\/]');
       build.onLoad({ filter: new RegExp(pattern) }, ({ path }) => {
         unapplied.delete(edit);
-        return { contents: applyEdit(edit, readFileSync(path, 'utf8')), loader: 'js' };
+        const contents = edit.apply(readFileSync(path, 'utf8'));
+        return contents === false
+          ? { errors: [{ text: `${edit.file} no longer has the text that is replaced: ${advice}` }] }
+          : { contents, loader: 'js' };
       });
     }
     build.onEnd(() => ({

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { build } from 'esbuild';
-import { editPackages, type PackageEdit } from '../../../scripts/build/package-edits.mjs';
+import { editPackages, type PackageEdit, replacing } from '../../../scripts/build/package-edits.mjs';
 
 const edit: PackageEdit = {
   file: 'layout/load.js',
   change: 'does not await',
-  replacements: [[/await ready/u, 'ready']],
+  apply: replacing([/await ready/u, 'ready']),
 };
 
 /** Bundles a program that imports the package `layout`, whose only file has this name and text. */
