@@ -6,6 +6,7 @@ import { findLockHolder } from '../../ports/file-lock.js';
 import { realDisk } from '../../ports/real-disk.js';
 import { shellWord } from '../../ports/shell-word.js';
 import { OfflineError } from './errors.js';
+import type { LogOptions } from './file-contents.js';
 
 /** The files that hold the data of a stopped member, or a snapshot alone. */
 export type DataFiles = EtcdFiles | OwnFiles;
@@ -28,12 +29,11 @@ export interface EtcdFiles {
 
 /**
  * Finds the data in a snapshot, a copied database, or a data directory: that of `--data-dir`, or `member` in it.
- * @param walDirectory etcd's `--wal-dir`
  * @throws OfflineError if there is none, or if an etcd runs on it
  */
-export async function findDataFiles(path: string, walDirectory?: string): Promise<DataFiles> {
+export async function findDataFiles(path: string, options: LogOptions = {}): Promise<DataFiles> {
   try {
-    return await findFiles(path, walDirectory);
+    return await findFiles(path, options);
   } catch (error) {
     if (errorCode(error) === 'EACCES') {
       throw new OfflineError(
@@ -44,17 +44,20 @@ export async function findDataFiles(path: string, walDirectory?: string): Promis
   }
 }
 
-async function findFiles(path: string, walDirectory: string | undefined): Promise<DataFiles> {
+async function findFiles(path: string, options: LogOptions): Promise<DataFiles> {
   if (!statSync(path).isDirectory()) {
     requireNoEtcd(path);
     return { format: 'bbolt', database: path, received: undefined, log: undefined };
   }
   const member = basename(path) === 'member' ? path : join(path, 'member');
-  const log = walDirectory ?? join(member, 'wal');
+  const log = options.directory ?? join(member, 'wal');
   if ((await realDisk.list(member)).some((name) => name.startsWith('backend'))) {
     // This loads LMDB, which etcd's files do not need.
     const { findOwnDatabase } = await import('./own-database.js');
-    const own = await findOwnDatabase({ disk: realDisk, member, wal: log });
+    const own = await findOwnDatabase(
+      { disk: realDisk, member, wal: log },
+      options.isLockedByCaller === true,
+    );
     if (own !== undefined) {
       return { format: 'lmdb', database: own, log };
     }

@@ -7,6 +7,8 @@ export interface LogOptions {
    * next message, so clients may have been told that these were written.
    */
   readonly includesUncertain?: boolean | undefined;
+  /** True when the caller holds the lock of the data directory. The lock then does not mean that a server runs there. */
+  readonly isLockedByCaller?: boolean | undefined;
 }
 
 /** The contents of a file or data directory that is served. */

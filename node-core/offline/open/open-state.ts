@@ -55,7 +55,7 @@ const unknownIdentity: MemberIdentity = { clusterId: 0n, memberId: 1n };
  * @throws OfflineError, CorruptDatabaseError, WalCorruptError and others for data that cannot be read
  */
 export async function openOfflineState(options: OfflineStateOptions): Promise<OfflineState> {
-  const files = await findDataFiles(options.path, options.log?.directory);
+  const files = await findDataFiles(options.path, options.log);
   return files.format === 'lmdb'
     ? openOwnFiles(files, options).catch(explainLmdbError)
     : openEtcdFiles(files, options);

@@ -16,10 +16,13 @@ import { OfflineError } from './errors.js';
  * @returns undefined if the data is etcd's, also if an etcd has run there after this server
  * @throws OfflineError, DataDirectoryError, ImportError, and the errors of `readWal`
  */
-export async function findOwnDatabase(places: EtcdPlaces): Promise<string | undefined> {
+export async function findOwnDatabase(
+  places: EtcdPlaces,
+  isLockedByCaller: boolean,
+): Promise<string | undefined> {
   const { disk, member, wal } = places;
   const directory = dirname(member);
-  if (await isDirectoryLocked(directory)) {
+  if (!isLockedByCaller && (await isDirectoryLocked(directory))) {
     throw new OfflineError(
       `etcdscope node is running on ${directory}: take a snapshot of it with etcdscope snapshot save, and open that`,
     );

@@ -78,7 +78,7 @@ const describeDigest = (digest: Digest): string => `${describeData(digest)} with
 /** Saves the member's own data as a snapshot, which then has what only its log had. */
 function readSource({ member: { directories }, snapshot }: RescuedData, task: Task) {
   const { signal, onProgress } = task;
-  const log = snapshot === undefined ? wholeLogOf(directories) : {};
+  const log = snapshot === undefined ? { ...wholeLogOf(directories), isLockedByCaller: true } : {};
   return withServedData(snapshot ?? directories.data, log, task, async (client, { revision }) => {
     onProgress('hashing the keys');
     const expected = await readDigest(client, revision, signal);
