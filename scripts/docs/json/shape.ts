@@ -1,5 +1,5 @@
 /**
- * The promised JSON, as data. `docs/json.md` is generated from it, and `test/e2e/json-reference.test.ts` validates the
+ * The promised JSON, as data. `docs/json.md` is generated from it, and `test/integration/commands/json-reference.test.ts` validates the
  * program's output against it.
  */
 

@@ -8,16 +8,16 @@ import { mkdir, readFile, utimes, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { AlarmRequest_AlarmAction, AlarmType } from '../../proto/generated/etcdserverpb.js';
-import type { EtcdClient } from '../../source/etcd/client/api.js';
-import { createAuthority } from '../support/etcd/certificates.js';
-import { bytes, connect } from '../support/etcd/connect.js';
-import { type NodeClusterMember, startNodeCluster } from '../support/etcd/node-cluster.js';
-import { eventually } from '../support/eventually.js';
-import { createHostTree } from '../support/hosts/host-tree.js';
-import { freePorts } from '../support/network/free-ports.js';
-import { JsonReference } from '../support/program/json-reference.js';
-import { type RunningProgram, startProgram } from '../support/program/run-program.js';
+import { AlarmRequest_AlarmAction, AlarmType } from '../../../proto/generated/etcdserverpb.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { createAuthority } from '../../support/etcd/certificates.js';
+import { bytes, connect } from '../../support/etcd/connect.js';
+import { type NodeClusterMember, startNodeCluster } from '../../support/etcd/node-cluster.js';
+import { eventually } from '../../support/eventually.js';
+import { createHostTree } from '../../support/hosts/host-tree.js';
+import { freePorts } from '../../support/network/free-ports.js';
+import { JsonReference } from '../../support/program/json-reference.js';
+import { type RunningProgram, startProgram } from '../../support/program/run-program.js';
 
 /**
  * Fields that need a race, a fault, enough time or members on other hosts. They are validated when they appear. Otherwise the test
@@ -296,7 +296,7 @@ test('the program prints the fields of docs/json.md, and no others', async (t) =
 });
 
 test('the source still has the names of the fields that are rarely printed', () => {
-  const root = path.join(import.meta.dirname, '../..');
+  const root = path.join(import.meta.dirname, '../../..');
   const sources = globSync('source/**/*.ts', { cwd: root }).map((file) =>
     readFileSync(path.join(root, file), 'utf8'),
   );
