@@ -35,10 +35,10 @@ function chunksNeededBy(entries, outputs) {
   return needed;
 }
 
-/** The package or the folder from which most of a chunk comes: `yaml`, `triage`, `commands-read`, `node-core`. */
+/** The package or the folder from which most of a chunk comes: `yaml`, `triage`, `commands-read`. */
 function areaOf({ inputs, entryPoint = 'source/base/' }) {
   const bySize = Object.keys(inputs).sort((a, b) => inputs[b].bytesInOutput - inputs[a].bytesInOutput);
-  const [, area] = /^(?:.*node_modules\/@?|source\/)?(commands\/\w+(?=\/)|[\w-]+)/.exec(
+  const [, area] = /^(?:.*node_modules\/@?|source\/)?((?:commands|node-core)\/\w+(?=\/)|[\w-]+)/.exec(
     bySize[0] ?? entryPoint,
   );
   return area.replace('/', '-');
