@@ -114,7 +114,7 @@ interface Start {
 const boundMs = 20_000;
 
 /** Programs that ignore the key are killed after this time. Ink alone handles no keys. */
-const patienceMs = 3_000;
+const timeoutMs = 3_000;
 
 function startOnce({ args, env = {}, firstFrame }: Starter): Promise<Start> {
   return new Promise((resolve, reject) => {
@@ -129,7 +129,7 @@ function startOnce({ args, env = {}, firstFrame }: Starter): Promise<Start> {
         start = { tookMs: performance.now() - started, cpuMs: threadSeconds(child.pid) * 1_000 };
         child.write('q');
         clearTimeout(timer);
-        timer = setTimeout(() => child.kill('SIGKILL'), patienceMs);
+        timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
       }
     });
     child.onExit(() => {

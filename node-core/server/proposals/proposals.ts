@@ -75,7 +75,7 @@ export class Proposals {
 
   /**
    * Proposes what only a leader may decide, such as the end of a lease. Another leader would have to decide
-   * anew, so the request never reaches one.
+   * again, so the request never reaches one.
    */
   proposeAsLeader<K extends ProposalKind>(
     kind: K,

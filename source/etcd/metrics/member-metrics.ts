@@ -56,7 +56,7 @@ export interface Timing {
 
 export interface TimingFigures {
   readonly count: number;
-  /** 99 of 100 took at most this long, in milliseconds. */
+  /** The p99, in milliseconds. */
   readonly p99Ms: number;
   readonly histogram: Histogram;
 }

@@ -24,8 +24,8 @@ export interface MetricsReading {
   readonly pendingProposals: number | undefined;
   readonly slowWatchers: number | undefined;
   readonly residentBytes: number | undefined;
-  /** The time that processors worked for the member since its start. */
-  readonly processorSeconds: number | undefined;
+  /** The CPU time of the member since its start. */
+  readonly cpuSeconds: number | undefined;
   readonly openFiles: number | undefined;
   readonly openFilesMax: number | undefined;
   /** In bytes, negative without a quota. */
@@ -53,7 +53,7 @@ const values = {
   pendingProposals: 'etcd_server_proposals_pending',
   slowWatchers: 'etcd_debugging_mvcc_slow_watcher_total',
   residentBytes: 'process_resident_memory_bytes',
-  processorSeconds: 'process_cpu_seconds_total',
+  cpuSeconds: 'process_cpu_seconds_total',
   openFiles: 'process_open_fds',
   openFilesMax: 'process_max_fds',
   quota: 'etcd_server_quota_backend_bytes',
@@ -105,7 +105,7 @@ export function readMetricsPage(page: string, atMs: number): MetricsReading | un
     pendingProposals: single(values.pendingProposals),
     slowWatchers: single(values.slowWatchers),
     residentBytes: single(values.residentBytes),
-    processorSeconds: single(values.processorSeconds),
+    cpuSeconds: single(values.cpuSeconds),
     openFiles: single(values.openFiles),
     openFilesMax: single(values.openFilesMax),
     quota: single(values.quota),

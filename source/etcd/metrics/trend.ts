@@ -4,7 +4,7 @@ import type { MetricsReading } from './reading.js';
 type ReadHistograms = (reading: MetricsReading) => readonly (Histogram | undefined)[];
 
 /**
- * The time that 99 of 100 did not exceed between one reading and the next, in milliseconds, for the last `width`
+ * The p99 between one reading and the next, in milliseconds, for the last `width`
  * readings. Of several histograms the slowest counts. While nothing happened, the figure stays as it was.
  */
 export function measureTrend(

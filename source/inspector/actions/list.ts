@@ -1,5 +1,3 @@
-/** The actions of the Actions pane. */
-
 export type ActionId =
   | 'reclaim'
   | 'compact'

@@ -148,10 +148,10 @@ function showPlan(state: ActionsState, action: ActionId, planned: PlanResult): A
   if (state.dialog?.kind !== 'planning' || state.dialog.action !== action) {
     return step(state);
   }
-  return step({ ...state, dialog: answerPlanning(state.dialog, planned) });
+  return step({ ...state, dialog: applyPlanning(state.dialog, planned) });
 }
 
-function answerPlanning(
+function applyPlanning(
   { action, text }: Extract<ActionsDialog, { kind: 'planning' }>,
   planned: PlanResult,
 ): ActionsDialog {

@@ -27,7 +27,7 @@ export interface ActionsState {
   readonly isFile: boolean;
   /** True while the screen shows the past. No action can be started then. */
   readonly isPast: boolean;
-  /** The last look at the cluster. Undefined before the first. */
+  /** The last probe of the cluster. Undefined before the first. */
   readonly evidence: ClusterEvidence | undefined;
   readonly findings: readonly Finding[];
   readonly connection: Pick<SessionFacts, 'source' | 'endpoints'>;

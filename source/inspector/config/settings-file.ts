@@ -1,5 +1,3 @@
-/** Finds, reads and writes the file with the operator's settings. */
-
 import { open, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';

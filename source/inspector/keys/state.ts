@@ -191,7 +191,7 @@ export type KeysEffect =
     }
   /** Pauses a listing, which `read-on` can continue. */
   | { readonly type: 'stop-listing'; readonly listing: number }
-  /** Ends a listing for good. */
+  /** Ends a listing permanently. */
   | { readonly type: 'forget-listing'; readonly listing: number }
   | { readonly type: 'look-up'; readonly key: ByteString; readonly revision: number | undefined }
   /** Checks whether the directory has any key. */

@@ -169,7 +169,7 @@ function cutOffFollower(evidence: ClusterEvidence, members: readonly OwnMember[]
     action: `cut off ${follower}`,
     orders: [
       ...others.map(({ name }) => ({ type: 'cut', one: follower, other: name }) as const),
-      // A member that has just lost its network takes writes, and then never answers them.
+      // A member that has just lost its network takes writes, and then never acknowledges them.
       { type: 'write', through: leader },
     ],
     signs: [

@@ -1,4 +1,4 @@
-/** State of the Members pane: when to look at the cluster again, and what has changed since. */
+/** State of the Members pane: when to probe the cluster again, and what has changed since. */
 
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import { clampIndex } from '../../base/text/list-window.js';
@@ -29,12 +29,12 @@ export interface MembersState {
   readonly evidence: ClusterEvidence | undefined;
   readonly previous: ClusterEvidence | undefined;
   readonly findings: readonly Finding[];
-  readonly isLooking: boolean;
-  /** Wall time at which the next look is due. */
-  readonly nextLookMs: number;
-  /** Number of looks in a row that no member responded. */
-  readonly unansweredLooks: number;
-  /** Wall time of the last look that found a change. */
+  readonly isProbing: boolean;
+  /** Wall time at which the next probe is due. */
+  readonly nextProbeMs: number;
+  /** Number of probes in a row that got no response. */
+  readonly failedProbes: number;
+  /** Wall time of the last probe that found a change. */
   readonly lastChangeMs: number;
   /** Index of the selected member. */
   readonly cursor: number;
@@ -42,7 +42,7 @@ export interface MembersState {
   /** The id of the member that an action of this session made the leader. */
   readonly ownLeader: bigint | undefined;
   /**
-   * True if the next look reads all certificates again, because the operator asked for it or the connection
+   * True if the next probe reads all certificates again, because the operator asked for it or the connection
    * is new.
    */
   readonly wantsCertificates: boolean;
@@ -58,17 +58,17 @@ export interface MembersState {
 export type MembersEvent =
   | SessionEvent
   | Extract<Intent, { type: 'refresh-members' | 'leader-moved' | 'select-member' | 'data-compared' }>
-  | { readonly type: 'looked'; readonly evidence: ClusterEvidence; readonly nowMs: number }
+  | { readonly type: 'probed'; readonly evidence: ClusterEvidence; readonly nowMs: number }
   | { readonly type: 'cursor-moved'; readonly by: number }
   | { readonly type: 'details-toggled' }
   | { readonly type: 'change-chosen'; readonly change: MemberChange['kind'] }
   | OwnEvent;
 
-export type MembersEffect = LookEffect | OwnEffect;
+export type MembersEffect = ProbeEffect | OwnEffect;
 
 /** Collects evidence once. `previous` carries the history on. */
-interface LookEffect {
-  readonly type: 'look';
+interface ProbeEffect {
+  readonly type: 'probe';
   readonly previous: ClusterEvidence | undefined;
   /**
    * True to read certificates again, from files and from members, even if they were read a short time ago.
@@ -80,9 +80,9 @@ export const initialMembers: MembersState = {
   evidence: undefined,
   previous: undefined,
   findings: [],
-  isLooking: false,
-  nextLookMs: 0,
-  unansweredLooks: 0,
+  isProbing: false,
+  nextProbeMs: 0,
+  failedProbes: 0,
   lastChangeMs: 0,
   cursor: 0,
   showsDetails: false,
@@ -96,14 +96,14 @@ export const initialMembers: MembersState = {
 
 type MembersStep = Step<MembersState, MembersEffect>;
 
-/** The time from the end of a look to the next one. It is longer when nothing changed for a while. */
+/** The time from the end of a probe to the next one. It is longer when nothing changed for a while. */
 const refreshMs = 2_000;
 /** The members on this host are cheap to ask, and an election among them is over soon. */
 const ownRefreshMs = 1_000;
 const quietRefreshMs = 5_000;
 const quietAfterMs = 20_000;
 const refreshMaxMs = 30_000;
-/** Looks end between two full seconds. Without this slack the next one would be a second late. */
+/** Probes end between two full seconds. Without this slack the next one would be a second late. */
 const slackMs = 500;
 
 export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = (state, event) => {
@@ -113,19 +113,19 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
     case 'leader-moved':
       return step({ ...state, ownLeader: event.to });
     case 'refresh-members':
-      return lookNow({ ...state, wantsCertificates: true });
+      return probeNow({ ...state, wantsCertificates: true });
     case 'connection-changed':
       return event.state.kind === 'ready'
-        ? lookNow({ ...state, unansweredLooks: 0, wantsCertificates: true })
+        ? probeNow({ ...state, failedProbes: 0, wantsCertificates: true })
         : step(state);
     case 'second-passed':
-      return event.nowMs >= state.nextLookMs ? lookNow(state) : step(state);
+      return event.nowMs >= state.nextProbeMs ? probeNow(state) : step(state);
     case 'file-changed':
       return step({ ...state, file: event.file });
     case 'moment-chosen':
       return step({ ...state, isPast: event.moment !== undefined });
-    case 'looked':
-      return applyLook(
+    case 'probed':
+      return applyProbe(
         state,
         keepDataCheck(markOwnLeaderChange(event.evidence, state), state.evidence?.dataCheck),
         event.nowMs,
@@ -163,24 +163,24 @@ function beginSession(state: MembersState, { file, writable, ownCluster }: Sessi
     drill: undefined,
     changedMs: Number.NEGATIVE_INFINITY,
   };
-  const looking = lookNow({ ...state, file, isWritable: writable, own });
+  const probing = probeNow({ ...state, file, isWritable: writable, own });
   const follow: readonly MembersEffect[] = own === undefined ? [] : [{ type: 'follow-processes' }];
-  return step(looking.state, [...looking.effects, ...follow]);
+  return step(probing.state, [...probing.effects, ...follow]);
 }
 
-/** Starts a look, unless one is running. Then the next one follows at the next full second. */
-function lookNow(state: MembersState): MembersStep {
-  if (state.isLooking) {
-    return step({ ...state, nextLookMs: 0 });
+/** Starts a probe, unless one is running. Then the next one follows at the next full second. */
+function probeNow(state: MembersState): MembersStep {
+  if (state.isProbing) {
+    return step({ ...state, nextProbeMs: 0 });
   }
   const { evidence: previous, wantsCertificates: rereadsCertificates } = state;
-  const looking = {
+  const probing = {
     ...state,
-    isLooking: true,
-    nextLookMs: Number.POSITIVE_INFINITY,
+    isProbing: true,
+    nextProbeMs: Number.POSITIVE_INFINITY,
     wantsCertificates: false,
   };
-  return step(looking, [{ type: 'look', previous, rereadsCertificates }]);
+  return step(probing, [{ type: 'probe', previous, rereadsCertificates }]);
 }
 
 /** Marks a change of leader that this session made, in the first evidence that shows it. */
@@ -197,23 +197,23 @@ function markOwnLeaderChange(evidence: ClusterEvidence, { ownLeader, own }: Memb
   return { ...evidence, history: { ...history, leaderChanges } };
 }
 
-function applyLook(state: MembersState, evidence: ClusterEvidence, nowMs: number): MembersStep {
+function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: number): MembersStep {
   const isSilent = findRespondingMembers(evidence).length === 0 && !isShutOut(evidence);
-  const unansweredLooks = isSilent ? state.unansweredLooks + 1 : 0;
-  const asked = state.nextLookMs === 0;
+  const failedProbes = isSilent ? state.failedProbes + 1 : 0;
+  const asked = state.nextProbeMs === 0;
   const lastChangeMs = isUnchanged(evidence, state.evidence) ? state.lastChangeMs : nowMs;
   const busyRefreshMs = state.own === undefined ? refreshMs : ownRefreshMs;
   const everyMs = nowMs - lastChangeMs >= quietAfterMs ? quietRefreshMs : busyRefreshMs;
-  const delayMs = Math.min(refreshMaxMs, everyMs * 2 ** Math.min(unansweredLooks, 10)) - slackMs;
+  const delayMs = Math.min(refreshMaxMs, everyMs * 2 ** Math.min(failedProbes, 10)) - slackMs;
   const findings = state.file !== undefined ? [] : judgeCluster(evidence);
   const next: MembersState = {
     ...state,
     evidence,
     previous: state.evidence,
     findings,
-    isLooking: false,
-    nextLookMs: asked ? 0 : nowMs + delayMs,
-    unansweredLooks,
+    isProbing: false,
+    nextProbeMs: asked ? 0 : nowMs + delayMs,
+    failedProbes,
     lastChangeMs,
     own: state.own && watchDrill(state.own, evidence),
   };
@@ -242,11 +242,11 @@ function keepDataCheck(evidence: ClusterEvidence, dataCheck: DataCheck | undefin
  * that its return is noticed soon.
  */
 function isUnchanged(evidence: ClusterEvidence, before: ClusterEvidence | undefined): boolean {
-  const now = summarizeAnswers(evidence);
-  return now !== undefined && before !== undefined && now === summarizeAnswers(before);
+  const now = summarizeStatuses(evidence);
+  return now !== undefined && before !== undefined && now === summarizeStatuses(before);
 }
 
-/** True if the members refuse to answer us. They may be healthy, and a refusal costs them little. */
+/** True if the members refuse our requests. They may be healthy, and a refusal costs them little. */
 function isShutOut({ members }: ClusterEvidence): boolean {
   return members.every(({ status }) => !status.known && isInconclusive(status.why));
 }
@@ -255,7 +255,7 @@ function isShutOut({ members }: ClusterEvidence): boolean {
  * Summarizes each member's leader, term and revision, or its refusal to respond; undefined unless every member
  * responds.
  */
-function summarizeAnswers({ members }: ClusterEvidence): string | undefined {
+function summarizeStatuses({ members }: ClusterEvidence): string | undefined {
   const signs = members.map(({ status }) => {
     if (!status.known) {
       return isInconclusive(status.why) ? status.why.reason : undefined;
@@ -349,7 +349,7 @@ function reasonOf(
 
 const ratesMax = 60;
 
-/** Revisions per second between the looks, oldest first. */
+/** Revisions per second between the probes, oldest first. */
 export function revisionRates({ samples }: ClusterHistory): readonly number[] {
   const rates = samples.slice(1).map((sample, index) => {
     const before = samples[index];

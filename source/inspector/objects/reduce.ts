@@ -31,7 +31,7 @@ type EventOf<Type extends ObjectsEvent['type']> = Extract<ObjectsEvent, { type: 
 /** Most tables to go back to. */
 const trailMax = 20;
 
-/** Time between two looks for rows that became unwell by waiting, in milliseconds. */
+/** Time between two checks for rows that became unhealthy by waiting, in milliseconds. */
 const judgeEveryMs = 5_000;
 
 const plainVisit: Omit<Visit, 'query'> = {

@@ -1,5 +1,3 @@
-/** Matches the rows of a table against the typed filter. */
-
 import type { RowFilter } from './query.js';
 import type { ObjectRow } from './row.js';
 

@@ -87,11 +87,11 @@ export type Intent =
       readonly change: MemberChange['kind'];
       readonly id: bigint | undefined;
     }
-  /** Select a member, such as one that does not answer. */
+  /** Select a member, such as one that does not respond. */
   | { readonly type: 'select-member'; readonly id: bigint }
   /** Select the action that does the same as the last of these commands of etcdscope, such as `reclaim`. */
   | { readonly type: 'suggest-action'; readonly commands: readonly string[] }
-  /** Show how to bring back a cluster whose quorum is lost for good. */
+  /** Show how to bring back a cluster whose quorum is permanently lost. */
   | { readonly type: 'show-recovery' }
   /** The plan was carried out. `write-left`: the user closed it. */
   | { readonly type: 'write-ended'; readonly result: RunResult }

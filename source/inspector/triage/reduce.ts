@@ -61,7 +61,7 @@ export type KubernetesCheck =
       readonly probedAtMs: number;
       readonly objectsRead: number;
       readonly bytesRead: number;
-      /** True while the next look continues. */
+      /** True while the next check continues. */
       readonly isReading: boolean;
     };
 
@@ -73,7 +73,7 @@ export type TriageEvent =
   | { readonly type: 'triage-resized'; readonly columns: number; readonly rows: number }
   | { readonly type: 'finding-toggled' }
   /** Collect evidence again now. */
-  | { readonly type: 'look-again' }
+  | { readonly type: 'check-again' }
   | { readonly type: 'show-actions' }
   /** Show the cost of a comparison, or start it if the cost is already shown. */
   | { readonly type: 'comparison-wanted' }
@@ -81,12 +81,12 @@ export type TriageEvent =
   | { readonly type: 'member-asked'; readonly at: string }
   /** `dataCheck` is undefined if the comparison was stopped. */
   | { readonly type: 'comparison-ended'; readonly dataCheck: DataCheck | undefined }
-  | { readonly type: 'kubernetes-judged'; readonly look: KubernetesCheck };
+  | { readonly type: 'kubernetes-judged'; readonly check: KubernetesCheck };
 
 export type TriageEffect =
   | { readonly type: 'compare-data'; readonly evidence: ClusterEvidence }
   | { readonly type: 'stop-comparing' }
-  | { readonly type: 'look-at-kubernetes' };
+  | { readonly type: 'check-kubernetes' };
 
 export const initialTriage: TriageState = {
   evidence: undefined,
@@ -114,10 +114,10 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
       return openPane({ ...state, room: { columns: event.columns, rows: event.rows }, scrolled: 0 });
     case 'finding-toggled':
       return step({ ...state, toggled: toggleSelected(state), scrolled: 0 });
-    case 'look-again':
+    case 'check-again':
       return lookAgain(state);
     case 'kubernetes-judged':
-      return step(updateKubernetes(state, event.look));
+      return step(updateKubernetes(state, event.check));
     case 'show-actions':
       return step(
         state,
@@ -188,10 +188,10 @@ function leaveComparison(state: TriageState): TriageStep {
   );
 }
 
-/** Looks at Kubernetes when the pane is shown for the first time. Later looks only follow the operator. */
+/** Checks Kubernetes when the pane is shown for the first time. Later checks only follow the operator. */
 function openPane(state: TriageState): TriageStep {
   return state.kubernetes === undefined
-    ? step({ ...state, kubernetes: { kind: 'searching' } }, [{ type: 'look-at-kubernetes' }])
+    ? step({ ...state, kubernetes: { kind: 'searching' } }, [{ type: 'check-kubernetes' }])
     : step(state);
 }
 
@@ -203,7 +203,7 @@ function lookAgain(state: TriageState): TriageStep {
     return step(state, [], intents);
   }
   const next: KubernetesCheck = isJudged ? { ...kubernetes, isReading: true } : { kind: 'searching' };
-  return step({ ...state, kubernetes: next }, [{ type: 'look-at-kubernetes' }], intents);
+  return step({ ...state, kubernetes: next }, [{ type: 'check-kubernetes' }], intents);
 }
 
 type AnyFinding = Finding<string>;
@@ -243,7 +243,7 @@ export const kubernetesFindings = ({ kubernetes }: TriageState): readonly AnyFin
   kubernetes?.kind === 'judged' ? kubernetes.findings : [];
 
 /**
- * Identifies a finding from one look to the next, although its figures change. A rule may have several findings about
+ * Identifies a finding from one check to the next, although its figures change. A rule may have several findings about
  * one subject, so they are numbered.
  */
 export function findingKey(state: TriageState, finding: AnyFinding): string {
@@ -281,7 +281,7 @@ function updateFindings(
   return keepSelection(state, { ...state, evidence, findings, toggled: dropWorsened(state, findings) });
 }
 
-/** Takes the findings of a new look, and shows them as at first. */
+/** Takes the findings of a new check, and shows them as at first. */
 function updateKubernetes(state: TriageState, kubernetes: KubernetesCheck): TriageState {
   if (kubernetes.kind === 'reading' && state.kubernetes?.kind === 'judged') {
     return state;

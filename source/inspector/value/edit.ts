@@ -276,29 +276,29 @@ function planEditedText(state: ValueState, start: EditorStart, text: Uint8Array)
 
 function showWritePlan(
   state: ValueState,
-  { request, planned: answer }: Extract<EditEvent, { type: 'write-planned' }>,
+  { request, planned }: Extract<EditEvent, { type: 'write-planned' }>,
 ): ValueStep {
   const { stage } = state.edit;
   if (stage?.kind !== 'planning') {
     return step(state);
   }
   const draft = stage.draft ?? (request === undefined ? undefined : { request, base: undefined });
-  if (answer.kind === 'refused') {
+  if (planned.kind === 'refused') {
     const change = draft?.request.change ?? 'restore';
-    return step(setStage(state, { kind: 'refused', change, refusal: answer, draft }));
+    return step(setStage(state, { kind: 'refused', change, refusal: planned, draft }));
   }
   if (draft === undefined) {
     return step(setStage(state, undefined));
   }
-  if (answer.kind === 'conflict') {
-    return showConflict(state, draft, answer.found);
+  if (planned.kind === 'conflict') {
+    return showConflict(state, draft, planned.found);
   }
-  const [write] = answer.plan.steps;
+  const [write] = planned.plan.steps;
   const base = write?.kind === 'write' ? write.before?.value : undefined;
   return step(
     setStage(state, { kind: 'confirming', draft: { request: draft.request, base: draft.base ?? base } }),
     [],
-    [{ type: 'confirm-plan', plan: answer.plan }],
+    [{ type: 'confirm-plan', plan: planned.plan }],
   );
 }
 

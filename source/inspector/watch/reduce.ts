@@ -1,5 +1,3 @@
-/** Reducer of the Watch pane: the filter, the pause, and the dialogs. */
-
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { chooseFolds, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
@@ -78,8 +76,8 @@ function applyTick(state: WatchState, log: WatchLogView, stream: WatchStream): W
 }
 
 /**
- * Judges the entries that wait for the filter. One look has a limited cost. If entries are left, it requests
- * another look.
+ * Judges the entries that wait for the filter. One pass has a limited cost. If entries are left, it requests
+ * another pass.
  */
 function filterLog(state: WatchState, then: (state: WatchState) => WatchState): WatchStep {
   const { incrementalFilter } = state;
@@ -87,7 +85,7 @@ function filterLog(state: WatchState, then: (state: WatchState) => WatchState): 
     return step(state);
   }
   incrementalFilter.judgeEntries();
-  return step(then(state), incrementalFilter.behind > 0 ? [{ type: 'look-again' }] : []);
+  return step(then(state), incrementalFilter.behind > 0 ? [{ type: 'filter-more' }] : []);
 }
 
 function attachLog(

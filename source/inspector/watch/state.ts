@@ -1,5 +1,3 @@
-/** State, events and effects of the Watch pane. */
-
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { chooseFolds, isFolding, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import type { IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
@@ -114,8 +112,8 @@ export type WatchEffect =
    * Opens a watch. `since` is the beginning of earlier changes to read again; undefined for new changes only.
    */
   | { readonly type: 'open-watch'; readonly prefix: ByteString; readonly since: LogBeginning | undefined }
-  /** Entries still wait for the filter, because one look has a limited cost: tick again soon. */
-  | { readonly type: 'look-again' }
+  /** Entries still wait for the filter, because one pass has a limited cost: tick again soon. */
+  | { readonly type: 'filter-more' }
   /** Writes the entries that the filter shows to a new file. */
   | {
       readonly type: 'export-log';

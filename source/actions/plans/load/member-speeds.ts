@@ -94,7 +94,7 @@ function measureRoundTrip(
 }
 
 function measureCpu(first: MetricsReading | undefined, last: MetricsReading | undefined): number | undefined {
-  const [before, after] = [first?.processorSeconds, last?.processorSeconds];
+  const [before, after] = [first?.cpuSeconds, last?.cpuSeconds];
   const seconds = first === undefined || last === undefined ? 0 : (last.atMs - first.atMs) / 1_000;
   return before === undefined || after === undefined || seconds <= 0 || after < before
     ? undefined

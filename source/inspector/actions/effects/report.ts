@@ -1,5 +1,3 @@
-/** Writes reports. */
-
 import { auditPath } from '../../../actions/plans/audit-file.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { userHome } from '../../../base/files/user-home.js';

@@ -1,5 +1,3 @@
-/** Draws the dialog of an action, from its first question to its result. */
-
 import { canRun, failedChecks, type MaintenancePlan } from '../../../actions/plans/plan.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';

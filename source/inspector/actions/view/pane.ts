@@ -135,9 +135,9 @@ function factsOf(action: ActionId, evidence: ClusterEvidence): readonly string[]
     case 'compact':
       return [`newest revision ${formatNumber(Math.max(...all.map(({ status }) => status.revision)))}`];
     case 'defragment': {
-      const freed = all.map((answer) => {
-        const bytes = reclaimableBytes(answer);
-        return `${memberLabel(answer.member)} ${bytes === undefined ? 'unknown' : byteSize(bytes)}`;
+      const freed = all.map((responding) => {
+        const bytes = reclaimableBytes(responding);
+        return `${memberLabel(responding.member)} ${bytes === undefined ? 'unknown' : byteSize(bytes)}`;
       });
       return [`would free at least: ${freed.join(', ')}`];
     }

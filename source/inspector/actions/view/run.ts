@@ -1,5 +1,3 @@
-/** Draws the progress of a plan, and its result. */
-
 import { canResume, restartAdvice, stopsAtOnce } from '../../../actions/plans/interruption.js';
 import { joinSizes } from '../../../actions/plans/join-sizes.js';
 import { nameStep } from '../../../actions/plans/name-step.js';

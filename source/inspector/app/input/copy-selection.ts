@@ -1,5 +1,3 @@
-/** Copies what is selected in the focused pane. */
-
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { byteSize, formatCount } from '../../../base/text/quantities.js';
 import { isPlainText, keyText } from '../../../base/text/safe-text.js';

@@ -1,5 +1,3 @@
-/** Chooses the colours of the inspector. */
-
 import { colourBlindSkin, darkSkin, lightSkin, monochromeSkin, type Skin } from '../../theme/skin.js';
 import type { Settings, SkinName } from '../../ui/settings.js';
 

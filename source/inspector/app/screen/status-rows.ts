@@ -145,12 +145,12 @@ function labelFact(label: string, value: string | undefined): readonly Fact[] {
   return value === undefined ? [] : [[[span(`${label} `, 'dim'), span(value)]]];
 }
 
-function membersFact({ membersResponding: answering, membersAll: all }: ClusterSummary): readonly Fact[] {
-  if (answering === undefined || all === undefined) {
+function membersFact({ membersResponding: responding, membersAll: all }: ClusterSummary): readonly Fact[] {
+  if (responding === undefined || all === undefined) {
     return [];
   }
-  const tone = answering < all ? 'warning' : 'plain';
-  return [[[span(`${answering}/${all}`, tone), span(all === 1 ? ' member' : ' members', 'dim')]]];
+  const tone = responding < all ? 'warning' : 'plain';
+  return [[[span(`${responding}/${all}`, tone), span(all === 1 ? ' member' : ' members', 'dim')]]];
 }
 
 function rateFact({ revisionRates }: ClusterSummary): readonly Fact[] {

@@ -1,5 +1,3 @@
-/** Names the cluster in the title of the terminal. */
-
 import type { AppState } from '../../state/app.js';
 import type { Runtime } from '../runtime.js';
 import { titleSequence, windowTitle } from './sequences.js';

@@ -82,13 +82,13 @@ class KeysRuns {
         this.#listings.delete(effect.listing);
         return;
       case 'look-up':
-        void this.#answer(() => this.#lookUp(effect), dispatch);
+        void this.#dispatchResult(() => this.#lookUp(effect), dispatch);
         return;
       case 'look-for-directory':
-        void this.#answer(() => this.#lookFor(effect), dispatch);
+        void this.#dispatchResult(() => this.#lookFor(effect), dispatch);
         return;
       case 'count-directory':
-        void this.#answer(() => this.#count(effect), dispatch);
+        void this.#dispatchResult(() => this.#count(effect), dispatch);
         return;
       case 'search-keys':
         this.#search.start(effect.text, effect.tree, dispatch);
@@ -163,7 +163,7 @@ class KeysRuns {
     return { type: 'directory-counted', path, count, changedAt };
   }
 
-  async #answer(ask: () => Promise<KeysEvent>, dispatch: Dispatch): Promise<void> {
+  async #dispatchResult(ask: () => Promise<KeysEvent>, dispatch: Dispatch): Promise<void> {
     try {
       dispatch(await ask());
     } catch (error) {

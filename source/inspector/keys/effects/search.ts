@@ -19,8 +19,8 @@ import type { KeyTree } from '../tree.js';
  */
 const sliceMs = 8;
 const atOnce = 5_000;
-/** Keys between two looks at the clock. */
-const betweenLooks = 250;
+/** Keys between two checks of the clock. */
+const keysPerClockCheck = 250;
 /** Time between two reports to the screen, in milliseconds. */
 const reportMs = 150;
 
@@ -140,7 +140,7 @@ export class KeysSearchRun {
     let isDone = false;
     const endMs = this.#services.nowMs() + sliceMs;
     for (let looked = 0; looked < atOnce; looked += 1) {
-      if (looked % betweenLooks === 0 && this.#services.nowMs() > endMs) {
+      if (looked % keysPerClockCheck === 0 && this.#services.nowMs() > endMs) {
         break;
       }
       const { value, done } = from.next();

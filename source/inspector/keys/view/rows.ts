@@ -134,12 +134,12 @@ function tailText(
 }
 
 /** One row of the tree, at most `look.width` wide. */
-export function treeRow(row: TreeRow, look: TreeStyle): Row {
+export function treeRow(row: TreeRow, style: TreeStyle): Row {
   if (row.kind === 'child') {
-    return childRow(row, look);
+    return childRow(row, style);
   }
-  const [text, tone] = tailText(row.parent, look.toEnd);
-  return [span(`${indentation(row.depth, look.width)}  `), span(text, tone)];
+  const [text, tone] = tailText(row.parent, style.toEnd);
+  return [span(`${indentation(row.depth, style.width)}  `), span(text, tone)];
 }
 
 /** Marks the characters that matched, as the search matches them: the first one that fits, each time. */

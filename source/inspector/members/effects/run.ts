@@ -15,7 +15,7 @@ export const runMembersEffect: RunEffect<MembersEffect, MembersEvent, Services> 
   services,
   dispatch,
 ) => {
-  if (effect.type !== 'look') {
+  if (effect.type !== 'probe') {
     // Only a cluster that this program has started needs the code.
     void import('./own-cluster.js').then(({ runOwnEffect }) => runOwnEffect(effect, services, dispatch));
     return;
@@ -36,7 +36,7 @@ export const runMembersEffect: RunEffect<MembersEffect, MembersEvent, Services> 
     const recalled = services.readHost === undefined ? withHost : await localEvidence(services).add(withHost);
     const all = await addMetrics(recalled, services, rereadsCertificates);
     if (!services.signal.aborted) {
-      dispatch({ type: 'looked', evidence: all, nowMs: services.nowMs() });
+      dispatch({ type: 'probed', evidence: all, nowMs: services.nowMs() });
     }
   }
 };
@@ -51,7 +51,7 @@ const metricsReader = perSession(
     new MetricsReader({ client: services.client, signal: services.signal, nowMs: () => services.nowMs() }),
 );
 
-/** Metrics that take longer are shown after the next look, so that they delay nothing. */
+/** Metrics that take longer are shown after the next probe, so that they delay nothing. */
 const metricsPatienceMs = 100;
 
 async function addMetrics(

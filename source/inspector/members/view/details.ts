@@ -59,8 +59,8 @@ function endpointText({ endpoint, route, status }: MemberEvidence): string {
     return 'it advertises no client URL';
   }
   const note = route === 'configured' ? ' (its advertised URL cannot be reached from here)' : '';
-  const answered = status.known ? `, responded in ${duration(status.value.latencyMs)}` : '';
-  return safeText(endpoint) + note + answered;
+  const latency = status.known ? `, responded in ${duration(status.value.latencyMs)}` : '';
+  return safeText(endpoint) + note + latency;
 }
 
 function statusDetails(status: MemberStatus): readonly Detail[] {

@@ -153,8 +153,8 @@ function changeRows(evidence: ClusterEvidence): readonly Row[] {
   return changes.map(({ atMs, text }) => [span(`${clockTime(atMs)}  `, 'dim'), span(text, 'changed')]);
 }
 
-/** Returns text such as `3 of 3 members answering`. */
-export function answeringText(evidence: ClusterEvidence): string {
-  const answering = evidence.members.filter(({ status }) => status.known).length;
-  return `${answering} of ${formatCount(evidence.members.length, 'member')} responding`;
+/** Returns text such as `3 of 3 members responding`. */
+export function respondingText(evidence: ClusterEvidence): string {
+  const responding = evidence.members.filter(({ status }) => status.known).length;
+  return `${responding} of ${formatCount(evidence.members.length, 'member')} responding`;
 }

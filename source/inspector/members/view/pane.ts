@@ -14,7 +14,7 @@ import type { ShownFile } from '../../state/session.js';
 import type { MembersEvent, MembersState } from '../reduce.js';
 import { changeBindings } from './changes.js';
 import { detailRows } from './details.js';
-import { answeringText, factRows } from './facts.js';
+import { factRows, respondingText } from './facts.js';
 import { ownBindings } from './own/bindings.js';
 import { ownDialog } from './own/dialogs.js';
 import { describeDrillKey, drillRows } from './own/drill.js';
@@ -59,7 +59,7 @@ function view(state: MembersState, size: PaneSize, context: ViewContext): PaneCo
     return { title: [span('loading', 'dim')], lines: [] };
   }
   return {
-    title: [span(answeringText(evidence), 'dim')],
+    title: [span(respondingText(evidence), 'dim')],
     note: noteRow(evidence, context.nowMs),
     lines: paneLines(state, evidence, size, context),
   };

@@ -154,7 +154,7 @@ function columnsFor(room: number, evidence: ClusterEvidence): readonly MemberCol
   return fitting.toSorted((a, b) => shownOrder.indexOf(a.heading) - shownOrder.indexOf(b.heading));
 }
 
-/** A figure from the metrics: 99 of 100 took at most this long, on the slowest path. */
+/** A p99 from the metrics, on the slowest path. */
 function createTimingColumn(
   heading: string,
   width: number,

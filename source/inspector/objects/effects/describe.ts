@@ -1,5 +1,3 @@
-/** Reads the description that the Objects pane shows. */
-
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Moment } from '../../../keyspace/history/moment.js';

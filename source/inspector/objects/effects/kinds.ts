@@ -1,5 +1,3 @@
-/** Finds the kinds that the Objects pane can show. */
-
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { describeValue } from '../../../kubernetes/codec/describe.js';
 import type { KubeMap } from '../../../kubernetes/codec/tree.js';

@@ -1,5 +1,3 @@
-/** Runs the effects of the Objects pane. */
-
 import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { keyText } from '../../../base/text/safe-text.js';

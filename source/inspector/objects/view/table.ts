@@ -1,5 +1,3 @@
-/** Draws the rows of a table. */
-
 import { cellWidth, fit, fitMiddle, fitRight, takeCells } from '../../../base/text/cells.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';

@@ -1,5 +1,3 @@
-/** Collects the findings about Kubernetes for the Triage pane. */
-
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { machineHostFiles } from '../../../etcd/connect/discovery/host-files.js';

@@ -5,7 +5,7 @@ import type { Services } from '../../effects/services.js';
 import type { RunEffect } from '../../state/step.js';
 import type { KubernetesCheck, TriageEffect, TriageEvent } from '../reduce.js';
 
-/** Compares the data of all members, stops that on request, and looks at Kubernetes. */
+/** Compares the data of all members, stops that on request, and checks Kubernetes. */
 
 /** Stops the running comparison of a session. */
 const stops = new WeakMap<Services, AbortController>();
@@ -22,7 +22,7 @@ export const runTriageEffect: RunEffect<TriageEffect, TriageEvent, Services> = (
     case 'compare-data':
       void startComparison(effect.evidence, services, dispatch);
       break;
-    case 'look-at-kubernetes':
+    case 'check-kubernetes':
       void reportKubernetes(services, dispatch);
   }
 };
@@ -56,9 +56,9 @@ async function startComparison(
 async function reportKubernetes(services: Services, dispatch: (event: TriageEvent) => void): Promise<void> {
   // Few sessions need it, and none before the pane is opened.
   const { checkKubernetes } = await import('./kubernetes.js');
-  const report = (look: KubernetesCheck): void => {
+  const report = (check: KubernetesCheck): void => {
     if (!services.signal.aborted) {
-      dispatch({ type: 'kubernetes-judged', look });
+      dispatch({ type: 'kubernetes-judged', check });
     }
   };
   report(await checkKubernetes(services, () => report({ kind: 'reading' })));

@@ -1,5 +1,3 @@
-/** The Triage pane: its keys, and the findings with their next steps. */
-
 import { wrap } from '../../../base/text/cells.js';
 import { wrapParts } from '../../../base/text/flow.js';
 import { byteSize, clockTime, duration, formatCount } from '../../../base/text/quantities.js';
@@ -56,8 +54,8 @@ function explainNoComparison({ comparison, evidence }: TriageState): string | un
   if (comparison.kind === 'running') {
     return 'The data is already being compared. Press esc to stop it.';
   }
-  const answering = evidence === undefined ? 0 : findRespondingMembers(evidence).length;
-  return answering < 2 ? 'Fewer than two members respond: there is no data to compare.' : undefined;
+  const responding = evidence === undefined ? 0 : findRespondingMembers(evidence).length;
+  return responding < 2 ? 'Fewer than two members respond: there is no data to compare.' : undefined;
 }
 
 const bindings: readonly Binding<TriageState, TriageEvent>[] = [
@@ -83,7 +81,7 @@ const bindings: readonly Binding<TriageState, TriageEvent>[] = [
     action: 'triage.refresh',
     description: 'check again now',
     hint: 'check again',
-    run: () => [{ type: 'look-again' }],
+    run: () => [{ type: 'check-again' }],
   },
   {
     keys: ['a'],
@@ -208,7 +206,7 @@ const findingsOf = (state: TriageState, about: 'etcd' | 'kubernetes'): readonly 
 
 /** Separates what is said about Kubernetes from etcd's health, which the top of the screen shows. */
 function kubernetesHeading({ kubernetes }: TriageState, width: number): readonly PaneLine[] {
-  const text = kubernetes === undefined ? [] : describeLook(kubernetes);
+  const text = kubernetes === undefined ? [] : describeCheck(kubernetes);
   if (text.length === 0) {
     return [];
   }
@@ -220,20 +218,20 @@ function kubernetesHeading({ kubernetes }: TriageState, width: number): readonly
   ];
 }
 
-function describeLook(look: KubernetesCheck): Row {
-  switch (look.kind) {
+function describeCheck(check: KubernetesCheck): Row {
+  switch (check.kind) {
     case 'searching':
     case 'absent':
       return [];
     case 'reading':
       return [span('reading its objects', 'dim')];
     case 'failed':
-      return [span(`could not be judged: ${look.message}`)];
+      return [span(`could not be judged: ${check.message}`)];
     case 'judged': {
-      const cost = `at ${clockTime(look.probedAtMs)}, ${formatCount(look.objectsRead, 'object')}, ${byteSize(look.bytesRead)}`;
-      return look.isReading
+      const cost = `at ${clockTime(check.probedAtMs)}, ${formatCount(check.objectsRead, 'object')}, ${byteSize(check.bytesRead)}`;
+      return check.isReading
         ? [span('reading its objects again', 'dim')]
-        : [span(`${cost} ─ `, 'dim'), ...verdictRow(look.findings)];
+        : [span(`${cost} ─ `, 'dim'), ...verdictRow(check.findings)];
     }
   }
 }

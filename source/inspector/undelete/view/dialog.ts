@@ -1,5 +1,3 @@
-/** Draws the dialog that brings back deleted keys. */
-
 import { countKinds, printObjects } from '../../../actions/undelete/apply-file.js';
 import { describeLeftOut, describeRemarks } from '../../../actions/undelete/describe-restoration.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';

@@ -1,5 +1,3 @@
-/** Runs the search of the Value pane. */
-
 import { setImmediate as turn } from 'node:timers/promises';
 import { Finder } from '../finder.js';
 import type { SearchEffect, SearchEvent } from '../search-events.js';

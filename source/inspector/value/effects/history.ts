@@ -1,5 +1,3 @@
-/** Loads earlier revisions for the Value pane. */
-
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { KeyHistory } from '../../../keyspace/history/key-history.js';

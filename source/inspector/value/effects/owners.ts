@@ -77,11 +77,11 @@ class OwnerReader {
 
   async #fatesAt(placed: readonly (readonly [OwnerReference, string])[]): Promise<readonly OwnerFate[]> {
     const keys = placed.map(([each, plural]) => ownerKeys(this.#search.place, each, plural));
-    const answers = await this.#ask(keys.flat().map((key) => ({ key: Buffer.from(key) })));
+    const responses = await this.#ask(keys.flat().map((key) => ({ key: Buffer.from(key) })));
     let asked = 0;
     return placed.map(([each], index) => {
       const count = keys[index]?.length ?? 0;
-      const found = answers.slice(asked, asked + count).flat();
+      const found = responses.slice(asked, asked + count).flat();
       asked += count;
       return fateOf(each, found);
     });
@@ -89,11 +89,11 @@ class OwnerReader {
 
   async #ask(requests: readonly Partial<RangeRequest>[]): Promise<readonly (readonly KeyValue[])[]> {
     const how = { serializable: true, revision: this.#search.revision ?? 0 };
-    const answers = await this.#batch.readRanges(
+    const responses = await this.#batch.readRanges(
       requests.map((request) => ({ ...request, ...how })),
       { signal: this.#signal },
     );
-    return answers.map(({ kvs }) => kvs);
+    return responses.map(({ kvs }) => kvs);
   }
 }
 

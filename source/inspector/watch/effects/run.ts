@@ -166,7 +166,7 @@ export const runWatchEffect: RunEffect<WatchEffect, WatchEvent, Services> = (eff
       open.current = new LoggedWatch(services, dispatch);
       open.current.open(effect);
       break;
-    case 'look-again':
+    case 'filter-more':
       open.current?.lookAgain();
       break;
     case 'export-log':

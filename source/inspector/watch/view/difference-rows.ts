@@ -1,5 +1,3 @@
-/** Draws the differences between two values. */
-
 import { cellWidth } from '../../../base/text/cells.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Row, Tone } from '../../../base/text/row.js';

@@ -1,5 +1,3 @@
-/** Draws the list of rules that fold noise. */
-
 import { fit, fitRight, wrap } from '../../../base/text/cells.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';

@@ -1,5 +1,3 @@
-/** The Watch pane: its title, the log, and its notes. */
-
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { cellWidth, cutMiddle, wrap } from '../../../base/text/cells.js';
 import { byteSize, formatCount, formatNumber, perSecond } from '../../../base/text/quantities.js';

@@ -1,5 +1,3 @@
-/** Draws the table of what changes most. */
-
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { cellWidth, fitMiddle, fitRight } from '../../../base/text/cells.js';
 import { byteSize, formatNumber, perSecond, sparkline } from '../../../base/text/quantities.js';

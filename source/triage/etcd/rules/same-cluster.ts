@@ -13,20 +13,20 @@ const revisionSlack = 1_000;
 export const isFarBelow = (revision: number, seen: number): boolean => revision + revisionSlack < seen;
 
 /**
- * Says whether the cluster is not the one that was seen before at the same members: `anew` when it has another id,
+ * Says whether the cluster is not the one that was seen before at the same members: `re-initialized` when it has another id,
  * `older` when its data went back.
  */
 export function findReplacement(
   evidence: ClusterEvidence,
   seen: Pick<SeenCluster, 'clusterId' | 'revision'> & Partial<Pick<SeenCluster, 'seenAtMs'>>,
-): 'anew' | 'older' | undefined {
+): 're-initialized' | 'older' | undefined {
   const { clusterId, isUndecided, quorumRead } = evidence;
   if (clusterId === undefined || isUndecided) {
     return undefined;
   }
   if (seen.clusterId !== undefined && clusterId !== seen.clusterId) {
     // A rescue is no accident. It is reported only if it has left out revisions that were seen.
-    return (findRescuedRevision(clusterId) ?? -1) >= seen.revision ? undefined : 'anew';
+    return (findRescuedRevision(clusterId) ?? -1) >= seen.revision ? undefined : 're-initialized';
   }
   // Without a quorum, the members with the newest data may be silent.
   if (!quorumRead.known) {
@@ -69,7 +69,7 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict[] 
       severity: 'critical',
       subject: wholeCluster,
       title:
-        replacement === 'anew'
+        replacement === 're-initialized'
           ? `the cluster was re-initialized: the previous one had revision ${before}, this one has ${now}`
           : `the data went back from revision ${before} to ${now}`,
       why: 'if nobody did this on purpose, data is lost although etcd is healthy: Kubernetes no longer knows its objects, and kubelets terminate pods that it does not know',

@@ -45,7 +45,7 @@ const facts = { contextName: 'prod-a', source: 'flags', writable: false, endpoin
 const started: MembersEvent = { type: 'session-started', facts, nowMs: 0 };
 const second = (nowMs: number): MembersEvent => ({ type: 'second-passed', nowMs });
 const looked = (evidence: ClusterEvidence, nowMs: number): MembersEvent => ({
-  type: 'looked',
+  type: 'probed',
   evidence,
   nowMs,
 });
@@ -65,46 +65,48 @@ const [well] = series(membersOf(3));
 assert.ok(well);
 
 test('the first look begins with the session, the next one two seconds after the last one ended', () => {
-  assert.deepEqual(after([started]).effects, ['look']);
+  assert.deepEqual(after([started]).effects, ['probe']);
   const waiting = after([started, second(1_000), second(60_000)]);
-  assert.deepEqual(waiting.effects, ['look'], 'no second look while one is under way');
+  assert.deepEqual(waiting.effects, ['probe'], 'no second probe while one is under way');
   const { state } = after([started, looked(well, 5_000)]);
   assert.deepEqual(after([second(6_000)], state).effects, []);
-  assert.deepEqual(after([second(7_000)], state).effects, ['look']);
+  assert.deepEqual(after([second(7_000)], state).effects, ['probe']);
 });
 
 test('a look that is asked for comes at once, or right after the one under way', () => {
   const { state } = after([started, looked(well, 5_000)]);
-  assert.deepEqual(after([{ type: 'refresh-members' }], state).effects, ['look']);
+  assert.deepEqual(after([{ type: 'refresh-members' }], state).effects, ['probe']);
   const during = after([started, { type: 'refresh-members' }, looked(well, 5_000), second(5_001)]);
-  assert.deepEqual(during.effects, ['look', 'look']);
+  assert.deepEqual(during.effects, ['probe', 'probe']);
 });
 
 test('a look that is asked for, and one after a reconnect, read the certificates again', () => {
   const { state } = after([started, looked(well, 5_000)]);
   const rereads = (event: MembersEvent) =>
-    reduceMembers(state, event).effects.map((effect) => effect.type === 'look' && effect.rereadsCertificates);
+    reduceMembers(state, event).effects.map(
+      (effect) => effect.type === 'probe' && effect.rereadsCertificates,
+    );
   assert.deepEqual(rereads({ type: 'refresh-members' }), [true]);
   const ready = { kind: 'ready', endpoint: 'https://10.0.0.241:2379' } as const;
   assert.deepEqual(rereads({ type: 'connection-changed', state: ready, nowMs: 6_000 }), [true]);
   assert.deepEqual(rereads(second(60_000)), [false]);
 });
 
-test('while nobody responds the looks grow rarer, up to half a minute; a connection ends the wait', () => {
+test('while nobody responds the probes grow rarer, up to half a minute; a connection ends the wait', () => {
   const nobody = clusterOf([silentMember(1), silentMember(2), silentMember(3)]);
   let state = after([started]).state;
   const gaps: number[] = [];
   let nowMs = 0;
   for (let round = 0; round < 6; round += 1) {
     state = after([looked(nobody, nowMs)], state).state;
-    gaps.push(state.nextLookMs - nowMs);
-    nowMs = state.nextLookMs;
+    gaps.push(state.nextProbeMs - nowMs);
+    nowMs = state.nextProbeMs;
     state = after([second(nowMs)], state).state;
   }
   assert.deepEqual(gaps, [3_500, 7_500, 15_500, 29_500, 29_500, 29_500]);
   state = after([looked(nobody, nowMs)], state).state;
   const ready = { kind: 'ready', endpoint: 'https://10.0.0.241:2379' } as const;
-  assert.deepEqual(after([{ type: 'connection-changed', state: ready, nowMs }], state).effects, ['look']);
+  assert.deepEqual(after([{ type: 'connection-changed', state: ready, nowMs }], state).effects, ['probe']);
 });
 
 test('every look is judged once for all panes; the first one tells of no changes', () => {
@@ -186,7 +188,7 @@ test('the cursor stays within the members', () => {
 test('a cluster where nothing happens is looked at less often, until something does', () => {
   const [still, moved] = series(membersOf(3), [withStatus(1, { revision: 7 }), ...membersOf(3).slice(1)]);
   assert.ok(still !== undefined && moved !== undefined);
-  const waits = (state: MembersState, nowMs: number) => state.nextLookMs - nowMs;
+  const waits = (state: MembersState, nowMs: number) => state.nextProbeMs - nowMs;
   const first = after([started, looked(still, 0), looked(still, 10_000)]);
   assert.equal(waits(first.state, 10_000), 1_500);
   const quiet = after([looked(still, 20_000)], first.state);
@@ -199,12 +201,12 @@ test('while a member does not respond, the others are looked at as often as ever
   const [lost] = series([...membersOf(3).slice(1), silentMember(3)]);
   assert.ok(lost !== undefined);
   const { state } = after([started, looked(lost, 0), looked(lost, 60_000)]);
-  assert.equal(state.nextLookMs - 60_000, 1_500);
+  assert.equal(state.nextProbeMs - 60_000, 1_500);
 });
 
 test('who may ask nothing is answered, and soon told when that changes', () => {
   const [refused] = series([silentMember(1, 'not-permitted'), silentMember(2, 'not-permitted')]);
   assert.ok(refused !== undefined);
   const { state } = after([started, looked(refused, 0), looked(refused, 10_000), looked(refused, 60_000)]);
-  assert.equal(state.nextLookMs - 60_000, 4_500);
+  assert.equal(state.nextProbeMs - 60_000, 4_500);
 });

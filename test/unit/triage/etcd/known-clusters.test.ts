@@ -61,7 +61,7 @@ test('a cluster is another one by its id, or when its revision went far back wit
   assert.equal(findReplacement(evidence, seen(40_000)), undefined);
   assert.equal(findReplacement(evidence, seen(50_900)), undefined, 'a member may lag');
   assert.equal(findReplacement(evidence, seen(90_000)), 'older');
-  assert.equal(findReplacement(evidence, seen(1, 5n)), 'anew');
+  assert.equal(findReplacement(evidence, seen(1, 5n)), 're-initialized');
   const why = { reason: 'timeout', message: 'no response' } as const;
   const silent = clusterOf(membersOf(3), { quorumRead: { known: false, why } });
   assert.equal(findReplacement(silent, seen(90_000_000)), undefined);

@@ -115,7 +115,7 @@ test('after the last problem the cursor goes to the ok findings, and no further'
 });
 
 test('a new look and the change to the actions are intents for others', () => {
-  assert.deepEqual(reduceTriage(initialTriage, { type: 'look-again' }).intents, [
+  assert.deepEqual(reduceTriage(initialTriage, { type: 'check-again' }).intents, [
     { type: 'refresh-members' },
   ]);
   assert.deepEqual(reduceTriage(initialTriage, { type: 'show-actions' }).intents, [
@@ -159,7 +159,7 @@ test('comparing data: the cost is offered first, then it runs, and its result is
   const ended = reduceTriage(running.state, { type: 'comparison-ended', dataCheck });
   assert.deepEqual(ended.intents, [{ type: 'data-compared', dataCheck }]);
 
-  const looked = { type: 'looked', evidence, nowMs: 0 } as const;
+  const looked = { type: 'probed', evidence, nowMs: 0 } as const;
   const first = reduceMembers(initialMembers, looked).state;
   const compared = reduceMembers(first, { type: 'data-compared', dataCheck }).state;
   const later = reduceMembers(compared, looked).state;

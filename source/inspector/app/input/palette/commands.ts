@@ -1,5 +1,3 @@
-/** Collects every command of the palette. */
-
 import type { Binding } from '../../../keymap/binding.js';
 import { keyLabels } from '../../../keymap/labels.js';
 import {
