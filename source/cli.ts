@@ -58,8 +58,6 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
     debugLog?.event('command', { name: command.name, arguments: rest.length });
     return command.run({ operands: [], flags: new Map(), rest, io });
   }
-  // The title replaces the arguments in `ps`, where other users could read a password or a value.
-  process.title = 'etcdscope';
   const specs = [...command.flags, ...(command.connects ? connectionFlags : []), ...informationFlags];
   const { operands, flags, repeated } = parseArguments(rest, specs);
   debugLog?.event('command', describeCommandLine(command, specs, { operands, flags }));

@@ -1,5 +1,7 @@
-import yargsParser from 'yargs-parser';
+import meow, { type AnyFlags } from 'meow';
+import { errorMessage } from '../../node-core/ports/error-message.js';
 import { safeText } from '../base/text/safe-text.js';
+import { dropPeriod } from '../base/text/sentence.js';
 import { type FlagSpec, type FlagValues, UsageError } from './shared/command.js';
 import { findNearestWord } from './shared/nearest-word.js';
 
@@ -19,7 +21,7 @@ export function parseArguments(argv: readonly string[], specs: readonly FlagSpec
   const known = new Map(specs.map((spec) => [camelCase(spec.name), spec]));
   const flags = new Map<string, string | boolean>();
   const repeated = new Map<string, readonly string[]>();
-  for (const [key, value] of parsed.flags) {
+  for (const [key, value] of Object.entries(parsed.flags)) {
     // The parser takes `--no-headers` for `--headers` that is off.
     const negated = value === false ? known.get(camelCase(`no-${key}`)) : undefined;
     const spec = negated ?? known.get(key);
@@ -65,7 +67,7 @@ export function areAllKnown(argv: readonly string[], specs: readonly FlagSpec[])
   return argv.every((argument) => !argument.startsWith('-') || known.has(argument.replace(/=.*/su, '')));
 }
 
-/** Writes `--file -` as `--file=-`, because the parser takes a dash alone for an operand. */
+/** Writes `--file -` as `--file=-`, because meow takes a dash alone for an operand. */
 function joinDashValues(argv: readonly string[], specs: readonly FlagSpec[]): readonly string[] {
   const takesValue = new Set(
     specs
@@ -84,28 +86,30 @@ function joinDashValues(argv: readonly string[], specs: readonly FlagSpec[]): re
   return joined;
 }
 
-/** Accepts unknown flags, too. @returns the flags by their long names in camel case */
 function parseLoosely(argv: readonly string[], specs: readonly FlagSpec[]) {
-  const single = specs.filter(({ isRepeatable }) => isRepeatable !== true);
-  const namesOf = (type: FlagSpec['type']) =>
-    single.filter((spec) => spec.type === type).map(({ name }) => name);
-  const shorts = new Map(specs.flatMap(({ name, short }) => (short === undefined ? [] : [[short, name]])));
-  const { _: operands, ...given } = yargsParser([...joinDashValues(argv, specs)], {
-    string: ['_', ...namesOf('string')],
-    boolean: namesOf('boolean'),
-    array: specs
-      .filter((spec) => !single.includes(spec))
-      .map(({ name, type }) => ({ key: name, [type]: true })),
-    // The parser accepts `--dryRun` for `--dry-run`, but only an alias gives it the type of the flag.
-    alias: Object.fromEntries([...shorts, ...specs.map(({ name }) => [camelCase(name), name])]),
-    configuration: { 'greedy-arrays': false, 'parse-numbers': false, 'strip-dashed': true },
-  });
-  const flags = new Map<string, unknown>(Object.entries(given).filter(([key]) => !shorts.has(key)));
-  const twice = single.find(({ name }) => Array.isArray(flags.get(camelCase(name))));
-  if (twice !== undefined) {
-    throw new UsageError(`the flag --${twice.name} can only be set once`);
+  const flags: Record<string, AnyFlags[string]> = {};
+  for (const spec of specs) {
+    flags[camelCase(spec.name)] = {
+      type: spec.type,
+      isMultiple: spec.isRepeatable === true,
+      ...(spec.short === undefined ? {} : { shortFlag: spec.short }),
+      ...(spec.formerName === undefined ? {} : { aliases: [camelCase(spec.formerName)] }),
+    };
   }
-  return { input: operands.map(String), flags };
+  try {
+    return meow('', {
+      importMeta: import.meta,
+      pkg: { name: 'etcdscope' },
+      argv: joinDashValues(argv, specs),
+      flags,
+      autoHelp: false,
+      autoVersion: false,
+      description: false,
+      booleanDefault: undefined,
+    });
+  } catch (error) {
+    throw new UsageError(describeParserError(error));
+  }
 }
 
 function checkValue(spec: FlagSpec, value: unknown): string | boolean {
@@ -135,3 +139,9 @@ function describeUnknownFlag(key: string, specs: readonly FlagSpec[]): string {
 function camelCase(name: string): string {
   return name.replace(/-([a-z0-9])/gu, (_, letter: string) => letter.toUpperCase());
 }
+
+/** meow writes a sentence, and names flags in camel case. */
+const describeParserError = (error: unknown): string =>
+  dropPeriod(errorMessage(error))
+    .replace(/^./u, (letter) => letter.toLowerCase())
+    .replace(/--\w+/gu, (flag) => flag.replace(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`));
