@@ -1,6 +1,6 @@
-import { randomUUID } from 'node:crypto';
 import { type FileHandle, link, lstat, open, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { loadCrypto } from '../lazy-builtins.js';
 
 /** Windows cannot fsync a directory. Its file systems keep names in their journal. */
 const namesNeedSync = process.platform !== 'win32';
@@ -17,7 +17,7 @@ export async function writeFileAtomically<T>(
   place: 'new' | 'replace',
   fill: (file: FileHandle) => Promise<T>,
 ): Promise<T> {
-  const draft = `${path}.${randomUUID()}.part`;
+  const draft = `${path}.${loadCrypto().randomUUID()}.part`;
   const file = await open(draft, 'wx', 0o600);
   try {
     await removeAbandonedDrafts(path, (await file.stat()).mtimeMs);

@@ -1,7 +1,8 @@
 /** Explains a failed connection. */
 
 import { connect as connectTcp, type Socket } from 'node:net';
-import { connect as connectTls, type TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
+import { loadTls } from '../../base/lazy-builtins.js';
 import type { ConnectFailure } from './connect-failure.js';
 import type { EndpointAddress } from './endpoint-address.js';
 import type { ClientEnvironment } from './environment.js';
@@ -125,7 +126,7 @@ function describeNonHttp2(received: Buffer): ConnectFailure {
  * With TLS 1.3 a server refuses the client certificate only after the handshake, so HTTP/2 is tried as well.
  */
 function shakeHands(socket: Socket, options: ProbeOptions, finish: Finish): void {
-  const secured: TLSSocket = connectTls({
+  const secured: TLSSocket = loadTls().connect({
     ...handshakeOptions(options.secure, options.address),
     rejectUnauthorized: false,
     socket,

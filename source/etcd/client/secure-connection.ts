@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
-import { type ConnectionOptions, createSecureContext, type SecureContext } from 'node:tls';
+import type { ConnectionOptions, SecureContext } from 'node:tls';
 import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { loadTls } from '../../base/lazy-builtins.js';
 import type { ConnectOptions, TlsOptions } from '../connect/options.js';
 import type { EndpointAddress } from './endpoint-address.js';
 import { EtcdError } from './errors.js';
@@ -55,7 +56,7 @@ function isSame(one: TlsOptions, other: TlsOptions | undefined): boolean {
 
 function secureContext(tls: TlsOptions | undefined): SecureContext {
   try {
-    return createSecureContext({
+    return loadTls().createSecureContext({
       ca: tls?.ca ?? [...readSystemAuthorities()],
       cert: tls?.certificate,
       key: tls?.key,

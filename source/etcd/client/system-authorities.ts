@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
-import * as tls from 'node:tls';
+import { loadTls } from '../../base/lazy-builtins.js';
 
 /**
  * Files in which distributions keep the trusted authorities. etcdctl reads the same ones (Go: crypto/x509).
@@ -29,7 +29,7 @@ export function readSystemAuthorities(
   const named = environment['SSL_CERT_FILE'] || environment['SSL_CERT_DIR'];
   const system =
     process.platform === 'linux' || named ? readAuthorityFiles(environment) : readPlatformAuthorities();
-  const found = system.length > 0 || named ? system : tls.rootCertificates;
+  const found = system.length > 0 || named ? system : loadTls().rootCertificates;
   const extra = environment['NODE_EXTRA_CA_CERTS'];
   return [...new Set([...found, ...(extra ? readCertificates(extra) : [])])];
 }
@@ -46,6 +46,7 @@ function readAuthorityFiles(environment: Readonly<Record<string, string | undefi
 
 /** Reads the certificate store of macOS or Windows, if this Node can. */
 function readPlatformAuthorities(): readonly string[] {
+  const tls = loadTls();
   return 'getCACertificates' in tls ? tls.getCACertificates('system') : [];
 }
 

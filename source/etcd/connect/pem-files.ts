@@ -1,7 +1,8 @@
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import type { KeyObject, X509Certificate } from 'node:crypto';
 import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { plainPem, textOfFile } from '../../../node-core/ports/text-file.js';
 import { errorCode } from '../../base/files/error-code.js';
+import { loadCrypto } from '../../base/lazy-builtins.js';
 import { ConnectionError, type ConnectionFault } from './connection-error.js';
 import type { Setting } from './flags.js';
 
@@ -124,7 +125,7 @@ export function parseCertificates(
   const blocks = textOfFile(bytes).match(certificateBlock) ?? [];
   try {
     if (blocks.length > 0) {
-      return blocks.map((block) => new X509Certificate(block));
+      return blocks.map((block) => new (loadCrypto().X509Certificate)(block));
     }
   } catch {
     // Reported below, like a file without any certificate.
@@ -140,7 +141,7 @@ function parsePrivateKey(bytes: Buffer, setting: NamedFile): KeyObject {
     throw new ConnectionError(`${where} has a passphrase: give a key without one, which etcdctl needs, too.`);
   }
   try {
-    return createPrivateKey(bytes);
+    return loadCrypto().createPrivateKey(bytes);
   } catch {
     throw new ConnectionError(
       `${where} holds no PEM private key: give a file with -----BEGIN … PRIVATE KEY----- in it.`,
