@@ -6,6 +6,12 @@ import { Ticker } from './ticker.js';
 
 /** Shortest time between two updates of the screen that no key press caused, in milliseconds. */
 const tickMs = 100;
+/**
+ * The same time in a flood: when a tick brings more changes than a screen has rows. Every frame then replaces the
+ * whole log, which nobody can read, and a key press would mostly wait for such a frame.
+ */
+const floodTickMs = 250;
+const floodChanges = 60;
 
 /**
  * Common times at which everything that follows changes reports them. The screen is then drawn once for all,
@@ -28,6 +34,11 @@ class SharedTicks {
     if (this.#waiting.size === 1) {
       queueMicrotask(() => this.#ticker.schedule());
     }
+  }
+
+  /** Sets the time until the next tick by the number of changes that this one has brought. */
+  pace(changes: number): void {
+    this.#ticker.intervalMs = changes < floodChanges ? tickMs : floodTickMs;
   }
 
   cancel(callback: () => void): void {

@@ -3,14 +3,15 @@ import type { Services } from './services.js';
 /** Runs a callback at most once in each interval. After a quiet interval it runs at once. */
 export class Ticker {
   readonly #services: Services;
-  readonly #intervalMs: number;
+  /** A change applies from the next `schedule` on. */
+  intervalMs: number;
   readonly #run: () => void;
   #ranMs = Number.NEGATIVE_INFINITY;
   #cancel: (() => void) | undefined;
 
   constructor(services: Services, intervalMs: number, run: () => void) {
     this.#services = services;
-    this.#intervalMs = intervalMs;
+    this.intervalMs = intervalMs;
     this.#run = run;
   }
 
@@ -18,7 +19,7 @@ export class Ticker {
     if (this.#cancel !== undefined) {
       return;
     }
-    const delayMs = this.#ranMs + this.#intervalMs - this.#services.nowMs();
+    const delayMs = this.#ranMs + this.intervalMs - this.#services.nowMs();
     if (delayMs <= 0) {
       this.runNow();
     } else {

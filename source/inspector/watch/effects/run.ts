@@ -34,6 +34,7 @@ class LoggedWatch {
   #since: LogBeginning | undefined;
   #stream: WatchStream = { kind: 'starting' };
   #wasLive = false;
+  #changesSinceTick = 0;
   #cancelWatch: () => void = () => {};
 
   constructor(services: Services, dispatch: Dispatch) {
@@ -67,6 +68,7 @@ class LoggedWatch {
   close(): void {
     this.#cancelWatch();
     this.#ticks.cancel(this.#tick);
+    this.#ticks.pace(0);
   }
 
   #take(message: WatchMessage): void {
@@ -76,6 +78,7 @@ class LoggedWatch {
         this.#created(message.revision, message.endpoint, atMs);
         break;
       case 'events':
+        this.#changesSinceTick += message.events.length;
         for (const event of message.events) {
           this.#add(event, message.receivedMs);
         }
@@ -144,6 +147,8 @@ class LoggedWatch {
   }
 
   readonly #tick = (): void => {
+    this.#ticks.pace(this.#changesSinceTick);
+    this.#changesSinceTick = 0;
     this.#dispatch({ type: 'watch-ticked', log: this.#log, stream: this.#stream });
   };
 }

@@ -51,7 +51,7 @@ function put(key: string, value: Uint8Array, version = 2): Event {
 const everybodyHeard = (): Promise<void> => Promise.resolve();
 
 describe('the watch effect', () => {
-  test('tells the first change at once, and a flood ten times a second', async () => {
+  test('tells the first change at once, and a flood four times a second', async () => {
     const { client, open, advance, ticks, log } = session();
     open('');
     const flood = (count: number) => {
@@ -67,7 +67,7 @@ describe('the watch effect', () => {
       await everybodyHeard();
       advance(10);
     }
-    assert.equal(ticks(), 11);
+    assert.equal(ticks(), 5);
     assert.equal(log().changes, 10_001);
   });
 

@@ -32,4 +32,20 @@ test('all who have something to tell tell it at the same moment', async () => {
   await Promise.resolve();
   while (clock.runNext(2_000)) {}
   assert.deepEqual(told.slice(2), ['tree 1100']);
+
+  for (const [changes, intervalMs] of [
+    [1_000, 250],
+    [5, 100],
+  ] as const) {
+    ticks.pace(changes);
+    while (clock.runNext(clock.nowMs() + 1_000)) {}
+    const startMs = clock.nowMs();
+    told.length = 0;
+    for (const callback of [tree, log]) {
+      ticks.schedule(callback);
+      await Promise.resolve();
+    }
+    while (clock.runNext(startMs + 1_000)) {}
+    assert.deepEqual(told, [`tree ${startMs}`, `log ${startMs + intervalMs}`], 'a flood is drawn less often');
+  }
 });
