@@ -19,6 +19,10 @@ test('the help of every command lists all its exit codes', async () => {
   for (const command of (await loadCommands()).filter(({ raw }) => raw !== true)) {
     const [, section = ''] = /\nExit codes\n(.*?)\n\n/su.exec(commandHelp(command, [], undefined)) ?? [];
     const listed = new Set(section.split('\n').map((line) => line.trim().split(' ')[0]));
-    assert.deepEqual([...listed], ['0', '1', ...(ownCodes[command.name] ?? []), '64', '128+N'], command.name);
+    assert.deepEqual(
+      [...listed],
+      ['0', '1', ...(ownCodes[command.name] ?? []), '64', '74', '128+N'],
+      command.name,
+    );
   }
 });
