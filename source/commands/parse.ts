@@ -26,7 +26,7 @@ export function parseArguments(argv: readonly string[], specs: readonly FlagSpec
     const negated = value === false ? known.get(camelCase(`no-${key}`)) : undefined;
     const spec = negated ?? known.get(key);
     if (spec === undefined) {
-      throw new UsageError(describeUnknownFlag(key, specs));
+      throw new UsageError(describeUnknownFlag(key, argv, specs));
     }
     if (Array.isArray(value)) {
       const values = value.map((each) => String(checkValue(spec, each)));
@@ -125,9 +125,12 @@ function checkValue(spec: FlagSpec, value: unknown): string | boolean {
   return value;
 }
 
-function describeUnknownFlag(key: string, specs: readonly FlagSpec[]): string {
+function describeUnknownFlag(key: string, argv: readonly string[], specs: readonly FlagSpec[]): string {
   const name = key.replace(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`);
-  const dashed = name.length === 1 ? `-${name}` : `--${name}`;
+  // The parser has changed the case of long flags.
+  const letters = (text: string): string => text.replaceAll(/[-_]|=.*/gsu, '').toLowerCase();
+  const typed = argv.find((each) => each.startsWith('--') && letters(each) === letters(key));
+  const dashed = key.length === 1 ? `-${key}` : (typed?.replace(/=.*/su, '') ?? `--${name}`);
   const near = findNearestWord(
     name,
     specs.map((spec) => spec.name),

@@ -48,6 +48,8 @@ test('bad flags get one sentence that says what to write', () => {
   refused(['--output', 'json'], /unknown flag --output; see --help/);
   refused(['--nonsense-flag'], /unknown flag --nonsense-flag; see --help/);
   refused(['-z'], /unknown flag -z/);
+  refused(['-W', 'json'], /unknown flag -W;/);
+  refused(['--VALUEZ=secret'], /unknown flag --VALUEZ;/);
   refused(['--endpoints'], /--endpoints needs a value: --endpoints URL/);
   refused(['-w', 'yaml'], /--write-out cannot be yaml; use one of table, json/);
   refused(['-w', 'json', '-w', 'table'], /once/);
