@@ -1,6 +1,7 @@
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
+import { cutEnd } from '../../base/text/cells.js';
 import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
@@ -122,7 +123,7 @@ function tableValue(kv: KeyValue, options: PrintOptions): string {
   const start = kv.value.subarray(0, tableValueCharacters * 4);
   const isObject = describeValue(kv.value).kind !== 'text';
   const value = isObject ? previewText('', start, kv.value.length) : safeText(start);
-  return value.length > tableValueCharacters ? `${value.slice(0, tableValueCharacters - 1)}…` : value;
+  return cutEnd(value, tableValueCharacters);
 }
 
 const lineEnd = Buffer.from('\n');

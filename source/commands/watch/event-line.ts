@@ -1,4 +1,5 @@
 import { toBytes } from '../../base/bytes/byte-string.js';
+import { cutEnd } from '../../base/text/cells.js';
 import { byteSize, clockTimeMs, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { findIdentifyingValue } from '../../keyspace/watch/changed-object.js';
@@ -33,7 +34,7 @@ function formatPreview(change: LoggedChange): string {
     return `${byteSize(change.size)}, masked`;
   }
   const text = previewText(change.key, change.head, change.size);
-  const cut = text.length > previewCharacters ? `${text.slice(0, previewCharacters)}…` : text;
+  const cut = cutEnd(text, previewCharacters + 1);
   return `${byteSize(change.size)}  ${cut}`;
 }
 
