@@ -8,12 +8,18 @@ import { describeCommandLine, startDebugLog } from './commands/debug-flag.js';
 import { inspectFlags } from './commands/inspect-flags.js';
 import { areAllKnown, findCommandName, parseArguments } from './commands/parse.js';
 import { commandEntries, findCommand, loadCommands, loadInspector } from './commands/registry.js';
-import { type Command, type CommandIo, type FlagSpec, UsageError } from './commands/shared/command.js';
+import {
+  type Command,
+  type CommandIo,
+  type FlagSpec,
+  type Invocation,
+  UsageError,
+} from './commands/shared/command.js';
 import { connectionFlags } from './commands/shared/connection-flags.js';
 import { informationFlags } from './commands/shared/information-flags.js';
 import { findNearestWord } from './commands/shared/nearest-word.js';
 import { write } from './commands/shared/output/write.js';
-import { lostOutputExitCode, processIo, Stopped } from './process-io.js';
+import { findLostOutput, processIo, Stopped } from './process-io.js';
 
 /** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
 const usageExitCode = 64;
@@ -25,11 +31,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   exitOnUnhandledError('uncaughtException');
   exitOnUnhandledError('unhandledRejection');
   try {
-    const exitCode = await runCommandLine(await startDebugLog(argv, io), io);
-    // A command that runs until it is stopped, such as `watch`, takes every stop for a success.
-    const { reason } = io.signal;
-    const isOutputLost = reason instanceof Stopped && reason.exitCode === lostOutputExitCode;
-    return isOutputLost ? await reportError(reason, io) : exitCode;
+    return await runCommandLine(await startDebugLog(argv, io), io);
   } catch (error) {
     return reportError(error, io);
   }
@@ -73,7 +75,24 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
     return 0;
   }
   checkOperands(command, operands);
-  return command.run({ operands, flags, repeated, rest, io });
+  return runCommand(command, { operands, flags, repeated, rest, io });
+}
+
+/**
+ * A command whose output is lost may have no verdict, and may not have made its change. So it fails whatever it
+ * returns, unless it only lists something and its reader has had enough.
+ */
+async function runCommand(command: Command, invocation: Invocation): Promise<number> {
+  const running = command.run(invocation);
+  await Promise.allSettled([running]);
+  const stop = findLostOutput(invocation.io);
+  if (stop === undefined) {
+    return running;
+  }
+  if (stop.output === 'closed' && command.isListing?.(invocation.operands) === true) {
+    return 0;
+  }
+  throw stop;
 }
 
 async function helpText(command: Command, { stdout: { columns } }: CommandIo): Promise<string> {
@@ -146,22 +165,13 @@ function checkOperands(command: Command, operands: readonly string[]): void {
 
 /** Prints an error as one sentence on stderr. @returns the exit code */
 async function reportError(error: unknown, io: CommandIo): Promise<number> {
-  if (isClosedPipe(error)) {
-    return 0;
-  }
   const { reason } = io.signal;
   if (reason instanceof Stopped) {
-    debugLog?.event('stopped', { reason: reason.message === '' ? 'output closed' : reason.message });
+    debugLog?.event('stopped', { reason: reason.message });
     debugLog?.error('error', error);
-    const text = reason.message === '' ? '' : `etcdscope: ${reason.message}\n`;
-    await write(io.stderr, text).catch(() => undefined);
+    await write(io.stderr, `etcdscope: ${reason.message}\n`).catch(() => undefined);
     return reason.exitCode;
   }
   await write(io.stderr, `etcdscope: ${explainError(error)}\n`).catch(() => undefined);
   return error instanceof UsageError ? usageExitCode : failureExitCode;
-}
-
-/** Returns true when the reader of the output has closed the pipe, as `| head` does. */
-function isClosedPipe(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'EPIPE';
 }

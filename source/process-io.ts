@@ -3,33 +3,40 @@ import { ExpectedError } from '../node-core/ports/expected-error.js';
 import type { CommandIo } from './commands/shared/command.js';
 
 /** EX_IOERR of sysexits. It differs from the verdicts of `triage` and `diff`. */
-export const lostOutputExitCode = 74;
+const writeErrorExitCode = 74;
 
 /** The `reason` of `CommandIo.signal` when a command is stopped from outside. */
 export class Stopped extends ExpectedError {
   override readonly name = 'Stopped';
   /** The exit code of a command that could not finish: 128 plus the signal's number, as in shells. */
   readonly exitCode: number;
+  /** Set when the output is lost. `closed`: the reader of stdout has had enough, as `| head` does. */
+  readonly output: 'closed' | 'failed' | undefined;
 
-  private constructor(message: string, exitCode: number) {
+  private constructor(message: string, exitCode: number, output?: Stopped['output']) {
     super(message);
     this.exitCode = exitCode;
+    this.output = output;
   }
 
   static bySignal(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP'): Stopped {
     return new Stopped(`stopped by ${signal}`, 128 + constants.signals[signal]);
   }
 
-  /** The reader of the output has closed the pipe, as `| head` does. This is not an error. */
-  static byReader(): Stopped {
-    return new Stopped('', 0);
-  }
-
-  /** The output is lost, as on a full disk. */
-  static byWriteError(name: string, error: Error): Stopped {
+  /** A write to stdout or stderr has failed. A closed pipe gives the exit code of SIGPIPE. */
+  static byOutput(name: 'stdout' | 'stderr', error: NodeJS.ErrnoException): Stopped {
+    if (error.code === 'EPIPE' || error.code === 'ECONNRESET') {
+      const message = `stopped, because the reader of ${name} has closed the pipe: let it read to the end, or redirect to a file`;
+      return new Stopped(message, 128 + constants.signals.SIGPIPE, name === 'stdout' ? 'closed' : 'failed');
+    }
     const message = `cannot write to ${name} (${error.message}): the output is incomplete; redirect it elsewhere`;
-    return new Stopped(message, lostOutputExitCode);
+    return new Stopped(message, writeErrorExitCode, 'failed');
   }
+}
+
+/** Returns the stop that lost output has caused, if there is one. */
+export function findLostOutput({ signal: { reason } }: CommandIo): Stopped | undefined {
+  return reason instanceof Stopped && reason.output !== undefined ? reason : undefined;
 }
 
 /** The process's own streams, environment, clock and signals. */
@@ -42,8 +49,7 @@ export function processIo(): CommandIo {
   // Without a listener, a closed pipe would end the process with a stack trace.
   for (const name of ['stdout', 'stderr'] as const) {
     process[name].on('error', (error: NodeJS.ErrnoException) => {
-      const isReaderGone = process[name].isTTY || error.code === 'EPIPE' || error.code === 'ECONNRESET';
-      stop.abort(isReaderGone ? Stopped.byReader() : Stopped.byWriteError(name, error));
+      stop.abort(process[name].isTTY ? Stopped.bySignal('SIGHUP') : Stopped.byOutput(name, error));
     });
   }
   return {

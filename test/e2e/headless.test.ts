@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { connect } from '../support/etcd/connect.js';
@@ -7,8 +8,9 @@ import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../support/etcd/etc
 import { parseEtcdctl } from '../support/etcd/etcdctl-json.js';
 import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
 import { eventually } from '../support/eventually.js';
+import { temporaryDirectory } from '../support/node-core/temporary-backend.js';
 import { bundle } from '../support/program/bundle.js';
-import { runProgram } from '../support/program/run-program.js';
+import { runProgram, startProgram } from '../support/program/run-program.js';
 import { openTerminal } from '../support/program/terminal.js';
 
 /** Runs a command, which must succeed, and returns its JSON output. */
@@ -245,8 +247,7 @@ test('output to a full disk is a failure', async (t) => {
   if (!haveEtcd(t, '3.4')) {
     return;
   }
-  const etcd = await startEtcd({ version: '3.4' });
-  t.after(() => etcd.stop());
+  const etcd = await oneEtcd(t, '3.4');
   await connect(t, { endpoints: etcd.endpoints }).kv.put({ key: Buffer.from('/a'), value: Buffer.from('1') });
   for (const line of ['get /a', 'status', 'triage', 'watch /a --rev 1', 'diff /a --from 1', '--version']) {
     const args = ['-c', `exec "$@" ${line} >/dev/full`, 'sh', process.execPath, bundle, ...endpoints(etcd)];
@@ -254,4 +255,57 @@ test('output to a full disk is a failure', async (t) => {
     assert.equal(code, 74, `${line}: ${stderr}`);
     assert.match(stderr, /cannot write to stdout \(ENOSPC.*incomplete/u);
   }
+});
+
+test('a closed pipe ends a listing with 0, and never a verdict or a change', async (t) => {
+  if (!haveEtcd(t, '3.4')) {
+    return;
+  }
+  const etcd = await oneEtcd(t, '3.4');
+  await connect(t, { endpoints: etcd.endpoints }).kv.put({ key: Buffer.from('/a'), value: Buffer.from('1') });
+  const env = { HOME: temporaryDirectory(t) };
+  const runUnread = (line: string) => {
+    const program = startProgram([...line.split(' '), ...endpoints(etcd)], { env });
+    program.closeStdout();
+    return program.finished;
+  };
+  for (const line of ['get /a', 'tree', 'members']) {
+    assert.deepEqual(await runUnread(line), { code: 0, stdout: '', stderr: '' }, line);
+  }
+  for (const line of ['status', 'health', 'triage', 'diff /a --from 1', 'put /b 1 --yes', 'del /a --yes']) {
+    const { code, stderr } = await runUnread(line);
+    assert.equal(code, 141, `${line}: ${stderr}`);
+    assert.match(stderr, /^etcdscope: stopped, because the reader of stdout has closed the pipe.*\n$/u, line);
+  }
+});
+
+test('get says that its output is incomplete when a compaction overtakes it', async (t) => {
+  if (!haveEtcd(t, '3.4')) {
+    return;
+  }
+  const etcd = await oneEtcd(t, '3.4');
+  const { kv } = connect(t, { endpoints: etcd.endpoints });
+  const put = (index: number) => kv.put({ key: Buffer.from(`/${index}`), value: Buffer.alloc(20_000, 'v') });
+  await Promise.all(Array.from({ length: 200 }, (_, index) => put(index)));
+  const get = spawn(process.execPath, [bundle, 'get', '--prefix', '/', ...endpoints(etcd)]);
+  // The first page is larger than a pipe, so the program waits until it is read.
+  await once(get.stdout, 'readable');
+  await kv.compact({ revision: (await put(0)).header?.revision ?? 0 });
+  const [, stderr, [code]] = await Promise.all([
+    get.stdout.toArray(),
+    get.stderr.toArray(),
+    once(get, 'close'),
+  ]);
+  assert.equal(code, 1);
+  assert.match(stderr.join(''), /compacted, so the output is incomplete/u);
+});
+
+test('a table cuts a value between whole characters, by its width', async (t) => {
+  if (!haveEtcd(t, '3.4')) {
+    return;
+  }
+  const etcd = await oneEtcd(t, '3.4');
+  const value = Buffer.from('🚀'.repeat(60));
+  await connect(t, { endpoints: etcd.endpoints }).kv.put({ key: Buffer.from('/a'), value });
+  assert.match((await table(etcd, 'get', '/a'))[1]?.at(-1) ?? '', /^🚀{39}…$/u);
 });

@@ -110,7 +110,8 @@ export async function confirmAndRunPlan(
     plan,
     createPorts(client, io, readHost),
     io.signal,
-    (event) => void showProgress(event, plan, line, { prose, stderr: io.stderr }),
+    // Lost output aborts the signal, so the run stops between two steps and audits that.
+    (event) => void showProgress(event, plan, line, { prose, stderr: io.stderr }).catch(() => undefined),
   );
   if (frame !== undefined && result.outcome === 'done') {
     return frame.end(result, plan);

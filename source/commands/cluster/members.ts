@@ -15,6 +15,7 @@ export const membersCommand: Command = {
   minOperands: 0,
   maxOperands: 0,
   connects: true,
+  isListing: () => true,
   flags: [formatFlag],
   examples: [{ line: 'etcdscope members', does: 'the member list of the endpoint that responds' }],
   run: (invocation) => withClient(invocation, (client) => showMembers(client, invocation)),

@@ -6,6 +6,7 @@ import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
+import { findLostOutput } from '../../process-io.js';
 import { collectEvidenceRepeatedly } from '../../triage/collect/collect-repeatedly.js';
 import { compareData } from '../../triage/collect/compare-data.js';
 import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/etcd/evidence.js';
@@ -87,11 +88,11 @@ export const triageCommand: Command = {
 async function runTriage(invocation: Invocation): Promise<number> {
   const { flags, io } = invocation;
   const name = flags.get('report');
-  const files = typeof name === 'string' ? await chooseFiles(name, flags.has('yes'), io) : undefined;
   try {
+    const files = typeof name === 'string' ? await chooseFiles(name, flags.has('yes'), io) : undefined;
     return await withClient(invocation, (client, target) => showTriage(client, target, invocation, files));
   } catch (error) {
-    if (error instanceof UsageError) {
+    if (error instanceof UsageError || findLostOutput(io) !== undefined) {
       throw error;
     }
     const reason = explainError(error);

@@ -90,6 +90,7 @@ export const kubeCommand: Command = {
   minOperands: 1,
   maxOperands: Number.POSITIVE_INFINITY,
   connects: true,
+  isListing: ([action]) => action === 'get' || action === 'describe',
   flags: [
     {
       name: 'namespace',

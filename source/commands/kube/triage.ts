@@ -2,6 +2,7 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
+import { findLostOutput } from '../../process-io.js';
 import { collectKubernetesEvidence } from '../../triage/kubernetes/collect.js';
 import {
   judgeKubernetes,
@@ -25,7 +26,7 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
   try {
     return await withObjects(invocation, (objects) => showFindings(objects, invocation, printer, nowMs));
   } catch (error) {
-    if (error instanceof UsageError) {
+    if (error instanceof UsageError || findLostOutput(invocation.io) !== undefined) {
       throw error;
     }
     const reason = explainError(error);

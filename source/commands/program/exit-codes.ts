@@ -28,6 +28,6 @@ export function listExitCodes({
         ...rows,
         ['64', 'invalid command line'],
         ['74', 'the output could not be written'],
-        ['128+N', 'stopped by signal N before it finished, such as 130 for ctrl+c'],
+        ['128+N', 'stopped by signal N before it finished, such as 130 for ctrl+c and 141 for a closed pipe'],
       ];
 }

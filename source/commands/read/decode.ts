@@ -22,6 +22,7 @@ export const decodeCommand: Command = {
   minOperands: 0,
   maxOperands: Number.POSITIVE_INFINITY,
   connects: false,
+  isListing: () => true,
   flags: [
     {
       name: 'output',

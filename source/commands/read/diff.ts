@@ -2,7 +2,6 @@ import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
-import { errorCode } from '../../base/files/error-code.js';
 import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
 import { byteSize, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
@@ -10,6 +9,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { diffLines, diffValues, type ValueDiff } from '../../keyspace/history/value-diff.js';
 import { detectNature } from '../../keyspace/values/document.js';
+import { findLostOutput } from '../../process-io.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
@@ -121,8 +121,7 @@ async function runDiff(invocation: Invocation): Promise<number> {
     });
     return isDifferent ? different : same;
   } catch (error) {
-    // A reader that has closed the pipe, as `| head` does, is no failure.
-    if (error instanceof UsageError || errorCode(error) === 'EPIPE') {
+    if (error instanceof UsageError || findLostOutput(io) !== undefined) {
       throw error;
     }
     const reason = explainError(error);

@@ -47,6 +47,7 @@ export const duCommand: Command = {
   minOperands: 0,
   maxOperands: 1,
   connects: true,
+  isListing: () => true,
   flags: [
     {
       name: 'by',

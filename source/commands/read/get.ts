@@ -1,5 +1,6 @@
 /** `etcdscope get`: prints keys and values. */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import {
   RangeRequest_SortOrder as SortOrder,
@@ -10,6 +11,7 @@ import { endOfKeys, fromBytes, keyAfter, sharedLength, toBytes } from '../../bas
 import { formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
 import { ResponseSize } from '../../etcd/client/response-size.js';
 import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
@@ -42,6 +44,7 @@ export const getCommand: Command = {
   minOperands: 1,
   maxOperands: 2,
   connects: true,
+  isListing: () => true,
   flags: [
     { name: 'prefix', type: 'boolean', description: 'read every key that begins with KEY; "" for all keys' },
     { name: 'from-key', type: 'boolean', description: 'read every key from KEY on' },
@@ -227,7 +230,7 @@ async function printPages(
     ? new KeyScan(describeRest(request, first), createPacedReads(client, io))
     : undefined;
   while (scan?.done === false && remaining > 0) {
-    const page = (await scan.next(io.signal)).slice(0, remaining);
+    const page = (await scan.next(io.signal).catch(explainCompaction)).slice(0, remaining);
     await printer.printPage(page.map(toKeyValue));
     remaining -= page.length;
   }
@@ -236,6 +239,16 @@ async function printPages(
     await write(io.stderr, describeNothingFound(request));
   }
   return 0;
+}
+
+function explainCompaction(error: unknown): never {
+  if (error instanceof EtcdError && error.kind === 'compacted') {
+    throw new ExpectedError(
+      'the revision that was being read has been compacted, so the output is incomplete: run the command again',
+      { cause: error },
+    );
+  }
+  throw error;
 }
 
 /** The keys after the first response, at its revision. */

@@ -41,6 +41,7 @@ export const historyCommand: Command = {
   minOperands: 1,
   maxOperands: 1,
   connects: true,
+  isListing: () => true,
   flags: [
     {
       name: 'limit',

@@ -44,6 +44,7 @@ export const searchCommand: Command = {
   minOperands: 1,
   maxOperands: 2,
   connects: true,
+  isListing: () => true,
   flags: [
     {
       name: 'exact',

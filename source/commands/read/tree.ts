@@ -28,6 +28,7 @@ export const treeCommand: Command = {
   minOperands: 0,
   maxOperands: 1,
   connects: true,
+  isListing: () => true,
   flags: [
     { name: 'depth', type: 'string', placeholder: 'N', description: 'number of levels to show (default 1)' },
     {

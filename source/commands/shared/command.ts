@@ -80,6 +80,8 @@ export interface Command {
   readonly examples: readonly Example[];
   /** Exit codes that mean more than success (0) and failure (1). */
   readonly exitCodes?: readonly ExitCode[];
+  /** True when the command only prints a list, so that a reader such as `head` may stop it with exit code 0. */
+  readonly isListing?: (operands: readonly string[]) => boolean;
   /** @returns the exit code. Failures that end the command are thrown. */
   run(invocation: Invocation): Promise<number>;
 }

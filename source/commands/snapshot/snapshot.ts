@@ -10,6 +10,7 @@ export const snapshotCommand: Command = {
   minOperands: 1,
   maxOperands: 2,
   connects: true,
+  isListing: ([action]) => action === 'list',
   flags: [
     {
       name: 'dir',

@@ -35,6 +35,7 @@ export const topCommand: Command = {
   minOperands: 0,
   maxOperands: 1,
   connects: true,
+  isListing: () => true,
   flags: [
     {
       name: 'by',

@@ -30,6 +30,7 @@ export const watchCommand: Command = {
   minOperands: 0,
   maxOperands: 1,
   connects: true,
+  isListing: () => true,
   flags: [
     ...filterFlags,
     { name: 'exact', type: 'boolean', description: 'follow only the key PREFIX itself' },

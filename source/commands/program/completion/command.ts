@@ -14,6 +14,7 @@ export const createCompletionCommand = (commands: ProgramCommands): Command => (
   minOperands: 1,
   maxOperands: 1,
   connects: false,
+  isListing: () => true,
   flags: [],
   examples: [
     { line: 'source <(etcdscope completion bash)', does: 'for bash, in ~/.bashrc' },

@@ -12,6 +12,7 @@ export const createManualCommand = (commands: ProgramCommands): Command => ({
   minOperands: 0,
   maxOperands: 0,
   connects: false,
+  isListing: () => true,
   flags: [],
   examples: [{ line: 'etcdscope manual > etcdscope.1', does: 'save it, to read with man ./etcdscope.1' }],
   run: (invocation) => printManual(invocation, commands),
