@@ -74,7 +74,7 @@ for (const version of allVersions) {
     await assert.rejects(
       readTakenOver(directory),
       new RegExp(
-        `${directory} has the data of an etcd that may still be running: etcd ${version.replace('.', '\\.')}, member \\w+, the only one of its cluster, [\\d.]+ [kM]B up to revision \\d+, last written .* --data-dir ${directory} --take-over\\. ${isOneWay ? 'Copy the directory before' : 'To only look'}`,
+        `${directory} has the data of an etcd that may still be running: etcd ${version.replace('.', '\\.')}, member \\w+, the only one of its cluster, [\\d.]+ [kM]B up to revision \\d+, last written .* --data-dir ${directory} --take-over\\. ${isOneWay ? 'Copy the directory before' : 'To only inspect'}`,
         'u',
       ),
     );
