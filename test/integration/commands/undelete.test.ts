@@ -100,7 +100,7 @@ for (const version of etcdVersions) {
       await put('/app/1', 'again');
       const before = await read();
       const listed = await undelete('--prefix', '/app/', '--dry-run');
-      assert.match(listed.stdout, /exist again: 1 key\./u);
+      assert.match(listed.stdout, /it exists again: 1 key\./u);
       await undelete('--prefix', '/app/', '--yes');
       const expected: Record<string, string> = { ...before, '/app/7': 'seven', '/app/8': 'eight' };
       for (let count = 10; count < 150; count += 1) {
