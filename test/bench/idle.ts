@@ -12,7 +12,8 @@ import { WatchedScreen } from './support/watched-screen.js';
 const keys = 20;
 /** By then the start is over, quiet members are probed less often, and the clock moves with the probes. */
 const settleMs = 30_000;
-const restMs = 40_000;
+/** Long enough that a single major garbage collection, which takes 100 ms or more, does not decide the figure. */
+const restMs = 120_000;
 
 interface Rest {
   readonly cpuPercent: number;
