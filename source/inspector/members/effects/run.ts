@@ -52,7 +52,7 @@ const metricsReader = perSession(
 );
 
 /** Metrics that take longer are shown after the next probe, so that they delay nothing. */
-const metricsPatienceMs = 100;
+const metricsTimeoutMs = 100;
 
 async function addMetrics(
   evidence: ClusterEvidence,
@@ -61,7 +61,7 @@ async function addMetrics(
 ): Promise<ClusterEvidence> {
   let stopWaiting = () => {};
   const deadline = new Promise<void>((resolve) => {
-    stopWaiting = services.after(metricsPatienceMs, resolve);
+    stopWaiting = services.after(metricsTimeoutMs, resolve);
   });
   const complete = await metricsReader(services).addMetrics(evidence, { isNow, deadline });
   stopWaiting();
