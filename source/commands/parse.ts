@@ -126,7 +126,7 @@ function checkValue(spec: FlagSpec, value: unknown): string | boolean {
 }
 
 function describeUnknownFlag(key: string, argv: readonly string[], specs: readonly FlagSpec[]): string {
-  const name = key.replace(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`);
+  const name = kebabCase(key);
   // The parser has changed the case of long flags.
   const letters = (text: string): string => text.replaceAll(/[-_]|=.*/gsu, '').toLowerCase();
   const typed = argv.find((each) => each.startsWith('--') && letters(each) === letters(key));
@@ -143,8 +143,12 @@ function camelCase(name: string): string {
   return name.replace(/-([a-z0-9])/gu, (_, letter: string) => letter.toUpperCase());
 }
 
+function kebabCase(name: string): string {
+  return name.replace(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`);
+}
+
 /** meow writes a sentence, and names flags in camel case. */
 const describeParserError = (error: unknown): string =>
   dropPeriod(errorMessage(error))
     .replace(/^./u, (letter) => letter.toLowerCase())
-    .replace(/--\w+/gu, (flag) => flag.replace(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`));
+    .replace(/--\w+/gu, kebabCase);
