@@ -8,13 +8,7 @@ import { describeCommandLine, startDebugLog } from './commands/debug-flag.js';
 import { inspectFlags } from './commands/inspect-flags.js';
 import { areAllKnown, findCommandName, parseArguments } from './commands/parse.js';
 import { commandEntries, findCommand, loadCommands, loadInspector } from './commands/registry.js';
-import {
-  type Command,
-  type CommandIo,
-  type FlagSpec,
-  type Invocation,
-  UsageError,
-} from './commands/shared/command.js';
+import { type Command, type CommandIo, type FlagSpec, UsageError } from './commands/shared/command.js';
 import { connectionFlags } from './commands/shared/connection-flags.js';
 import { informationFlags } from './commands/shared/information-flags.js';
 import { findNearestWord } from './commands/shared/nearest-word.js';
@@ -67,29 +61,35 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
     throw new UsageError('--debug takes one file, once: --debug FILE');
   }
   if (flags.has('version')) {
-    await write(io.stdout, `etcdscope ${programVersion}\n`);
-    return 0;
+    return printInformation(`etcdscope ${programVersion}\n`, io);
   }
   if (flags.has('help')) {
-    await write(io.stdout, await helpText(command, io));
-    return 0;
+    return printInformation(await helpText(command, io), io);
   }
   checkOperands(command, operands);
-  return runCommand(command, { operands, flags, repeated, rest, io });
+  const running = command.run({ operands, flags, repeated, rest, io });
+  return awaitExitCode(running, io, command.isListing?.(operands) === true);
+}
+
+function printInformation(text: string, io: CommandIo): Promise<number> {
+  return awaitExitCode(
+    write(io.stdout, text).then(() => 0),
+    io,
+    true,
+  );
 }
 
 /**
  * A command whose output is lost may have no verdict, and may not have made its change. So it fails whatever it
  * returns, unless it only lists something and its reader has had enough.
  */
-async function runCommand(command: Command, invocation: Invocation): Promise<number> {
-  const running = command.run(invocation);
+async function awaitExitCode(running: Promise<number>, io: CommandIo, isListing: boolean): Promise<number> {
   await Promise.allSettled([running]);
-  const stop = findLostOutput(invocation.io);
+  const stop = findLostOutput(io);
   if (stop === undefined) {
     return running;
   }
-  if (stop.output === 'closed' && command.isListing?.(invocation.operands) === true) {
+  if (stop.output === 'closed' && isListing) {
     return 0;
   }
   throw stop;

@@ -269,7 +269,7 @@ test('a closed pipe ends a listing with 0, and never a verdict or a change', asy
     program.closeStdout();
     return program.finished;
   };
-  for (const line of ['get /a', 'tree', 'members']) {
+  for (const line of ['get /a', 'tree', 'members', '--help', '--version']) {
     assert.deepEqual(await runUnread(line), { code: 0, stdout: '', stderr: '' }, line);
   }
   for (const line of ['status', 'health', 'triage', 'diff /a --from 1', 'put /b 1 --yes', 'del /a --yes']) {
