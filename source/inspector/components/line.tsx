@@ -1,7 +1,8 @@
+import chalk, { type ChalkInstance } from 'chalk';
 import { Text } from 'ink';
 import { memo, type ReactNode, use } from 'react';
 import type { Row } from '../../base/text/row.js';
-import { styleRow } from '../theme/style-row.js';
+import { type StyledText, styleRow } from '../theme/style-row.js';
 import { areRowPropsEqual } from './equality.js';
 import { SkinContext } from './skin-context.js';
 
@@ -9,20 +10,19 @@ interface LineProps {
   readonly row: Row;
 }
 
-/** One line of text in the colours of the skin. */
+/**
+ * One line of text in the colours of the skin. It is one string: Ink would style and join nested `<Text>`
+ * again in every frame, also for a line that has not changed.
+ */
 export const Line = memo(function Line({ row }: LineProps): ReactNode {
   const skin = use(SkinContext);
-  return (
-    <Text wrap="truncate">
-      {styleRow(row, skin).map(({ text, style }, index) =>
-        style === undefined ? (
-          text
-        ) : (
-          <Text key={index} {...style}>
-            {text}
-          </Text>
-        ),
-      )}
-    </Text>
-  );
+  return <Text wrap="truncate">{styleRow(row, skin).map(paintText).join('')}</Text>;
 }, areRowPropsEqual);
+
+function paintText({ text, style = {} }: StyledText): string {
+  let paint: ChalkInstance = style.inverse ? chalk.inverse : chalk;
+  paint = style.underline ? paint.underline : paint;
+  paint = style.bold ? paint.bold : paint;
+  paint = style.color ? paint[style.color] : paint;
+  return (style.dimColor ? paint.dim : paint)(text);
+}

@@ -1,6 +1,6 @@
 import type { Tone } from '../../base/text/row.js';
 
-/** The props of Ink's `<Text>` that a skin sets. */
+/** The attributes of text that a skin sets. */
 export interface TextStyle {
   readonly color?: 'red' | 'green' | 'yellow' | 'blue' | 'magenta' | 'cyan' | 'blueBright';
   readonly bold?: boolean;
