@@ -1,3 +1,5 @@
+import type { Salvage, SalvageOptions } from './salvage.js';
+
 /** Says how to read the write-ahead log of a data directory. */
 export interface LogOptions {
   /** etcd's `--wal-dir`. Without it, the log is in the data directory. */
@@ -9,6 +11,8 @@ export interface LogOptions {
   readonly includesUncertain?: boolean | undefined;
   /** True when the caller holds the lock of the data directory. The lock then does not mean that a server runs there. */
   readonly isLockedByCaller?: boolean | undefined;
+  /** Salvages etcd's files if they are damaged, instead of refusing them. */
+  readonly salvage?: SalvageOptions | undefined;
 }
 
 /** The contents of a file or data directory that is served. */
@@ -26,4 +30,6 @@ export interface FileContents {
   readonly uncertain: number;
   /** A sentence about damage. Changes after `revision` may be missing then. */
   readonly damage?: string | undefined;
+  /** Set if the files are damaged, and `LogOptions.salvage` was given. */
+  readonly salvage?: Salvage | undefined;
 }

@@ -1,0 +1,44 @@
+/** The request for a salvage of damaged files, and its result. Both travel between processes as JSON. */
+
+export interface SalvageOptions {
+  /** Snapshots that may serve as a base for the log, newest first. They may be compressed, damaged or of another cluster. */
+  readonly backups: readonly string[];
+  /** True to serve the keys that only unreachable pages have. They may have been deleted long ago. */
+  readonly includesGuesses: boolean;
+}
+
+/**
+ * - `proven`: the key has the value of the last write that this member's files received.
+ * - `stale`: it had this value once, and may have been changed or deleted since.
+ * - `lost`: it is known to have existed, and its value is gone.
+ * - `guessed`: only an unreachable page has it.
+ */
+export type KeyState = 'proven' | 'stale' | 'lost' | 'guessed';
+
+export type KeyCounts = Readonly<Record<KeyState, number>>;
+
+export interface SalvageSource {
+  readonly kind: 'database' | 'previous-transaction' | 'received-snapshot' | 'backup' | 'log' | 'pages';
+  readonly path: string;
+  /** Its contribution, such as "entries 21 to 134". */
+  readonly detail: string;
+}
+
+/** Keys are strings of bytes (latin1), and hostile. */
+export interface Salvage {
+  /** Sentences that name each damage, with its file. */
+  readonly damage: readonly string[];
+  /** The sources that were used, the base first. */
+  readonly sources: readonly SalvageSource[];
+  /** Sentences that say why a better source could not be used. */
+  readonly rejected: readonly string[];
+  /** True if a sound base and the log gave every key, revision, lease and user. All keys are then proven. */
+  readonly isExact: boolean;
+  /** Sentences about losses that no key names: unknown keys of a lost page, writes after the log's end, users, leases. */
+  readonly doubts: readonly string[];
+  readonly counts: KeyCounts;
+  /** The counts by the key up to its last `/`. Beyond 10,000 directories, the rest is counted under ''. */
+  readonly directories: readonly (KeyCounts & { readonly directory: string })[];
+  /** The first 10,000 keys of each state, sorted. */
+  readonly keys: Readonly<Record<Exclude<KeyState, 'proven'>, readonly string[]>>;
+}

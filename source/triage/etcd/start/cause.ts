@@ -1,0 +1,45 @@
+import type { TypedCommand } from '../typed-command.js';
+
+/** A reason why this host's member does not start, or does not serve. All text is safe for a terminal. */
+export type StartCause = {
+  /** Names the kind of cause, such as `stale-database`. A file and a log line that show the same kind are one cause. */
+  readonly id: string;
+  /** Follows "m1 does not start: ". Lower case, at most about 60 characters. */
+  readonly title: string;
+  /** What was read, with the file, and the line or offset. */
+  readonly evidence: string;
+} & (
+  | {
+      /** `configuration` and `host` are corrected, and the data is left alone. `unknown` is a fatal line without a known cause. */
+      readonly concerns: 'configuration' | 'host' | 'unknown';
+      /** The correction in words, without the start that follows it. */
+      readonly next: string;
+      /** The correction as commands, if one is certainly right. The start that follows is not among them. */
+      readonly commands?: readonly TypedCommand[];
+    }
+  | {
+      /**
+       * The remedy depends on the other members. `data` is damage, `membership` is sound data that the cluster
+       * does not accept, or none. `self-repair` is damage that etcd repairs at its next start.
+       */
+      readonly concerns: 'data' | 'membership' | 'self-repair';
+    }
+);
+
+/** The result of one examination of this host. */
+export interface Examination {
+  /** The most decisive first. */
+  readonly causes: readonly StartCause[];
+  /** What could not be examined, each with its reason. */
+  readonly unchecked: readonly string[];
+}
+
+/** The end of the last run of etcd, from its log. */
+export interface LastRun {
+  /** A file, or a journal's unit. */
+  readonly source: string;
+  /** The line with which the run failed. Undefined if it has none: etcd runs, or was stopped or killed. */
+  readonly fatal: { readonly text: string; readonly atMs: number | undefined } | undefined;
+  /** The number of runs in a row that have failed, and the wall time of the first one that the log still has. */
+  readonly failures: { readonly count: number; readonly sinceMs: number | undefined };
+}
