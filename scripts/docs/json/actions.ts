@@ -2,6 +2,7 @@ import { arrayOf, oneOf, type Shape } from './shape.js';
 
 const ifMeasured = 'the metrics have samples';
 const auditLog = ['auditLog', 'string', 'path of the audit log'] as const;
+const salvage = ['salvage', { shape: 'Salvage' }, 'what comes back', '`rescue` of damaged data'] as const;
 
 export const actionShapes: readonly Shape[] = [
   {
@@ -29,6 +30,7 @@ export const actionShapes: readonly Shape[] = [
       ],
       ['title', 'prose', 'the same in a line'],
       ['found', 'prose[]', 'the state that makes the action useful', 'the plan has it'],
+      salvage,
       ['happens', 'prose[]', 'the effects, in order'],
       ['sameAs', 'prose[]', 'equivalent etcdctl commands; may be empty'],
       ['checks', arrayOf('Check'), 'the safety checks'],
@@ -61,6 +63,7 @@ export const actionShapes: readonly Shape[] = [
       ],
       ['message', 'prose', 'the same in a sentence'],
       [...auditLog, 'not `needless`'],
+      salvage,
       ['start', 'prose', 'commands that start the new member', 'a member has to be started'],
       ['next', 'prose', 'what to do afterwards', '`done`, and anything is left to do'],
       ['steps', 'object[]', 'the steps that ran', 'not `needless`'],
@@ -74,6 +77,43 @@ export const actionShapes: readonly Shape[] = [
       ['steps[].sizes[].dbSizeBytesAfter', 'number', 'file size after'],
       ['steps[].sizes[].inUseBytesBefore', 'number', 'bytes in use before', 'the member reports it'],
       ['steps[].sizes[].inUseBytesAfter', 'number', 'bytes in use after', 'the member reports it'],
+    ],
+  },
+  {
+    title: 'Salvage',
+    about: 'The result of reading damaged files, in `rescue` and `open`.',
+    fields: [
+      ['exact', 'boolean', 'whether a sound base and the WAL gave every key, revision, lease and user'],
+      ['damage', 'prose[]', 'each damage, with its file'],
+      ['sources', 'object[]', 'what was used, the base first'],
+      [
+        'sources[].kind',
+        oneOf('database', 'previous-transaction', 'received-snapshot', 'backup', 'log', 'pages'),
+        'its kind',
+      ],
+      ['sources[].path', 'string', 'its file or directory'],
+      ['sources[].detail', 'prose', 'what it gave'],
+      ['rejected', 'prose[]', 'why better sources could not be used'],
+      ['doubts', 'prose[]', 'losses that no key names'],
+      ['counts', { shape: 'Key counts' }, 'all keys'],
+      ['directories', 'object[]', 'the keys up to their last `/`, the worst losses first; at most 10,000'],
+      ['directories[].directory', 'bytes', 'the directory; empty for all other keys'],
+      ['directories[].resource', 'string', 'the kind, as kubectl names it', 'it holds Kubernetes objects'],
+      ['directories[].namespace', 'string', 'their namespace', 'they have one'],
+      ['directories[].counts', { shape: 'Key counts' }, 'its keys'],
+      ['keys', 'object[]', 'the keys that are not proven; at most 10,000 of each state'],
+      ['keys[].key', 'bytes', 'the key'],
+      ['keys[].state', oneOf('stale', 'lost', 'guessed'), 'its state'],
+    ],
+  },
+  {
+    title: 'Key counts',
+    about: 'The keys of a salvage, by state.',
+    fields: [
+      ['proven', 'number', "keys with the value of the last write that this member's files received"],
+      ['stale', 'number', 'keys that had this value once, and may have been changed or deleted since'],
+      ['lost', 'number', 'keys that existed, and whose value is gone'],
+      ['guessed', 'number', 'keys that only unreachable pages have; left out without `--include-guessed`'],
     ],
   },
   {

@@ -1,3 +1,5 @@
+import type { Json } from '../../base/text/json-output.js';
+import type { SalvageSection } from '../../local/salvage/text.js';
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
 
 /**
@@ -27,6 +29,8 @@ export interface MaintenancePlan {
   readonly title: string;
   /** The state of the cluster that makes the action useful, one text each. Missing when nothing is said. */
   readonly found?: readonly string[];
+  /** The damage of the data that is rescued, and what comes back. Missing for sound data. */
+  readonly salvage?: { readonly sections: readonly SalvageSection[]; readonly json: Json };
   /** The effects, one sentence each: the order, the pause, the cost. */
   readonly happens: readonly string[];
   /** Commands that do the same by hand. Empty when there are none. */

@@ -2,6 +2,7 @@
 
 import { randomInt, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
+import type { SalvageOptions } from '../../../node-core/offline/open/salvage.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { byteSize, formatProgress } from '../../base/text/quantities.js';
 import { type Restored, restoreSnapshot, type Task } from '../../etcd/snapshots/restore-snapshot.js';
@@ -19,6 +20,7 @@ export interface RescuedData {
   readonly member: LocalMember;
   /** Undefined for the member's own data. */
   readonly snapshot: string | undefined;
+  readonly salvage: SalvageOptions;
   readonly skipsHashCheck: boolean;
   readonly bumpRevision: number;
   /** The `etcd` to verify the data with. Undefined: the bundled server. */
@@ -76,9 +78,9 @@ function chooseClusterId(revision: number, oldId: bigint | undefined): bigint {
 const describeDigest = (digest: Digest): string => `${describeData(digest)} with HashKV ${digest.hash}`;
 
 /** Saves the member's own data as a snapshot, which then has what only its log had. */
-function readSource({ member: { directories }, snapshot }: RescuedData, task: Task) {
+function readSource({ member: { directories }, snapshot, salvage }: RescuedData, task: Task) {
   const { signal, onProgress } = task;
-  const log = snapshot === undefined ? { ...wholeLogOf(directories), isLockedByCaller: true } : {};
+  const log = snapshot === undefined ? { ...wholeLogOf(directories, salvage), isLockedByCaller: true } : {};
   return withServedData(snapshot ?? directories.data, log, task, async (client, { revision }) => {
     onProgress('hashing the keys');
     const expected = await readDigest(client, revision, signal);

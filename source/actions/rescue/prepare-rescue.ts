@@ -1,6 +1,7 @@
 /** Reads what the plan of a rescue needs, and gives the plan its step. */
 
 import { join, resolve } from 'node:path';
+import type { SalvageOptions } from '../../../node-core/offline/open/salvage.js';
 import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
 import { explainError } from '../../base/errors/explain-error.js';
@@ -15,11 +16,12 @@ import { failCheck } from '../plans/plan-checks.js';
 import { buildRescuedData } from './build-rescued.js';
 import { fingerprintData, measureDatabase } from './data-in-use.js';
 import { RescueError } from './errors.js';
+import { findBackups } from './find-backups.js';
 import { checkDisk } from './host-checks.js';
 import { planInterruptedSwap } from './interrupted-plan.js';
 import type { LocalMember, MemberOptions } from './local-member.js';
 import { isRunning } from './probe-members.js';
-import { recallRevision, rememberCluster } from './remember-cluster.js';
+import { recallCluster, rememberCluster } from './remember-cluster.js';
 import { createDataStep, nameKeptDirectory } from './replace-data.js';
 import { findObstacle } from './rescue-checks.js';
 import { describeKept, mayLackWrites, planRescue, type RescueFacts } from './rescue-plan.js';
@@ -38,6 +40,9 @@ export interface RescueRequest extends MemberOptions {
   /** Undefined for the member's own data. */
   readonly snapshot?: string | undefined;
   readonly skipsHashCheck?: boolean;
+  /** A snapshot or a directory of them, as bases for the log of damaged data. */
+  readonly backups?: string | undefined;
+  readonly includesGuesses?: boolean;
   /** Undefined: raised for Kubernetes if writes may be missing. */
   readonly bumpRevision?: number | undefined;
   /** The `etcd` to verify the data with. Undefined: the bundled server. */
@@ -84,10 +89,16 @@ async function collectAndPlan(request: RescueRequest, ports: RescuePorts): Promi
       `${directories.data} has no data: check that its disk is mounted, run etcdscope recover on a host that has data, or ${backupAdvice}`,
     );
   }
-  const ownData = isPossible && !situation.isInUse ? await readOwnData(member, isSnapshot, ports) : undefined;
+  const backups = await findBackups(member, request.backups, ports);
+  const salvage = { backups: backups.paths, includesGuesses: request.includesGuesses === true };
+  const ownData =
+    isPossible && !situation.isInUse ? await readOwnData(member, salvage, isSnapshot, ports) : undefined;
   const source = snapshot?.facts ?? ownData;
   const databaseBytes = snapshot?.bytes ?? measureDatabase(directories);
-  const seenRevision = Math.max(ownData?.revision ?? 0, await recallRevision(member.peerUrls, ports));
+  const seenRevision = Math.max(
+    ownData?.revision ?? 0,
+    (await recallCluster(member.peerUrls, ports))?.revision ?? 0,
+  );
   const lack = await findLackOfSpace(databaseBytes);
   const facts: RescueFacts = {
     situation,
@@ -109,7 +120,7 @@ async function collectAndPlan(request: RescueRequest, ports: RescuePorts): Promi
   };
   return {
     kind: 'plan',
-    plan: planRescue(facts, createRescueStep(facts, request, known, fingerprint, ports)),
+    plan: planRescue(facts, createRescueStep(facts, request, salvage, known, fingerprint, ports)),
   };
 }
 
@@ -136,11 +147,12 @@ const backupAdvice = 'name a backup: etcdscope rescue SNAPSHOT';
 /** @param isOptional true if a snapshot is the source. Data that cannot be read is then undefined */
 async function readOwnData(
   { directories }: LocalMember,
+  salvage: SalvageOptions,
   isOptional: boolean,
   task: Task,
 ): Promise<DataFacts | undefined> {
   try {
-    return await readDataFacts(directories.data, wholeLogOf(directories), task);
+    return await readDataFacts(directories.data, wholeLogOf(directories, salvage), task);
   } catch (error) {
     task.signal.throwIfAborted();
     if (isOptional) {
@@ -167,7 +179,7 @@ function chooseBump(
 ): number {
   const isOfKubernetes =
     source?.isOfKubernetes === true || situation.member.etcd?.installation.kind === 'kubeadm';
-  if (!isOfKubernetes || !mayLackWrites(situation, isSnapshot)) {
+  if (!isOfKubernetes || !mayLackWrites(situation, isSnapshot, source)) {
     return 0;
   }
   // An earlier restore may have raised the revision since the snapshot was saved.
@@ -177,6 +189,7 @@ function chooseBump(
 function createRescueStep(
   { situation: { member, own }, snapshot, source, bumpRevision, keptName }: RescueFacts,
   { skipsHashCheck = false, etcd }: RescueRequest,
+  salvage: SalvageOptions,
   known: readonly KnownMember[],
   fingerprint: string,
   ports: RescuePorts,
@@ -194,7 +207,7 @@ function createRescueStep(
       kept: describeKept(member, keptName),
     },
     build: async (staged, task) => {
-      const rescued = { member, snapshot, skipsHashCheck, bumpRevision, etcd };
+      const rescued = { member, snapshot, salvage, skipsHashCheck, bumpRevision, etcd };
       const built = await buildRescuedData(rescued, staged, task);
       task.onProgress('probing the other members again');
       const now = await probeSituation(member, known, { ...ports, ...task });

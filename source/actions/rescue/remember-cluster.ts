@@ -6,12 +6,12 @@ import { isLoopback } from '../../triage/etcd/responding-members.js';
 import { KnownClusters } from '../../triage/host/known-clusters.js';
 import type { RescuePorts } from './situation.js';
 
-const openMemory = ({ environment }: RescuePorts) =>
+const openMemory = ({ environment }: Pick<RescuePorts, 'environment'>) =>
   new KnownClusters(stateDirectory(environment, userHome()));
 
-/** Returns the newest revision that this user has seen of the cluster with these peer URLs, or 0. */
-export const recallRevision = async (peerUrls: readonly string[], ports: RescuePorts): Promise<number> =>
-  (await openMemory(ports).findByPeer(peerUrls.map(plainUrl)))?.revision ?? 0;
+/** Returns what this user has last seen of the cluster with these peer URLs. */
+export const recallCluster = (peerUrls: readonly string[], ports: Pick<RescuePorts, 'environment'>) =>
+  openMemory(ports).findByPeer(peerUrls.map(plainUrl));
 
 /** Accepts the cluster that the operator has just chosen. Triage would otherwise report it as an accident. */
 export async function rememberCluster(

@@ -2,6 +2,8 @@ import { join } from 'node:path';
 import { duration, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
+import { salvageJson } from '../../local/salvage/json.js';
+import { outlineSalvage } from '../../local/salvage/text.js';
 import { quorumSize } from '../../triage/etcd/responding-members.js';
 import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { type DataStep, failedChecks, type MaintenancePlan, type PlanCheck } from '../plans/plan.js';
@@ -33,14 +35,20 @@ export interface RescueFacts extends PlanFacts {
 }
 
 /** Each write is on a quorum, so only a member that is in every quorum has all of them. */
-export function mayLackWrites(situation: Situation, isSnapshot: boolean): boolean {
+export function mayLackWrites(situation: Situation, isSnapshot: boolean, source?: DataFacts): boolean {
   const voters = countVoters(situation);
-  return isSnapshot || situation.own.member.isLearner || quorumSize(voters) < voters;
+  return (
+    isSnapshot ||
+    source?.salvage?.isExact === false ||
+    situation.own.member.isLearner ||
+    quorumSize(voters) < voters
+  );
 }
 
 export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan {
   const { situation, obstacle, keptName } = facts;
   const { member, own } = situation;
+  const salvage = facts.source?.salvage;
   const checks =
     obstacle === undefined
       ? [
@@ -54,6 +62,7 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
     action: 'rescue',
     title: `Rescue ${own.label} as a new cluster of one`,
     found: [...describeSources(facts), ...describeOthers(situation)],
+    ...(salvage && { salvage: { sections: outlineSalvage(salvage), json: salvageJson(salvage) } }),
     happens: describeEffects(facts),
     sameAs: [],
     checks,
@@ -95,7 +104,7 @@ function describeEffects(facts: RescueFacts): readonly string[] {
     others.length === 0
       ? `${own.label} then starts with a new cluster id.`
       : `${own.label} then starts as a cluster of one with a new id. Do this on one host only. ${namesOf(others)} must not start on the old data: they join with etcdscope rejoin.`,
-    ...(mayLackWrites(situation, snapshot !== undefined)
+    ...(mayLackWrites(situation, snapshot !== undefined, source)
       ? [`Writes ${after} may be missing, even if clients were told that they succeeded.`]
       : []),
     ...(bumpRevision === 0

@@ -34,7 +34,7 @@ export interface Situation {
   readonly others: readonly ProbedMember[];
 }
 
-const openHost = ({ environment }: Pick<RescuePorts, 'environment'>) =>
+export const openHost = ({ environment }: Pick<RescuePorts, 'environment'>) =>
   machineHostFiles(environment['ETCDSCOPE_ROOT'] || '/');
 
 /** @throws RescueError */

@@ -3,6 +3,7 @@ import { findEtcdProgram } from '../../local/trial-restore.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { withProgress } from '../shared/progress.js';
+import { parseTextFlag } from '../shared/text-flag.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 import {
   createRescuePorts,
@@ -14,6 +15,19 @@ import {
 
 const ownFlags: readonly FlagSpec[] = [
   ...memberFlags,
+  {
+    name: 'backups',
+    type: 'string',
+    placeholder: 'PATH',
+    description:
+      'for damaged data: a snapshot, or a directory of them, to which the WAL is applied; those of snapshot save --dir are found without it',
+  },
+  {
+    name: 'include-guessed',
+    type: 'boolean',
+    description:
+      'for damaged data: also keep the keys that only unreachable pages have; they may have been deleted long ago',
+  },
   {
     name: 'bump-revision',
     type: 'string',
@@ -61,6 +75,8 @@ async function runRescue(invocation: Invocation): Promise<number> {
   const request = {
     ...parseMemberFlags(invocation),
     snapshot: operands[0],
+    backups: parseTextFlag(flags, 'backups'),
+    includesGuesses: flags.has('include-guessed'),
     skipsHashCheck: flags.has('skip-hash-check'),
     bumpRevision: flags.has('bump-revision') ? parseCountFlag(flags, 'bump-revision', 0) : undefined,
     etcd: flags.has('etcd') ? await findEtcdProgram(io.env['PATH']) : undefined,

@@ -237,6 +237,7 @@ function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
     action,
     title,
     ...(found === undefined ? {} : { found }),
+    salvage: plan.salvage?.json,
     happens,
     sameAs: sameAs.map((command) => commandText(command, flags)),
     checks: checks.map((check) => ({ ...check })),
@@ -251,12 +252,13 @@ function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
 
 function resultJson(
   { outcome, message, steps, auditPath: path }: RunResult,
-  { start, next }: MaintenancePlan,
+  { start, next, salvage }: MaintenancePlan,
 ): Json {
   return {
     outcome,
     message,
     auditLog: path,
+    salvage: salvage?.json,
     ...(start === undefined ? {} : { start: start.join('\n') }),
     ...(next === undefined || outcome !== 'done' ? {} : { next: next.join('\n') }),
     steps: steps.map((step) => ({

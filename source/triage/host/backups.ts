@@ -60,7 +60,10 @@ async function readDirectory(
 }
 
 /** The directory where the installation saves backups by itself. undefined when it has none on this host. */
-async function findOwnDirectory(host: HostFiles, etcd: HostEtcd | undefined): Promise<string | undefined> {
+export async function findOwnDirectory(
+  host: HostFiles,
+  etcd: HostEtcd | undefined,
+): Promise<string | undefined> {
   const kind = etcd?.installation.kind;
   if (kind === 'k3s' || kind === 'rke2') {
     const flags = await readRancherFlags(host, kind);

@@ -1,0 +1,41 @@
+import type { KeyCounts, KeyState, Salvage } from '../../../node-core/offline/open/salvage.js';
+import { toBytes } from '../../base/bytes/byte-string.js';
+import { keyText } from '../../base/text/safe-text.js';
+import { registryKey } from '../../kubernetes/codec/registry-key.js';
+
+export const keyStates: readonly KeyState[] = ['proven', 'stale', 'lost', 'guessed'];
+
+export const stateNames: Readonly<Record<KeyState, string>> = {
+  proven: 'proven',
+  stale: 'possibly stale',
+  lost: 'lost',
+  guessed: 'guessed',
+};
+
+/** The keys of one directory. For Kubernetes, those are the objects of one kind in one namespace. */
+export interface KeyGroup extends KeyCounts {
+  readonly directory: string;
+  readonly resource: string | undefined;
+  readonly namespace: string | undefined;
+}
+
+/** Returns the groups, those with the worst losses first. */
+export function listGroups({ directories }: Salvage): readonly KeyGroup[] {
+  return directories
+    .map((counts) => {
+      const object = registryKey(`${counts.directory}name`);
+      return { ...counts, resource: object?.resource, namespace: object?.namespace };
+    })
+    .toSorted(
+      (one, other) =>
+        other.lost + other.stale - (one.lost + one.stale) ||
+        other.guessed - one.guessed ||
+        (one.directory < other.directory ? -1 : 1),
+    );
+}
+
+/** Returns safe text such as `pods in shop`, `nodes` or `/app/`. */
+export function nameGroup({ directory, resource, namespace }: KeyGroup): string {
+  const name = namespace === undefined ? resource : `${resource} in ${namespace}`;
+  return keyText(toBytes(name ?? (directory || 'other keys')));
+}

@@ -1,0 +1,120 @@
+/** A salvage in words. All text is safe for a terminal. */
+
+import type { KeyState, Salvage, SalvageSource } from '../../../node-core/offline/open/salvage.js';
+import { toBytes } from '../../base/bytes/byte-string.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import { capitalize, dropPeriod } from '../../base/text/sentence.js';
+import { type KeyGroup, keyStates, listGroups, nameGroup, stateNames } from './groups.js';
+
+export interface SalvageSection {
+  readonly label: string;
+  readonly texts: readonly string[];
+}
+
+const uncertainStates = ['lost', 'stale', 'guessed'] as const;
+
+/** Returns a clause such as `60 keys proven, 3 possibly stale, 2 lost`. */
+export function summarizeSalvage({ isExact, counts }: Salvage): string {
+  const others = keyStates.filter((state) => state !== 'proven' && counts[state] > 0);
+  return [
+    `${formatCount(counts.proven, 'key')} proven`,
+    ...others.map((state) => `${formatNumber(counts[state])} ${stateNames[state]}`),
+    ...(isExact ? ['nothing lost'] : []),
+    ...(!isExact && others.length === 0 ? ['but not exact'] : []),
+  ].join(', ');
+}
+
+/** The most sentences of a kind, and the most groups or keys of a state, in the short form. */
+const shortListMax = 3;
+
+/** The short form, which fits a small terminal. */
+export function outlineSalvage(salvage: Salvage): readonly SalvageSection[] {
+  const groups = listGroups(salvage);
+  const result = uncertainStates
+    .filter((state) => salvage.counts[state] > 0)
+    .map((state) => `${capitalize(stateNames[state])}: ${outlineState(salvage, groups, state)}.`);
+  return describeSections(salvage, result, shortListMax);
+}
+
+/** The long form, with every directory, and every key that is not proven. */
+export function listSalvage(salvage: Salvage): readonly SalvageSection[] {
+  const { counts, keys } = salvage;
+  const describeGroup = (group: KeyGroup): string => {
+    const states = keyStates.filter((state) => group[state] > 0);
+    return `${nameGroup(group)}: ${states.map((state) => `${formatNumber(group[state])} ${stateNames[state]}`).join(', ')}`;
+  };
+  return [
+    ...describeSections(salvage, [], Number.POSITIVE_INFINITY),
+    ...uncertainStates.map((state) => ({
+      label: `${capitalize(stateNames[state])} keys`,
+      texts: [...keys[state].map(showKey), ...describeRest(counts[state] - keys[state].length)],
+    })),
+    { label: 'All keys', texts: listGroups(salvage).map(describeGroup) },
+  ].filter(({ texts }) => texts.length > 0);
+}
+
+/** Indents the texts below their labels. */
+export const formatSections = (sections: readonly SalvageSection[]): readonly string[] =>
+  sections.flatMap(({ label, texts }) => [label, ...texts.map((text) => `  ${text}`)]);
+
+function describeSections(
+  salvage: Salvage,
+  result: readonly string[],
+  most: number,
+): readonly SalvageSection[] {
+  const { damage, sources, rejected, doubts } = salvage;
+  const sentences = (texts: readonly string[]): readonly string[] => [
+    ...texts.slice(0, most).map((text) => `${capitalize(dropPeriod(safeText(text)))}.`),
+    ...describeRest(texts.length - most),
+  ];
+  return [
+    { label: 'Damage', texts: sentences(damage) },
+    {
+      label: 'Salvaged from',
+      texts: [...sources.map(describeSource), ...sentences(rejected.map((text) => `not used: ${text}`))],
+    },
+    { label: 'Result', texts: [`${summarizeSalvage(salvage)}.`, ...result, ...sentences(doubts)] },
+  ];
+}
+
+const sourceNames: Readonly<Record<SalvageSource['kind'], string>> = {
+  database: 'The database',
+  'previous-transaction': 'The previous transaction of',
+  'received-snapshot': "The leader's snapshot",
+  backup: 'The backup',
+  log: 'The WAL',
+  pages: 'The readable pages of',
+};
+
+const describeSource = ({ kind, path, detail }: SalvageSource): string =>
+  safeText(`${sourceNames[kind]} ${path}: ${dropPeriod(detail)}.`);
+
+const describeRest = (count: number): readonly string[] =>
+  count > 0 ? [`… and ${formatNumber(count)} more`] : [];
+
+const showKey = (key: string): string => keyText(toBytes(key));
+
+const shownLengthMax = 70;
+const shorten = (text: string): string =>
+  text.length > shownLengthMax ? `${[...text].slice(0, shownLengthMax).join('')}…` : text;
+
+/** Names the keys if they are few, and otherwise the groups that have most of them. */
+function outlineState(
+  { counts, keys }: Salvage,
+  groups: readonly KeyGroup[],
+  state: Exclude<KeyState, 'proven'>,
+): string {
+  if (counts[state] <= shortListMax) {
+    return keys[state].map((key) => shorten(showKey(key))).join(', ');
+  }
+  const largest = groups
+    .filter((group) => group[state] > 0)
+    .toSorted((one, other) => other[state] - one[state])
+    .slice(0, shortListMax + 1);
+  const rest = largest.reduce((count, group) => count - group[state], counts[state]);
+  return [
+    ...largest.map((group) => `${shorten(nameGroup(group))} (${formatNumber(group[state])})`),
+    ...(rest > 0 ? [`and ${formatNumber(rest)} more`] : []),
+  ].join(', ');
+}
