@@ -5,10 +5,12 @@ export class CorruptDatabaseError extends ExpectedError {
   override readonly name = 'CorruptDatabaseError';
   /** The page where the damage was found. */
   readonly page: number;
+  readonly damage: string;
 
   constructor(page: number, damage: string) {
     super(`the database file is damaged at page ${page}: ${damage}; use another copy of it`);
     this.page = page;
+    this.damage = damage;
   }
 }
 

@@ -8,6 +8,7 @@ export class WalCorruptError extends ExpectedError {
   readonly file: string;
   /** Byte offset in the file where the damage was found. */
   readonly offset: number;
+  readonly damage: string;
 
   constructor(file: string, offset: number, damage: string) {
     super(
@@ -16,6 +17,7 @@ export class WalCorruptError extends ExpectedError {
     );
     this.file = file;
     this.offset = offset;
+    this.damage = damage;
   }
 }
 

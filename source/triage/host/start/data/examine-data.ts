@@ -1,0 +1,127 @@
+import { errorMessage } from '../../../../../node-core/ports/error-message.js';
+import { findLockHolder } from '../../../../../node-core/ports/file-lock.js';
+import { errorCode } from '../../../../base/files/error-code.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
+import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
+import type { Examination } from '../../../etcd/start/cause.js';
+import { type DataScans, findDataCauses } from './data-causes.js';
+import { type DatabaseScan, scanDatabase } from './database-scan.js';
+import { type ReadOptions, requireResponse } from './file-access.js';
+import { type LogScan, readSegmentOwner, scanLog } from './log-scan.js';
+import { listMemberFiles, type MemberFile, type MemberFiles, stampOf, stampOfAll } from './member-files.js';
+import { readRaftSnapshots } from './raft-snapshots.js';
+
+/** Keeps the latest result of a long read, until its files change. */
+class LatestScan<T> {
+  #latest: { readonly key: string; readonly scan: T } | undefined;
+
+  async read(files: readonly MemberFile[], { isThorough }: ReadOptions, scan: () => Promise<T>): Promise<T> {
+    const key = stampOf(files);
+    if (this.#latest?.key === key) {
+      return this.#latest.scan;
+    }
+    const result = await scan();
+    if (isThorough) {
+      this.#latest = { key, scan: result };
+    }
+    return result;
+  }
+}
+
+/** An etcd in a crash loop writes to its database at each start, and leaves its log alone. So they are kept apart. */
+const databaseScans = new LatestScan<DatabaseScan>();
+const logScans = new LatestScan<LogScan>();
+let latest: { readonly stamp: string; readonly examination: Examination } | undefined;
+
+/** A start that fails changes files once. A second reading usually ends before the next start. */
+const attemptsMax = 2;
+
+/** Finds the reasons in a member's files why etcd does not start on them. Never rejects, and takes no lock. */
+export async function examineData(
+  host: HostFiles,
+  { dataDirectory, walDirectory }: Pick<HostEtcd, 'dataDirectory' | 'walDirectory'>,
+  options: ReadOptions,
+): Promise<Examination> {
+  if (dataDirectory === undefined) {
+    return skip('the data directory', "this host's files do not name it");
+  }
+  const list = () => requireResponse(dataDirectory, listMemberFiles(host, dataDirectory, walDirectory));
+  try {
+    for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+      const examination = await examineOnce(dataDirectory, list, options);
+      if (examination !== undefined) {
+        return examination;
+      }
+    }
+    return skip(dataDirectory, 'its files changed while they were read, so an etcd is running on them');
+  } catch (error) {
+    return skip(dataDirectory, explainFailure(error, options));
+  }
+}
+
+/** @returns undefined if the files changed meanwhile */
+async function examineOnce(
+  directory: string,
+  list: () => Promise<MemberFiles>,
+  options: ReadOptions,
+): Promise<Examination | undefined> {
+  const files = await list();
+  const stamp = stampOfAll(files);
+  if (files.hasOwnBackend) {
+    return skip(directory, 'it has the data of etcdscope node, which checks it at its start');
+  }
+  const holder = files.database && findLockHolder(files.database.actualPath);
+  if (holder !== undefined) {
+    return latest?.stamp === stamp
+      ? latest.examination
+      : skip(directory, `process ${holder} has its database open, so an etcd is running on it`);
+  }
+  const scans = await scanFiles(files, options);
+  if (stampOfAll(await list()) !== stamp) {
+    return undefined;
+  }
+  const examination = { causes: findDataCauses(scans), unchecked: listUnread(scans) };
+  latest = { stamp, examination };
+  return examination;
+}
+
+async function scanFiles(files: MemberFiles, options: ReadOptions): Promise<DataScans> {
+  const { database, segments } = files;
+  const owners = [];
+  for (const segment of segments) {
+    owners.push(await readSegmentOwner(segment, options));
+  }
+  return {
+    files,
+    owners,
+    raftSnapshots: await readRaftSnapshots(files.raftSnapshots, options),
+    log: await logScans.read(segments, options, () => scanLog(segments, options)),
+    database:
+      database === undefined || database.size === 0
+        ? undefined
+        : await databaseScans.read([database], options, () => scanDatabase(database, options)),
+  };
+}
+
+function listUnread({ files, database, log }: DataScans): readonly string[] {
+  const parts = [
+    ...(database?.isComplete === false ? [`the pages of ${files.database?.path}`] : []),
+    ...(log.kind === 'unread' ? [`the records in ${files.walDirectory}`] : []),
+  ];
+  return parts.map((part) => safeText(`${part}: not read, because the cause is known`));
+}
+
+function explainFailure(error: unknown, { signal }: ReadOptions): string {
+  if (signal?.aborted === true) {
+    return 'the check was cancelled';
+  }
+  return errorCode(error) === 'EACCES'
+    ? 'this user cannot read it; run etcdscope as root, or as the user of etcd'
+    : errorMessage(error);
+}
+
+const skip = (what: string, reason: string): Examination => ({
+  causes: [],
+  unchecked: [safeText(`${what}: ${reason}`)],
+});
