@@ -114,7 +114,7 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
   ],
   'response-times': [withSlowMember()],
   'disk-speed': [clusterOf([withMetrics(1), withMetrics(2), withSlowDisk(3)])],
-  'disk-space': [withFreeDisk(1e6), withFreeDisk(130e6)],
+  'disk-space': [withFreeDisk(1e6), withFreeDisk(130e6), withFreeDisk(1e10, 3)],
   'open-files': [
     clusterOf([withMetrics(1, { values: { process_open_fds: 60_000 } }), withMetrics(2), withMetrics(3)]),
   ],
@@ -206,10 +206,19 @@ function withDownMember(value: StoredCluster | undefined): ClusterEvidence {
   });
 }
 
-function withFreeDisk(diskFreeBytes: number): ClusterEvidence {
+function withFreeDisk(freeBytes: number, freeInodes = 1e6): ClusterEvidence {
   const { host, ...evidence } = withLittleMemory();
   const etcd = host?.etcd && { ...host.etcd, dataDirectory: '/var/lib/etcd' };
-  return { ...evidence, host: host && { ...host, etcd, diskFreeBytes } };
+  const inodes = { free: freeInodes, total: 1e6 };
+  const disk = {
+    directory: '/var/lib/etcd',
+    holds: 'both',
+    device: 1,
+    freeBytes,
+    reservedBytes: 0,
+    inodes,
+  } as const;
+  return { ...evidence, host: host && { ...host, etcd, disks: { known: true, value: [disk] } } };
 }
 
 /** A file that grew by 300 MB in half an hour. */

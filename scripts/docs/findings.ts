@@ -77,7 +77,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'disk-space': {
     title: 'Disk space',
     about:
-      'Only for the member on this host, because etcd does not report it. Critical below 128 MB, which are two WAL segments. Warning when there is no room for a copy of the database.',
+      'Only for the member on this host, because etcd does not report it. Critical below 128 MB, which are two WAL segments, or below 16 free inodes. Warning when there is no room for a copy of the database, when less than 5 % of the inodes are free, and when an etcd that runs as root has only the blocks left that are reserved for root. A `--wal-dir` on another file system is judged too; the disk of the database is then critical below 34 MB.',
   },
   quota: {
     title: 'Quota',

@@ -10,6 +10,7 @@ import {
 import { findNewestBackup, saveCommand } from '../../triage/etcd/rules/backups.js';
 import { type DatedTarget, resolveTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';
+import { checkDiskSpace } from './disk-checks.js';
 import { type MaintenancePlan, type PlanMember, type PlanResult, refusePlan } from './plan.js';
 import { checkCompact } from './plan-checks.js';
 
@@ -39,6 +40,7 @@ export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResul
     return resolved;
   }
   const { revision } = resolved;
+  const steps = [{ kind: 'compact', revision, members }] as const;
   return {
     kind: 'plan',
     plan: {
@@ -62,12 +64,12 @@ export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResul
           settings: { endpoints: first },
         },
       ],
-      checks: checkCompact(evidence),
+      checks: [...checkCompact(evidence), ...checkDiskSpace(evidence, steps)],
       undo: 'Cannot be undone: the dropped history is gone, unless a snapshot holds it.',
       backup: offerBackup(evidence),
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
-      steps: [{ kind: 'compact', revision, members }],
+      steps,
     },
   };
 }

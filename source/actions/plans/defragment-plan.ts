@@ -13,8 +13,9 @@ import {
 import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
 import { confirmationFor } from './confirmation.js';
+import { checkDiskSpace } from './disk-checks.js';
 import { type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';
-import { checkDefragment, checkDiskSpace, checkReclaimableSpace } from './plan-checks.js';
+import { checkDefragment, checkReclaimableSpace } from './plan-checks.js';
 
 type DefragmentStep = Extract<PlanStep, { kind: 'defragment' | 'move-leader' }>;
 

@@ -4,7 +4,7 @@ import { access, constants, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { decodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
-import { readFreeSpace } from '../../base/files/free-space.js';
+import { type FreeSpace, readFreeSpace } from '../../base/files/free-space.js';
 import { duration, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { ArchiveError } from '../../etcd/snapshots/errors.js';
@@ -45,7 +45,7 @@ async function inspectFile(
 ): Promise<SnapshotChoice | RefusedPlan> {
   const savedAtMs = await readTime(path);
   if (savedAtMs === undefined) {
-    return { kind: 'save', path, freeBytes: await readFreeBytes(dirname(path)) };
+    return { kind: 'save', path, space: await readSpace(dirname(path)), isRoot: process.geteuid?.() === 0 };
   }
   const ageMs = Math.max(0, nowMs - savedAtMs);
   if (ageMs > ageMaxMs) {
@@ -82,10 +82,10 @@ async function readTime(path: string): Promise<number | undefined> {
 }
 
 /** @throws ArchiveError unless files can be created in the directory */
-async function readFreeBytes(directory: string): Promise<number> {
+async function readSpace(directory: string): Promise<FreeSpace> {
   try {
     await access(directory, constants.W_OK);
-    return (await readFreeSpace(directory)).freeBytes;
+    return await readFreeSpace(directory);
   } catch (error) {
     throw new ArchiveError(`${directory} cannot take a snapshot: ${reasonOf(error)}`);
   }

@@ -15,11 +15,10 @@ import {
 } from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { judgeData } from '../../triage/etcd/rules/data.js';
-import { findDataDisk } from '../../triage/etcd/rules/disk-space.js';
 import { judgeApplyLag, judgeRaftLag } from '../../triage/etcd/rules/lag.js';
 import { measureMargin } from '../../triage/etcd/rules/quorum.js';
 import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
-import type { PlanCheck, PlanStep } from './plan.js';
+import type { PlanCheck } from './plan.js';
 
 export const passCheck = (text: string): PlanCheck => ({ result: 'passed', text });
 export const cautionCheck = (text: string): PlanCheck => ({ result: 'caution', text });
@@ -56,25 +55,6 @@ export function checkDefragment(evidence: ClusterEvidence): readonly PlanCheck[]
     checkLag(evidence),
     checkCorruptAlarm(evidence),
     ...checkDefects(evidence),
-  ];
-}
-
-/** Fails when this host's member is to be defragmented, and its disk has no space for the copy: etcd would exit. */
-export function checkDiskSpace(evidence: ClusterEvidence, steps: readonly PlanStep[]): readonly PlanCheck[] {
-  const disk = findDataDisk(evidence);
-  if (
-    disk === undefined ||
-    !steps.some((step) => step.kind === 'defragment' && step.member.id === disk.member.id)
-  ) {
-    return [];
-  }
-  const name = memberLabel(disk.member);
-  return [
-    disk.freeBytes >= disk.defragmentBytes
-      ? passCheck(`space for the copy on the disk of ${name}`)
-      : failCheck(
-          `${name} needs ${byteSize(disk.defragmentBytes)} for a copy of its database, and ${safeText(disk.directory)} has ${byteSize(disk.freeBytes)} free: free some space there`,
-        ),
   ];
 }
 

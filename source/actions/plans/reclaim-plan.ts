@@ -4,6 +4,7 @@
  * steps that are left.
  */
 
+import type { FreeSpace } from '../../base/files/free-space.js';
 import { byteSize, duration, formatCount, formatNumber, percent } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
@@ -22,6 +23,7 @@ import { type DatedTarget, resolveTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';
 import { type DefragmentFacts, describeOrder, planDefragment } from './defragment-plan.js';
 import { checkDisarm } from './disarm-plan.js';
+import { checkDiskSpace, findSnapshotShortage } from './disk-checks.js';
 import {
   type PlanCheck,
   type PlanResult,
@@ -30,7 +32,7 @@ import {
   refuseFile,
   refusePlan,
 } from './plan.js';
-import { cautionCheck, checkDefragment, checkDiskSpace, failCheck, passCheck } from './plan-checks.js';
+import { cautionCheck, checkDefragment, failCheck, passCheck } from './plan-checks.js';
 
 /** The snapshot that is saved before anything is dropped. */
 export type SnapshotChoice =
@@ -38,7 +40,9 @@ export type SnapshotChoice =
       readonly kind: 'save';
       readonly path: string;
       /** The free space on the disk of the file. */
-      readonly freeBytes: number;
+      readonly space: FreeSpace;
+      /** True if this process may use the blocks that are reserved for root. */
+      readonly isRoot: boolean;
     }
   /** An earlier run has saved it. */
   | {
@@ -114,7 +118,11 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResul
       sameAs: [],
       checks: [
         ...(changes.length === 0 ? checkDisarm(evidence, 'NOSPACE') : checkDefragment(evidence)),
-        ...checkDiskSpace(evidence, steps),
+        ...checkDiskSpace(
+          evidence,
+          steps,
+          snapshot.kind === 'save' ? { bytes: measureSnapshot(evidence), space: snapshot.space } : undefined,
+        ),
         ...checkSnapshot(evidence, snapshot, changes),
       ],
       undo:
@@ -219,6 +227,9 @@ function planSnapshot(evidence: ClusterEvidence, snapshot: SnapshotChoice): read
   return member === undefined ? [] : [{ kind: 'save-snapshot', path: snapshot.path, member }];
 }
 
+const measureSnapshot = (evidence: ClusterEvidence): number =>
+  Math.max(0, ...findRespondingMembers(evidence).map(({ status }) => status.dbSize));
+
 function checkSnapshot(
   evidence: ClusterEvidence,
   snapshot: SnapshotChoice,
@@ -229,9 +240,17 @@ function checkSnapshot(
   }
   switch (snapshot.kind) {
     case 'save': {
-      const needed = Math.max(...findRespondingMembers(evidence).map(({ status }) => status.dbSize));
-      const text = `${byteSize(snapshot.freeBytes)} free for a snapshot of ${byteSize(needed)}`;
-      return [snapshot.freeBytes > needed ? passCheck(text) : failCheck(`only ${text}: name another disk`)];
+      const [bytes, disks] = [measureSnapshot(evidence), evidence.host?.disks];
+      const shortage = findSnapshotShortage(
+        { bytes, space: snapshot.space },
+        disks?.known ? disks.value : [],
+        snapshot.isRoot,
+      );
+      return [
+        shortage === undefined
+          ? passCheck(`space for a snapshot of ${byteSize(bytes)}`)
+          : failCheck(`the snapshot's directory ${shortage}: name another disk`),
+      ];
     }
     case 'saved':
       return [passCheck('the snapshot is complete')];

@@ -16,6 +16,7 @@ import {
 } from '../../triage/etcd/responding-members.js';
 import { type Actor, type AuditEntry, AuditError, type AuditLog, auditLine } from './audit.js';
 import { checkDisarm } from './disarm-plan.js';
+import { checkDiskSpace } from './disk-checks.js';
 import { canResume, restartAdvice, stopsAtOnce } from './interruption.js';
 import { joinSizes } from './join-sizes.js';
 import { checkLoad } from './load/load-plan.js';
@@ -29,7 +30,7 @@ import {
   type PlanMember,
   type PlanStep,
 } from './plan.js';
-import { checkCompact, checkDefragment, checkDiskSpace, checkWrite } from './plan-checks.js';
+import { checkCompact, checkDefragment, checkWrite } from './plan-checks.js';
 import { describeRestoredKeys } from './restore-keys-step.js';
 import { performStep, type SizeChange, type StepOutcome, type StepReport } from './steps.js';
 import { type WriteOutcome, writeAction, writeDetails } from './write-step.js';
@@ -262,8 +263,9 @@ function checkStep(
 ): readonly PlanCheck[] {
   switch (step.kind) {
     case 'save-snapshot':
-    case 'compact':
       return checkCompact(evidence);
+    case 'compact':
+      return [...checkCompact(evidence), ...checkDiskSpace(evidence, [step])];
     case 'test-write':
     case 'restore-keys':
     case 'copy-keys':

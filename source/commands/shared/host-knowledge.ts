@@ -7,7 +7,7 @@ import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import type { ProbeResult } from '../../triage/etcd/evidence.js';
-import { readDiskFree } from '../../triage/host/data-disk.js';
+import { readDisks } from '../../triage/host/data-disk.js';
 import { waitAtMost } from '../../triage/host/wait-at-most.js';
 import type { CommandIo } from './command.js';
 import { acceptsConnections } from './reachability.js';
@@ -23,7 +23,8 @@ export function addHostKnowledge(
     options: { ...options, readKnownMembers: ownMember && createMemberReader(ownMember, options, io) },
     readHost: async () => ({
       ...(await readHost()),
-      readDiskFree: (directory) => readDiskFree(openHost(io), directory),
+      readDisks: (etcd) => readDisks(openHost(io), etcd),
+      readIds: async (etcd) => (await import('../../triage/host/stored/ids.js')).readIds(openHost(io), etcd),
       findFormerMembers: async (etcd, listedUrls) =>
         (await loadFormerMembers()).findFormerMembers(openHost(io), etcd, listedUrls),
       readMembersBeforeRescue: async (etcd) =>

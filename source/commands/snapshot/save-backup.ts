@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { access, constants, rm, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { chooseSnapshotSource, type SnapshotSource } from '../../actions/plans/snapshot-source.js';
-import { readFreeSpace } from '../../base/files/free-space.js';
 import { renameDurably } from '../../base/files/write-atomically.js';
 import { explainAmbiguousAge, parseAge } from '../../base/text/parse-age.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
@@ -32,6 +31,7 @@ import { createPrinter, type Result } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 import { withSnapshot } from './open-snapshot.js';
+import { requireSpace } from './require-space.js';
 import { verifySnapshot } from './verify.js';
 
 /** The backup is good, but there is a warning about it or the older ones. */
@@ -60,7 +60,7 @@ export async function runSaveBackup(invocation: Invocation, directory: string): 
       throw new ArchiveError(`no backup was saved: ${source.reason}.`);
     }
     await removeAbandonedDrafts(directory, io.now());
-    await requireSpace(directory, source.responding.status.dbSize);
+    await requireSpace('backup', directory, source.responding.status.dbSize, io);
     const saved = await saveChecked(client, source, directory, invocation);
     const backups = await listBackups(directory);
     const ahead = findBackupsAhead(backups, saved);
@@ -130,15 +130,6 @@ async function requireDirectory(directory: string): Promise<void> {
       : new ArchiveError(
           `${safeText(directory)} cannot take a backup: ${reasonOf(error)}; create it, or mount its disk, first.`,
         );
-  }
-}
-
-async function requireSpace(directory: string, neededBytes: number): Promise<void> {
-  const { freeBytes } = await readFreeSpace(directory);
-  if (freeBytes <= neededBytes) {
-    throw new ArchiveError(
-      `no backup was saved: ${safeText(directory)} has ${byteSize(freeBytes)} free, and the database has ${byteSize(neededBytes)}; free some space there.`,
-    );
   }
 }
 

@@ -13,6 +13,7 @@ import { withClient } from '../shared/connection.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
+import { requireSpace } from './require-space.js';
 
 /** `snapshot save FILE`: saves a snapshot of the first endpoint that responds. */
 export function runSave(invocation: Invocation, path: string): Promise<number> {
@@ -20,7 +21,9 @@ export function runSave(invocation: Invocation, path: string): Promise<number> {
 }
 
 async function saveToFile(client: EtcdClient, path: string, { io, flags }: Invocation): Promise<number> {
-  await write(io.stderr, await protectOlderFile(client, path, io.signal));
+  const { header, dbSize } = await client.maintenance.status({ signal: io.signal });
+  await requireSpace('snapshot', dirname(resolve(path)), dbSize, io);
+  await write(io.stderr, await protectOlderFile(path, header?.revision ?? 0));
   const progress = new ProgressLine(io);
   const source = new Source();
   let bytes: number;
@@ -46,18 +49,14 @@ async function saveToFile(client: EtcdClient, path: string, { io, flags }: Invoc
  * cluster keeps a second name, because it has data that the cluster lacks.
  * @returns a line for the operator, or nothing
  */
-async function protectOlderFile(client: EtcdClient, path: string, signal: AbortSignal): Promise<string> {
+async function protectOlderFile(path: string, revision: number): Promise<string> {
   const older = await inspectFile(path, basename(path));
   if (older !== undefined && basename(path) === 'db' && basename(dirname(resolve(path))) === 'snap') {
     throw new ArchiveError(
       `${safeText(path)} is the database of a member, so nothing was saved: name another file.`,
     );
   }
-  if (older?.kind !== 'snapshot') {
-    return '';
-  }
-  const revision = (await client.maintenance.status({ signal })).header?.revision ?? 0;
-  if (older.revision <= revision) {
+  if (older?.kind !== 'snapshot' || older.revision <= revision) {
     return '';
   }
   const kept = `${path}.rev${older.revision}`;

@@ -1,6 +1,12 @@
 import { totalmem } from 'node:os';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
-import type { CertificateFilesEvidence, ClusterEvidence, HostEvidence } from '../etcd/evidence.js';
+import type {
+  CertificateFilesEvidence,
+  ClusterEvidence,
+  DiskEvidence,
+  HostEvidence,
+  MemberStatus,
+} from '../etcd/evidence.js';
 import { addHostQuota, findMemberOnHost, plainUrl } from '../etcd/host.js';
 import { findRescuedRevision } from '../etcd/rescued-cluster.js';
 import { addOwnFailure } from './peer-contact.js';
@@ -19,8 +25,10 @@ export interface HostReport {
   ) => Promise<HostEvidence['formerMembers']>;
   /** Never rejects. */
   readonly readMembersBeforeRescue?: (etcd: HostEtcd) => Promise<HostEvidence['membersBeforeRescue']>;
-  /** Reads the free bytes on the file system of a directory. Never rejects. */
-  readonly readDiskFree?: (directory: string) => Promise<number | undefined>;
+  /** Never rejects. */
+  readonly readDisks?: (etcd: HostEtcd) => Promise<HostEvidence['disks']>;
+  /** Reads the ids at the head of the member's log. Never rejects. */
+  readonly readIds?: (etcd: HostEtcd) => Promise<Pick<MemberStatus, 'clusterId' | 'memberId'> | undefined>;
 }
 
 export type ReadHost = () => Promise<HostReport>;
@@ -29,7 +37,8 @@ export type ReadHost = () => Promise<HostReport>;
 const ageMaxMs = 10 * 60_000;
 const troubledAgeMaxMs = 10_000;
 /** A disk with less free space may be full before `ageMaxMs` is over. */
-const lowDiskBytes = 2e9;
+const isLow = ({ freeBytes, inodes }: DiskEvidence): boolean =>
+  freeBytes < 2e9 || (inodes?.free ?? Infinity) < 10_000;
 
 /** Adds the etcd and the certificates that this host's files describe to the evidence. */
 export async function addHostReport(
@@ -43,7 +52,7 @@ export async function addHostReport(
   const before = previous?.host;
   // The operator is probably at work on a member that does not serve, and moves its manifest or its data.
   const isTroubled = before?.etcd !== undefined && needsData({ ...evidence, host: before });
-  const isDiskLow = (before?.diskFreeBytes ?? lowDiskBytes) < lowDiskBytes;
+  const isDiskLow = before?.disks?.known === true && before.disks.value.some(isLow);
   const maxMs =
     isTroubled || isDiskLow || before?.stored !== undefined || (before?.formerMembers ?? []).length > 0
       ? troubledAgeMaxMs
@@ -56,14 +65,24 @@ export async function addHostReport(
     return complete({ ...evidence, host: before, certificateFiles: previous?.certificateFiles });
   }
   try {
-    const { certificateFiles, etcd, examine, readDiskFree, findFormerMembers, readMembersBeforeRescue } =
-      await read();
+    const {
+      certificateFiles,
+      etcd,
+      examine,
+      readDisks,
+      readIds,
+      findFormerMembers,
+      readMembersBeforeRescue,
+    } = await read();
     const readAtMs = evidence.probedAtMs;
-    const host = { etcd, isSource: certificateFiles !== undefined, memoryBytes: totalmem(), readAtMs };
+    const configured = { etcd, isSource: certificateFiles !== undefined, memoryBytes: totalmem(), readAtMs };
+    const host = {
+      ...configured,
+      provenMemberId: await proveMember({ ...evidence, host: configured }, readIds),
+    };
     const examined =
       etcd !== undefined && needsData({ ...evidence, host }) ? await examine?.(etcd) : undefined;
-    const diskFreeBytes =
-      etcd?.dataDirectory === undefined ? undefined : await readDiskFree?.(etcd.dataDirectory);
+    const disks = etcd && (await readDisks?.(etcd));
     const listedUrls = evidence.members.flatMap(({ peerUrls }) => peerUrls);
     const mayHaveFormer = etcd !== undefined && examined === undefined && namesOtherMembers(etcd, listedUrls);
     const formerMembers = mayHaveFormer ? await findFormerMembers?.(etcd, listedUrls) : undefined;
@@ -71,13 +90,34 @@ export async function addHostReport(
     const membersBeforeRescue = isRescued ? await readMembersBeforeRescue?.(etcd) : undefined;
     return complete({
       ...evidence,
-      host: { ...host, ...examined, diskFreeBytes, formerMembers, membersBeforeRescue },
+      host: { ...host, ...examined, disks, formerMembers, membersBeforeRescue },
       certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
     });
   } catch {
     // The search for this host's files has already reported the ones that cannot be read.
     return evidence;
   }
+}
+
+/**
+ * Finds this host's member when its files have only loopback URLs, as Debian's do. A tunnel to another cluster may have
+ * the same port, and every etcd with default flags has the same ids, so both must agree.
+ */
+async function proveMember(
+  evidence: ClusterEvidence,
+  readIds: HostReport['readIds'],
+): Promise<bigint | undefined> {
+  const etcd = evidence.host?.etcd;
+  if (etcd === undefined || findMemberOnHost(evidence) !== undefined) {
+    return undefined;
+  }
+  const toAddress = (url: string): string => plainUrl(url).replace(/^localhost:/u, '127.0.0.1:');
+  const member = evidence.members.find(
+    ({ endpoint = '', status }) =>
+      status.known && etcd.clientUrls.map(toAddress).includes(toAddress(endpoint)),
+  );
+  const ids = member && (await readIds?.(etcd));
+  return ids?.clusterId === evidence.clusterId && ids?.memberId === member?.id ? member?.id : undefined;
 }
 
 /** True when this host's member is listed, and its `--initial-cluster` has a peer URL that is not. */

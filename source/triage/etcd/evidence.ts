@@ -1,3 +1,4 @@
+import type { FreeSpace } from '../../base/files/free-space.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMember, MemberSource, StoredCluster } from '../../etcd/distributions/known-members.js';
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
@@ -127,12 +128,22 @@ export interface HostEvidence {
   readonly formerMembers?: readonly FormerMember[] | undefined;
   /** The members before the rescue on this host, as long as their data is kept here. */
   readonly membersBeforeRescue?: readonly KnownMember[] | undefined;
-  /** The free bytes on the file system of the member's data directory. Undefined when they could not be read. */
-  readonly diskFreeBytes?: number | undefined;
+  /** The file systems of the member's database and log. */
+  readonly disks?: ProbeResult<readonly DiskEvidence[]> | undefined;
+  /** The member that responds at this host's client URL and has its data here. Only read if nothing else shows it. */
+  readonly provenMemberId?: bigint | undefined;
   /** The memory of this host in bytes. */
   readonly memoryBytes?: number;
   /** Wall time, in milliseconds. */
   readonly readAtMs: number;
+}
+
+export interface DiskEvidence extends Pick<FreeSpace, 'freeBytes' | 'inodes' | 'device'> {
+  /** The data directory, or that of the log. */
+  readonly directory: string;
+  readonly holds: 'database' | 'log' | 'both';
+  /** The bytes that etcd can write beyond `freeBytes`, because it runs as root. */
+  readonly reservedBytes: number;
 }
 
 /** A response, or the reason why it is missing. */

@@ -33,6 +33,7 @@ export function findMemberOnHost({
   const candidates = [
     members.filter(({ peerUrls }) => sharesUrl(peerUrls, etcd.peerUrls)),
     members.filter(({ id }) => id !== undefined && id === stored?.memberId && host?.isSource === true),
+    members.filter(({ id }) => id !== undefined && id === host?.provenMemberId),
     // Without a response there is no member list. The evidence then has only the endpoints that were asked.
     members.filter(({ id, clientUrls }) => id === undefined && sharesUrl(clientUrls, etcd.clientUrls)),
     members.filter(({ name }) => name !== '' && name === etcd.name),

@@ -1,17 +1,64 @@
+import { stat } from 'node:fs/promises';
+import { errorCode } from '../../base/files/error-code.js';
 import { readFreeSpace } from '../../base/files/free-space.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { DiskEvidence, ProbeResult } from '../etcd/evidence.js';
 import { waitAtMost } from './wait-at-most.js';
 
-const readTimeoutMs = 2_000;
+/**
+ * Reads the file systems of a member's database and log, that of the database first. Never rejects.
+ * @returns no disk when the data directory is missing or not known
+ */
+export function readDisks(host: HostFiles, etcd: HostEtcd): Promise<ProbeResult<readonly DiskEvidence[]>> {
+  const fail = (reason: 'timeout' | 'failed', problem: string) =>
+    ({ known: false, why: { reason, message: `${etcd.dataDirectory} ${problem}` } }) as const;
+  const reading = listDisks(host, etcd).then(
+    (value): ProbeResult<readonly DiskEvidence[]> => ({ known: true, value }),
+    (error: unknown) =>
+      errorCode(error) === 'EACCES'
+        ? fail('failed', 'cannot be read by this user: run etcdscope as root')
+        : fail('failed', `cannot be read: ${errorCode(error) ?? 'unknown error'}`),
+  );
+  return waitAtMost(reading, fail('timeout', 'does not respond'));
+}
 
-/** Reads the free bytes on the file system of a data directory. Undefined when it is missing or does not respond. */
-export function readDiskFree(host: HostFiles, dataDirectory: string): Promise<number | undefined> {
-  const reading = host
-    .actualPath(dataDirectory)
-    .then(readFreeSpace)
-    .then(
-      ({ freeBytes }) => freeBytes,
-      () => undefined,
-    );
-  return waitAtMost(reading, undefined, readTimeoutMs);
+async function listDisks(host: HostFiles, etcd: HostEtcd): Promise<readonly DiskEvidence[]> {
+  const { dataDirectory, walDirectory } = etcd;
+  const data = dataDirectory === undefined ? undefined : await readDisk(host, etcd, dataDirectory);
+  if (data === undefined) {
+    return [];
+  }
+  // Some hosts mount or link a disk at member/wal.
+  const wal = await (walDirectory === undefined
+    ? readDisk(host, etcd, `${dataDirectory}/member/wal`).catch(() => undefined)
+    : readDisk(host, etcd, walDirectory));
+  return wal === undefined || wal.device === data.device
+    ? [{ ...data, holds: 'both' }]
+    : [
+        { ...data, holds: 'database' },
+        { ...wal, holds: 'log' },
+      ];
+}
+
+async function readDisk(
+  host: HostFiles,
+  { user = 'root' }: HostEtcd,
+  directory: string,
+): Promise<Omit<DiskEvidence, 'holds'> | undefined> {
+  try {
+    const path = await host.actualPath(directory);
+    const [{ freeBytes, reservedBytes, inodes, device }, { uid }] = await Promise.all([
+      readFreeSpace(path),
+      stat(path),
+    ]);
+    // Some distributions choose etcd's user themselves. The owner of its files shows that.
+    const isRoot = (user === 'root' || user === '0') && uid === 0;
+    return { directory, device, freeBytes, reservedBytes: isRoot ? reservedBytes : 0, inodes };
+  } catch (error) {
+    if (errorCode(error) === 'ENOENT') {
+      return undefined;
+    }
+    throw error;
+  }
 }

@@ -1,61 +1,92 @@
 /** Judges the free space under this host's member. etcd does not report it, so it is not known for other members. */
 
-import { byteSize } from '../../../base/text/quantities.js';
+import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
-import { reportOk, type Verdict } from '../finding.js';
+import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../evidence.js';
+import { reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { findMemberOnHost } from '../host.js';
 import { memberLabel } from '../responding-members.js';
 import { hostCommand } from '../typed-command.js';
 
 /** etcd allocates each WAL segment whole (etcd: wal.SegmentSizeBytes), and exits when it cannot. */
-const walSegmentBytes = 64_000_000;
+export const walSegmentBytes = 64_000_000;
+/** The step by which a large database file grows (bbolt: AllocSize). */
+export const databaseStepBytes = 16 * 1024 ** 2;
+/** etcd creates WAL segments, Raft snapshots and a copy of its database before it removes older ones. */
+export const inodesMin = 16;
+/** The kubelet begins to evict pods at this share of free inodes. */
+const inodeShareMin = 0.05;
 
-export interface DataDisk {
-  readonly member: MemberEvidence;
-  readonly directory: string;
-  readonly freeBytes: number;
-  /** Space for the copy that a defragmentation writes before it removes the old file, and for the next WAL segment. */
-  readonly defragmentBytes: number;
-}
+/** The bytes that etcd can write. */
+export const usableBytes = ({ freeBytes, reservedBytes }: DiskEvidence): number => freeBytes + reservedBytes;
 
-/** Undefined unless a member of this cluster is on this host, and its file system was read. */
-export function findDataDisk(evidence: ClusterEvidence): DataDisk | undefined {
-  const member = findMemberOnHost(evidence);
-  const directory = evidence.host?.etcd?.dataDirectory;
-  const freeBytes = evidence.host?.diskFreeBytes;
-  if (member === undefined || directory === undefined || freeBytes === undefined) {
-    return undefined;
-  }
-  const usedBytes = member.status.known ? (member.status.value.dbSizeInUse ?? member.status.value.dbSize) : 0;
+/** The bytes that etcd takes from this disk the next time that one of its files is full. */
+export const growthBytes = ({ holds }: DiskEvidence): number =>
+  holds === 'database' ? databaseStepBytes : walSegmentBytes;
+
+export const lacksInodes = ({ inodes }: DiskEvidence): boolean => (inodes?.free ?? Infinity) < inodesMin;
+
+/** Space for the copy that a defragmentation writes before it removes the old file, and for the writes meanwhile. */
+export function measureDefragment({ status }: MemberEvidence, disk: DiskEvidence): number {
+  const usedBytes = status.known ? (status.value.dbSizeInUse ?? status.value.dbSize) : 0;
   // etcd fills the pages of the copy to 90 %.
-  return { member, directory, freeBytes, defragmentBytes: usedBytes / 0.9 + walSegmentBytes };
+  return (disk.holds === 'log' ? 0 : usedBytes / 0.9) + growthBytes(disk);
 }
 
 export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict[] {
-  const disk = findDataDisk(evidence);
-  if (disk === undefined) {
+  const [member, disks] = [findMemberOnHost(evidence), evidence.host?.disks];
+  if (member === undefined || disks === undefined) {
     return [];
   }
-  const { member, directory, freeBytes, defragmentBytes } = disk;
   const name = memberLabel(member);
-  const isAlmostFull = freeBytes < 2 * walSegmentBytes;
-  if (!isAlmostFull && freeBytes >= defragmentBytes) {
-    return [reportOk(`free space on the disk of ${name}`)];
+  return disks.known
+    ? disks.value.map((disk) => judgeDisk(member, disk))
+    : [reportUnknown(`${name}: disk space`, safeText(disks.why.message), '', name)];
+}
+
+function judgeDisk(member: MemberEvidence, disk: DiskEvidence): Verdict {
+  const subject = memberLabel(member);
+  const name = `the ${disk.holds === 'log' ? 'WAL disk' : 'disk'} of ${subject}`;
+  const why = 'etcd exits when a write fails, and does not start until there is free space';
+  const ofBytes = { subject, why, ...describeShortage(disk, 'bytes') };
+  const ofInodes = { subject, why, ...describeShortage(disk, 'inodes') };
+  if (usableBytes(disk) < 2 * growthBytes(disk)) {
+    return { ...ofBytes, severity: 'critical', title: `${name} is almost full` };
   }
-  return [
-    {
-      severity: isAlmostFull ? 'critical' : 'warning',
-      subject: name,
-      title: isAlmostFull
-        ? `the disk of ${name} is almost full`
-        : `the disk of ${name} has no space for a copy of its database`,
-      why: isAlmostFull
-        ? 'etcd exits when a write fails, and does not start until there is free space'
-        : 'a defragmentation needs that space, and so does a Raft snapshot from the leader',
-      evidence: `${byteSize(freeBytes)} free for ${safeText(directory)}`,
-      next: 'enlarge the file system, or remove other files from it, such as logs and old backups. Remove nothing below member/, and do not defragment until there is space',
-      commands: [hostCommand('df', '-h', directory)],
-    },
-  ];
+  if (lacksInodes(disk)) {
+    return { ...ofInodes, severity: 'critical', title: `${name} has almost no free inodes` };
+  }
+  if (usableBytes(disk) < measureDefragment(member, disk)) {
+    return {
+      ...ofBytes,
+      severity: 'warning',
+      title: `${name} has no space for a copy of its database`,
+      why: 'a defragmentation needs that space, and so does a Raft snapshot from the leader',
+    };
+  }
+  if (disk.freeBytes < 2 * growthBytes(disk)) {
+    return { ...ofBytes, severity: 'warning', title: `${name} has only the reserve of root left` };
+  }
+  return disk.inodes !== undefined && disk.inodes.free < inodeShareMin * disk.inodes.total
+    ? { ...ofInodes, severity: 'warning', title: `${name} has few free inodes` }
+    : reportOk(`free space on ${name}`);
+}
+
+export function describeShortage(
+  { directory, freeBytes, reservedBytes, inodes }: DiskEvidence,
+  of: 'bytes' | 'inodes',
+): Pick<Verdict, 'evidence' | 'next' | 'commands'> {
+  if (of === 'inodes' && inodes !== undefined) {
+    return {
+      evidence: `${formatNumber(inodes.free)} of ${formatNumber(inodes.total)} inodes free for ${safeText(directory)}`,
+      next: 'remove other files from that file system: each takes an inode, however small it is. Remove nothing below member/, and no *.wal file',
+      commands: [hostCommand('df', '-i', directory)],
+    };
+  }
+  const reserve = reservedBytes > 0 ? `, and ${byteSize(reservedBytes)} more for root` : '';
+  return {
+    evidence: `${byteSize(freeBytes)} free for ${safeText(directory)}${reserve}`,
+    next: 'enlarge the file system, or remove other files from it, such as logs and old backups. Remove nothing below member/, and no *.wal file. Do not defragment until there is space',
+    commands: [hostCommand('df', '-h', directory)],
+  };
 }

@@ -18,7 +18,8 @@ const defragmented = { quota, alarms, dbSize: 4e8, dbSizeInUse: 4e8 };
 const three = (...changes: readonly Partial<MemberStatus>[]): ClusterEvidence =>
   clusterOf([1, 2, 3].map((ordinal) => withStatus(ordinal, changes[ordinal - 1] ?? changes[0] ?? {})));
 
-const save: SnapshotChoice = { kind: 'save', path: 'before.db', freeBytes: 1e12 };
+const space = { freeBytes: 1e12, reservedBytes: 0, inodes: undefined, device: 1, isInMemory: false };
+const save: SnapshotChoice = { kind: 'save', path: 'before.db', space, isRoot: false };
 
 interface Case {
   readonly oldest?: number;
@@ -110,8 +111,8 @@ test('learners are left out; a silent voter, CORRUPT and a full disk keep the pl
   const corrupt = { ...full, alarms: [...alarms, { memberId: 0n, alarm: 'CORRUPT' }] };
   assert.match(obstacles(three(corrupt)), /CORRUPT/);
   assert.match(
-    obstacles(three(full), { ...save, freeBytes: 1e9 }),
-    /only 1\.0 GB free for a snapshot of 2\.0 GB/,
+    obstacles(three(full), { ...save, space: { ...space, freeBytes: 1e9 } }),
+    /has 1\.0 GB free, and the database has 2\.0 GB/,
   );
 });
 

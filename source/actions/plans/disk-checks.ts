@@ -1,0 +1,109 @@
+/** Checks that a plan fills no disk of this host. etcd exits when a write fails. */
+
+import type { FreeSpace } from '../../base/files/free-space.js';
+import { byteSize, formatCount } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { findMemberOnHost } from '../../triage/etcd/host.js';
+import { memberLabel } from '../../triage/etcd/responding-members.js';
+import {
+  databaseStepBytes,
+  growthBytes,
+  inodesMin,
+  lacksInodes,
+  measureDefragment,
+  usableBytes,
+} from '../../triage/etcd/rules/disk-space.js';
+import type { PlanCheck, PlanStep } from './plan.js';
+import { cautionCheck, failCheck, passCheck } from './plan-checks.js';
+
+/** A file that a plan saves before its other steps. */
+export interface SavedFile {
+  readonly bytes: number;
+  readonly space: FreeSpace;
+}
+
+/** Checks the disks of this host's member for the steps that compact or defragment it. */
+export function checkDiskSpace(
+  evidence: ClusterEvidence,
+  steps: readonly PlanStep[],
+  saved?: SavedFile,
+): readonly PlanCheck[] {
+  const [member, disks] = [findMemberOnHost(evidence), evidence.host?.disks];
+  if (member === undefined || disks === undefined) {
+    return [];
+  }
+  if (!steps.some((step) => step.kind === 'defragment' && step.member.id === member.id)) {
+    const isCompacted = disks.known && steps.some(({ kind }) => kind === 'compact');
+    return isCompacted ? disks.value.flatMap((disk) => checkCompaction(member, disk)) : [];
+  }
+  if (!disks.known) {
+    return [cautionCheck(`the free space for the copy is not known: ${safeText(disks.why.message)}`)];
+  }
+  return disks.value.flatMap((disk) =>
+    disk.holds === 'log'
+      ? []
+      : checkCopy(member, disk, saved?.space.device === disk.device ? saved.bytes : 0),
+  );
+}
+
+function checkCopy(member: MemberEvidence, disk: DiskEvidence, snapshotBytes: number): PlanCheck {
+  const [name, directory] = [memberLabel(member), safeText(disk.directory)];
+  const neededBytes = measureDefragment(member, disk);
+  const free = `${directory} has ${byteSize(usableBytes(disk))} free`;
+  if (usableBytes(disk) < neededBytes) {
+    return failCheck(
+      `${name} needs ${byteSize(neededBytes)} for a copy of its database, and ${free}: free some space there`,
+    );
+  }
+  if (usableBytes(disk) < neededBytes + snapshotBytes) {
+    return failCheck(
+      `the snapshot and the copy of ${name} need ${byteSize(neededBytes + snapshotBytes)}, and ${free}: save the snapshot on another disk`,
+    );
+  }
+  return lacksInodes(disk)
+    ? failCheck(
+        `${directory} has ${formatCount(disk.inodes?.free ?? 0, 'free inode')}, and ${name} needs ${inodesMin}: remove other files there`,
+      )
+    : passCheck(`space for the copy on the disk of ${name}`);
+}
+
+/** A compaction writes new pages before it frees the old ones. It uses the free pages of the file first. */
+function checkCompaction(member: MemberEvidence, disk: DiskEvidence): readonly PlanCheck[] {
+  const { dbSize = 0, dbSizeInUse = dbSize } = member.status.known ? member.status.value : {};
+  const neededBytes = Math.min(databaseStepBytes, dbSizeInUse) - (dbSize - dbSizeInUse);
+  return disk.holds === 'log' || usableBytes(disk) >= neededBytes
+    ? []
+    : [
+        failCheck(
+          `${memberLabel(member)} may need ${byteSize(neededBytes)} to compact, and ${safeText(disk.directory)} has ${byteSize(usableBytes(disk))} free: free some space there`,
+        ),
+      ];
+}
+
+/**
+ * Returns the reason why a snapshot must not be saved there, to follow the directory's name.
+ * @param disks those of this host's etcd, which must keep the space for its next write
+ * @param isRoot whether the process that saves it is root
+ */
+export function findSnapshotShortage(
+  { bytes, space }: SavedFile,
+  disks: readonly DiskEvidence[],
+  isRoot: boolean,
+): string | undefined {
+  const freeBytes = space.freeBytes + (isRoot ? space.reservedBytes : 0);
+  const shared = disks.find(({ device }) => device === space.device);
+  if (freeBytes <= bytes) {
+    return `has ${byteSize(freeBytes)} free, and the database has ${byteSize(bytes)}`;
+  }
+  // A small snapshot matters little to etcd, and is worth most when the disk is about to fill.
+  const keptBytes =
+    shared === undefined ? 0 : Math.min(growthBytes(shared), Math.max(databaseStepBytes, bytes));
+  if (shared !== undefined && usableBytes(shared) < bytes + keptBytes) {
+    return `is on etcd's own disk, which has ${byteSize(usableBytes(shared))} free: the database has ${byteSize(bytes)}, and etcd needs ${byteSize(keptBytes)} to continue`;
+  }
+  const freeInodes = space.inodes?.free ?? Infinity;
+  return freeInodes <= (shared === undefined ? 0 : inodesMin)
+    ? `has ${formatCount(freeInodes, 'free inode')}${shared === undefined ? '' : `, and etcd needs ${inodesMin} on that disk`}`
+    : undefined;
+}
