@@ -1,9 +1,9 @@
 import { listNames } from '../../../etcd/connect/discovery/host-files.js';
 import { manifestDirectory } from '../../../etcd/connect/discovery/static-pod.js';
 import { findYamlValue, itemsOf, textOf } from '../../../etcd/connect/discovery/yaml/yaml-value.js';
+import { findLastFatalLine } from '../../host/logs/last-fatal-line.js';
 import type { HostKind, MissingFile, StaticPodEvidence } from '../evidence.js';
 import type { HostReader } from './host-reader.js';
-import { findLastLogLine } from './last-log-lines.js';
 import { findProgram, type ManifestProgram } from './manifest.js';
 
 export const apiServer = 'kube-apiserver';
@@ -103,7 +103,7 @@ async function judgePod(
     return [{ program, path, state: { kind: 'not-understood', problem } }];
   }
   const files = found === undefined ? [] : await findMissingFiles(host, found);
-  const lastLogLine = await findLastLogLine(host, program);
+  const lastLogLine = await findLastFatalLine(host.files, program);
   return [
     {
       program,

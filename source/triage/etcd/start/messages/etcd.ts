@@ -1,0 +1,398 @@
+/** The messages of etcd 3.4 to 3.7, of its bbolt and Raft, and of k3s and RKE2. */
+
+import type { Catalogue } from './message.js';
+
+/** An error of the system comes first: "failed to open database: permission denied" is no damage. */
+const hostMessages = {
+  'disk-full': {
+    texts: ['no space left on device', 'disk quota exceeded'],
+    title: 'its disk is full',
+    concerns: 'host',
+    next: 'free space or inodes on the file system of the data directory. Remove nothing below member/',
+  },
+  'read-only-directory': {
+    texts: ['read-only file system'],
+    title: 'its data directory is read-only',
+    concerns: 'host',
+    next: 'look for disk errors in dmesg, check the file system, and mount it read-write',
+  },
+  'disk-error': {
+    texts: ['input/output error', 'structure needs cleaning'],
+    title: 'its disk or file system fails',
+    concerns: 'host',
+    next: 'read dmesg, and copy the data directory to a sound disk before you repair the file system',
+  },
+  'out-of-memory': {
+    texts: ['cannot allocate memory', 'fatal error: …out of memory'],
+    title: 'it gets no more memory',
+    concerns: 'host',
+    next: 'free memory on this host, or raise the memory limit of etcd',
+  },
+  'open-files': {
+    texts: ['too many open files', 'file descriptor limit…of etcd process is too low'],
+    title: 'it may not open enough files',
+    concerns: 'host',
+    next: 'raise LimitNOFILE in the unit of etcd, or of the container runtime',
+  },
+  'address-missing': {
+    texts: ['bind: cannot assign requested address'],
+    title: 'this host does not have the address that it listens on',
+    concerns: 'configuration',
+    next: 'give the host its address back; or change the flags, the certificates and the peer URL of the member',
+  },
+  'port-in-use': {
+    texts: ['bind: address already in use'],
+    title: 'another process has its port',
+    concerns: 'host',
+    next: 'find that process with "ss -ltnp", and stop it or give it another port',
+  },
+  'port-forbidden': {
+    texts: ['bind: permission denied'],
+    title: 'it may not listen on its port',
+    concerns: 'host',
+    next: 'allow the port in SELinux or AppArmor, or use a port above 1023',
+  },
+  'data-locked': {
+    texts: ['file already locked'],
+    title: 'another process has locked its data',
+    concerns: 'host',
+    next: 'stop the other etcd that uses this data directory',
+  },
+  'key-mismatch': {
+    texts: ['private key does not match public key', 'private key type does not match public key type'],
+    title: 'a private key does not belong to its certificate',
+    concerns: 'configuration',
+    next: 'put the matching key in place, or issue the certificate again',
+  },
+  'certificate-file': {
+    texts: [
+      ...['.crt', '.key', '.pem'].flatMap((suffix) => [
+        `open …${suffix}: no such file or directory`,
+        `open …${suffix}: permission denied`,
+      ]),
+      'tls: failed to find…PEM',
+      'tls: failed to parse private key',
+      'x509: malformed',
+      'KeyFile and CertFile must both be present',
+      'TLS key/cert (--cert-file, --key-file) must be provided',
+      'cannot listen on TLS for',
+    ],
+    title: 'a certificate or key file cannot be used',
+    concerns: 'configuration',
+    next: 'put the file in place, readable for the user of etcd and mounted into its container; or correct the flag that names it',
+  },
+  'config-file': {
+    texts: [
+      'failed to verify flags: open ',
+      'error verifying flags, open ',
+      'error converting YAML to JSON',
+      'error unmarshaling JSON',
+    ],
+    title: 'its configuration file cannot be read',
+    concerns: 'configuration',
+    next: 'correct the file that --config-file names',
+  },
+  'wrong-owner': {
+    texts: ['cannot access data directory', 'error listing data dir', 'permission denied'],
+    title: 'it may not use its data directory',
+    concerns: 'host',
+    next: 'give the data directory to the user of etcd, with mode 700. If the owner is right, check SELinux and the mount',
+  },
+} as const satisfies Catalogue;
+
+const versionMessages = {
+  'version-mismatch': {
+    texts: [
+      'invalid downgrade; server version is lower than determined cluster version',
+      'cluster cannot be downgraded',
+      'version "…" is not supported',
+      'unsupported storage version',
+      'cannot downgrade storage',
+    ],
+    title: 'its data is of a newer version of etcd',
+    concerns: 'configuration',
+    next: 'start the version that wrote the data. To go back, follow the downgrade procedure of etcd from there',
+  },
+  'cluster-version': {
+    texts: ['incompatible with current running cluster'],
+    title: 'its version does not fit the cluster',
+    concerns: 'configuration',
+    next: 'start the minor version of etcd that the other members run',
+  },
+  'v2-data': {
+    texts: [
+      'illegal v2store content',
+      'detected disallowed v2 WAL',
+      'detected disallowed custom content in v2store',
+    ],
+    title: 'it has v2 data, which this version refuses',
+    concerns: 'configuration',
+    next: 'start etcd 3.5 again, remove the v2 keys, and upgrade when "etcdutl check v2store" passes',
+  },
+  'leftover-learners': {
+    texts: ['too many learner members in cluster'],
+    title: 'its database lists more learners than are allowed',
+    concerns: 'configuration',
+    next: 'after an upgrade to 3.6: go back to 3.5.26 or later, which repairs the member list, then upgrade again. Otherwise raise --max-learners',
+  },
+} as const satisfies Catalogue;
+
+const dataMessages = {
+  'stale-database': {
+    texts: [
+      'failed to recover v3 backend from snapshot',
+      'recovering backend from snapshot error',
+      'failed to find database snapshot file',
+      'database file (…) does not match with snapshot',
+    ],
+    title: 'its database is older than its Raft snapshot, or missing',
+    concerns: 'data',
+  },
+  'missing-database': {
+    texts: ['database file (…) of the backend is missing'],
+    title: 'its database is missing',
+    concerns: 'data',
+  },
+  'damaged-database': {
+    texts: [
+      'freepages: failed to get all reachable pages',
+      'assertion failed: Page expected to be: …, but self identifies as',
+      'assertion failed: page …has unexpected type/flags',
+      'invalid page type',
+      'invalid freelist page',
+      'page … already freed',
+      ...['failed to open database', 'cannot open database at'].flatMap((head) =>
+        ['invalid database', 'checksum error', 'version mismatch', 'file size too small'].map(
+          (error) => `${head}…${error}`,
+        ),
+      ),
+      'unexpected fault address…bbolt',
+      'fatal error: fault…bbolt',
+      'panic: runtime error…bbolt',
+      'failed to unmarshal mvccpb.KeyValue',
+      'cannot unmarshal event',
+      "'put' with an unexpected smaller revision",
+      'put with unexpected smaller revision',
+      'range failed to find revision pair',
+      'range cannot find rev',
+      'failed to Unmarshal lease proto item',
+      'failed to unmarshal lease proto item',
+    ],
+    title: 'its database is damaged',
+    concerns: 'data',
+  },
+  'mixed-wal': {
+    texts: ['wal: conflicting metadata found'],
+    title: 'its WAL has files of two members',
+    concerns: 'data',
+  },
+  'missing-wal': {
+    texts: [
+      'wal: file not found',
+      'wal: snapshot not found',
+      'do not increase continuously',
+      'wal: slice bounds out of range',
+    ],
+    title: 'files or entries of its WAL are missing',
+    concerns: 'data',
+  },
+  'damaged-wal': {
+    texts: [
+      'walpb: crc mismatch',
+      'wal: crc mismatch',
+      'failed to read WAL, cannot be repaired',
+      'failed to repair WAL',
+      'read wal error (…) and cannot be repaired',
+      'WAL error (…) cannot be repaired',
+      'max entry size limit exceeded',
+      'unexpected block type',
+      'proto: Record: ',
+    ],
+    title: 'its WAL is damaged',
+    concerns: 'data',
+  },
+  'damaged-raft-snapshot': {
+    texts: [
+      'state.commit … is out of range',
+      'wal: snapshot mismatch',
+      'snap: crc mismatch',
+      'failed to recover from snapshot',
+      'recovered store from snapshot error',
+    ],
+    title: 'its WAL and its Raft snapshots do not fit together',
+    concerns: 'data',
+  },
+  'lost-entries': {
+    texts: ['tocommit(…) is out of range [lastIndex('],
+    title: 'it has lost entries that it had confirmed to the leader',
+    concerns: 'membership',
+  },
+  'inconsistent-data': {
+    texts: ['found data inconsistency with peers'],
+    title: 'its data differs from that of its peers',
+    concerns: 'data',
+  },
+  'empty-directory': {
+    texts: ['member … has already been bootstrapped'],
+    title: 'its data directory is empty, but the cluster knows it',
+    concerns: 'membership',
+  },
+  'removed-member': {
+    texts: [
+      'the member has been permanently removed from the cluster',
+      'data-dir used by this member must be removed',
+    ],
+    title: 'it was removed from the cluster',
+    concerns: 'membership',
+  },
+} as const satisfies Catalogue;
+
+const flagMessages = {
+  'member-list': {
+    texts: ['error validating peerURLs', 'member count is unequal', 'no match found for existing member'],
+    title: '--initial-cluster differs from the member list',
+    concerns: 'configuration',
+    next: 'add this member to the cluster if it is not listed, and set --initial-cluster to exactly the listed members',
+  },
+  'peers-unreachable': {
+    texts: ['cannot fetch cluster info from peer urls'],
+    title: 'it wants to join, and no peer responds',
+    concerns: 'configuration',
+    next: 'check that the members in --initial-cluster run, the network to their peer ports, and the peer certificates',
+  },
+  'initial-cluster': {
+    texts: [
+      "couldn't find local name",
+      'but missing from --initial-cluster',
+      'but missing from --initial-advertise-peer-urls',
+      'to match --initial-cluster',
+      'has duplicate url',
+      'error setting up initial cluster',
+    ],
+    title: '--initial-cluster does not fit its name or peer URL',
+    concerns: 'configuration',
+    next: 'list the member in --initial-cluster once, with its --name and its --initial-advertise-peer-urls',
+  },
+  'unknown-flag': {
+    texts: ['flag provided but not defined', 'unrecognized feature gate'],
+    title: 'it is given a flag that its version does not have',
+    concerns: 'configuration',
+    next: 'remove or correct the flag. 3.6 has dropped --enable-v2 and --proxy*, and 3.7 all --experimental-* flags',
+  },
+  'conflicting-flags': {
+    texts: [
+      'conflicting environment variable…is shadowed',
+      'multiple discovery or bootstrap flags are set',
+      'cannot set --… at the same time',
+      'cannot specify both flags',
+    ],
+    title: 'two of its settings contradict each other',
+    concerns: 'configuration',
+    next: 'keep only one of them. A setting may be a flag or an ETCD_* variable, not both',
+  },
+  'invalid-flag': {
+    texts: [
+      'failed to verify flags',
+      'error verifying flags',
+      'invalid value "…" for ',
+      'invalid boolean value "',
+      'flag needs an argument',
+      'bad flag syntax',
+    ],
+    title: 'one of its settings is not valid',
+    concerns: 'configuration',
+    next: 'correct the setting that the message names',
+  },
+  'other-token': {
+    texts: ['bootstrap data already found and encrypted with different token'],
+    title: 'its token does not belong to its data',
+    concerns: 'configuration',
+    next: 'give k3s or RKE2 the token with which the cluster was created: server/token in the data directory of another server, or of a backup',
+  },
+  'missing-file': {
+    texts: ['open …: no such file or directory'],
+    title: 'a file that it needs is missing',
+    concerns: 'configuration',
+    next: 'put the file in place, or correct the setting that names it',
+  },
+  'cannot-execute': {
+    texts: ['Failed at step … spawning', 'exec format error'],
+    title: 'its program cannot be started',
+    concerns: 'host',
+    next: 'check that the program exists and is built for this CPU, and that the user and the directories of its unit exist',
+  },
+} as const satisfies Catalogue;
+
+/** Messages with which etcd exits. */
+export const fatalMessages = { ...hostMessages, ...versionMessages, ...dataMessages, ...flagMessages };
+
+/** Messages of an etcd that keeps running and does not serve. A healthy member writes them about a faulty peer. */
+export const waitingMessages = {
+  'other-cluster': {
+    texts: ['cluster ID mismatch'],
+    title: 'it has another cluster ID than its peers',
+    concerns: 'membership',
+  },
+  'certificate-expired': {
+    texts: ['x509: certificate has expired or is not yet valid', 'remote error: tls: expired certificate'],
+    title: 'a peer certificate has expired, or a clock is wrong',
+    concerns: 'configuration',
+    next: 'check the clocks of the members, and renew the peer certificates that have expired',
+  },
+  'certificate-authority': {
+    texts: [
+      'x509: certificate signed by unknown authority',
+      'remote error: tls: unknown certificate authority',
+    ],
+    title: 'it and its peers do not trust the same CA',
+    concerns: 'configuration',
+    next: 'give all members peer certificates of a CA that is in the --peer-trusted-ca-file of all',
+  },
+  'certificate-names': {
+    texts: [
+      'x509: certificate is valid for …, not ',
+      "because it doesn't contain any IP SANs",
+      'does not match any of DNSNames',
+    ],
+    title: 'a peer certificate lacks the address of its member',
+    concerns: 'configuration',
+    next: 'issue the peer certificate of the member with that address again, with the address among its SANs',
+  },
+  'certificate-rejected': {
+    texts: ['remote error: tls: bad certificate', 'x509: certificate specifies an incompatible key usage'],
+    title: 'a peer certificate is rejected',
+    concerns: 'configuration',
+    next: 'check the dates, the SANs and the CA of the peer certificate, and that it is for both server and client use. The log of a peer says which it is',
+  },
+  'peer-scheme': {
+    texts: ['first record does not look like a TLS handshake', 'server gave HTTP response to HTTPS client'],
+    title: 'it and its peers disagree about TLS',
+    concerns: 'configuration',
+    next: 'use the same scheme, http or https, in --listen-peer-urls and in the peer URL of the member list',
+  },
+  'database-locked': {
+    texts: [
+      'db file is flocked by another process, or taking too long',
+      'another etcd process is using …and holds the file lock',
+      'waiting for it to exit before starting',
+    ],
+    title: 'its database is locked, or takes long to open',
+    concerns: 'host',
+    next: 'stop any other process that has member/snap/db open. If there is none, wait: a large database takes minutes on a slow disk',
+  },
+  'not-a-member': {
+    texts: ['this server is a not a member of the etcd cluster'],
+    title: 'its name or address is not in the member list',
+    concerns: 'configuration',
+    next: 'give the host its former name and address back. Otherwise let it join again, or run the only server once with --cluster-reset',
+  },
+  'no-quorum': {
+    texts: [
+      'failed to publish local member to cluster through raft',
+      'publish error: etcdserver: request timed out',
+    ],
+    title: 'it runs, and waits for a quorum',
+    concerns: 'host',
+    next: 'start the other members. If they run, check the network to their peer ports, and the peer certificates',
+  },
+} as const satisfies Catalogue;

@@ -1,0 +1,144 @@
+/** The messages of what starts etcd: the kubelet, the container runtime, systemd and the kernel. */
+
+import type { Catalogue } from './message.js';
+
+/** Messages with which the kubelet exits. While it is down, no static pod is started. */
+export const kubeletMessages = {
+  'kubelet-swap': {
+    texts: ['running with swap on is not supported', 'Running with swap on is not supported'],
+    title: 'the kubelet is down, because swap is on',
+    concerns: 'host',
+    next: 'turn swap off with "swapoff -a", and in /etc/fstab; or set failSwapOn: false in the configuration of the kubelet',
+  },
+  'kubelet-certificate': {
+    texts: ['part of the existing bootstrap client certificate…expired'],
+    title: 'the kubelet is down: its client certificate has expired',
+    concerns: 'host',
+    next: 'make a new kubelet.conf with "kubeadm kubeconfig user": "kubeadm certs renew" does not renew it. "Kubelet client certificate rotation fails" in Kubernetes’ page "Troubleshooting kubeadm" has the steps',
+  },
+  'kubelet-kubeconfig': {
+    texts: ['unable to load bootstrap kubeconfig', 'invalid kubeconfig'],
+    title: 'the kubelet is down: its kubeconfig cannot be used',
+    concerns: 'host',
+    next: 'restore /etc/kubernetes/kubelet.conf and the certificate that it names, or make a new one with "kubeadm kubeconfig user". It is normal that bootstrap-kubelet.conf is missing',
+  },
+  'runtime-without-cri': {
+    texts: ['unknown service runtime.v1'],
+    title: 'the container runtime does not offer the CRI',
+    concerns: 'host',
+    next: 'remove "cri" from disabled_plugins in /etc/containerd/config.toml, correct what containerd logs about that plugin, and restart containerd. It must be 1.6 or later',
+  },
+  'runtime-down': {
+    texts: [
+      'validate service connection',
+      'Container runtime sanity check failed',
+      'container runtime is down',
+      'Cannot connect to the Docker daemon',
+    ],
+    title: 'the container runtime is down',
+    concerns: 'host',
+    next: 'start the container runtime, or give the kubelet the socket on which it listens',
+  },
+  'kubelet-config': {
+    texts: [
+      'failed to load kubelet config file',
+      'failed to load Kubelet config file',
+      'failed to validate kubelet configuration',
+    ],
+    title: 'the kubelet is down: its configuration cannot be used',
+    concerns: 'host',
+    next: 'correct or restore its configuration file, /var/lib/kubelet/config.yaml with kubeadm. Another node has a copy',
+  },
+  'kubelet-flag': {
+    texts: ['unknown flag', 'unrecognized feature gate'],
+    title: 'the kubelet is down: it is given an unknown flag',
+    concerns: 'host',
+    next: 'remove it from /var/lib/kubelet/kubeadm-flags.env, /etc/default/kubelet or the configuration of the kubelet',
+  },
+  'kubelet-cgroup-v1': {
+    texts: ['kubelet is configured to not run on a host using cgroup v1'],
+    title: 'the kubelet is down: this host uses cgroup v1',
+    concerns: 'host',
+    next: 'boot with cgroup v2, or set failCgroupV1: false in the configuration of the kubelet',
+  },
+  'kubelet-cgroups': {
+    texts: ['cgroup driver…is different from', 'Failed to start ContainerManager'],
+    title: 'the kubelet is down: it cannot set up its cgroups',
+    concerns: 'host',
+    next: 'give the kubelet and the container runtime the same cgroup driver, and enable the controllers that the message names',
+  },
+} as const satisfies Catalogue;
+
+/** Messages of a running kubelet. They count only if they name the pod of etcd, or its manifest. */
+export const podMessages = {
+  'invalid-manifest': {
+    texts: ['Could not process manifest file', "can't process config file"],
+    title: 'the kubelet rejects its manifest',
+    concerns: 'configuration',
+    next: 'correct the manifest. The kubelet reads it again by itself',
+  },
+  'image-missing': {
+    texts: ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'],
+    title: 'its image cannot be pulled',
+    concerns: 'host',
+    next: 'correct the image in the manifest, make the registry reachable, or import the image on this host',
+  },
+  'pod-not-created': {
+    texts: [
+      'CreatePodSandboxError',
+      'CreateContainerError',
+      'CreateContainerConfigError',
+      'RunContainerError',
+      'hostPath type check failed',
+    ],
+    title: 'the kubelet cannot create its container',
+    concerns: 'host',
+    next: 'correct what the message names, in the manifest or in the container runtime',
+  },
+  'probe-failed': {
+    texts: [
+      'Container etcd failed … probe, will be restarted',
+      'Probe failed…probeType="Liveness"',
+      'Probe failed…probeType="Startup"',
+    ],
+    title: 'the kubelet stops it, because its probe fails',
+    concerns: 'configuration',
+    next: 'compare the address of the probe in the manifest with --listen-metrics-urls. If they agree, etcd was unhealthy or too slow: check the disk, or raise failureThreshold',
+  },
+} as const satisfies Catalogue;
+
+/** Messages of systemd about the unit of etcd. */
+export const systemdMessages = {
+  'unit-environment': {
+    texts: ['Failed to load environment files'],
+    title: 'an environment file of its unit is missing',
+    concerns: 'configuration',
+    next: 'restore the file that EnvironmentFile= names in the unit',
+  },
+  'unit-dependency': {
+    texts: ['Dependency failed for'],
+    title: 'a unit that it depends on has failed',
+    concerns: 'host',
+    next: 'find that unit with "systemctl --failed". It is often the mount of the data disk',
+  },
+  'start-limit': {
+    texts: ['Start request repeated too quickly'],
+    title: 'systemd has given up restarting it',
+    concerns: 'host',
+    next: 'correct the cause of the failures, then reset the start limit with "systemctl reset-failed"',
+  },
+} as const satisfies Catalogue;
+
+/** Messages of the kernel, and systemd's about the same event. */
+export const kernelMessages = {
+  'oom-killed': {
+    texts: [
+      'Out of memory: Killed process',
+      'Memory cgroup out of memory: Killed process',
+      "Failed with result 'oom-kill'",
+    ],
+    title: 'the kernel killed it for lack of memory',
+    concerns: 'host',
+    next: 'raise the memory limit of etcd, or free memory on this host. Large range requests are the usual reason',
+  },
+} as const satisfies Catalogue;

@@ -1,0 +1,38 @@
+import type { StartCause } from '../cause.js';
+
+/** A kind of cause, with the messages that show it. docs/start-failures.md is made from these. */
+export type KnownMessage = {
+  /** Verbatim parts of messages. `…` stands for any text. */
+  readonly texts: readonly string[];
+  readonly title: string;
+} & (
+  | { readonly concerns: 'configuration' | 'host'; readonly next: string }
+  | { readonly concerns: 'data' | 'membership' }
+);
+
+/** By the id of the cause. The first that matches wins, so the particular comes before the general. */
+export type Catalogue = Readonly<Record<string, KnownMessage>>;
+
+export function matchesMessage({ texts }: KnownMessage, message: string): boolean {
+  return texts.some((text) => {
+    let from = 0;
+    return text.split('…').every((part) => {
+      const at = message.indexOf(part, from);
+      from = at + part.length;
+      return at >= 0;
+    });
+  });
+}
+
+/** The cause that a message shows. Undefined if the catalogue does not have it. */
+export function findCause(catalogue: Catalogue, message: string, evidence: string): StartCause | undefined {
+  const [id, known] = Object.entries(catalogue).find(([, each]) => matchesMessage(each, message)) ?? [];
+  return id === undefined || known === undefined ? undefined : buildCause(id, known, evidence);
+}
+
+export function buildCause(id: string, known: KnownMessage, evidence: string): StartCause {
+  const { title } = known;
+  return 'next' in known
+    ? { id, title, evidence, concerns: known.concerns, next: known.next }
+    : { id, title, evidence, concerns: known.concerns };
+}

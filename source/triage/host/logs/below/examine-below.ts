@@ -1,0 +1,86 @@
+/** Examines what starts and ends etcd: systemd, the kubelet, the container runtime and the kernel. */
+
+import { minuteMs } from '../../../../base/text/quantities.js';
+import type { Examination, StartCause } from '../../../etcd/start/cause.js';
+import { kernelMessages, systemdMessages } from '../../../etcd/start/messages/host.js';
+import { findCause } from '../../../etcd/start/messages/message.js';
+import { hostCommand } from '../../../etcd/typed-command.js';
+import { type Entry, parseEntry } from '../entry.js';
+import { citeLine } from '../quote.js';
+import { findOwnUnit } from '../read/etcd-log.js';
+import { readKernelJournal } from '../read/journal.js';
+import type { Run } from '../runs.js';
+import { examineKubelet } from './kubelet.js';
+import type { Situation } from './situation.js';
+
+export async function examineBelow(situation: Situation): Promise<Examination> {
+  const [kernel, kubelet] = await Promise.all([examineKernel(situation), examineKubelet(situation)]);
+  return {
+    causes: [...kernel.causes, ...kubelet.causes, ...findSystemdCauses(situation)],
+    unchecked: [...kernel.unchecked, ...kubelet.unchecked],
+  };
+}
+
+/** systemd writes these when it cannot start a unit, so they are among its last lines. */
+function findSystemdCauses({ etcd, runs }: Situation): readonly StartCause[] {
+  const [unit, last] = [findOwnUnit(etcd.installation), runs.at(-1)];
+  if (unit === undefined || last === undefined) {
+    return [];
+  }
+  const causes = last.entries
+    .slice(last.entries.findLastIndex(({ kind }) => kind !== 'systemd') + 1)
+    .flatMap((entry) => findCause(systemdMessages, entry.message, citeLine(last.source, entry)) ?? []);
+  return [...new Map(causes.map((cause) => [cause.id, cause])).values()].map((cause) =>
+    cause.id === 'start-limit' && cause.concerns === 'host'
+      ? {
+          ...cause,
+          next: 'reset its start limit',
+          commands: [hostCommand('systemctl', 'reset-failed', unit)],
+        }
+      : cause,
+  );
+}
+
+/** The run that a kill may have ended: the last one, or the one before it while the last does not serve yet. */
+function listKillable(runs: readonly Run[]): readonly Run[] {
+  const last = runs.at(-1);
+  const hasEnded = ({ fatal, isStopped }: Run): boolean => fatal !== undefined || isStopped;
+  const isPast = last?.hasServed === true || (last?.endMs ?? 0) - (last?.startMs ?? 0) > minuteMs;
+  return last !== undefined && hasEnded(last)
+    ? []
+    : runs.slice(isPast ? -1 : -2).filter((run) => !hasEnded(run));
+}
+
+async function examineKernel({ host, etcd, runs, nowMs, timeoutMs }: Situation): Promise<Examination> {
+  const killable = listKillable(runs);
+  if (runs.length > 0 && killable.length === 0) {
+    return { causes: [], unchecked: [] };
+  }
+  const { parts, problem } = await readKernelJournal(host, timeoutMs);
+  const name = etcd.installation.kind === 'k3s' ? / \(k3s(?:-server)?\)/u : / \(etcd\)/u;
+  // The host may run other etcds. The kill must follow the last line of this one, and precede its next start.
+  const endedRun = ({ atMs = 0 }: Entry): boolean =>
+    runs.length === 0
+      ? nowMs - atMs < 60 * minuteMs
+      : killable.some((run) => {
+          const nextMs = runs[runs.indexOf(run) + 1]?.startMs ?? Number.POSITIVE_INFINITY;
+          return atMs >= (run.endMs ?? nowMs - 60 * minuteMs) - 2_000 && atMs <= nextMs + 2_000;
+        });
+  const ofKernel = parts.flatMap(({ source, lines }) =>
+    lines
+      .filter(({ text }) => name.test(text))
+      .map(parseEntry)
+      .filter(endedRun)
+      .map((entry) => ({ source, entry })),
+  );
+  const ofSystemd = killable.flatMap(({ source, entries }) =>
+    entries.filter(({ kind }) => kind === 'systemd').map((entry) => ({ source, entry })),
+  );
+  const causes = [...ofSystemd, ...ofKernel].flatMap(
+    ({ source, entry }) => findCause(kernelMessages, entry.message, citeLine(source, entry)) ?? [],
+  );
+  return {
+    causes: causes.slice(-1),
+    unchecked: problem === undefined ? [] : [`the log of the kernel: ${problem}`],
+  };
+}

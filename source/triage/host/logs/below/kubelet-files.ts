@@ -1,0 +1,106 @@
+/** Finds in files what keeps the kubelet of a kubeadm host from starting. None of it ends a kubelet that runs. */
+
+import { errorCode } from '../../../../base/files/error-code.js';
+import { calendarDay } from '../../../../base/text/quantities.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { type HostFiles, listNames } from '../../../../etcd/connect/discovery/host-files.js';
+import { parseCertificates } from '../../../../etcd/connect/pem-files.js';
+import type { StartCause } from '../../../etcd/start/cause.js';
+import { kubeletMessages } from '../../../etcd/start/messages/host.js';
+import { buildCause } from '../../../etcd/start/messages/message.js';
+
+const configFile = '/var/lib/kubelet/config.yaml';
+const flagsFile = '/var/lib/kubelet/kubeadm-flags.env';
+const kubeconfig = '/etc/kubernetes/kubelet.conf';
+const containerdFile = '/etc/containerd/config.toml';
+
+const readText = (host: HostFiles, path: string): Promise<string> => host.read(path).then(String, () => '');
+
+/** The kubelet's configuration and flags as one text, without comments. */
+async function readSettings(host: HostFiles): Promise<string> {
+  const directories = ['/etc/kubernetes/kubelet.conf.d', '/etc/systemd/system/kubelet.service.d'];
+  const dropIns = await Promise.all(
+    directories.map(async (at) => (await listNames(host, at)).slice(0, 20).map((name) => `${at}/${name}`)),
+  );
+  const paths = [
+    ...[flagsFile, '/etc/default/kubelet', '/etc/sysconfig/kubelet', ...dropIns.flat()],
+    ...['/var/lib/kubelet/instance-config.yaml', configFile],
+  ];
+  const texts = await Promise.all(paths.map((path) => readText(host, path)));
+  return texts.join('\n').replace(/^[ \t]*#.*/gmu, '');
+}
+
+/** The unit of the runtime whose socket the kubelet uses. Undefined for a socket of another runtime. */
+export async function findRuntimeUnit(host: HostFiles): Promise<string | undefined> {
+  const endpoint = /container-?runtime-?endpoint["':= ]{1,5}([\w:/.-]+)/iu.exec(
+    await readSettings(host),
+  )?.[1];
+  const units = {
+    'containerd/containerd.sock': 'containerd',
+    'crio.sock': 'crio',
+    'cri-dockerd.sock': 'docker',
+  };
+  return endpoint === undefined
+    ? undefined
+    : Object.entries(units).find(([socket]) => endpoint.endsWith(socket))?.[1];
+}
+
+/** `isDown` is false when it is not known whether the kubelet runs. A missing file then says nothing. */
+export async function findKubeletFileCauses(
+  host: HostFiles,
+  { nowMs, isDown }: { readonly nowMs: number; readonly isDown: boolean },
+): Promise<readonly StartCause[]> {
+  const found = {
+    'kubelet-swap': await findSwap(host),
+    'kubelet-certificate': await findExpiredCertificate(host, nowMs),
+    'runtime-without-cri': await findDisabledCri(host),
+    'kubelet-config': isDown ? await findMissingConfiguration(host) : undefined,
+  } satisfies Partial<Record<keyof typeof kubeletMessages, string | undefined>>;
+  return Object.entries(kubeletMessages).flatMap(([id, known]) => {
+    const evidence = new Map(Object.entries(found)).get(id);
+    return evidence === undefined ? [] : [buildCause(id, known, safeText(evidence))];
+  });
+}
+
+async function findSwap(host: HostFiles): Promise<string | undefined> {
+  const device = /^\S{1,200}/u.exec((await readText(host, '/proc/swaps')).split('\n')[1] ?? '')?.[0];
+  const isAllowed = /fail-?swap-?on["':= ]{1,5}false/iu.test(await readSettings(host));
+  return device === undefined || isAllowed || (await readText(host, configFile)) === ''
+    ? undefined
+    : `/proc/swaps lists ${device}, and ${configFile} does not set failSwapOn: false`;
+}
+
+/** With a bootstrap kubeconfig, the kubelet gets a new certificate by itself. */
+async function findExpiredCertificate(host: HostFiles, nowMs: number): Promise<string | undefined> {
+  const text = await readText(host, kubeconfig);
+  const data = /^ +client-certificate-data: *(\S+)/mu.exec(text)?.[1];
+  const path = /^ +client-certificate: *(\/\S+)/mu.exec(text)?.[1];
+  const pem = data === undefined ? await readText(host, path ?? '') : Buffer.from(data, 'base64');
+  try {
+    const [certificate] = parseCertificates(Buffer.from(pem), { value: kubeconfig, source: 'host' }, 'file');
+    const endMs = Date.parse(certificate?.validTo ?? '');
+    return endMs < nowMs && !(await host.exists('/etc/kubernetes/bootstrap-kubelet.conf'))
+      ? `the client certificate in ${path ?? kubeconfig} expired on ${calendarDay(endMs)}`
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+async function findDisabledCri(host: HostFiles): Promise<string | undefined> {
+  const disabled = /^disabled_plugins *= *\[([^\]#]{0,2000})/mu.exec(
+    await readText(host, containerdFile),
+  )?.[1];
+  const isDisabled = /["'](?:io\.containerd\.grpc\.v1\.)?cri["']/u.test(disabled ?? '');
+  return isDisabled && (await findRuntimeUnit(host)) === 'containerd'
+    ? `${containerdFile} has "cri" in disabled_plugins`
+    : undefined;
+}
+
+async function findMissingConfiguration(host: HostFiles): Promise<string | undefined> {
+  const state = await host.read(configFile).then(
+    ({ length }) => (length === 0 ? 'is empty' : undefined),
+    (error) => (errorCode(error) === 'ENOENT' ? 'does not exist' : undefined),
+  );
+  return state !== undefined && (await host.exists(flagsFile)) ? `${configFile} ${state}` : undefined;
+}

@@ -1,0 +1,35 @@
+import { safeText } from '../../../base/text/safe-text.js';
+import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import type { Examination, LastRun } from '../../etcd/start/cause.js';
+import { waitAtMost } from '../wait-at-most.js';
+import { examineBelow } from './below/examine-below.js';
+import { describeLastRun, findEtcdCauses } from './etcd-causes.js';
+import { readEtcdLog } from './read/etcd-log.js';
+import { findRuns } from './runs.js';
+
+/** A cause in etcd's own log must not wait for the journals of others, which can be slow to open. */
+const timeoutsMs = { withCause: 500, withoutCause: 2_000 };
+
+/** Finds why etcd does not serve: in its own log, and in the layer that starts it. Never rejects. */
+export async function examineLogs(
+  host: HostFiles,
+  etcd: HostEtcd,
+  { nowMs }: { readonly nowMs: number },
+): Promise<Examination & { readonly lastRun: LastRun | undefined }> {
+  const log = await readEtcdLog(host, etcd);
+  const runs = findRuns(log);
+  const own = findEtcdCauses(runs, nowMs);
+  const timeoutMs = own.length > 0 ? timeoutsMs.withCause : timeoutsMs.withoutCause;
+  const below = await waitAtMost(
+    examineBelow({ host, etcd, runs, nowMs, timeoutMs }),
+    { causes: [], unchecked: ['what starts etcd: reading its files and logs takes too long'] },
+    timeoutMs + 250,
+  );
+  const unread = log.problem === undefined ? [] : [`the log of etcd: ${log.problem}`];
+  return {
+    causes: [...own, ...below.causes],
+    unchecked: [...unread, ...below.unchecked].map((text) => safeText(text)),
+    lastRun: describeLastRun(runs),
+  };
+}

@@ -1,0 +1,83 @@
+import { type HostFiles, listNames } from '../../../../etcd/connect/discovery/host-files.js';
+import type { HostEtcd, Installation } from '../../../../etcd/distributions/installation.js';
+import { waitAtMost } from '../../wait-at-most.js';
+import { parseEntry } from '../entry.js';
+import { readUnitJournal } from './journal.js';
+import type { Log } from './log.js';
+import { readLogFile } from './log-file.js';
+import { readPodLog } from './pod-log.js';
+
+/** Longer than two runs of `journalctl`. */
+const timeoutMs = 5_000;
+
+/** Reads etcd's own log from where this installation keeps it. Never rejects. */
+export function readEtcdLog(host: HostFiles, etcd: HostEtcd): Promise<Log> {
+  return waitAtMost(readLog(host, etcd), { parts: [], problem: 'reading it takes too long' }, timeoutMs);
+}
+
+/** The unit of the process that etcd runs in. Undefined for a container. */
+export function findOwnUnit(installation: Installation): string | undefined {
+  switch (installation.kind) {
+    case 'service':
+      return installation.unit;
+    case 'k3s':
+      return installation.server?.unit ?? 'k3s';
+    case 'k0s':
+      return 'k0scontroller';
+    default:
+      return undefined;
+  }
+}
+
+async function readLog(host: HostFiles, { installation, settings }: HostEtcd): Promise<Log> {
+  const unit = findOwnUnit(installation);
+  if (unit !== undefined) {
+    const output = settings?.get('log-outputs')?.match(/(?<=^|,)\/(?!dev\/)[^,]+/u)?.[0];
+    const journal = await readUnitJournal(host, unit);
+    // OpenRC writes a file with the name of the service.
+    const path = output ?? (journal.parts.length === 0 ? `/var/log/${unit}.log` : undefined);
+    const hasFile = path !== undefined && (output !== undefined || (await host.exists(path)));
+    return hasFile ? mergeLogs(journal, await readLogFile(host, path)) : journal;
+  }
+  switch (installation.kind) {
+    case 'kops':
+    case 'talos':
+      return readLogFile(host, '/var/log/etcd.log');
+    case 'rke1':
+      return readRke1Log(host);
+    default: {
+      const namespace = installation.kind === 'openshift' ? 'openshift-etcd' : 'kube-system';
+      return readPodLog(host, { program: 'etcd', namespace });
+    }
+  }
+}
+
+/** With `--log-outputs`, panics and errors in flags still go to the journal. Its invocations divide the file. */
+function mergeLogs(journal: Log, file: Log): Log {
+  const [own] = file.parts;
+  if (own === undefined || journal.parts.length === 0) {
+    return own === undefined && journal.parts.length > 0 ? { ...journal, problem: file.problem } : file;
+  }
+  const timed = own.lines.map((line) => ({ ...line, atMs: parseEntry(line).atMs }));
+  const parts = journal.parts.map((part, index) => {
+    const fromMs = part.lines[0]?.atMs ?? 0;
+    const toMs = journal.parts[index + 1]?.lines[0]?.atMs ?? Number.POSITIVE_INFINITY;
+    const added = timed.filter(({ atMs = -1 }) => atMs >= fromMs && atMs < toMs);
+    const lines = [...added, ...part.lines].toSorted((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0));
+    const isCut = part.isCut || (own.isCut && fromMs < (timed[0]?.atMs ?? 0));
+    return { source: added.length > 0 ? own.source : part.source, lines, isCut };
+  });
+  return { parts };
+}
+
+/** RKE links `NAME_ID.log` to Docker's log of each container. Links of removed containers stay behind. */
+async function readRke1Log(host: HostFiles): Promise<Log> {
+  const directory = '/var/lib/rancher/rke/log';
+  const names = (await listNames(host, directory)).filter((name) => /^etcd_\w+\.log$/u.test(name));
+  const logs = await Promise.all(names.slice(0, 20).map((name) => readLogFile(host, `${directory}/${name}`)));
+  const parts = logs
+    .flatMap((log) => log.parts)
+    .toSorted((one, other) => (one.lines.at(-1)?.atMs ?? 0) - (other.lines.at(-1)?.atMs ?? 0));
+  const problem = logs[0]?.problem ?? `${directory} has no log of etcd`;
+  return { parts, problem: parts.length === 0 ? problem : undefined };
+}

@@ -1,0 +1,111 @@
+/** Reads the end of a log file of any size: plain, in the CRI's format, or in Docker's. */
+
+import { stat } from 'node:fs/promises';
+import { posix } from 'node:path';
+import { errorCode } from '../../../../base/files/error-code.js';
+import { type HostFiles, listNames } from '../../../../etcd/connect/discovery/host-files.js';
+import { beginsInTrace, type Log, type LogLine, parseObject, parseTime, traceHeads } from './log.js';
+
+/** Enough for some minutes of a busy etcd. */
+export const usualBytes = 1024 * 1024;
+/** The distance at which the head of a Go trace is still found: about 20,000 goroutines. */
+const traceBytesMax = 48 * 1024 * 1024;
+/** A file of nothing but line ends must not cost more than a real log. */
+const linesMax = 20_000;
+
+/** Reads about `bytes` of a file's end. If that is inside a Go trace, it reads around the trace's head instead. */
+export async function readLogFile(host: HostFiles, path: string, bytes = usualBytes): Promise<Log> {
+  try {
+    const end = await readWithRotated(host, path, bytes);
+    const lines = unwrapLines(end, end.length >= bytes);
+    const isLost = end.length >= bytes && beginsInTrace(lines);
+    const head = isLost ? cutAtTraceHead(await readWithRotated(host, path, traceBytesMax), bytes) : undefined;
+    return { parts: [{ source: path, ...(head ?? { lines, isCut: end.length >= bytes }) }] };
+  } catch (error) {
+    return { parts: [], problem: describeFailure(path, error) };
+  }
+}
+
+/** The wall time of a file's last change; 0 if it cannot be read. */
+export async function readWriteTime(host: HostFiles, path: string): Promise<number> {
+  try {
+    return (await stat(await host.actualPath(path))).mtimeMs;
+  } catch {
+    return 0;
+  }
+}
+
+export function describeFailure(path: string, error: unknown): string {
+  const code = errorCode(error);
+  if (code === 'EACCES' || code === 'EPERM') {
+    return `this user may not read ${path}: run with sudo`;
+  }
+  return code === 'ENOENT' ? `${path} does not exist` : `${path} cannot be read (${code ?? 'unknown error'})`;
+}
+
+/** The kubelet rotates `0.log` to `0.log.20261226-120000`, and logrotate to `.1`. Both compress only older files. */
+async function readWithRotated(host: HostFiles, path: string, bytes: number): Promise<Buffer> {
+  const end = await host.readEnd(path, bytes);
+  const { dir, base } = posix.parse(path);
+  const rotated = (end.length < bytes ? await listNames(host, dir) : []).findLast(
+    (name) => name.startsWith(base) && /^\.(?:1|\d{8}-\d{6})$/u.test(name.slice(base.length)),
+  );
+  if (rotated === undefined) {
+    return end;
+  }
+  const before = await host.readEnd(`${dir}/${rotated}`, bytes - end.length).catch(() => Buffer.alloc(0));
+  return Buffer.concat([before, end]);
+}
+
+function cutAtTraceHead(
+  end: Buffer,
+  bytes: number,
+): { lines: readonly LogLine[]; isCut: boolean } | undefined {
+  const head = Math.max(...traceHeads.map((text) => end.lastIndexOf(text)));
+  const isCut = head > bytes || end.length >= traceBytesMax;
+  const around = end.subarray(Math.max(0, head - bytes), head + 8_192);
+  return head < 0 ? undefined : { lines: unwrapLines(around, isCut), isCut };
+}
+
+/** Removes the envelopes, and joins continued lines. Runtimes cut lines at 16 KiB, for each stream apart. */
+function unwrapLines(bytes: Buffer, isCut: boolean): readonly LogLine[] {
+  // A power cut leaves zeros at the end of a file, and the next line is appended to them.
+  const texts = bytes.toString().replaceAll('\0', '').split('\n');
+  const lines: LogLine[] = [];
+  const begun = new Map<string, LogLine>();
+  for (const raw of texts.slice(isCut ? 1 : 0).slice(-linesMax)) {
+    const { stream, isPartial, text, atMs } = unwrap(raw);
+    const line = { text: (begun.get(stream)?.text ?? '') + text, atMs };
+    begun.delete(stream);
+    if (isPartial) {
+      begun.set(stream, line);
+    } else if (line.text !== '') {
+      lines.push(line);
+    }
+  }
+  return [...lines, ...begun.values()];
+}
+
+interface Piece extends LogLine {
+  readonly stream: string;
+  readonly isPartial: boolean;
+}
+
+function unwrap(raw: string): Piece {
+  // `2026-12-22T21:25:30.6Z stderr F TEXT`
+  const [envelope, time, stream, tag] = /^(\S{20,40}) (stdout|stderr) ([FP])(?: |$)/u.exec(raw) ?? [];
+  if (envelope !== undefined && stream !== undefined) {
+    const text = raw.slice(envelope.length).replace(/\r$/u, '');
+    return { stream, isPartial: tag === 'P', text, atMs: parseTime(time) };
+  }
+  const docker = raw.startsWith('{"log":') ? parseObject(raw) : undefined;
+  const text = docker?.['log'];
+  return typeof text === 'string'
+    ? {
+        stream: docker?.['stream'] === 'stdout' ? 'stdout' : 'stderr',
+        isPartial: !text.endsWith('\n'),
+        text: text.replace(/\r?\n$/u, ''),
+        atMs: parseTime(docker?.['time']),
+      }
+    : { stream: '', isPartial: false, text: raw.replace(/^\uFEFF|\r$/gu, ''), atMs: undefined };
+}

@@ -1,0 +1,57 @@
+/** One line of a program's output, without the envelope of the container runtime or the journal. Hostile text. */
+export interface LogLine {
+  readonly text: string;
+  /** The wall time in the envelope. */
+  readonly atMs: number | undefined;
+  /** True for the journal's priority `crit`. It is the only mark of a fatal line of etcd 3.4 under systemd. */
+  readonly isCritical?: boolean;
+  /** True when systemd wrote the line about the unit. */
+  readonly isOfSystemd?: boolean;
+}
+
+/** The end of one file, or one invocation of a unit. It may hold several runs of the program. */
+export interface LogPart {
+  /** A file, or a unit. */
+  readonly source: string;
+  /** The pod's directory. A changed manifest makes a new one. */
+  readonly pod?: string;
+  readonly lines: readonly LogLine[];
+  /** True when earlier lines were not read. */
+  readonly isCut: boolean;
+  /** The number of restarts before it, as the kubelet counts them. */
+  readonly restarts?: number;
+}
+
+export interface Log {
+  /** The oldest first. */
+  readonly parts: readonly LogPart[];
+  /** The reason why there are no parts, or why some are missing. */
+  readonly problem?: string | undefined;
+}
+
+/** The first lines of Go's traces. */
+export const traceHeads = ['panic: ', 'fatal error: ', 'unexpected fault address ', 'SIGABRT: ', 'SIGQUIT: '];
+
+/** True when the lines begin inside a Go trace. A fatal error prints every goroutine, which can take megabytes. */
+export function beginsInTrace(lines: readonly LogLine[]): boolean {
+  const first = lines.slice(0, 200);
+  const head = first.findIndex(({ text }) => traceHeads.some((each) => text.startsWith(each)));
+  return first.slice(0, head < 0 ? undefined : head).some(({ text }) => /^\t\S+\.go:\d+ /u.test(text));
+}
+
+/** Parses a JSON object. Undefined for anything else. */
+export function parseObject(text: string): Readonly<Record<string, unknown>> | undefined {
+  if (!text.startsWith('{')) {
+    return undefined;
+  }
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+export function parseTime(text: unknown): number | undefined {
+  const ms = typeof text === 'string' && /^\d{4}-\d\d-\d\d[T ]/u.test(text) ? Date.parse(text) : Number.NaN;
+  return Number.isNaN(ms) ? undefined : ms;
+}

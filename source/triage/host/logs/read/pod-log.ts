@@ -1,0 +1,75 @@
+/** Reads the logs that the kubelet keeps of a static pod: `/var/log/pods/NAMESPACE_POD_UID/CONTAINER/N.log`. */
+
+import { readdir } from 'node:fs/promises';
+import { type HostFiles, listNames } from '../../../../etcd/connect/discovery/host-files.js';
+import type { Log, LogPart } from './log.js';
+import { describeFailure, readLogFile, readWriteTime, usualBytes } from './log-file.js';
+
+const root = '/var/log/pods';
+const podsMax = 20;
+/** Of earlier runs only the end matters. */
+const earlierBytes = 128 * 1024;
+
+export interface PodQuery {
+  /** The name of the container. The pod's name is this, a dash, and the node's name. */
+  readonly program: string;
+  /** Any namespace if missing. Applications have pods named `etcd-0`, too. */
+  readonly namespace?: string;
+  /** The most files to read, and the bytes of the newest. */
+  readonly runs?: number;
+  readonly bytes?: number;
+}
+
+/** Reads the newest runs of a static pod's container. */
+export async function readPodLog(host: HostFiles, query: PodQuery): Promise<Log> {
+  const { program, namespace, runs = 30, bytes = usualBytes } = query;
+  const isWanted = (name: string): boolean => {
+    const [space, pod = ''] = name.split('_');
+    return space === (namespace ?? space) && pod.startsWith(`${program}-`);
+  };
+  try {
+    const names = (await listPods(host)).filter(isWanted).slice(0, podsMax);
+    const pods = await Promise.all(names.map((name) => findFiles(host, `${root}/${name}/${program}`)));
+    const files = pods
+      .toSorted((one, other) => one.writtenAtMs - other.writtenAtMs)
+      .flatMap((pod) => pod.files)
+      .slice(-runs);
+    const logs = await Promise.all(
+      files.map((file, index) => readFile(host, file, index === files.length - 1 ? bytes : earlierBytes)),
+    );
+    const problem = files.length === 0 ? `${root} has no log of ${program}` : logs.at(-1)?.problem;
+    // Earlier runs alone would pass for the last one.
+    return { parts: problem === undefined ? logs.flatMap(({ parts }) => parts) : [], problem };
+  } catch (error) {
+    return { parts: [], problem: describeFailure(root, error) };
+  }
+}
+
+/** `HostFiles` lists only the first 1,000 names, and a node keeps the directories of finished jobs. */
+async function listPods(host: HostFiles): Promise<readonly string[]> {
+  const names = await host.list(root);
+  return names.length < 1_000 ? names : readdir(await host.actualPath(root));
+}
+
+type PodFile = Required<Pick<LogPart, 'source' | 'pod' | 'restarts'>>;
+
+async function findFiles(host: HostFiles, pod: string): Promise<{ files: PodFile[]; writtenAtMs: number }> {
+  const files = (await listNames(host, pod))
+    .filter((name) => /^\d{1,9}\.log$/u.test(name))
+    .map((name) => ({ source: `${pod}/${name}`, pod, restarts: Number.parseInt(name, 10) }))
+    .toSorted((one, other) => one.restarts - other.restarts);
+  const newest = files.at(-1);
+  return { files, writtenAtMs: newest === undefined ? 0 : await findWriteTime(host, newest.source) };
+}
+
+/** The time in the last line survives a copy of the files. An empty file has only its own time. */
+async function findWriteTime(host: HostFiles, path: string): Promise<number> {
+  const end = await host.readEnd(path, 32 * 1024).then(String, () => '');
+  const time = end.match(/(?<=^|"time":")\d{4}-\d\d-\d\dT[\d:.]{8,18}(?:Z|[+-]\d\d:\d\d)/gmu)?.at(-1);
+  return Date.parse(time ?? '') || readWriteTime(host, path);
+}
+
+async function readFile(host: HostFiles, file: PodFile, bytes: number): Promise<Log> {
+  const { parts, problem } = await readLogFile(host, file.source, bytes);
+  return { parts: parts.map((part) => ({ ...part, ...file })), problem };
+}

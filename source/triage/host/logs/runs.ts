@@ -1,0 +1,138 @@
+/** Divides a log into the runs of a program, and says how each ended. */
+
+import { type Entry, flagErrors, parseEntry } from './entry.js';
+import type { Log, LogPart } from './read/log.js';
+
+export interface Run extends Omit<LogPart, 'lines'> {
+  readonly entries: readonly Entry[];
+  /** The line with which it failed. A panic during a requested stop is no failure. */
+  readonly fatal: Entry | undefined;
+  /** Also true for a run whose beginning was not read, unless it still waits for its cluster. */
+  readonly hasServed: boolean;
+  /** True when it was asked to stop. */
+  readonly isStopped: boolean;
+  readonly startMs: number | undefined;
+  /** The time of the program's last line. */
+  readonly endMs: number | undefined;
+}
+
+const beginsWith =
+  (...heads: readonly string[]) =>
+  ({ message, kind }: Entry): boolean =>
+    kind !== 'other' && heads.some((head) => message.startsWith(head));
+
+const isStart = beginsWith('Running: ', 'etcd Version: ', ...flagErrors);
+
+export const isServing = beginsWith(
+  'ready to serve client requests',
+  'published local member to cluster through raft',
+  'published {Name:',
+  // k3s and RKE2, then the kubelet and containerd
+  'ETCD server is now running',
+  'etcd data store connection OK',
+  'Started kubelet',
+  'containerd successfully booted',
+);
+
+/** etcd repeats it every seven seconds until it has joined a quorum. */
+export const isWaiting = beginsWith('failed to publish local member', 'publish error: ');
+
+const isSignal = beginsWith(
+  'received signal; shutting down',
+  'received terminated signal',
+  'received interrupt signal',
+);
+
+/** Not `Stopped`, which systemd also writes before it restarts a unit that failed. */
+const isStop = (entry: Entry): boolean =>
+  isSignal(entry) || (entry.kind === 'systemd' && entry.message.startsWith('Stopping '));
+
+/** The oldest first. */
+export function findRuns({ parts }: Log): readonly Run[] {
+  return parts.flatMap(({ lines, ...part }) =>
+    splitAtStarts(addTimes(lines.map(parseEntry))).map((entries, index) =>
+      describeRun({ ...part, isCut: part.isCut && index === 0 }, entries),
+    ),
+  );
+}
+
+/** In a plain file, a panic has only the time of the line before it. */
+function addTimes(entries: readonly Entry[]): readonly Entry[] {
+  let lastMs: number | undefined;
+  return entries.map((entry) => {
+    lastMs = entry.atMs ?? lastMs;
+    return entry.atMs === undefined && !isStart(entry) ? { ...entry, atMs: lastMs } : entry;
+  });
+}
+
+/** kops, Talos, k0s and Docker append all runs to one log. etcd writes a few lines before the one that marks a start. */
+function splitAtStarts(entries: readonly Entry[]): readonly (readonly Entry[])[] {
+  const runs: Entry[][] = [[]];
+  let hasBegun = false;
+  for (const entry of entries) {
+    const isNew = isStart(entry);
+    if (isNew && hasBegun) {
+      runs.push([]);
+    }
+    hasBegun ||= isNew || entry.kind === 'fatal' || isServing(entry) || isSignal(entry);
+    runs.at(-1)?.push(entry);
+  }
+  return runs;
+}
+
+function describeRun(part: Omit<LogPart, 'lines'>, entries: readonly Entry[]): Run {
+  const stop = entries.findIndex(isStop);
+  const served = entries.findLastIndex(isServing);
+  const isLong = part.isCut && !entries.some(isStart) && !entries.some(isWaiting);
+  return {
+    ...part,
+    entries,
+    fatal: findFatal(entries.slice(served + 1, stop < 0 ? undefined : stop)),
+    hasServed: served >= 0 || isLong,
+    isStopped: stop >= 0,
+    startMs: entries.find(({ atMs }) => atMs !== undefined)?.atMs,
+    endMs: entries.findLast(({ kind }) => kind !== 'systemd' && kind !== 'other')?.atMs,
+  };
+}
+
+/** The first fatal line: later ones are its echo, or failures of the clean-up. */
+function findFatal(entries: readonly Entry[]): Entry | undefined {
+  const unlogged = entries.slice(entries.findLastIndex(({ kind }) => kind === 'logged') + 1);
+  const isExit = ({ kind, message }: Entry): boolean =>
+    kind === 'systemd' &&
+    /: Main process exited, code=(?:exited, status=(?!0\/|137\/|143\/)|dumped)/u.test(message);
+  const exit = entries.find(isExit);
+  return (
+    entries.find(({ kind }) => kind === 'fatal') ??
+    unlogged.find(({ kind, message }) => kind === 'plain' && /^(?:Error: |exec \S+: )/u.test(message)) ??
+    // A shell, Docker, or systemd between fork and exec, has then said why.
+    (exit && (unlogged.findLast(({ kind }) => kind === 'plain') ?? exit))
+  );
+}
+
+/** The time by which a run may outlast the failed one before it, and still be about to fail in the same way. */
+const marginMs = 5_000;
+
+/** The last run if it failed, or the one before it if the last has not come further yet. */
+export function findFailedRun(runs: readonly Run[]): Run | undefined {
+  const [last, before] = [runs.at(-1), runs.at(-2)];
+  if (last === undefined || last.fatal !== undefined) {
+    return last;
+  }
+  const lengthMs = ({ startMs = 0, endMs = startMs }: Run): number => endMs - startMs;
+  const isYoung =
+    before?.fatal !== undefined &&
+    before.pod === last.pod &&
+    lengthMs(last) <= (before.hasServed ? 0 : lengthMs(before)) + marginMs;
+  return isYoung && !last.hasServed && !last.isStopped && !last.entries.some(isWaiting) ? before : undefined;
+}
+
+/** The fatal line and the first frames of its trace, which say more of a runtime error than the line itself. */
+export function readFailure({ entries, fatal }: Run): string {
+  const from = fatal === undefined ? entries.length : entries.indexOf(fatal);
+  const isTrace =
+    fatal?.fields === undefined &&
+    /^(?:panic: runtime|unexpected fault|fatal error)/u.test(fatal?.message ?? '');
+  const lines = entries.slice(from, from + (isTrace ? 16 : 1));
+  return lines.flatMap(({ kind, message }) => (kind === 'logged' ? [] : [message])).join('\n');
+}
