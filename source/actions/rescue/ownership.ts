@@ -1,8 +1,9 @@
 /** Gives new data the owner and the modes with which etcd can use it. */
 
-import { chmod, lchown, readdir, readFile, stat } from 'node:fs/promises';
+import { chmod, lchown, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { safeText } from '../../base/text/safe-text.js';
+import { readAccounts } from '../../etcd/connect/discovery/accounts.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 
 export interface Ownership {
@@ -38,27 +39,6 @@ export async function findOwnership(
     directoryMode: ((member?.mode ?? 0) & 0o777) | 0o700,
     fileMode: ((database?.mode ?? 0) & 0o666) | 0o600,
   };
-}
-
-interface Account {
-  readonly name: string;
-  readonly uid: number;
-  readonly gid: number;
-}
-
-async function readAccounts(host: HostFiles): Promise<readonly Account[]> {
-  const path = '/etc/passwd';
-  const text = await host
-    .read(path)
-    .catch(() => readFile(path))
-    .catch(() => '');
-  return [...text.toString().matchAll(/^([^:\n]+):[^:\n]*:(\d+):(\d+):/gmu)].map(
-    ([, name = '', uid, gid]) => ({
-      name,
-      uid: Number(uid),
-      gid: Number(gid),
-    }),
-  );
 }
 
 export function canGiveOwnership({ uid }: Ownership): boolean {

@@ -1,5 +1,6 @@
 import type { HostEtcd } from '../../distributions/installation.js';
 import type { HostFiles } from './host-files.js';
+import type { MemberSetup } from './launch.js';
 
 /** A client certificate for etcd and its key, as paths on the host. */
 export interface ClientPair {
@@ -22,6 +23,8 @@ export interface Candidate {
   readonly evidence: string;
   /** The member that runs on this host; undefined when etcd runs elsewhere. */
   readonly etcd: HostEtcd | undefined;
+  /** Missing when etcd runs elsewhere, or its settings are a guess. */
+  readonly setup?: MemberSetup;
   /**
    * `here`: `endpoints` are URLs of this host's member, the best first. `elsewhere`: they are one of each
    * member.

@@ -7,6 +7,7 @@ export interface ContainerRun {
   /** `--env-file` */
   readonly environmentFiles: readonly string[];
   readonly hostPath: HostPath;
+  readonly hasHostNetwork: boolean;
 }
 
 export function isContainerRun(command: readonly string[]): boolean {
@@ -35,6 +36,7 @@ export function parseContainerRun(command: readonly string[]): ContainerRun {
     variables: new Map(variables),
     environmentFiles: findValues('--env-file'),
     hostPath: mapDirectories(volumes),
+    hasHostNetwork: findValues('--net', '--network').includes('host'),
   };
 }
 

@@ -10,6 +10,7 @@ import { chooseServer, type ServerChoice } from './choose-server.js';
 import { type CertificateFiles, readDiskCertificates } from './disk-certificates.js';
 import { probePlace } from './forced-cluster.js';
 import type { HostFiles } from './host-files.js';
+import type { MemberSetup } from './launch.js';
 import { ignoreUnreadable } from './optional-files.js';
 import { apiServer } from './places/api-server.js';
 import { rke1, talos } from './places/certificates-only.js';
@@ -119,6 +120,18 @@ export async function findMember(host: HostFiles): Promise<HostEtcd | undefined>
     const candidate = await ignoreUnreadable(probePlace(place, host));
     if (candidate?.etcd !== undefined) {
       return candidate.etcd;
+    }
+  }
+  return undefined;
+}
+
+/** Reads how the member is started. undefined when the files do not say it. */
+export async function findMemberSetup(host: HostFiles, etcd: HostEtcd): Promise<MemberSetup | undefined> {
+  for (const place of places) {
+    const candidate = await ignoreUnreadable(place.detect(host));
+    const found = candidate?.etcd;
+    if (found?.installation.kind === etcd.installation.kind && found.dataDirectory === etcd.dataDirectory) {
+      return candidate?.setup;
     }
   }
   return undefined;

@@ -10,6 +10,7 @@ import {
 import { formatEndpointUrl, isLoopbackUrl, parseEndpointUrl } from '../endpoint.js';
 import type { Candidate, ClientPair } from './candidate.js';
 import type { HostPath } from './host-path.js';
+import type { Launch } from './launch.js';
 import type { Settings } from './settings.js';
 import { directoryOf } from './shell-words.js';
 import { maskSettings } from './shown-settings.js';
@@ -27,6 +28,8 @@ export interface ServerContext {
   readonly isGuess?: boolean;
   readonly user?: string | undefined;
   readonly parkedManifest?: string | undefined;
+  readonly launch?: Launch | undefined;
+  readonly settingsFile?: string | undefined;
 }
 
 /** Works out from etcd's settings how to connect to it. */
@@ -39,11 +42,12 @@ export function createCandidate(settings: Settings, context: ServerContext): Can
   const authorities = [clientAuthority, path('peer-trusted-ca-file'), certificate];
   // etcd: ClientAuth is required as soon as there is a trusted CA, whatever client-cert-auth says.
   const requiresCertificate = clientAuthority !== undefined || settings.get('client-cert-auth') === 'true';
-  const { source, evidence } = context;
+  const { source, evidence, hostPath, launch, settingsFile } = context;
   return {
     source,
     evidence,
     etcd: createHostEtcd(settings, context),
+    ...(!context.isGuess && { setup: { settings, hostPath, launch, settingsFile } }),
     members: 'here',
     endpoints: listOwnEndpoints(settings),
     otherEndpoints: listOtherMembers(settings),

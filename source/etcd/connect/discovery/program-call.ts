@@ -34,6 +34,12 @@ export function findCall(
     : findCallInScript(script, program, variables);
 }
 
+/** True when the command has no reference to a variable, and no script that does more than run one program. */
+export function isLiteralCommand(command: readonly string[]): boolean {
+  const script = findScript(command)?.replaceAll('\\\n', '').trim() ?? '';
+  return !command.some((word) => /[$`]/u.test(word)) && !/[\n;&|<>*]/u.test(script);
+}
+
 /** The script of `sh -c SCRIPT`. */
 function findScript(command: readonly string[]): string | undefined {
   const shell = command.findIndex((argument) => /^(ba|da|a)?sh$/u.test(baseName(argument)));

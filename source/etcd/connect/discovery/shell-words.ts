@@ -16,6 +16,11 @@ export function expandVariables(text: string, variables: Variables): string {
   );
 }
 
+/** True when the text refers to a variable that has no value here. */
+export function hasUnknownVariable(text: string, variables: Variables): boolean {
+  return [...text.matchAll(variable)].some(([, plain, braced]) => !variables.has(plain ?? braced ?? ''));
+}
+
 /** The syntax of a command line. */
 interface Syntax {
   /** Matches one piece. A character that fits nowhere, such as a single quote without its end, is text. */

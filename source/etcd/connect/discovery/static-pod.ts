@@ -5,8 +5,9 @@ import { isImageOf } from './container-run.js';
 import type { HostFiles } from './host-files.js';
 import { listNames } from './host-files.js';
 import { type HostPath, inWorkingDirectory, mapDirectories } from './host-path.js';
+import type { Launch, VolumeMount } from './launch.js';
 import { ignoreMissing } from './optional-files.js';
-import { findCall } from './program-call.js';
+import { findCall, isLiteralCommand } from './program-call.js';
 import { readYamlFile, type Settings, settingsFromArguments, settingsFromVariables } from './settings.js';
 import { baseName, type Variables } from './shell-words.js';
 import { findYamlValue, itemsOf, textOf, type YamlValue } from './yaml/yaml-value.js';
@@ -20,6 +21,7 @@ export interface PodProgram {
   readonly hostPath: HostPath;
   /** `runAsUser` */
   readonly user: string | undefined;
+  readonly launch: Launch;
 }
 
 /** A program of a static pod, and the pod's manifest. */
@@ -84,7 +86,7 @@ export async function readStaticPod(
   // A file with another name is parsed only if it contains the program's name.
   const word = baseName(path).startsWith(program) ? '' : program;
   const manifest = await ignoreMissing(readYamlFile(host, { value: path, source }, word));
-  const pod = findProgramOfPod(manifest ?? null, program);
+  const pod = findProgramOfPod(manifest ?? null, path, program);
   return pod && { ...pod, path };
 }
 
@@ -111,7 +113,7 @@ export async function readConfiguredDirectory(host: HostFiles): Promise<string |
   return path === manifestDirectory ? undefined : path;
 }
 
-function findProgramOfPod(manifest: YamlValue, program: string): PodProgram | undefined {
+function findProgramOfPod(manifest: YamlValue, path: string, program: string): PodProgram | undefined {
   for (const container of itemsOf(findYamlValue(manifest, 'spec', 'containers'))) {
     const variables = listVariables(container);
     const words = [
@@ -124,21 +126,56 @@ function findProgramOfPod(manifest: YamlValue, program: string): PodProgram | un
       isImageOf(program, textOf(findYamlValue(container, 'image')) ?? '');
     const call = findCall(program, isOwnImage ? [program, ...command] : command, variables);
     if (call !== undefined) {
+      const mounts = listMounts(manifest, container);
       return {
         settings: new Map([...settingsFromVariables(call.variables), ...settingsFromArguments(call.args)]),
         variables: call.variables,
         hostPath: inWorkingDirectory(
           textOf(findYamlValue(container, 'workingDir')),
-          mapMounts(manifest, container),
+          mapDirectories(
+            mounts.flatMap(({ inside, outside }) => (outside === undefined ? [] : { inside, outside })),
+          ),
         ),
-        user: textOf(
-          findYamlValue(container, 'securityContext', 'runAsUser') ??
-            findYamlValue(manifest, 'spec', 'securityContext', 'runAsUser'),
-        ),
+        user: textOf(findSecurityValue(manifest, container, 'runAsUser')),
+        launch: {
+          ...call,
+          files: [path],
+          isLiteral: isLiteralCommand(command) && !hasIndirectVariables(container),
+          program: undefined,
+          image: textOf(findYamlValue(container, 'image')) ?? '',
+          mounts,
+          hasHostNetwork: isTrue(findYamlValue(manifest, 'spec', 'hostNetwork')),
+          groups: listGroups(manifest, container),
+          canOverrideModes: itemsOf(findYamlValue(manifest, 'spec', 'initContainers')).length > 0,
+          missingFiles: [],
+        },
       };
     }
   }
   return undefined;
+}
+
+const isTrue = (value: YamlValue | undefined): boolean => /^(?:true|yes|on|y)$/iu.test(textOf(value) ?? '');
+
+const findSecurityValue = (manifest: YamlValue, container: YamlValue, name: string): YamlValue | undefined =>
+  findYamlValue(container, 'securityContext', name) ??
+  findYamlValue(manifest, 'spec', 'securityContext', name);
+
+/** A user that the image does not know has the group 0. */
+function listGroups(manifest: YamlValue, container: YamlValue): readonly string[] {
+  const find = (name: string) => findSecurityValue(manifest, container, name);
+  return [find('runAsGroup') ?? '0', find('fsGroup'), ...itemsOf(find('supplementalGroups'))].flatMap(
+    (group) => textOf(group) ?? [],
+  );
+}
+
+/** True when the kubelet sets a variable to a value that the manifest does not show. */
+function hasIndirectVariables(container: YamlValue): boolean {
+  return itemsOf(findYamlValue(container, 'env')).some(
+    (entry) =>
+      findYamlValue(entry, 'valueFrom') !== undefined ||
+      textOf(findYamlValue(entry, 'value'))?.includes('$('),
+  );
 }
 
 /** Replaces `$(NAME)` as the kubelet does: only when the variable is known. */
@@ -156,21 +193,20 @@ function listVariables(container: YamlValue): Variables {
   );
 }
 
-function mapMounts(manifest: YamlValue, container: YamlValue): HostPath {
+function listMounts(manifest: YamlValue, container: YamlValue): readonly VolumeMount[] {
   const volumes = new Map(
     itemsOf(findYamlValue(manifest, 'spec', 'volumes')).map((volume) => [
       textOf(findYamlValue(volume, 'name')),
       textOf(findYamlValue(volume, 'hostPath', 'path')),
     ]),
   );
-  return mapDirectories(
-    itemsOf(findYamlValue(container, 'volumeMounts')).flatMap((mount) => {
-      const inside = textOf(findYamlValue(mount, 'mountPath'));
-      const outside = volumes.get(textOf(findYamlValue(mount, 'name')));
-      const below = textOf(findYamlValue(mount, 'subPath'));
-      return inside === undefined || outside === undefined
-        ? []
-        : [{ inside, outside: below === undefined ? outside : `${outside}/${below}` }];
-    }),
-  );
+  return itemsOf(findYamlValue(container, 'volumeMounts')).flatMap((mount) => {
+    const inside = textOf(findYamlValue(mount, 'mountPath'));
+    const volume = volumes.get(textOf(findYamlValue(mount, 'name')));
+    const below = textOf(findYamlValue(mount, 'subPath'));
+    const outside = volume === undefined || below === undefined ? volume : `${volume}/${below}`;
+    return inside === undefined
+      ? []
+      : { inside, outside, isReadOnly: isTrue(findYamlValue(mount, 'readOnly')) };
+  });
 }

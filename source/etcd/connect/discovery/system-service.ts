@@ -1,15 +1,16 @@
 /** Reads the flags and variables of a program from systemd's units. */
 
 import { readNamedText } from '../pem-files.js';
-import { isContainerRun, parseContainerRun } from './container-run.js';
+import { isContainerRun, isImageOf, parseContainerRun } from './container-run.js';
 import { parseEnvironmentFile } from './environment-file.js';
 import { type HostFiles, listNames } from './host-files.js';
 import { type HostPath, inWorkingDirectory, sameOnHost } from './host-path.js';
+import type { Launch } from './launch.js';
 import { ignoreMissing } from './optional-files.js';
-import { findCall } from './program-call.js';
+import { findCall, isLiteralCommand } from './program-call.js';
 import { type Settings, settingsFromArguments, settingsFromVariables } from './settings.js';
-import { splitWords, type Variables } from './shell-words.js';
-import { parseServiceUnit } from './systemd-unit.js';
+import { baseName, hasUnknownVariable, splitWords, type Variables } from './shell-words.js';
+import { parseServiceUnit, type ServiceUnit } from './systemd-unit.js';
 
 /** A program that systemd runs. */
 export interface SystemService {
@@ -22,6 +23,7 @@ export interface SystemService {
   readonly hostPath: HostPath;
   /** `User=`. Undefined for a container, whose program does not run as the unit's user. */
   readonly user: string | undefined;
+  readonly launch: Launch;
 }
 
 /**
@@ -74,7 +76,9 @@ async function readService(
   if (text === undefined) {
     return undefined;
   }
-  const unit = parseServiceUnit(name, [text, ...(await listDropIns(host, name))], await readHostname(host));
+  const dropIns = await listDropIns(host, name);
+  const texts = await Promise.all(dropIns.map(async (dropIn) => (await readText(host, dropIn)) ?? ''));
+  const unit = parseServiceUnit(name, [text, ...texts], await readHostname(host));
   const variables = new Map([...unit.environment, ...(await readVariables(host, unit.environmentFiles))]);
   const argv = splitWords(unit.execStart ?? '', variables);
   const container = isContainerRun(argv) ? parseContainerRun(argv) : undefined;
@@ -91,8 +95,40 @@ async function readService(
       settings: new Map([...settingsFromVariables(call.variables), ...settingsFromArguments(call.args)]),
       hostPath: container?.hostPath ?? inWorkingDirectory(unit.workingDirectory, sameOnHost),
       user: container === undefined ? unit.user : undefined,
+      launch: {
+        ...call,
+        files: [path, ...dropIns, ...unit.environmentFiles, ...(container?.environmentFiles ?? [])],
+        isLiteral: isLiteralUnit(unit, argv, variables) && !argv.some((word) => word.endsWith('-wrapper')),
+        program:
+          container === undefined
+            ? argv.find((word) => word.startsWith('/') && baseName(word) === program)
+            : undefined,
+        image:
+          container &&
+          (argv.find((word) => word.includes(':') && /^[^-/]/u.test(word) && isImageOf(program, word)) ?? ''),
+        mounts: undefined,
+        hasHostNetwork: container?.hasHostNetwork ?? true,
+        groups: unit.groups,
+        canOverrideModes: unit.canOverrideModes,
+        missingFiles: await listMissing(host, unit.requiredFiles),
+      },
     }
   );
+}
+
+/** `parseServiceUnit` leaves the specifiers that it does not know, and does not expand patterns of files. */
+function isLiteralUnit(unit: ServiceUnit, argv: readonly string[], variables: Variables): boolean {
+  return (
+    isLiteralCommand(argv) &&
+    !hasUnknownVariable(unit.execStart ?? '', variables) &&
+    ![...argv, ...unit.environment.values()].some((word) => /%[a-z]/iu.test(word)) &&
+    !unit.environmentFiles.some((path) => /[%*?[]/u.test(path))
+  );
+}
+
+async function listMissing(host: HostFiles, paths: readonly string[]): Promise<readonly string[]> {
+  const texts = await Promise.all(paths.map((path) => readText(host, path)));
+  return paths.filter((path, index) => texts[index] === undefined && !/[%*?[]/u.test(path));
 }
 
 /** Below another root directory, as in a debug pod, the kernel has the name of the pod. */
@@ -120,9 +156,7 @@ async function listDropIns(host: HostFiles, unitName: string): Promise<readonly 
       }
     }
   }
-  const inOrder = [...paths].sort(([one], [other]) => (one < other ? -1 : 1));
-  const texts = await Promise.all(inOrder.map(([, path]) => readText(host, path)));
-  return texts.filter((text) => text !== undefined);
+  return [...paths].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, path]) => path);
 }
 
 function readText(host: HostFiles, path: string): Promise<string | undefined> {

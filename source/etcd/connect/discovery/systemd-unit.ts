@@ -8,7 +8,13 @@ export interface ServiceUnit {
   readonly environment: Variables;
   /** `EnvironmentFile=`, without the `-` that allows it to be missing. */
   readonly environmentFiles: readonly string[];
+  /** Those of them that must exist. */
+  readonly requiredFiles: readonly string[];
   readonly user: string | undefined;
+  /** `Group=` and `SupplementaryGroups=` */
+  readonly groups: readonly string[];
+  /** True when the owner of files is set before the program starts, or does not matter to it. */
+  readonly canOverrideModes: boolean;
   /** `WorkingDirectory=`, which is the root directory by default. `~` is the user's home. */
   readonly workingDirectory: string;
 }
@@ -28,10 +34,27 @@ export function parseServiceUnit(unitName: string, texts: readonly string[], hos
     environmentFiles: collectValues(settings, 'EnvironmentFile').map((path) =>
       expand(path.replace(/^-/u, '')),
     ),
+    requiredFiles: collectValues(settings, 'EnvironmentFile')
+      .filter((path) => !path.startsWith('-'))
+      .map(expand),
+    groups: ['Group', 'SupplementaryGroups'].flatMap((key) =>
+      collectValues(settings, key).flatMap((value) => expand(value).split(/\s+/u)),
+    ),
+    canOverrideModes: Object.entries(modeOverrides).some(([key, pattern]) =>
+      collectValues(settings, key).some((value) => pattern.test(value)),
+    ),
     user: collectValues(settings, 'User').map(expand).at(-1),
     workingDirectory: expand(collectValues(settings, 'WorkingDirectory').at(-1) ?? '/').replace(/^-/u, ''),
   };
 }
+
+const modeOverrides: Readonly<Record<string, RegExp>> = {
+  StateDirectory: /./u,
+  DynamicUser: /^(?:1|yes|true|on)$/iu,
+  AmbientCapabilities: /CAP_DAC_/iu,
+  ExecStartPre: /\b(?:chown|chmod|install|setfacl)\b/u,
+  ExecStart: /^[-@:]*[+!]/u,
+};
 
 type UnitSetting = readonly [key: string, value: string];
 

@@ -43,6 +43,7 @@ async function detect(host: HostFiles): Promise<Candidate | undefined> {
       unitFlags: selectUnitFlags([...settingsFromArguments(service?.args ?? [])]),
     },
     hostPath: sameOnHost,
+    settingsFile: path,
     clients: listPairsNextTo(`${directory}/pki/ca.crt`, ['apiserver-etcd-client']),
   });
 }

@@ -69,7 +69,7 @@ async function findParked(host: HostFiles): Promise<Candidate | undefined> {
 
 /** @param manifest the path at which the kubelet runs the pod */
 async function createPodCandidate(host: HostFiles, pod: StaticPod, manifest: string): Promise<Candidate> {
-  const { hostPath, path, variables, user } = pod;
+  const { hostPath, path, variables, user, launch } = pod;
   const parkedManifest = path === manifest ? undefined : path;
   const settings = await withConfigurationFile(pod.settings, host, source, hostPath);
   const certificate = settings.get('cert-file');
@@ -86,6 +86,7 @@ async function createPodCandidate(host: HostFiles, pod: StaticPod, manifest: str
     hostPath,
     user,
     parkedManifest,
+    launch,
     clients: isKubeadm
       ? listClientsNextTo(certificate && hostPath(certificate), installation)
       : await findUsualClients(host, variables, certificate, hostPath),

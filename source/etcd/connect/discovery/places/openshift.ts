@@ -25,6 +25,7 @@ async function detect(host: HostFiles): Promise<Candidate | undefined> {
     evidence: `OpenShift manifest ${pod.path}`,
     installation: { kind: 'openshift' },
     hostPath: pod.hostPath,
+    launch: pod.launch,
     clients: [...apiServersClients, ...findOperatorsPair(pod.variables, pod.hostPath)],
   });
   return {

@@ -100,6 +100,7 @@ function createMemberCandidate(
     hostPath: sameOnHost,
     clients: [client],
     isGuess,
+    settingsFile: `${dataDirectory}/server/db/etcd/config`,
   });
 }
 

@@ -7,6 +7,7 @@ import { parseEnvironmentFile } from '../environment-file.js';
 import { createCandidate } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { type HostPath, sameOnHost } from '../host-path.js';
+import type { Launch } from '../launch.js';
 import { ignoreMissing, ignoreUnreadable } from '../optional-files.js';
 import {
   readYamlFile,
@@ -45,6 +46,8 @@ interface Configured {
   readonly variables: Variables;
   readonly hostPath: HostPath;
   readonly user?: string | undefined;
+  readonly launch?: Launch;
+  readonly settingsFile?: string;
 }
 
 async function detect(host: HostFiles): Promise<Candidate | undefined> {
@@ -95,6 +98,7 @@ async function readUnit(host: HostFiles): Promise<Configured | undefined> {
       variables: found.variables,
       hostPath: found.hostPath,
       user: found.user,
+      launch: found.launch,
     }
   );
 }
@@ -140,7 +144,15 @@ async function readConfigured(host: HostFiles, path: string): Promise<Configured
   const text = await readNamedText(file, 'file', host.read);
   if (/\.ya?ml$/u.test(path) || (path.endsWith('.conf') && !/^\s*(export\s+)?ETCD_/mu.test(text))) {
     const settings = settingsFromConfiguration(await readYamlFile(host, file));
-    return { source, evidence, unit, settings, variables: new Map(), hostPath: sameOnHost };
+    return {
+      source,
+      evidence,
+      unit,
+      settings,
+      variables: new Map(),
+      hostPath: sameOnHost,
+      settingsFile: path,
+    };
   }
   const variables = parseEnvironmentFile(text);
   return {
@@ -150,5 +162,6 @@ async function readConfigured(host: HostFiles, path: string): Promise<Configured
     settings: settingsFromVariables(variables),
     variables,
     hostPath: sameOnHost,
+    settingsFile: path,
   };
 }
