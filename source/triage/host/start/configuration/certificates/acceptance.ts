@@ -1,0 +1,218 @@
+/** Judges a certificate that etcd can load as its peers and clients do. etcd keeps running while they refuse it. */
+
+import type { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import { isSignedBy } from '../../../../../etcd/connect/discovery/choose-client-certificate.js';
+import { formatDay } from '../../../../../etcd/connect/pem-files.js';
+import { formatList } from '../../../../etcd/responding-members.js';
+import { hasPeers, isEnabled, type Member, readOwnEntry } from '../member.js';
+import { type Cause, configurationCause, type Result } from '../result.js';
+import { describeSetting } from '../sources.js';
+import { type FlagUrl, isWildcard, listUrls, parseUrls } from '../urls.js';
+import { describeReissue, describeRenewal } from './renewal.js';
+
+export type Role = 'peer' | 'server';
+
+export interface Identity {
+  readonly flag: string;
+  readonly path: string;
+  readonly leaf: X509Certificate;
+  readonly chain: readonly X509Certificate[];
+  /** Says why its key was not read. */
+  readonly unchecked?: string;
+}
+
+export interface Authorities {
+  readonly path: string;
+  readonly certificates: readonly X509Certificate[];
+}
+
+export async function checkAcceptance(
+  member: Member,
+  role: Role,
+  identity: Identity,
+  trusted: Authorities | undefined,
+): Promise<readonly Result[]> {
+  const causes = [
+    ...(await checkValidity(member, role, identity)),
+    ...(trusted === undefined ? [] : checkAuthority(member, role, identity, trusted)),
+    ...(await checkUsages(member, role, identity)),
+    ...(await checkNames(member, role, identity)),
+  ];
+  // Nobody verifies the peer certificate of a single member.
+  const isVerified = causes.length === 0 || role === 'server' || (await hasPeers(member));
+  return [...(isVerified ? causes : []), ...(identity.unchecked === undefined ? [] : [identity.unchecked])];
+}
+
+/** Says why a certificate is not valid now. Undefined when it is. */
+function describeInvalidity({ validFrom, validTo }: X509Certificate, nowMs: number): string | undefined {
+  if (Date.parse(validTo) < nowMs) {
+    return `expired on ${formatDay(validTo)}`;
+  }
+  return Date.parse(validFrom) > nowMs ? `is not valid before ${formatDay(validFrom)}` : undefined;
+}
+
+async function checkValidity(
+  member: Member,
+  role: Role,
+  { leaf, path, flag }: Identity,
+): Promise<readonly Cause[]> {
+  const { nowMs } = member;
+  const invalidity = describeInvalidity(leaf, nowMs);
+  if (invalidity === undefined) {
+    return [];
+  }
+  const correction =
+    Date.parse(leaf.validFrom) > nowMs
+      ? { next: "correct this host's clock; if it is right, make the certificate again" }
+      : await describeRenewal(member, flag, 'renew it with the tool that created it');
+  const evidence = `${path} is valid from ${formatDay(leaf.validFrom)} to ${formatDay(leaf.validTo)}; this host's clock says ${new Date(nowMs).toISOString().slice(0, 16)}Z`;
+  return [
+    configurationCause('certificate-expired', {
+      title: `its ${role} certificate ${invalidity}`,
+      evidence,
+      ...correction,
+    }),
+  ];
+}
+
+/** Members trust the same CA for peers. Clients may trust another CA than the one for their own certificates, except with kubeadm. */
+function checkAuthority(
+  member: Member,
+  role: Role,
+  { chain, leaf, path }: Identity,
+  trusted: Authorities,
+): readonly Cause[] {
+  const { certificates } = trusted;
+  const setting = describeSetting(
+    member.sources,
+    role === 'peer' ? 'peer-trusted-ca-file' : 'trusted-ca-file',
+  );
+  const report = (id: string, title: string, detail: string, next: string) => [
+    configurationCause(id, { title, evidence: `${detail}; ${setting}`, next }),
+  ];
+  if (certificates.length === 0) {
+    return report(
+      'certificate-authority',
+      `${trusted.path} holds no certificate`,
+      'etcd trusts nobody',
+      'copy the CA certificate from another member or a backup',
+    );
+  }
+  const issuers = certificates.filter((each) => isSignedBy(chain, [each]));
+  const [issuer] = issuers;
+  if (issuer === undefined) {
+    return role === 'server' && member.etcd.installation.kind !== 'kubeadm'
+      ? []
+      : report(
+          'certificate-authority',
+          `its ${role} certificate is from another CA`,
+          `${path} was issued by ${leaf.issuer.replaceAll('\n', ', ')}, and no key in ${trusted.path} signed it`,
+          'compare the CA file with that of another member or a backup: put the right one back, or sign a new certificate with it',
+        );
+  }
+  return issuers.every((each) => describeInvalidity(each, member.nowMs) !== undefined)
+    ? report(
+        'certificate-expired',
+        `the CA of its ${role} certificate ${describeInvalidity(issuer, member.nowMs)}`,
+        `${trusted.path} is valid from ${formatDay(issuer.validFrom)} to ${formatDay(issuer.validTo)}`,
+        "check this host's clock; if it is right, issue the CA certificate again with the same key, for all members and clients",
+      )
+    : [];
+}
+
+const usages = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2', any: '2.5.29.37.0' };
+
+async function checkUsages(
+  member: Member,
+  role: Role,
+  { leaf, path, flag }: Identity,
+): Promise<readonly Cause[]> {
+  const { settings } = member;
+  const isVerifiedAsClient =
+    role === 'peer' &&
+    !settings.get('peer-client-cert-file') &&
+    (Boolean(settings.get('peer-trusted-ca-file')) || isEnabled(member, 'peer-client-cert-auth'));
+  const needed = isVerifiedAsClient ? (['serverAuth', 'clientAuth'] as const) : (['serverAuth'] as const);
+  // Node's `keyUsage` is the extended key usage. A certificate without it may be used for everything.
+  const lacking = needed.filter((name) =>
+    leaf.keyUsage?.every((usage) => usage !== usages[name] && usage !== usages.any),
+  );
+  return lacking.length === 0
+    ? []
+    : [
+        configurationCause('certificate-usage', {
+          title: `its ${role} certificate is not valid for ${formatList(lacking)}`,
+          evidence: `the extended key usage of ${path} lacks it`,
+          ...(await describeReissue(member, flag, `make a new one for ${formatList(needed)}`)),
+        }),
+      ];
+}
+
+/** Go ignores the common name. */
+const covers = (leaf: X509Certificate, { host }: FlagUrl): boolean =>
+  (isIP(host) === 0
+    ? leaf.checkHost(host, { subject: 'never', partialWildcards: false })
+    : leaf.checkIP(host.replace(/%.*/u, ''))) !== undefined;
+
+async function checkNames(
+  member: Member,
+  role: Role,
+  { leaf, path, flag }: Identity,
+): Promise<readonly Cause[]> {
+  const lacking =
+    role === 'peer' ? await listLackingPeerUrls(member, leaf) : listLackingClientUrls(member, leaf);
+  const [first] = lacking;
+  if (first === undefined) {
+    return [];
+  }
+  const hosts = formatList([...new Set(lacking.map(({ host }) => host))]);
+  const names =
+    leaf.subjectAltName?.replaceAll(/DNS:|IP Address:/gu, '').slice(0, 300) ?? 'no name (it has no SANs)';
+  return [
+    configurationCause('certificate-names', {
+      title: `its ${role} certificate lacks ${hosts}`,
+      evidence: `${path} is valid for ${names}; ${describeSetting(member.sources, first.flag)} has ${first.host}`,
+      ...(await describeReissue(
+        member,
+        flag,
+        `make a new certificate with ${hosts} among its SANs, signed by the same CA`,
+      )),
+    }),
+  ];
+}
+
+const isSecureHost = ({ scheme, host }: FlagUrl): boolean =>
+  scheme === 'https' && host !== '' && !isWildcard(host);
+
+async function listLackingPeerUrls(member: Member, leaf: X509Certificate): Promise<readonly FlagUrl[]> {
+  const advertised = listUrls(member, 'initial-advertise-peer-urls').filter(isSecureHost);
+  // Peers try each URL. With DNS discovery they may verify the domain instead.
+  if (
+    advertised.length === 0 ||
+    advertised.some((url) => covers(leaf, url)) ||
+    member.settings.has('discovery-srv')
+  ) {
+    return [];
+  }
+  // After the first start, peers use the URL in the member list, and the flag may be out of date.
+  const listening = listUrls(member, 'listen-peer-urls').map(({ host }) => host);
+  const isReachable = ({ host }: FlagUrl) =>
+    isIP(host) === 0 || listening.includes(host) || listening.some(isWildcard);
+  const listed = parseUrls('', (await readOwnEntry(member))?.peerUrls.join() ?? '');
+  return listed.some((url) => covers(leaf, url) && isReachable(url)) ? [] : advertised;
+}
+
+/** Clients may use any name of the host, so a certificate with DNS names is wrong only where the clients are known. */
+function listLackingClientUrls(member: Member, leaf: X509Certificate): readonly FlagUrl[] {
+  const [advertised, listening] = [
+    listUrls(member, 'advertise-client-urls'),
+    listUrls(member, 'listen-client-urls'),
+  ];
+  const urls = [...advertised, ...listening].filter(isSecureHost);
+  const mayHaveOtherName =
+    leaf.subjectAltName !== undefined &&
+    (leaf.subjectAltName.includes('DNS:') || listening.some(({ host }) => isWildcard(host)));
+  const isInnocent = mayHaveOtherName && member.etcd.installation.kind !== 'kubeadm';
+  return isInnocent || urls.some((url) => covers(leaf, url)) ? [] : urls;
+}

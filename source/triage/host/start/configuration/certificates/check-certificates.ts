@@ -1,0 +1,114 @@
+/** Finds TLS settings with which etcd does not start, or with which its peers or clients refuse it. */
+
+import { isEnabled, type Member } from '../member.js';
+import { type Cause, configurationCause, type Result } from '../result.js';
+import { describeSetting } from '../sources.js';
+import { type FlagUrl, listListeners } from '../urls.js';
+import { type Authorities, checkAcceptance, type Identity, type Role } from './acceptance.js';
+import { describeReissue, describeRenewal } from './renewal.js';
+import { isTlsFile, parseKey, readChain, readTlsFile } from './tls-files.js';
+
+export async function checkCertificates(member: Member): Promise<readonly Result[]> {
+  return member.isLiteral
+    ? [...(await checkRole(member, 'peer')), ...(await checkRole(member, 'server'))]
+    : [];
+}
+
+async function checkRole(member: Member, role: Role): Promise<readonly Result[]> {
+  const prefix = role === 'peer' ? 'peer-' : '';
+  const isSet = (suffix: string) => Boolean(member.settings.get(`${prefix}${suffix}`));
+  const secure = listListeners(member).find(
+    ({ flag, scheme }) => scheme === 'https' && flag.includes('peer') === (role === 'peer'),
+  );
+  const hasPair = isSet('cert-file') || isSet('key-file');
+  // etcd loads the files for peers also when no URL has TLS, and those for clients only when one has.
+  if ((role === 'server' && secure === undefined) || (!hasPair && isEnabled(member, `${prefix}auto-tls`))) {
+    return [];
+  }
+  if (!hasPair && secure !== undefined) {
+    return member.isComplete ? [reportMissingPair(member, prefix, secure)] : [];
+  }
+  const [identity, asClient, authorities] = await Promise.all([
+    hasPair ? readIdentity(member, prefix) : undefined,
+    hasPair && isSet('client-cert-file') ? readIdentity(member, `${prefix}client-`) : undefined,
+    isSet('trusted-ca-file') ? readAuthorities(member, `${prefix}trusted-ca-file`) : undefined,
+  ]);
+  const problems = [identity, asClient, authorities].flatMap((each) =>
+    each !== undefined && 'problem' in each ? [each.problem] : [],
+  );
+  if (identity === undefined || 'problem' in identity || secure === undefined) {
+    return problems;
+  }
+  const trusted = authorities === undefined || 'problem' in authorities ? undefined : authorities;
+  return [...problems, ...(await checkAcceptance(member, role, identity, trusted))];
+}
+
+function reportMissingPair({ sources }: Member, prefix: string, { flag }: FlagUrl): Cause {
+  return configurationCause('certificate-file', {
+    title: `--${flag} has https, but no certificate`,
+    evidence: `${describeSetting(sources, flag)}; --${prefix}cert-file is not set`,
+    next: `set --${prefix}cert-file and --${prefix}key-file`,
+  });
+}
+
+interface Failure {
+  readonly problem: Result;
+}
+
+async function readIdentity(member: Member, prefix: string): Promise<Identity | Failure | undefined> {
+  const { settings, sources, isComplete } = member;
+  const [flag, keyFlag] = [`${prefix}cert-file`, `${prefix}key-file`];
+  const report = (id: string, title: string, correction: Pick<Cause, 'next' | 'commands'>): Failure => ({
+    problem: configurationCause(id, {
+      title,
+      evidence: `${describeSetting(sources, flag)}; ${describeSetting(sources, keyFlag)}`,
+      ...correction,
+    }),
+  });
+  if (!settings.get(flag) || !settings.get(keyFlag)) {
+    return isComplete
+      ? report('certificate-file', `--${flag} and --${keyFlag} need each other`, { next: 'set both' })
+      : undefined;
+  }
+  const [file, keyFile] = await Promise.all([readTlsFile(member, flag), readTlsFile(member, keyFlag)]);
+  if (!isTlsFile(file)) {
+    return { problem: file };
+  }
+  const chain = await readChain(member, file);
+  const [leaf] = chain;
+  if (leaf === undefined) {
+    return report(
+      'certificate-file',
+      `${file.path} holds no certificate`,
+      await describeReissue(member, flag, 'put the certificate back, in PEM format'),
+    );
+  }
+  if (!isTlsFile(keyFile)) {
+    // A user who may not read the key can still judge the certificate.
+    return typeof keyFile === 'string'
+      ? { flag, path: file.path, leaf, chain, unchecked: keyFile }
+      : { problem: keyFile };
+  }
+  const key = parseKey(keyFile);
+  if (key === undefined) {
+    return report(
+      'certificate-file',
+      `${keyFile.path} holds no usable key`,
+      await describeRenewal(member, flag, 'put the key back, in PEM format and without a passphrase'),
+    );
+  }
+  return leaf.checkPrivateKey(key)
+    ? { flag, path: file.path, leaf, chain }
+    : report(
+        'key-mismatch',
+        `${keyFile.path} is not the key of its certificate`,
+        await describeRenewal(member, flag, 'use the two files of one pair, or make a new pair'),
+      );
+}
+
+async function readAuthorities(member: Member, flag: string): Promise<Authorities | Failure> {
+  const file = await readTlsFile(member, flag);
+  return isTlsFile(file)
+    ? { path: file.path, certificates: await readChain(member, file) }
+    : { problem: file };
+}

@@ -1,0 +1,89 @@
+import { errorMessage } from '../../../../../node-core/ports/error-message.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
+import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
+import type { Examination, StartCause } from '../../../etcd/start/cause.js';
+import { waitAtMost } from '../../wait-at-most.js';
+import { checkCertificates } from './certificates/check-certificates.js';
+import { checkMounts } from './files/mounts.js';
+import { checkOwner } from './files/owner.js';
+import { checkManifests, checkNamedFiles, checkUnreadableSetup } from './files/setup-files.js';
+import { checkArguments } from './flags/arguments.js';
+import { checkConflicts } from './flags/conflicts.js';
+import { checkInitialCluster } from './flags/initial-cluster.js';
+import { checkValues } from './flags/values.js';
+import { type Member, readMember } from './member.js';
+import { checkAddresses } from './network/addresses.js';
+import { checkHolders } from './network/holders.js';
+import type { Result } from './result.js';
+
+type Check = (member: Member) => readonly Result[] | Promise<readonly Result[]>;
+
+function inHostNetwork(check: Check): Check {
+  return (member) => {
+    if (member.launch?.hasHostNetwork === false) {
+      return ["addresses and ports: etcd's container does not use the host's network"];
+    }
+    return member.view.hasNetwork
+      ? check(member)
+      : ["addresses and ports: this process may not be in the host's network namespace"];
+  };
+}
+
+/** The most decisive first. A disk that is not mounted makes a member look new, so it precedes the checks of one. */
+const checks: readonly (readonly [subject: string, check: Check])[] = [
+  ['the files that start etcd', checkNamedFiles],
+  ['flags', checkArguments],
+  ['values of flags', checkValues],
+  ['conflicts between flags', checkConflicts],
+  ['mounts', checkMounts],
+  ['addresses', inHostNetwork(checkAddresses)],
+  ['ports', inHostNetwork(checkHolders)],
+  ['owner of the data', checkOwner],
+  ['certificates', checkCertificates],
+  ['--initial-cluster', checkInitialCluster],
+];
+
+const timeoutMs = 5_000;
+
+/**
+ * Finds why etcd does not start or serve, from its configuration and the state of the host. Never rejects.
+ * @param etcd undefined when discovery found no member: a file that cannot be parsed may be the reason
+ */
+export async function examineConfiguration(
+  host: HostFiles,
+  etcd: HostEtcd | undefined,
+  { nowMs }: { readonly nowMs: number },
+): Promise<Examination> {
+  const examine = async (): Promise<readonly Result[]> => {
+    if (etcd === undefined) {
+      return checkUnreadableSetup(host);
+    }
+    const member = await readMember(host, etcd, nowMs);
+    const each = checks.map(([subject, check]) => runCheck(subject, async () => check(member), timeoutMs));
+    return (await Promise.all(each)).flat();
+  };
+  const parts = await Promise.all([
+    runCheck('manifests', () => checkManifests(host, etcd), timeoutMs),
+    runCheck('the configuration', examine, 2 * timeoutMs),
+  ]);
+  const results = parts.flat();
+  return {
+    causes: results.filter((result) => typeof result !== 'string').map(makeSafe),
+    unchecked: [...new Set(results.filter((result) => typeof result === 'string'))].map(safeText),
+  };
+}
+
+function runCheck(
+  subject: string,
+  check: () => Promise<readonly Result[]>,
+  limitMs: number,
+): Promise<readonly Result[]> {
+  const checking = check().catch((error: unknown) => [`${subject}: ${errorMessage(error)}`]);
+  return waitAtMost(checking, [`${subject}: a file was not read within ${limitMs / 1000} s`], limitMs);
+}
+
+function makeSafe(cause: StartCause): StartCause {
+  const texts = { title: safeText(cause.title), evidence: safeText(cause.evidence) };
+  return 'next' in cause ? { ...cause, ...texts, next: safeText(cause.next) } : { ...cause, ...texts };
+}

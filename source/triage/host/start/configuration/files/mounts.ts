@@ -1,0 +1,108 @@
+/** Finds data that is not mounted, or mounted read-only: on the host, or into the pod. */
+
+import { maskUrls } from '../../../../../base/text/mask-secrets.js';
+import { hostCommand } from '../../../../etcd/typed-command.js';
+import type { Member } from '../member.js';
+import { type Cause, commandUnless, configurationCause, hostCause, type Result } from '../result.js';
+import { describeSetting, locateWord } from '../sources.js';
+import { findVolume, isWithin, lacksVolume, resolveLinks } from './host-paths.js';
+import { listMounts, listPlannedMounts, type Mount, type PlannedMount } from './mount-tables.js';
+
+export async function checkMounts(member: Member): Promise<readonly Result[]> {
+  const { dataDirectory, walDirectory } = member.etcd;
+  if (dataDirectory === undefined) {
+    return ["mounts and owner of the data: this host's files name no data directory"];
+  }
+  const directories = await Promise.all(
+    [dataDirectory, walDirectory].flatMap((path) => (path === undefined ? [] : resolveLinks(member, path))),
+  );
+  const mounts = await listMounts(member);
+  const absent = await findAbsentMounts(member, directories, mounts);
+  return [
+    ...(absent.length > 0 ? reportAbsent(member, absent) : findReadOnly(directories, mounts)),
+    ...checkVolumes(member),
+  ];
+}
+
+/** The outermost first. */
+async function findAbsentMounts(
+  member: Member,
+  directories: readonly string[],
+  mounts: readonly Mount[],
+): Promise<readonly PlannedMount[]> {
+  const absent = new Map<string, PlannedMount>();
+  for (const planned of await listPlannedMounts(member)) {
+    const point = await resolveLinks(member, planned.point).catch(() => planned.point);
+    const holdsData = directories.some(
+      (directory) =>
+        isWithin(directory, point) ||
+        (isWithin(point, directory) && /\/member(?:\/wal|\/snap)?$/u.test(point)),
+    );
+    if (holdsData && !mounts.some((mount) => mount.point === point)) {
+      absent.set(point, planned);
+    }
+  }
+  return [...absent].toSorted(([one], [other]) => one.length - other.length).map(([, planned]) => planned);
+}
+
+function reportAbsent({ hasWal, view, etcd }: Member, absent: readonly PlannedMount[]): readonly Result[] {
+  const evidence = absent
+    .map(
+      ({ place, device, point }) =>
+        `${place} mounts ${maskUrls(device)} on ${point}, which is no mount point`,
+    )
+    .join('; ');
+  if (hasWal !== false || !view.hasAllFiles) {
+    // The line may be obsolete, or etcd has begun a new member on the disk below.
+    return [`whether ${etcd.dataDirectory} has the member's own data: ${evidence}`];
+  }
+  return [
+    hostCause('unmounted-directory', {
+      title: `the disk for ${absent[0]?.point} is not mounted`,
+      evidence: `${evidence}; ${etcd.dataDirectory} has no WAL`,
+      next: 'mount it; do not start etcd on the empty directory, and do not restore into it',
+      commands: absent.map(({ point, unit }) =>
+        unit === undefined
+          ? commandUnless(['mountpoint', '-q', point], ['mount', point])
+          : hostCommand('systemctl', 'start', unit),
+      ),
+    }),
+  ];
+}
+
+function findReadOnly(directories: readonly string[], mounts: readonly Mount[]): readonly Cause[] {
+  const innermostLast = mounts.toSorted((one, other) => one.point.length - other.point.length);
+  const holding = directories.map((directory) =>
+    innermostLast.findLast(({ point }) => isWithin(directory, point)),
+  );
+  return [...new Set(holding)].flatMap((mount) =>
+    mount?.isReadOnly
+      ? hostCause('read-only-directory', {
+          title: 'the file system of its data is read-only',
+          evidence: `${maskUrls(mount.device)} is mounted read-only on ${mount.point}`,
+          next: `the kernel does that after disk errors: read dmesg, and check the file system if it shows any. Then: mount -o remount,rw ${mount.point}`,
+        })
+      : [],
+  );
+}
+
+function checkVolumes(member: Member): readonly Cause[] {
+  const { settings, sources, hasWal, isLiteral } = member;
+  return ['data-dir', 'wal-dir'].flatMap((flag) => {
+    const path = isLiteral ? settings.get(flag) : undefined;
+    if (path !== undefined && findVolume(member, path)?.isReadOnly) {
+      return configurationCause('read-only-directory', {
+        title: 'the pod mounts its data read-only',
+        evidence: `the volume for ${path} in ${locateWord(sources, 'volumeMounts')} has readOnly`,
+        next: 'remove readOnly from that volumeMount',
+      });
+    }
+    return path !== undefined && hasWal === true && lacksVolume(member, path)
+      ? configurationCause('missing-volume', {
+          title: 'its data is not mounted into the pod',
+          evidence: `${describeSetting(sources, flag)} is ${path}, which has data on the host, but is in no volumeMount`,
+          next: `set both mountPath and hostPath of the data volume to ${path}`,
+        })
+      : [];
+  });
+}

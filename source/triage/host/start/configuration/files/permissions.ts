@@ -1,0 +1,144 @@
+/** Decides what etcd's user may do with a file, as the kernel does by its owner and mode. */
+
+import { execFile } from 'node:child_process';
+import type { Stats } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { posix } from 'node:path';
+import { errorCode } from '../../../../../base/files/error-code.js';
+import { readAccounts, readGroups } from '../../../../../etcd/connect/discovery/accounts.js';
+import type { Member } from '../member.js';
+import { isWithin, resolveLinks } from './host-paths.js';
+
+export interface EtcdUser {
+  /** As the unit or manifest names it. */
+  readonly name: string;
+  readonly uid: number;
+  readonly gids: readonly number[];
+}
+
+export const [read, write, enter] = [4, 2, 1];
+
+/** A file that etcd's user may not use. */
+export interface Denial {
+  readonly path: string;
+  readonly stats: Stats;
+  /** True for a directory on the way to the file that was asked for. */
+  readonly isParent: boolean;
+}
+
+/** @returns undefined when modes do not limit etcd, and a text when its user is not known */
+export async function findEtcdUser({
+  host,
+  etcd,
+  launch,
+  isManaged,
+}: Member): Promise<EtcdUser | string | undefined> {
+  const { user: name } = etcd;
+  if (name === undefined || name === 'root' || name === '0' || isManaged) {
+    return undefined;
+  }
+  if (launch?.canOverrideModes) {
+    return `owners of files: ${launch.files[0]} sets or overrides them at each start`;
+  }
+  // A container has the accounts of its image.
+  const isPod = launch?.mounts !== undefined;
+  const account = (isPod ? [] : await readAccounts(host)).find(
+    (each) => each.name === name || String(each.uid) === name,
+  );
+  const uid = account?.uid ?? Number(name);
+  if (Number.isNaN(uid)) {
+    return `owners of files: /etc/passwd has no user ${name}, as which etcd runs`;
+  }
+  const groups = isPod ? [] : await readGroups(host);
+  const given = (launch?.groups ?? []).map(
+    (group) => groups.find((each) => each.name === group)?.gid ?? Number(group),
+  );
+  const joined = groups
+    .filter(({ members }) => members.includes(account?.name ?? name))
+    .map(({ gid }) => gid);
+  return uid === 0
+    ? undefined
+    : { name, uid, gids: [...given, ...joined, ...(account ? [account.gid] : [])] };
+}
+
+/** Undefined when the file does not exist. Rejects when this process may not see it. */
+export async function statOnHost({ host }: Member, path: string): Promise<Stats | undefined> {
+  try {
+    return await stat(await host.actualPath(path));
+  } catch (error) {
+    if (errorCode(error) === 'ENOENT' || errorCode(error) === 'ENOTDIR') {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+/** Checks the parents from the top, then the file. A file that does not exist denies nothing. */
+export async function findDenial(
+  member: Member,
+  user: EtcdUser,
+  path: string,
+  needed: number,
+): Promise<Denial | undefined> {
+  const resolved = await resolveLinks(member, path);
+  for (const each of [...(await listParents(member, resolved)), resolved]) {
+    const stats = await statOnHost(member, each);
+    const isParent = each !== resolved;
+    if (stats !== undefined && !(await isAllowed(member, user, each, stats, isParent ? enter : needed))) {
+      return { path: each, stats, isParent };
+    }
+  }
+  return undefined;
+}
+
+/** The runtime mounts a volume as root, so the directories above it do not matter. */
+async function listParents(member: Member, path: string): Promise<readonly string[]> {
+  const parents: string[] = [];
+  for (let parent = posix.dirname(path); parent !== '/'; parent = posix.dirname(parent)) {
+    parents.unshift(parent);
+  }
+  const volumes = member.launch?.mounts?.flatMap(({ outside }) => outside ?? []);
+  const tops = volumes && (await Promise.all(volumes.map((volume) => resolveLinks(member, volume))));
+  return parents.filter((parent) => tops?.some((top) => isWithin(parent, top)) ?? true);
+}
+
+async function isAllowed(
+  { host }: Member,
+  user: EtcdUser,
+  path: string,
+  stats: Stats,
+  needed: number,
+): Promise<boolean> {
+  const hasBits = (shift: number): boolean => ((stats.mode >> shift) & needed) === needed;
+  if (stats.uid === user.uid) {
+    return hasBits(6);
+  }
+  if (user.gids.includes(stats.gid)) {
+    return hasBits(3);
+  }
+  // With an ACL, the group's bits are the most that any entry grants.
+  return hasBits(0) || (hasBits(3) && (await hasAcl(await host.actualPath(path))));
+}
+
+/** Node cannot read extended attributes. `ls` marks a file that has an ACL with a plus. */
+function hasAcl(path: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    execFile('ls', ['-ldnL', '--', path], { timeout: 2_000 }, (_error, output) =>
+      resolve(output[10] === '+'),
+    );
+  });
+}
+
+export async function nameOwner({ host }: Member, { uid }: Stats): Promise<string> {
+  return (await readAccounts(host)).find((account) => account.uid === uid)?.name ?? `user ${uid}`;
+}
+
+export async function describeDenial(member: Member, { path, stats }: Denial): Promise<string> {
+  return `${path} belongs to ${await nameOwner(member, stats)}, with mode ${(stats.mode & 0o777).toString(8).padStart(3, '0')}`;
+}
+
+/** `etcd runs as nobody (FILE:LINE)` */
+export function describeUser({ sources }: Member, { name }: EtcdUser): string {
+  const line = sources.lines.findLast(({ text }) => /^\s*User\s*=|\brunAsUser\b/u.test(text));
+  return `etcd runs as ${name}${line === undefined ? '' : ` (${line.path}:${line.number})`}`;
+}

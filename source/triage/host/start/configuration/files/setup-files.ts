@@ -1,0 +1,168 @@
+/** Finds faults in the files that start etcd: they are missing, cannot be parsed, or exist twice. */
+
+import { textOfFile } from '../../../../../../node-core/ports/text-file.js';
+import { errorCode } from '../../../../../base/files/error-code.js';
+import { type HostFiles, listNames } from '../../../../../etcd/connect/discovery/host-files.js';
+import type { Launch } from '../../../../../etcd/connect/discovery/launch.js';
+import { ignoreUnreadable } from '../../../../../etcd/connect/discovery/optional-files.js';
+import { baseName } from '../../../../../etcd/connect/discovery/shell-words.js';
+import {
+  findStaticPod,
+  manifestDirectory,
+  readConfiguredDirectory,
+} from '../../../../../etcd/connect/discovery/static-pod.js';
+import { findService } from '../../../../../etcd/connect/discovery/system-service.js';
+import { parseYaml, YamlError } from '../../../../../etcd/connect/discovery/yaml/read-yaml.js';
+import {
+  findYamlValue,
+  itemsOf,
+  textOf,
+  type YamlValue,
+} from '../../../../../etcd/connect/discovery/yaml/yaml-value.js';
+import type { HostEtcd } from '../../../../../etcd/distributions/installation.js';
+import { parking } from '../../../../../etcd/distributions/service-control.js';
+import { formatList } from '../../../../etcd/responding-members.js';
+import { hostCommand } from '../../../../etcd/typed-command.js';
+import type { Member } from '../member.js';
+import { type Cause, configurationCause, type Result } from '../result.js';
+import { lacksVolume } from './host-paths.js';
+import { statOnHost } from './permissions.js';
+
+type YamlFile = { readonly path: string } & (
+  | { readonly value: YamlValue; readonly text: string }
+  | { readonly problem: string }
+  | { readonly code: string | undefined }
+);
+
+async function readYaml(host: HostFiles, path: string): Promise<YamlFile> {
+  try {
+    const text = textOfFile(await host.read(path));
+    return { path, text, value: parseYaml(text) };
+  } catch (error) {
+    return error instanceof YamlError ? { path, problem: error.message } : { path, code: errorCode(error) };
+  }
+}
+
+export async function checkManifests(
+  host: HostFiles,
+  etcd: HostEtcd | undefined,
+): Promise<readonly Result[]> {
+  const installation = etcd?.installation;
+  if (installation !== undefined && !('manifest' in installation)) {
+    return [];
+  }
+  const directory = (await readConfiguredDirectory(host)) ?? manifestDirectory;
+  const names = (await listNames(host, directory)).filter((name) => !name.startsWith('.')).slice(0, 50);
+  const files = await Promise.all(names.map((name) => readYaml(host, `${directory}/${name}`)));
+  const own = files.find(({ path }) => path === installation?.manifest);
+  // A copy runs in place of a manifest that cannot be parsed, so that one is no cause then.
+  const usual = files.find(({ path }) => baseName(path) === 'etcd.yaml');
+  return own === undefined ? (usual === undefined ? [] : checkSyntax(usual)) : findCopies(own, files);
+}
+
+function checkSyntax(file: YamlFile): readonly Cause[] {
+  const hasContainers =
+    'value' in file && itemsOf(findYamlValue(file.value, 'spec', 'containers')).length > 0;
+  return 'code' in file || hasContainers
+    ? []
+    : [
+        configurationCause('invalid-manifest', {
+          title: 'problem' in file ? 'its manifest is not valid YAML' : 'its manifest has no containers',
+          evidence:
+            'problem' in file ? `${file.path}, ${file.problem}` : `${file.path} has no spec.containers`,
+          next: 'correct the file, and keep no copy of it in that directory; the kubelet ignores it as it is',
+        }),
+      ];
+}
+
+/** The kubelet runs only one of the pods with the same name, and any of them. */
+function findCopies(own: YamlFile, files: readonly YamlFile[]): readonly Cause[] {
+  const identify = (file: YamlFile) => {
+    const [name, namespace] = ['name', 'namespace'].map((key) =>
+      'value' in file ? textOf(findYamlValue(file.value, 'metadata', key)) : undefined,
+    );
+    return name && `${namespace ?? 'default'}/${name}`;
+  };
+  const differs = (file: YamlFile) => 'text' in file && 'text' in own && file.text !== own.text;
+  const copies = files
+    .filter((file) => identify(own) !== undefined && identify(file) === identify(own) && differs(file))
+    .map(({ path }) => path);
+  return copies.length === 0
+    ? []
+    : [
+        configurationCause('duplicate-manifest', {
+          title: 'the kubelet has a second, different manifest for it',
+          evidence: `${formatList([own.path, ...copies])} describe the same pod; the kubelet reads every name that does not begin with a dot`,
+          next: 'move all but the right one out of that directory',
+          ...(baseName(own.path) === 'etcd.yaml' && {
+            commands: copies.map((path) =>
+              hostCommand('mv', '--backup=numbered', path, `${parking.directory}/${baseName(path)}.copy`),
+            ),
+          }),
+        }),
+      ];
+}
+
+/** Checks the files that a unit or a manifest needs before etcd runs. */
+export async function checkNamedFiles(member: Member): Promise<readonly Result[]> {
+  const { launch, view, sources } = member;
+  if (launch === undefined || !view.hasAllFiles) {
+    return [];
+  }
+  const { program } = launch;
+  // Below another root, /usr is often not mounted.
+  const lacksProgram =
+    view.root === '/' && program !== undefined && (await statOnHost(member, program)) === undefined;
+  return [
+    ...findMissingEnvironment(launch),
+    ...(lacksProgram ? [reportMissingFile('its program', program, launch)] : []),
+    ...(sources.configFile !== undefined &&
+    launch.args.some((arg) => arg.endsWith(sources.configFile ?? '')) &&
+    lacksVolume(member, sources.configFile)
+      ? [
+          configurationCause('missing-volume', {
+            title: 'its configuration file is not mounted into the pod',
+            evidence: `${sources.configFile} is in no volumeMount of ${launch.files[0]}`,
+            next: 'add a hostPath volume and a volumeMount for it',
+          }),
+        ]
+      : []),
+  ];
+}
+
+/** Other units write the files in `/run` while the host boots. */
+const findMissingEnvironment = (launch: Launch): readonly Cause[] =>
+  launch.missingFiles
+    .filter((path) => !path.startsWith('/run/'))
+    .map((path) => reportMissingFile('its environment file', path, launch));
+
+const reportMissingFile = (what: string, path: string, { files }: Launch): Cause =>
+  configurationCause('missing-file', {
+    title: `${what} does not exist`,
+    evidence: `${files[0]} names ${path}`,
+    next: 'put the file back, or correct the path',
+  });
+
+/** Explains why discovery found no member although a unit or manifest starts one. */
+export async function checkUnreadableSetup(host: HostFiles): Promise<readonly Result[]> {
+  const found =
+    (await ignoreUnreadable(findStaticPod(host, 'etcd', 'kubelet'))) ??
+    (await ignoreUnreadable(findService(host, 'etcd')));
+  const named = found?.settings.get('config-file');
+  if (found === undefined || !named) {
+    return found === undefined ? [] : findMissingEnvironment(found.launch);
+  }
+  const file = await readYaml(host, found.hostPath(named));
+  if ('problem' in file) {
+    return [
+      configurationCause('invalid-config-file', {
+        title: 'its configuration file is not valid YAML',
+        evidence: `${file.path}, ${file.problem}`,
+        next: 'correct the file',
+      }),
+    ];
+  }
+  return 'code' in file && file.code === 'ENOENT'
+    ? [reportMissingFile('its configuration file', file.path, found.launch)]
+    : [];
+}

@@ -1,0 +1,49 @@
+/** Finds the version of the etcd that a unit or manifest starts. The program is read, never run. */
+
+import { constants } from 'node:fs';
+import { open } from 'node:fs/promises';
+import type { HostFiles } from '../../../../../etcd/connect/discovery/host-files.js';
+import type { Launch } from '../../../../../etcd/connect/discovery/launch.js';
+
+/** @returns such as `3.5.21`, or `3.4` when the patch release is not known */
+export async function readVersion(host: HostFiles, launch: Launch | undefined): Promise<string | undefined> {
+  if (launch?.program === undefined) {
+    return /etcd[^/:]*:v?(3\.\d+(?:\.\d+)?)[^/]*$/u.exec(launch?.image ?? '')?.[1];
+  }
+  const modules = await readAfter(host, launch.program, 'path\tgo.etcd.io/etcd');
+  // A release is built from the repository, so only the modules that the server requires have a version.
+  const required = /^dep\tgo\.etcd\.io\/etcd\/api\/v3\tv(3\.\d+\.\d+)/mu.exec(modules)?.[1];
+  if (required !== undefined || /^mod\tgo\.etcd\.io\/etcd\t/mu.test(modules)) {
+    return required ?? '3.4';
+  }
+  // Debian builds without modules.
+  const isPackaged = modules !== '' && launch.program === '/usr/bin/etcd';
+  const entry = isPackaged ? await readAfter(host, '/var/lib/dpkg/status', 'Package: etcd-server\n') : '';
+  return /^Version: (?:\d+:)?(3\.\d+\.\d+)/mu.exec(entry)?.[1];
+}
+
+const chunkBytes = 1024 ** 2;
+const searchedBytesMax = 256 * 1024 ** 2;
+const resultBytes = 32 * 1024;
+
+/** Returns the text from the first occurrence of the marker on. Empty when there is none, or no such file. */
+async function readAfter(host: HostFiles, path: string, marker: string): Promise<string> {
+  const file = await open(await host.actualPath(path), constants.O_RDONLY | constants.O_NONBLOCK).catch(
+    () => undefined,
+  );
+  try {
+    const stats = await file?.stat();
+    const size = stats?.isFile() ? Math.min(stats.size, searchedBytesMax) : 0;
+    const buffer = Buffer.alloc(chunkBytes + resultBytes);
+    for (let position = 0; file !== undefined && position < size; position += chunkBytes) {
+      const { bytesRead } = await file.read(buffer, 0, buffer.length, position);
+      const at = buffer.subarray(0, bytesRead).indexOf(marker);
+      if (at >= 0 && at < chunkBytes) {
+        return buffer.toString('latin1', at, Math.min(bytesRead, at + resultBytes));
+      }
+    }
+    return '';
+  } finally {
+    await file?.close();
+  }
+}

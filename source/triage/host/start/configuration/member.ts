@@ -1,0 +1,105 @@
+import { posix } from 'node:path';
+import { ExpectedError } from '../../../../../node-core/ports/expected-error.js';
+import { errorCode } from '../../../../base/files/error-code.js';
+import { findMemberSetup } from '../../../../etcd/connect/discovery/discover.js';
+import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
+import { sameOnHost } from '../../../../etcd/connect/discovery/host-path.js';
+import type { MemberSetup } from '../../../../etcd/connect/discovery/launch.js';
+import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
+import type { StoredCluster, StoredMember } from '../../../../etcd/distributions/known-members.js';
+import { readHostData } from '../../known-members.js';
+import { readVersion } from './flags/version.js';
+import { type HostView, readHostView } from './host-view.js';
+import { readSources, type Sources } from './sources.js';
+
+/** This host's member, as all checks see it. */
+export interface Member extends MemberSetup {
+  readonly host: HostFiles;
+  readonly etcd: HostEtcd;
+  readonly nowMs: number;
+  readonly view: HostView;
+  readonly sources: Sources;
+  /** True when a distribution writes etcd's settings, makes its certificates and sets owners at each start. */
+  readonly isManaged: boolean;
+  /** True when the values in `settings` are those that etcd gets. */
+  readonly isLiteral: boolean;
+  /** True when etcd also gets no other settings. */
+  readonly isComplete: boolean;
+  readonly walDirectory: string | undefined;
+  /** etcd takes a member for new unless it has a WAL. Undefined when that cannot be read. */
+  readonly hasWal: boolean | undefined;
+  /** Both read large files, once, and only when a check needs them. */
+  readonly readVersion: () => Promise<string | undefined>;
+  readonly readStored: () => Promise<StoredCluster | undefined>;
+}
+
+/** @throws ExpectedError when the files say nothing about etcd's start */
+export async function readMember(host: HostFiles, etcd: HostEtcd, nowMs: number): Promise<Member> {
+  const { installation, dataDirectory } = etcd;
+  const found = await findMemberSetup(host, etcd);
+  if (found === undefined && dataDirectory === undefined) {
+    throw new ExpectedError(`no file of this host has the flags that ${installation.kind} gives etcd`);
+  }
+  const setup = found ?? {
+    settings: new Map(),
+    hostPath: sameOnHost,
+    launch: undefined,
+    settingsFile: undefined,
+  };
+  const sources = await readSources(host, setup);
+  const isManaged = !['kubeadm', 'static-pod', 'service'].includes(installation.kind);
+  const isLiteral =
+    !isManaged &&
+    found !== undefined &&
+    (sources.configFile !== undefined || (setup.launch?.isLiteral ?? true));
+  const walDirectory = etcd.walDirectory ?? (dataDirectory && posix.join(dataDirectory, 'member/wal'));
+  return {
+    ...setup,
+    host,
+    etcd,
+    nowMs,
+    sources,
+    isManaged,
+    isLiteral,
+    isComplete:
+      isLiteral &&
+      (setup.launch !== undefined || sources.configFile !== undefined) &&
+      !setup.launch?.missingFiles.length,
+    walDirectory,
+    view: await readHostView(host, dataDirectory),
+    hasWal: walDirectory === undefined ? undefined : await hasWal(host, walDirectory),
+    readVersion: once(() => readVersion(host, setup.launch)),
+    readStored: once(() => readHostData(host, etcd).then((data) => (data.known ? data.value : undefined))),
+  };
+}
+
+function hasWal(host: HostFiles, directory: string): Promise<boolean | undefined> {
+  return host.list(directory).then(
+    (names) => names.some((name) => name.endsWith('.wal')),
+    (error: unknown) => (errorCode(error) === 'ENOENT' ? false : undefined),
+  );
+}
+
+function once<T>(read: () => Promise<T>): () => Promise<T> {
+  let reading: Promise<T> | undefined;
+  return () => {
+    reading ??= read();
+    return reading;
+  };
+}
+
+/** The member's entry in the member list of its own data. */
+export async function readOwnEntry({ readStored }: Member): Promise<StoredMember | undefined> {
+  const stored = await readStored();
+  return stored?.members.find(({ id }) => id === stored.memberId);
+}
+
+/** True when the cluster has other members: by the data, or else by `--initial-cluster`. */
+export async function hasPeers({ readStored, settings }: Member): Promise<boolean> {
+  const names = (settings.get('initial-cluster') ?? '').split(',').map((entry) => entry.split('=')[0]);
+  return ((await readStored())?.members.length || new Set(names).size) > 1;
+}
+
+/** Reads a boolean in the spellings of Go's flags and of YAML 1.1. */
+export const isEnabled = ({ settings }: Member, flag: string): boolean =>
+  /^(?:1|t|true|y|yes|on)$/iu.test(settings.get(flag) ?? '');

@@ -1,0 +1,90 @@
+/** Finds the files of a host that name an address. */
+
+import { readReadableCertificates } from '../../../../../etcd/connect/discovery/disk-certificates.js';
+import { type HostFiles, listNames } from '../../../../../etcd/connect/discovery/host-files.js';
+import { directoryOf } from '../../../../../etcd/connect/discovery/shell-words.js';
+import {
+  manifestDirectory,
+  readConfiguredDirectory,
+} from '../../../../../etcd/connect/discovery/static-pod.js';
+import type { Member } from '../member.js';
+import { readLines } from '../sources.js';
+import { canonicalHost } from '../urls.js';
+
+export interface Mentions {
+  /** `FILE:LINE,LINE`, etcd's own files first. */
+  readonly places: readonly string[];
+  /** Files with a certificate that has the address among its SANs. */
+  readonly certificates: readonly string[];
+}
+
+const usualFiles = [
+  '/etc/hosts',
+  '/etc/etcd.env',
+  '/etc/default/etcd',
+  '/etc/default/kubelet',
+  '/etc/sysconfig/kubelet',
+  '/var/lib/kubelet/config.yaml',
+  '/var/lib/kubelet/kubeadm-flags.env',
+  '/var/lib/kubelet/kubeconfig',
+  '/root/.kube/config',
+  '/etc/haproxy/haproxy.cfg',
+  '/etc/keepalived/keepalived.conf',
+];
+
+const usualDirectories = [
+  '/etc/kubernetes',
+  '/etc/kubernetes/pki',
+  '/etc/kubernetes/ssl',
+  '/etc/etcd',
+  '/etc/k0s',
+  '/var/lib/kubernetes',
+  '/var/lib/kubelet/pki',
+  '/etc/systemd/system/kubelet.service.d',
+  ...['k3s', 'rke2'].flatMap((name) => [`/etc/rancher/${name}`, `/etc/rancher/${name}/config.yaml.d`]),
+];
+
+/** Keys are not read, and backups are not in use. */
+const passedOver = /(?:[.-]key(?:\.pem)?|\.(?:bak|old|orig|before-edit|copy)|~)$/u;
+
+export async function findMentions(member: Member, address: string): Promise<Mentions> {
+  const places: string[] = [];
+  const certificates: string[] = [];
+  for (const path of await listPaths(member)) {
+    const lines = await readLines(member.host, path);
+    const numbers = lines.filter(({ text }) => hasAddress(text, address)).map(({ number }) => number);
+    places.push(...(numbers.length === 0 ? [] : [`${path}:${numbers.slice(0, 20).join()}`]));
+    const isPem = lines.some(({ text }) => text.startsWith('-----BEGIN CERTIFICATE'));
+    const [leaf] = isPem ? await readReadableCertificates(member.host, path) : [];
+    certificates.push(...(leaf?.checkIP(address) === undefined ? [] : [path]));
+  }
+  return { places, certificates };
+}
+
+/** 10.0.0.1 is not in 10.0.0.11, and an IPv6 address has many spellings. */
+function hasAddress(text: string, address: string): boolean {
+  const candidates = text.match(address.includes(':') ? /[\da-f:]+/giu : /\d+(?:\.\d+)*/gu) ?? [];
+  return candidates.some((candidate) => canonicalHost(candidate) === address);
+}
+
+async function listPaths({ host, sources, settings, hostPath }: Member): Promise<readonly string[]> {
+  const certificates = [...settings]
+    .filter(([flag]) => flag.endsWith('cert-file'))
+    .map(([, path]) => hostPath(path));
+  const manifests = (await readConfiguredDirectory(host)) ?? manifestDirectory;
+  const directories = [manifests, ...certificates.map(directoryOf), ...usualDirectories];
+  const listed = await Promise.all(directories.map((directory) => listFiles(host, directory)));
+  const units = (await listFiles(host, '/etc/systemd/system')).filter((path) =>
+    /\.service(?:\.env)?$/u.test(path),
+  );
+  const users = (await listFiles(host, '/home')).map((home) => `${home}/.kube/config`);
+  const others = [...listed.flat(), ...units, ...usualFiles, ...users].filter(
+    (path) => !passedOver.test(path),
+  );
+  return [...new Set([...sources.paths, ...certificates, ...others])];
+}
+
+async function listFiles(host: HostFiles, directory: string): Promise<readonly string[]> {
+  const names = (await listNames(host, directory)).filter((name) => !name.startsWith('.'));
+  return names.slice(0, 200).map((name) => `${directory}/${name}`);
+}

@@ -1,0 +1,83 @@
+/** Reads sockets and processes from Linux's `/proc`. */
+
+import { readdir, readFile, readlink } from 'node:fs/promises';
+import { endianness } from 'node:os';
+import { canonicalHost } from '../urls.js';
+
+export interface ListeningSocket {
+  readonly host: string;
+  readonly port: number;
+  /** As the link of a file descriptor shows it: `socket:[INODE]`. */
+  readonly link: string;
+}
+
+export interface HostProcess {
+  readonly pid: number;
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly cgroup: string;
+  /** The targets of its file descriptors. Empty when this user may not see them. */
+  readonly openFiles: readonly string[];
+}
+
+const listenState = '0A';
+
+/** Lists the TCP sockets that listen in this network namespace. Rejects on a system without `/proc`. */
+export async function listListeningSockets(): Promise<readonly ListeningSocket[]> {
+  const tables = [await readFile('/proc/net/tcp', 'latin1'), await readText('/proc/net/tcp6')];
+  return tables
+    .flatMap((table) => table.split('\n'))
+    .flatMap((line) => {
+      const [, local = '', , state, , , , , , inode] = line.trim().split(/\s+/u);
+      const [address = '', port = ''] = local.split(':');
+      return state === listenState
+        ? { host: parseAddress(address), port: Number.parseInt(port, 16), link: `socket:[${inode}]` }
+        : [];
+    });
+}
+
+/** The kernel prints an address as words of 32 bits, in the byte order of the CPU. */
+function parseAddress(hex: string): string {
+  const words = Buffer.from(hex, 'hex');
+  const bytes = endianness() === 'LE' ? words.swap32() : words;
+  return bytes.length === 4
+    ? bytes.join('.')
+    : canonicalHost(bytes.toString('hex').replaceAll(/.{4}(?!$)/gu, '$&:'));
+}
+
+/** Finds a process for each socket. Those of other users and other pid namespaces stay unknown. */
+export async function findSocketHolders(links: readonly string[]): Promise<ReadonlyMap<string, HostProcess>> {
+  const holders = new Map<string, HostProcess>();
+  const pids = links.length === 0 ? [] : (await readdir('/proc')).map(Number).filter(Number.isInteger);
+  for (const pid of pids) {
+    const open = new Set(await readOpenFiles(pid));
+    for (const link of links.filter((each) => open.has(each) && !holders.has(each))) {
+      holders.set(link, await readProcess(pid));
+    }
+    if (links.every((link) => holders.has(link))) {
+      break;
+    }
+  }
+  return holders;
+}
+
+export async function readProcess(pid: number): Promise<HostProcess> {
+  return {
+    pid,
+    name: (await readText(`/proc/${pid}/comm`)).trim(),
+    args: (await readText(`/proc/${pid}/cmdline`)).split('\0').slice(1, -1),
+    cgroup: await readText(`/proc/${pid}/cgroup`),
+    openFiles: await readOpenFiles(pid),
+  };
+}
+
+/** A server opens its listeners and its database early, so they have low numbers. */
+const descriptorsMax = 512;
+
+async function readOpenFiles(pid: number): Promise<readonly string[]> {
+  const names = await readdir(`/proc/${pid}/fd`).catch(() => []);
+  const lowest = names.toSorted((one, other) => Number(one) - Number(other)).slice(0, descriptorsMax);
+  return Promise.all(lowest.map((name) => readlink(`/proc/${pid}/fd/${name}`).catch(() => '')));
+}
+
+const readText = (path: string): Promise<string> => readFile(path, 'utf8').catch(() => '');

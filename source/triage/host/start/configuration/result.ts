@@ -1,0 +1,27 @@
+import { shellWord } from '../../../../../node-core/ports/shell-word.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import type { StartCause } from '../../../etcd/start/cause.js';
+import { shellCommand, type TypedCommand } from '../../../etcd/typed-command.js';
+
+export type Cause = Extract<StartCause, { readonly next: string }>;
+
+/** A cause, or a text that says what was not checked and why. Neither is safe for a terminal yet. */
+export type Result = Cause | string;
+
+export const configurationCause = (id: string, parts: Omit<Cause, 'id' | 'concerns'>): Cause => ({
+  id,
+  concerns: 'configuration',
+  ...parts,
+});
+
+export const hostCause = (id: string, parts: Omit<Cause, 'id' | 'concerns'>): Cause => ({
+  id,
+  concerns: 'host',
+  ...parts,
+});
+
+/** A command that runs only when a test fails, so that it can be typed twice. */
+export function commandUnless(test: readonly string[], command: readonly string[]): TypedCommand {
+  const quote = (words: readonly string[]) => words.map((word) => shellWord(safeText(word)));
+  return shellCommand(...quote(test), '||', ...quote(command));
+}

@@ -1,0 +1,74 @@
+import { isIP, SocketAddress } from 'node:net';
+import type { Member } from './member.js';
+
+/** A URL in one of etcd's flags. Unlike the URL of an endpoint, it has no defaults. */
+export interface FlagUrl {
+  readonly flag: string;
+  readonly scheme: 'http' | 'https';
+  /** Without brackets. An IP address is in its canonical form. */
+  readonly host: string;
+  readonly port: number;
+}
+
+const tcpUrl = /^(https?):\/\/(?:[^/@]*@)?(?:\[([^\]]+)\]|([^\s:/?#[\]]*)):(\d*)(?:[?#].*)?$/iu;
+
+/** True when etcd accepts the text as a URL: it has a known scheme and a port, and no path. */
+export const isValidUrl = (text: string): boolean =>
+  tcpUrl.test(text.trim()) || /^unixs?:/iu.test(text.trim());
+
+/** Leaves out Unix sockets and invalid URLs. */
+export function parseUrls(flag: string, list: string): readonly FlagUrl[] {
+  return list.split(',').flatMap((text) => {
+    const [, scheme, bracketed, plain = '', port] = tcpUrl.exec(text.trim()) ?? [];
+    return scheme === undefined
+      ? []
+      : {
+          flag,
+          scheme: /s$/iu.test(scheme) ? 'https' : 'http',
+          host: canonicalHost(bracketed ?? plain),
+          port: Number(port),
+        };
+  });
+}
+
+export function canonicalHost(host: string): string {
+  return isIP(host) === 6 && !host.includes('%')
+    ? new SocketAddress({ address: host, family: 'ipv6' }).address.replace(/^::ffff:(?=.*\.)/u, '')
+    : host;
+}
+
+export const listUrls = ({ settings }: Member, flag: string): readonly FlagUrl[] =>
+  parseUrls(flag, settings.get(flag) ?? '');
+
+const listenDefaults = {
+  'listen-peer-urls': 'http://localhost:2380',
+  'listen-client-urls': 'http://localhost:2379',
+  'listen-client-http-urls': '',
+  'listen-metrics-urls': '',
+};
+
+/** The TCP addresses on which etcd listens. */
+export function listListeners(member: Member): readonly FlagUrl[] {
+  const { settings, isComplete, etcd } = member;
+  // k0s listens for peers on the address that it advertises.
+  const derived = etcd.installation.kind === 'k0s' ? listUrls(member, 'initial-advertise-peer-urls') : [];
+  const given = Object.entries(listenDefaults).flatMap(([flag, fallback]) =>
+    parseUrls(flag, settings.get(flag) || (isComplete ? fallback : '')),
+  );
+  return [...given, ...(settings.has('listen-peer-urls') ? [] : derived)];
+}
+
+export const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::';
+
+/** True when the kernel refuses to bind both. Go binds a wildcard for IPv4 and IPv6, and `localhost` for IPv4. */
+export function isSameSocket(own: FlagUrl, other: Pick<FlagUrl, 'host' | 'port'>): boolean {
+  const [one, two] = [own.host, other.host].map((host) => (host === 'localhost' ? '127.0.0.1' : host));
+  const isCovered =
+    isWildcard(own.host) || other.host === '::' || (other.host === '0.0.0.0' && isIP(one ?? '') === 4);
+  return own.port !== 0 && own.port === other.port && (one === two || isCovered);
+}
+
+export const formatAddress = ({ host, port }: Pick<FlagUrl, 'host' | 'port'>): string =>
+  `${host.includes(':') ? `[${host}]` : host}:${port}`;
+
+export const formatUrl = (url: FlagUrl): string => `${url.scheme}://${formatAddress(url)}`;
