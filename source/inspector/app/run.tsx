@@ -251,7 +251,7 @@ function renderApp(app: ReactNode, options: InspectorOptions, stdin: TerminalInp
     interactive: true,
     alternateScreen: true,
     incrementalRendering: true,
-    maxFps: 120,
+    maxFps: 60,
     patchConsole: false,
     exitOnCtrlC: false,
     isScreenReaderEnabled: usesScreenReader(options.environment),
