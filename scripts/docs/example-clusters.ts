@@ -21,6 +21,13 @@ import {
   withMetrics,
   withStatus,
 } from '../../test/support/triage/cluster-evidence.js';
+import {
+  aloneAndDown,
+  downWithQuorum,
+  staleDatabase,
+  withStartCause,
+  wrongOwner,
+} from '../../test/support/triage/start-causes.js';
 
 const fiveMinutesMs = 300_000;
 
@@ -52,6 +59,11 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
     }),
     clusterOf(membersOf(3), { host: hostOf({ forceNewClusterIn: ['/etc/default/etcd'] }) }),
     clusterOf([memberOf(1, { peerUrls: ['http://localhost:2380'] })], { host: hostOf() }),
+  ],
+  'start-failure': [
+    withStartCause(aloneAndDown, staleDatabase),
+    withStartCause(downWithQuorum, staleDatabase),
+    withStartCause(downWithQuorum, wrongOwner),
   ],
   quorum: [
     clusterOf([memberOf(1), silentMember(2), silentMember(3)], { quorumRead: noAnswer() }),

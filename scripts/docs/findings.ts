@@ -22,6 +22,11 @@ const topics: Readonly<Record<RuleId, Topic>> = {
     about:
       'From the files that start etcd on this host: manifest, unit, drop-ins, environment files, `--config-file`, `etcd-arg` of k3s and RKE2. A variable that was set with `systemctl set-environment` is in no file: see `systemctl show-environment`. While `force-new-cluster` is set, no finding prints a command that starts etcd. Members of `--initial-cluster` that the member list lacks are probed on their peer port, for at most a second.',
   },
+  'start-failure': {
+    title: 'When this host’s member does not start',
+    about:
+      'While the member of this host does not serve, triage examines its log, its data directory, its configuration, and the kubelet or systemd below it. That needs no connection, and changes nothing. The inspector then opens on the Triage pane, and `triage` ends with 2 if it knows the cause. Each cause has one remedy: correct the configuration and leave the data alone; join the member again, if the others have a quorum; or [rescue the data](damaged-data.md). All pages of the database are read only if nothing else shows a cause. [etcd does not start](start-failures.md) lists etcd’s messages.',
+  },
   quorum: {
     title: 'Quorum',
     about: 'One linearizable read shows whether a majority of the members works together.',

@@ -7,7 +7,7 @@ import {
 } from '../../etcd/distributions/procedures/procedure.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { commandsOf, findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
-import { accidentAdvice, mayBeAccident } from '../../triage/etcd/host-member.js';
+import { accidentAdvice, findDownMember, isDamaged, mayBeAccident } from '../../triage/etcd/host-member.js';
 import {
   describeMissingResponse,
   findRespondingMembers,
@@ -43,7 +43,7 @@ export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags)
   const counts = `${margin.responding} of ${formatCount(margin.voters, 'voting member')} ${margin.responding === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
   const best = findNewestMember(evidence);
   const common = { members: describeMembers(evidence, best), best: best && memberLabel(best.member) };
-  const without = findClusterWithoutHost(evidence);
+  const without = findClusterWithoutHost(evidence) ?? findClusterForDamaged(evidence);
   const rejoin = without === undefined ? [] : [describeWayToRejoin(without, flags)];
   if (evidence.quorumRead.known) {
     const title = `nothing has to be recovered: a quorum works together (${counts})`;
@@ -62,13 +62,14 @@ export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags)
   }
   const doubt = findDoubt(evidence, best, counts);
   if (doubt !== undefined) {
-    return { ...common, quorum: 'unknown', ...doubt, ways: rejoin };
+    const first = [...describeOwnCauses(evidence), ...doubt.first];
+    return { ...common, quorum: 'unknown', title: doubt.title, first, ways: rejoin };
   }
   return {
     ...common,
     quorum: best === undefined ? 'unknown' : 'lost',
     title: best === undefined ? 'no member responds' : `the quorum is lost: ${counts}`,
-    first: describeFirstSteps(evidence),
+    first: [...describeOwnCauses(evidence), ...describeFirstSteps(evidence)],
     ways: describeWays(evidence, best?.member, flags),
   };
 }
@@ -92,6 +93,17 @@ function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | 
   return evidence.quorumRead.known
     ? undefined
     : otherClusters.find((other) => other.clusterId !== stored?.clusterId)?.memberNames;
+}
+
+/** Returns the members of a quorum that can give this host's damaged member their data. */
+function findClusterForDamaged(evidence: ClusterEvidence): readonly string[] | undefined {
+  const down = findDownMember(evidence);
+  return evidence.quorumRead.known &&
+    down !== undefined &&
+    isDamaged(down) &&
+    !isManagedByDistribution(down.etcd.installation)
+    ? findRespondingMembers(evidence).map(({ member }) => member.name)
+    : undefined;
 }
 
 /** Returns the reason why a quorum may exist although no read has shown one. No new cluster is offered then. */
@@ -151,7 +163,9 @@ function describeUnknownMembers(evidence: ClusterEvidence): Pick<RecoveryGuide, 
   const backup =
     installation !== undefined && isManagedByDistribution(installation)
       ? `restore a backup as the manual of ${installation.kind} says`
-      : 'continue from a backup on one host: etcdscope rescue BACKUP';
+      : isDamaged(findDownMember(evidence))
+        ? 'save what is left of the damaged files here: etcdscope rescue'
+        : 'continue from a backup on one host: etcdscope rescue BACKUP';
   return {
     title: 'no member responds, and this host has no data that names the members',
     first: [
@@ -194,8 +208,22 @@ function describeMembers(evidence: ClusterEvidence, best: RespondingMember | und
   });
 }
 
+function describeOwnCauses(evidence: ClusterEvidence): readonly string[] {
+  return (findDownMember(evidence)?.causes ?? []).map((cause) => {
+    const advice = 'next' in cause ? ' That needs no recovery: etcdscope triage shows the correction.' : '';
+    return `This host’s member is down: ${cause.title}.${advice}`;
+  });
+}
+
 function describeFirstSteps(evidence: ClusterEvidence): readonly string[] {
-  const silent = findVoters(evidence).filter((member) => !member.status.known && !isUnstarted(member));
+  const down = findDownMember(evidence);
+  const explained = (down?.causes.length ?? 0) > 0 ? down?.member : undefined;
+  if (explained !== undefined && evidence.members.length === 1) {
+    return [];
+  }
+  const silent = findVoters(evidence).filter(
+    (member) => !member.status.known && !isUnstarted(member) && member !== explained,
+  );
   const names = formatList(silent.map(memberLabel));
   const start =
     silent.length === 0

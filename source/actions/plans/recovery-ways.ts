@@ -4,7 +4,7 @@ import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { findRecoveryProcedure, type ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../../triage/etcd/host.js';
-import { findDownMember, listStartCommands } from '../../triage/etcd/host-member.js';
+import { findDownMember, isAlone, isDamaged, listStartCommands } from '../../triage/etcd/host-member.js';
 import { findVoters, formatList, memberLabel } from '../../triage/etcd/responding-members.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { findQuotaFlag, guessClientUrls } from './new-member.js';
@@ -47,10 +47,25 @@ export function describeWays(
     down === undefined || down.isRunning
       ? []
       : listStartCommands(down).map((each) => commandText(each, flags));
-  const start =
-    starting.length === 0
+  const start = [
+    ...(starting.length === 0
       ? []
-      : [{ text: 'Here: start the member of this host on its data', lines: starting }];
+      : [{ text: 'Here: start the member of this host on its data', lines: starting }]),
+    ...(down?.causes.some((cause) => 'next' in cause) === true
+      ? [
+          {
+            text: 'Here: correct the cause, and start the member. If a quorum works then, stop here',
+            lines: [commandText(etcdscopeCommand('triage'), flags)],
+          },
+        ]
+      : []),
+  ];
+  const rescueHere = commandText(etcdscopeCommand('rescue'), flags);
+  if (down !== undefined && isDamaged(down) && isAlone(evidence, down)) {
+    const text = 'Here: save what is left of the damaged files. This shows what comes back, and asks first';
+    const lines = runWhileStopped(etcd, { command: rescueHere, isGuarded: false });
+    return [{ title: 'Rescue the data', steps: [{ text, lines }] }];
+  }
   if (survivor === undefined || findVoters(evidence).every((voter) => voter === survivor)) {
     return [
       { title: 'Start what is left', steps: [...start, ...checks, describeLastResort(evidence, flags)] },
@@ -63,7 +78,7 @@ export function describeWays(
       ? {
           text: `Here: make ${name} a new cluster of one. The first command refuses while a quorum is possible`,
           lines: runWhileStopped(etcd, {
-            command: commandText(etcdscopeCommand('rescue'), flags),
+            command: rescueHere,
             isGuarded: true,
           }),
         }

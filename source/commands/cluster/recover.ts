@@ -3,6 +3,7 @@ import type { Json } from '../../base/text/json-output.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
+import { addStartEvidence } from '../../triage/collect/start-evidence.js';
 import { buildProbeFailure, responseTimeoutMs } from '../../triage/collect/status.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { probePort } from '../../triage/host/peer-port.js';
@@ -11,6 +12,7 @@ import { withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
+import { withProgress } from '../shared/progress.js';
 
 export const recoverCommand: Command = {
   name: 'recover',
@@ -31,7 +33,11 @@ export const recoverCommand: Command = {
       const { io } = invocation;
       const probed = await collectEvidence(client, undefined, io.now, io.signal);
       const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
-      const evidence = await metrics.addMetrics(await addHostReport(probed, undefined, readHost));
+      const withHost = await addHostReport(probed, undefined, readHost);
+      const examined = await withProgress(io, (task) =>
+        addStartEvidence(withHost, undefined, readHost, { ...task, isThorough: true }),
+      );
+      const evidence = await metrics.addMetrics(examined);
       const guide = describeRecovery(await addPeerPorts(evidence, responseTimeoutMs(client)), commandFlags);
       await createPrinter(invocation).print({
         json: () => guideJson(guide),

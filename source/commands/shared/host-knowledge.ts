@@ -29,6 +29,10 @@ export function addHostKnowledge(
         (await loadFormerMembers()).findFormerMembers(openHost(io), etcd, listedUrls),
       readMembersBeforeRescue: async (etcd) =>
         (await loadFormerMembers()).readMembersBeforeRescue(openHost(io), etcd),
+      examineStart: async (etcd, task) => {
+        const { examineStart } = await import('../../triage/host/start/examine-start.js');
+        return examineStart(openHost(io), etcd, io.now(), task);
+      },
       examine: async (etcd) => ({
         stored:
           (await findInterruptedSwap(io, etcd)) ??

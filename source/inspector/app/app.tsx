@@ -29,6 +29,9 @@ const pasteIgnored: AppEvent = {
 };
 
 function dispatchInput(runtime: Runtime, { presses, isPaste }: Input): void {
+  if (!runtime.getState().ui.hasInput) {
+    runtime.dispatch({ to: 'ui', event: { type: 'input-began' } });
+  }
   for (const press of presses) {
     if (isPaste && !isTyping(runtime.getState())) {
       runtime.dispatch(pasteIgnored);

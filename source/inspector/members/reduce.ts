@@ -218,9 +218,16 @@ function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: numbe
     own: state.own && watchDrill(state.own, evidence),
   };
   const judged: Intent = { type: 'cluster-judged', evidence, findings };
-  const notices = state.evidence === undefined ? [] : noticesOf(evidence, state.evidence.history, state);
+  const notices =
+    state.evidence === undefined
+      ? chooseFirstScreen(evidence)
+      : noticesOf(evidence, state.evidence.history, state);
   return step({ ...next, cursor: clampCursor(next, next.cursor) }, [], [judged, ...notices]);
 }
+
+/** The first screen is the triage if this host's member does not serve. */
+const chooseFirstScreen = ({ start }: ClusterEvidence): readonly Intent[] =>
+  start === undefined ? [] : [{ type: 'focus', pane: 'triage', isUnasked: true }];
 
 function applyComparison(state: MembersState, dataCheck: DataCheck): MembersStep {
   if (state.evidence === undefined) {

@@ -17,8 +17,13 @@ export type PaneId = (typeof paneIds)[number];
  * it.
  */
 export type Intent =
-  /** `isAlone` gives the pane the whole screen, or shows the others again. */
-  | { readonly type: 'focus'; readonly pane: PaneId; readonly isAlone?: boolean }
+  /** `isAlone` gives the pane the whole screen, or shows the others again. `isUnasked` yields to an operator who has begun to type. */
+  | {
+      readonly type: 'focus';
+      readonly pane: PaneId;
+      readonly isAlone?: boolean;
+      readonly isUnasked?: boolean;
+    }
   /** Show the value of the key under the cursor. Undefined if no key is selected. */
   | {
       readonly type: 'show-key';

@@ -54,6 +54,8 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   readonly hasObjects: boolean;
   readonly carePane: 'triage' | 'actions';
   readonly zoomed: boolean;
+  /** True once a key was pressed. */
+  readonly hasInput: boolean;
   /** True while the mouse drags the line between the left and the right panes. */
   readonly isSplitHeld: boolean;
   readonly reader: Reader | undefined;
@@ -78,6 +80,7 @@ export type UiEvent =
   | { readonly type: 'went'; readonly by: -1 | 1; readonly from: Place }
   | { readonly type: 'focus-moved'; readonly by: 1 | -1 }
   | { readonly type: 'zoom-toggled' }
+  | { readonly type: 'input-began' }
   | { readonly type: 'split-held'; readonly isHeld: boolean }
   | { readonly type: 'toast-dismissed' }
   | { readonly type: 'reader-opened'; readonly page: ReaderPageId }
@@ -105,6 +108,7 @@ export const initialUi: UiState = {
   hasObjects: false,
   carePane: 'triage',
   zoomed: false,
+  hasInput: false,
   isSplitHeld: false,
   reader: undefined,
   dialog: { title: undefined, top: 0, topMax: 0, seen: 0 },
@@ -208,7 +212,11 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
     case 'second-passed':
       return withTime(state, event.nowMs);
     case 'focus':
-      return { ...focusPane(state, event.pane), zoomed: event.isAlone ?? state.zoomed };
+      return event.isUnasked === true && state.hasInput
+        ? state
+        : { ...focusPane(state, event.pane), zoomed: event.isAlone ?? state.zoomed };
+    case 'input-began':
+      return { ...state, hasInput: true };
     case 'went':
       return {
         ...state,

@@ -1,10 +1,13 @@
 import type { ClusterEvidence } from '../etcd/evidence.js';
+import { findDownMember } from '../etcd/host-member.js';
+import { findRespondingMembers } from '../etcd/responding-members.js';
 import { mayDiskBeSlow } from '../etcd/rules/disk-speed.js';
 import { hasStall } from '../etcd/rules/slow-members.js';
 import { collectEvidence } from './evidence.js';
 import { addHostReport, type ReadHost } from './host-report.js';
 import { MetricsReader } from './metrics-reader.js';
 import { type LatencyPorts, probeLatency } from './probe-latency.js';
+import { addStartEvidence } from './start-evidence.js';
 import { responseTimeoutMs } from './status.js';
 
 interface ProbePorts extends LatencyPorts {
@@ -23,7 +26,7 @@ const diskWatchMs = 10_000;
 
 /**
  * Collects the evidence for a headless triage: three probes of the cluster, and the latency of each member.
- * Stops after a probe that ran into a timeout.
+ * Stops after a probe that ran into a timeout, and when this host shows why no member responds.
  *
  * Metrics are read before and after. Totals since the start of a member hide a disk that became slow today, so
  * a slow write in between is a reason to watch the disks for ten seconds.
@@ -31,9 +34,14 @@ const diskWatchMs = 10_000;
 export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<ClusterEvidence> {
   const collectOnce = async (previous: ClusterEvidence | undefined) => {
     const probe = await collectEvidence(ports.client, previous, ports.nowMs, ports.signal);
-    return addHostReport(probe, previous, ports.readHost);
+    const task = { isThorough: true, signal: ports.signal, onProgress: ports.report };
+    const withHost = await addHostReport(probe, previous, ports.readHost);
+    return addStartEvidence(withHost, previous, ports.readHost, task);
   };
   let evidence = await collectOnce(undefined);
+  if (findRespondingMembers(evidence).length === 0 && (findDownMember(evidence)?.causes.length ?? 0) > 0) {
+    return evidence;
+  }
   const metrics = new MetricsReader(ports);
   // Not during a probe: a member that collects its metrics responds more slowly.
   await metrics.addMetrics(evidence);

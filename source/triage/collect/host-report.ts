@@ -9,6 +9,7 @@ import type {
 } from '../etcd/evidence.js';
 import { addHostQuota, findMemberOnHost, plainUrl } from '../etcd/host.js';
 import { findRescuedRevision } from '../etcd/rescued-cluster.js';
+import type { StartEvidence } from '../etcd/start/cause.js';
 import { addOwnFailure } from './peer-contact.js';
 
 /** The etcd and the certificates that this host's files describe. */
@@ -18,6 +19,8 @@ export interface HostReport {
   readonly etcd: HostEtcd | undefined;
   /** Reads the member's data directory, and checks its port. Never rejects. */
   readonly examine?: (etcd: HostEtcd) => Promise<Pick<HostEvidence, 'stored' | 'isListening'>>;
+  /** Finds out why the member does not start. Never rejects. */
+  readonly examineStart?: (etcd: HostEtcd, task: ExaminationTask) => Promise<ExaminedStart>;
   /** Asks the configured members that are not at these peer URLs. Never rejects. */
   readonly findFormerMembers?: (
     etcd: HostEtcd,
@@ -30,6 +33,15 @@ export interface HostReport {
   /** Reads the ids at the head of the member's log. Never rejects. */
   readonly readIds?: (etcd: HostEtcd) => Promise<Pick<MemberStatus, 'clusterId' | 'memberId'> | undefined>;
 }
+
+export interface ExaminationTask {
+  /** True to read all pages and records of the data when the quick checks find no cause. */
+  readonly isThorough: boolean;
+  readonly signal: AbortSignal;
+  readonly onProgress?: ((text: string) => void) | undefined;
+}
+
+export type ExaminedStart = Omit<StartEvidence, 'isThorough' | 'examinedAtMs'>;
 
 export type ReadHost = () => Promise<HostReport>;
 

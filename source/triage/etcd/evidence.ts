@@ -2,6 +2,7 @@ import type { FreeSpace } from '../../base/files/free-space.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMember, MemberSource, StoredCluster } from '../../etcd/distributions/known-members.js';
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
+import type { StartEvidence } from './start/cause.js';
 
 /**
  * Everything that one probe of a cluster found out, and the reasons for what is missing. Triage rules judge
@@ -51,6 +52,8 @@ export interface ClusterEvidence {
   readonly latencyRounds?: readonly LatencyRound[] | undefined;
   /** The etcd that this host's files describe. Undefined when they were not read. */
   readonly host?: HostEvidence | undefined;
+  /** Why this host's member does not serve. Undefined while it does, and where nobody asks for the cause. */
+  readonly start?: StartEvidence | undefined;
   /** The cluster that the same members had earlier. Undefined when there was none. */
   readonly seenBefore?: SeenCluster | undefined;
   /** The directories on this host that are known to get backups of the cluster. */

@@ -5,6 +5,7 @@ import { type CommandFlags, commandText, type TypedCommand } from './typed-comma
 export type RuleId =
   | 'same-cluster'
   | 'host-configuration'
+  | 'start-failure'
   | 'leader'
   | 'leader-stability'
   | 'quorum'
@@ -44,6 +45,8 @@ export interface Finding<Rule extends string = RuleId> {
   readonly subject: string;
   /** The same names as a list. May be missing when `subject` is a single name. */
   readonly members?: readonly string[];
+  /** The id of a `StartCause`. */
+  readonly cause?: string;
   readonly title: string;
   /** The reason to care. Empty for an ok finding with nothing to add. */
   readonly why: string;

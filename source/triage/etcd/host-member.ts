@@ -1,23 +1,25 @@
 /** Works out the state of this host's member while it does not serve, and whether it may be started. */
 
+import { formatNumber, hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { serviceControl } from '../../etcd/distributions/service-control.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { findHostEtcd, findMemberOnHost } from './host.js';
 import { findRescuedRevision } from './rescued-cluster.js';
-import { mayBeHealthy } from './responding-members.js';
+import { describeMissingResponse, findVoters, mayBeHealthy } from './responding-members.js';
 import { newestRevision } from './rules/same-cluster.js';
+import type { StartCause } from './start/cause.js';
+import { type DataState, selectCauses } from './start/select-causes.js';
 import { shellCommand, type TypedCommand } from './typed-command.js';
 
 export interface DownMember {
   readonly etcd: HostEtcd;
   /** Undefined when the cluster does not list it. */
   readonly member: MemberEvidence | undefined;
-  /**
-   * The content of its data directory. `other-cluster` and `unlisted` are data that the cluster which responds does
-   * not accept. `ahead` has revisions that the cluster never had.
-   */
-  readonly data: 'intact' | 'empty' | 'unreadable' | 'other-cluster' | 'unlisted' | 'ahead';
+  readonly data: DataState;
+  /** The reasons why it does not serve. Empty when none is known. */
+  readonly causes: readonly StartCause[];
   /** True when its client port accepts connections: the process runs, or is frozen. */
   readonly isRunning: boolean;
 }
@@ -35,10 +37,23 @@ export function findDownMember(evidence: ClusterEvidence): DownMember | undefine
     member === undefined
       ? !isListening || data === 'other-cluster' || data === 'unlisted'
       : !member.status.known && !mayBeHealthy(member.status.why);
-  return isDown ? { etcd, member, data, isRunning: isListening } : undefined;
+  if (!isDown) {
+    return undefined;
+  }
+  const causes = selectCauses(evidence, data, () => describeData(evidence, { etcd, data }));
+  return { etcd, member, data, causes, isRunning: isListening };
 }
 
-function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefined): DownMember['data'] {
+export const isDamaged = (down: DownMember | undefined): boolean =>
+  down?.causes.some(({ concerns }) => concerns === 'data') === true;
+
+/** True when it is certain that the cluster has no other voting member. */
+export function isAlone(evidence: ClusterEvidence, { member }: DownMember): boolean {
+  const isListComplete = evidence.knownFrom.includes('cluster') || evidence.knownFrom.includes('data');
+  return isListComplete && findVoters(evidence).every((voter) => voter === member);
+}
+
+function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefined): DataState {
   const { host, membership, members, clusterId } = evidence;
   if (host?.stored?.known !== true) {
     return 'unreadable';
@@ -65,13 +80,36 @@ function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefi
   return isAhead ? 'ahead' : 'intact';
 }
 
+export function describeData(
+  { host, clusterId = 0n }: ClusterEvidence,
+  down: Pick<DownMember, 'etcd' | 'data'>,
+): string {
+  const directory = safeText(down.etcd.dataDirectory ?? '');
+  const stored = host?.stored?.known === true ? host.stored.value : undefined;
+  switch (down.data) {
+    case 'intact':
+      return `this host has its data in ${directory}`;
+    case 'ahead':
+      return `${directory} on this host has revision ${formatNumber(stored?.revision ?? 0)}, so its data and that of the cluster have diverged`;
+    case 'unreadable':
+      return (host?.stored && describeMissingResponse(host.stored)) ?? '';
+    case 'empty':
+      return `${directory} on this host is empty or missing`;
+    case 'other-cluster':
+      return `${directory} on this host is of cluster ${hexId(stored?.clusterId ?? 0n)}, and cluster ${hexId(clusterId)} responds`;
+    case 'unlisted':
+      return `${directory} on this host is of ${stored?.memberId === undefined ? 'a member' : `member ${hexId(stored.memberId)}`}, which the cluster does not list`;
+  }
+}
+
 /**
  * The commands that start the member, or restart it if it runs. Empty when a start could bootstrap another cluster:
- * without its data, or with `force-new-cluster`.
+ * without its data, or with `force-new-cluster`. Also empty when it is known to fail.
  */
-export function listStartCommands({ etcd, data, isRunning }: DownMember): readonly TypedCommand[] {
+export function listStartCommands({ etcd, data, causes, isRunning }: DownMember): readonly TypedCommand[] {
   const control = serviceControl(etcd);
-  if (control === undefined || data !== 'intact' || etcd.forceNewClusterIn !== undefined) {
+  const wouldFail = causes.some(({ concerns }) => concerns !== 'self-repair');
+  if (control === undefined || wouldFail || data !== 'intact' || etcd.forceNewClusterIn !== undefined) {
     return [];
   }
   // The kubelet starts a pod when its manifest appears, so one that is in place has to leave first.

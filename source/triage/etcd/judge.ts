@@ -23,6 +23,7 @@ import { judgeProposals } from './rules/proposals.js';
 import { judgeMemberCount, judgeQuorum } from './rules/quorum.js';
 import { judgeSameCluster } from './rules/same-cluster.js';
 import { judgeSlowMembers } from './rules/slow-members.js';
+import { judgeStartFailure } from './rules/start-failure.js';
 import { judgeFragmentation, judgeQuota } from './rules/storage.js';
 import { judgeVersions } from './rules/versions.js';
 
@@ -36,6 +37,7 @@ type Rule = (evidence: ClusterEvidence) => readonly Verdict[];
 const rules: Readonly<Record<RuleId, Rule>> = {
   'same-cluster': judgeSameCluster,
   'host-configuration': judgeHostConfiguration,
+  'start-failure': judgeStartFailure,
   quorum: judgeQuorum,
   leader: judgeLeader,
   'disk-space': judgeDiskSpace,
@@ -71,14 +73,17 @@ const ruleIds = Object.keys(rules) as readonly RuleId[];
 export function judgeCluster(evidence: ClusterEvidence): readonly Finding[] {
   const hasResponse = findRespondingMembers(evidence).length > 0;
   const findings = ruleIds.flatMap((rule) =>
-    rules[rule](evidence).map((verdict) => ({ rule, ...(hasResponse ? verdict : shortenUnknown(verdict)) })),
+    rules[rule](evidence).map((verdict) => ({
+      rule,
+      ...(hasResponse ? verdict : shortenUnknown(rule, verdict)),
+    })),
   );
   return sortWorstFirst(findings);
 }
 
 /** Without a status, one finding says why nobody responds, and the others need not repeat it. */
-const shortenUnknown = (verdict: Verdict): Verdict =>
-  verdict.severity === 'unknown' && verdict.next === ''
+const shortenUnknown = (rule: RuleId, verdict: Verdict): Verdict =>
+  verdict.severity === 'unknown' && verdict.next === '' && rule !== 'start-failure'
     ? { ...verdict, evidence: 'no member returned its status' }
     : verdict;
 
@@ -101,7 +106,12 @@ export function worstSeverity(findings: readonly Finding[]): Severity {
   return findWorstSeverity(findings, ['quorum', 'leader', 'alarms']);
 }
 
-/** The exit code is 3 (unknown) whenever no member returned its status, although that finding is critical. */
+/**
+ * The exit code is 3 (unknown) when no member returned its status, although that finding is critical: a broken network
+ * looks the same. A cause on this host makes it 2.
+ */
 export function triageExitCode(evidence: ClusterEvidence, findings: readonly Finding[]): TriageExitCode {
-  return exitCodes[findRespondingMembers(evidence).length === 0 ? 'unknown' : worstSeverity(findings)];
+  const isKnown =
+    findRespondingMembers(evidence).length > 0 || findings.some(({ cause }) => cause !== undefined);
+  return exitCodes[isKnown ? worstSeverity(findings) : 'unknown'];
 }

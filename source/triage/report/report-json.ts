@@ -4,6 +4,7 @@ import { hexId } from '../../base/text/quantities.js';
 import { programVersion } from '../../base/version.js';
 import type { ClusterEvidence, MemberEvidence } from '../etcd/evidence.js';
 import { worstSeverity } from '../etcd/judge.js';
+import type { StartEvidence } from '../etcd/start/cause.js';
 import { findingJson } from './finding-json.js';
 import { memberJson } from './member-status.js';
 import type { HostFacts, Report, Sizes } from './report.js';
@@ -21,6 +22,7 @@ export function reportJson(report: Report): string {
     members: evidence.members.map((member) => describeMember(evidence, member)),
     ...(sizes === undefined ? {} : { sizes: describeSizes(sizes) }),
     host: describeHost(report.host),
+    ...(evidence.start === undefined ? {} : { start: describeStart(evidence.start) }),
     notices: notices.map(({ atMs, from, text }) => ({ time: new Date(atMs).toISOString(), from, text })),
   };
   return `${jsonText(maskAll(json))}\n`;
@@ -61,6 +63,15 @@ function describeHost({ system, processors, memoryBytes, etcd }: HostFacts): Jso
             settings: Object.fromEntries(etcd.settings),
           },
         }),
+  };
+}
+
+function describeStart({ causes, unchecked, lastRun }: StartEvidence): Json {
+  return {
+    causes: causes.map(({ id, title, evidence }) => ({ id, title, evidence })),
+    unchecked,
+    ...(lastRun === undefined ? {} : { log: lastRun.source, failures: lastRun.failures.count }),
+    ...(lastRun?.fatal === undefined ? {} : { fatalLine: lastRun.fatal.text }),
   };
 }
 

@@ -8,6 +8,7 @@ import { describeMetrics } from '../etcd/describe-metrics.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { type Finding, isRemark } from '../etcd/finding.js';
 import { memberLabel } from '../etcd/responding-members.js';
+import type { StartEvidence } from '../etcd/start/cause.js';
 import { type CommandFlags, commandText } from '../etcd/typed-command.js';
 import { statusColumns, statusRow } from './member-status.js';
 import type { HostFacts, Report, Sizes } from './report.js';
@@ -32,6 +33,7 @@ export function reportPage(report: Report): string {
     ...describeSizes(report.sizes),
     '## This host',
     ...describeHost(report.host),
+    ...describeStart(evidence.start),
     '## Last hour',
     ...describeNotices(report),
     '',
@@ -91,6 +93,27 @@ function describeFigures(evidence: ClusterEvidence): readonly string[] {
         'The times of disk writes and round trips are p99.',
         markdownTable(['MEMBER', 'ABOUT', 'FIGURES'], rows),
       ];
+}
+
+function describeStart(start: StartEvidence | undefined): readonly string[] {
+  if (start === undefined) {
+    return [];
+  }
+  const { causes, unchecked, lastRun } = start;
+  const items = [
+    ...causes.map(({ title, evidence }) => `Found: ${title}: ${evidence}`),
+    ...(lastRun === undefined
+      ? []
+      : [`Log: ${lastRun.source}, with ${formatCount(lastRun.failures.count, 'failed start')} in a row`]),
+    ...unchecked.map((reason) => `Not checked: ${reason}`),
+  ];
+  return [
+    '## Why its member does not serve',
+    items.map((item) => `- ${formatSentence(item)}`).join('\n') || 'No cause was found.',
+    ...(lastRun?.fatal === undefined
+      ? []
+      : ['The last run ended with:', markdownBlock([maskUrls(lastRun.fatal.text)])]),
+  ];
 }
 
 function describeSizes(sizes: Sizes | undefined): readonly string[] {

@@ -3,6 +3,7 @@
 import { collectEvidence } from '../../../triage/collect/evidence.js';
 import { addHostReport } from '../../../triage/collect/host-report.js';
 import { MetricsReader } from '../../../triage/collect/metrics-reader.js';
+import { addStartEvidence } from '../../../triage/collect/start-evidence.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { LocalEvidence } from '../../../triage/host/local-evidence.js';
 import { perSession } from '../../effects/per-session.js';
@@ -31,7 +32,10 @@ export const runMembersEffect: RunEffect<MembersEffect, MembersEvent, Services> 
       rereadsCertificates,
     );
     const known = rereadsCertificates ? undefined : previous;
-    const withHost = await addHostReport(evidence, known, services.readHost);
+    const reported = await addHostReport(evidence, known, services.readHost);
+    // The first screen does not wait for a walk over all pages.
+    const task = { isThorough: previous?.start !== undefined, signal: services.signal };
+    const withHost = await addStartEvidence(reported, known, services.readHost, task);
     // A file that is shown in place of a cluster has no host to read.
     const recalled = services.readHost === undefined ? withHost : await localEvidence(services).add(withHost);
     const all = await addMetrics(recalled, services, rereadsCertificates);

@@ -7,6 +7,7 @@ import { commandsOf, findHostEtcd } from '../host.js';
 import {
   accidentAdvice,
   type DownMember,
+  describeData,
   findDownMember,
   listStartCommands,
   mayBeAccident,
@@ -22,9 +23,9 @@ import {
 import { etcdscopeCommand } from '../typed-command.js';
 import { isFarBelow, newestRevision } from './same-cluster.js';
 
-type Advice = Pick<Verdict, 'next' | 'commands'>;
+export type Advice = Pick<Verdict, 'next' | 'commands'>;
 
-const nameOf = ({ member, etcd }: DownMember): string =>
+export const nameOf = ({ member, etcd }: DownMember): string =>
   safeText(member?.name || etcd.name || 'the member of this host');
 
 const directoryOf = ({ etcd }: DownMember): string => safeText(etcd.dataDirectory ?? '');
@@ -38,23 +39,13 @@ export function judgeDownMember(
   down: DownMember,
   { hasQuorum, isLast }: { readonly hasQuorum: boolean; readonly isLast: boolean },
 ): Verdict {
-  const others = findRespondingMembers(evidence).map(({ member }) => memberLabel(member));
   const isVoter = down.member?.isLearner === false;
   const needsRejoin = hasQuorum && down.data !== 'intact' && down.data !== 'unreadable';
   return {
     severity: 'warning',
     subject: nameOf(down),
     title: `${nameOf(down)} ${describeState(down)}${isLast && isVoter ? ': the next failure stops the cluster' : ''}`,
-    why: [
-      ...(hasQuorum
-        ? [
-            `${formatList(others)} ${others.length === 1 ? 'has' : 'have'} a quorum, so the cluster needs no recovery`,
-          ]
-        : []),
-      isVoter
-        ? 'until this member is back, do not restart, defragment or upgrade another one'
-        : 'clients that use only this host cannot reach the cluster',
-    ].join('; '),
+    why: describeImpact(evidence, down, hasQuorum),
     evidence: [
       down.member && describeMissingResponse(down.member.status)?.replace(/\.$/u, ''),
       describeData(evidence, down),
@@ -63,6 +54,24 @@ export function judgeDownMember(
       .join('; '),
     ...(needsRejoin ? suggestRejoin(evidence, down) : suggestStart(evidence, down)),
   };
+}
+
+export function describeImpact(
+  evidence: ClusterEvidence,
+  { member }: DownMember,
+  hasQuorum: boolean,
+): string {
+  const others = findRespondingMembers(evidence).map(({ member }) => memberLabel(member));
+  return [
+    ...(hasQuorum
+      ? [
+          `${formatList(others)} ${others.length === 1 ? 'has' : 'have'} a quorum, so the cluster needs no recovery`,
+        ]
+      : []),
+    member?.isLearner === false
+      ? 'until this member is back, do not restart, defragment or upgrade another one'
+      : 'clients that use only this host cannot reach the cluster',
+  ].join('; ');
 }
 
 function describeState({ data }: DownMember): string {
@@ -81,26 +90,7 @@ function describeState({ data }: DownMember): string {
   }
 }
 
-function describeData({ host, clusterId = 0n }: ClusterEvidence, down: DownMember): string {
-  const directory = directoryOf(down);
-  const stored = host?.stored?.known === true ? host.stored.value : undefined;
-  switch (down.data) {
-    case 'intact':
-      return `this host has its data in ${directory}`;
-    case 'ahead':
-      return `${directory} on this host has revision ${formatNumber(stored?.revision ?? 0)}, so its data and that of the cluster have diverged`;
-    case 'unreadable':
-      return (host?.stored && describeMissingResponse(host.stored)) ?? '';
-    case 'empty':
-      return `${directory} on this host is empty or missing`;
-    case 'other-cluster':
-      return `${directory} on this host is of cluster ${hexId(stored?.clusterId ?? 0n)}, and cluster ${hexId(clusterId)} responds`;
-    case 'unlisted':
-      return `${directory} on this host is of ${stored?.memberId === undefined ? 'a member' : `member ${hexId(stored.memberId)}`}, which the cluster does not list`;
-  }
-}
-
-function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advice {
+export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advice {
   const stored = evidence.host?.stored;
   const [own, theirs] = [(stored?.known === true && stored.value?.revision) || 0, newestRevision(evidence)];
   const doubt = mayBeAccident(evidence) ? `check whose data you want. ${accidentAdvice} Otherwise ` : '';
@@ -134,7 +124,7 @@ function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
   };
 }
 
-function describeStart(evidence: ClusterEvidence, down: DownMember): string {
+export function describeStart(evidence: ClusterEvidence, down: DownMember): string {
   const { status, log } = commandsOf(evidence);
   const { data, etcd, isRunning } = down;
   const name = nameOf(down);
@@ -168,18 +158,26 @@ function describeStart(evidence: ClusterEvidence, down: DownMember): string {
 }
 
 /**
+ * True when another cluster responds in place of a member. If it is the result of a recovery, a quorum of the old
+ * members would be a second cluster that accepts writes.
+ */
+export const isContested = ({ host, otherClusters }: ClusterEvidence): boolean =>
+  host?.isSource === true && otherClusters.length > 0;
+
+/**
  * Says what to do when no quorum responds: start this host's member if that is safe and can help, then `recover`.
  * @param forOthers the advice about the members on other hosts
  */
 export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: string): Advice {
-  // If that cluster is the result of a recovery, a quorum of the old members would be a second one that accepts writes.
-  if (evidence.host?.isSource === true && evidence.otherClusters.length > 0) {
+  if (isContested(evidence)) {
     return {
       next: 'another cluster responds in place of a member: start no member before you know which cluster continues. This shows both',
       commands: [etcdscopeCommand('recover')],
     };
   }
-  const down = findDownMember(evidence);
+  const found = findDownMember(evidence);
+  // The finding about a cause says what to do on this host.
+  const down = found?.causes.length === 0 ? found : undefined;
   const voters = findVoters(evidence);
   const canComplete = voters.filter(({ status }) => status.known).length + 1 >= quorumSize(voters.length);
   // An etcd that was started without a quorum serves nobody until it has one. A restart does not change that.

@@ -21,10 +21,11 @@ export function judgeMemberResponses(evidence: ClusterEvidence): readonly Verdic
   const silent = members.filter(
     (member) => !member.status.known && !isOfOtherCluster(member.status.why) && member !== down?.member,
   );
-  // The findings about a lost quorum and about several clusters say what to do on this host.
+  // The findings about a lost quorum, several clusters and a failed start say what to do on this host.
   const isReported =
     isQuorumLost(evidence) ||
     evidence.isUndecided ||
+    (down?.causes.length ?? 0) > 0 ||
     (down?.member?.status.known === false && isOfOtherCluster(down.member.status.why));
   const margin = { hasQuorum: hasQuorum(evidence), isLast: measureMargin(evidence).spare === 0 };
   return silent.length > 0 || down !== undefined
@@ -50,7 +51,11 @@ function reportNoResponses(evidence: ClusterEvidence): readonly Verdict[] {
   if (isTls && members.length > 0) {
     return [reportNoTls(members)];
   }
-  const own = findDownMember(evidence)?.member;
+  const down = findDownMember(evidence);
+  const own = down?.member;
+  if (down !== undefined && down.causes.length > 0 && members.every((member) => member === own)) {
+    return judgeUnknownMembers(evidence);
+  }
   const check = `on ${own === undefined ? 'a member’s host' : 'the other hosts'}, check etcd: ${commands.status}; read its log: ${commands.log}; then check the network to ${own === undefined ? 'it' : 'them'}`;
   const verdict: Verdict = {
     severity: 'critical',

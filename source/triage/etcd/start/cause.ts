@@ -45,3 +45,16 @@ export interface LastRun {
   /** The restarts that the kubelet or systemd has counted. The kubelet keeps only the logs of the last two runs. */
   readonly restarts?: number | undefined;
 }
+
+/** All examinations of this host while its member does not serve. */
+export interface StartEvidence extends Examination {
+  readonly lastRun: LastRun | undefined;
+  /** False while only the quick checks of the data have run. */
+  readonly isThorough: boolean;
+  /** Wall time in milliseconds. */
+  readonly examinedAtMs: number;
+}
+
+/** True if the remedy is other data for the member. */
+export const needsOtherData = ({ concerns }: StartCause): boolean =>
+  concerns === 'data' || concerns === 'membership';

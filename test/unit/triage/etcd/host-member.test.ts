@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { describeRecovery, recoveryLines } from '../../../../source/actions/plans/recovery-guide.js';
 import type { HostEtcd } from '../../../../source/etcd/distributions/installation.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
@@ -15,6 +16,12 @@ import {
   silentMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
+import {
+  aloneAndDown,
+  staleDatabase,
+  withStartCause,
+  wrongOwner,
+} from '../../../support/triage/start-causes.js';
 
 const failed = { known: false, why: { reason: 'unreachable', message: 'refused' } } as const;
 const own = { clusterId, memberId: memberId(1), members: [] };
@@ -98,6 +105,72 @@ test('in no state of this host’s member does triage print a command that can l
     assert.doesNotMatch(lines.join('\n'), /member (replace|remove)/u, about);
     assert.notEqual(triageExitCode(evidence, judgeCluster(evidence)), 0, about);
   }
+});
+
+const logged = (id: string) =>
+  ({ id, concerns: 'membership', title: id, evidence: 'a line of its log' }) as const;
+const torn = { ...staleDatabase, id: 'torn-wal', concerns: 'self-repair' } as const;
+const unmounted = { ...wrongOwner, id: 'unmounted-directory', commands: [] };
+const examinations = [
+  [staleDatabase],
+  [wrongOwner],
+  [staleDatabase, wrongOwner],
+  [torn],
+  [torn, staleDatabase],
+  [unmounted, logged('empty-directory')],
+  [logged('other-cluster')],
+  [logged('removed-member')],
+  [],
+];
+
+test('whatever this host shows, a member gets one remedy, and none that the quorum forbids', () => {
+  for (const { state, causes } of states.flatMap((state) =>
+    examinations.map((causes) => ({ state, causes })),
+  )) {
+    const { cluster, data, host, isListening } = state;
+    const evidence = withStartCause(
+      {
+        ...(clusters[cluster] ?? assert.fail()),
+        host: { ...hostOf(hosts[host]), stored: directories[data], isListening },
+      },
+      ...causes,
+    );
+    const findings = judgeCluster(evidence);
+    const lines = listCommands(evidence);
+    const guide = recoveryLines(describeRecovery(evidence, noCommandFlags));
+    const about = `${JSON.stringify(state)} ${causes.map(({ id }) => id)}: ${lines.join('; ')}`;
+    const isRejoined = lines.includes('etcdscope rejoin');
+    assert.ok(lines.filter(isStart).length + Number(isRejoined) <= 1, about);
+    assert.ok(!lines.includes('etcdscope rescue'), about);
+    assert.ok(!isRejoined || (cluster === 'quorum' && !causes.includes(unmounted)), about);
+    if (causes.includes(staleDatabase) || data === 'empty' || host === 'forced' || cluster === 'split') {
+      assert.ok(!lines.some(isStart), about);
+    }
+    if (causes.includes(staleDatabase) && data !== 'empty') {
+      assert.equal(isRejoined, cluster === 'quorum', about);
+      assert.ok(!guide.some((line) => line.includes('start the member of this host on its data')), about);
+    }
+    // The cluster lists this member with these ids, whatever an old line of the log says.
+    if (cluster === 'quorum' && data === 'intact' && !causes.includes(staleDatabase)) {
+      assert.ok(!isRejoined, about);
+    }
+    if (causes.includes(wrongOwner)) {
+      assert.equal(lines[0], 'chown -R etcd: /var/lib/etcd', about);
+      assert.equal(triageExitCode(evidence, findings), 2, about);
+    }
+  }
+});
+
+test('the only member is rescued if its data is damaged, and started if it is not', () => {
+  assert.deepEqual(listCommands(withStartCause(aloneAndDown, staleDatabase)), ['etcdscope rescue']);
+  const start = 'systemctl start --no-block etcd';
+  assert.deepEqual(listCommands(withStartCause(aloneAndDown, torn)), [start]);
+  assert.deepEqual(listCommands(withStartCause(aloneAndDown, wrongOwner)), [
+    'chown -R etcd: /var/lib/etcd',
+    start,
+  ]);
+  const unexplained = withStartCause(aloneAndDown);
+  assert.equal(triageExitCode(unexplained, judgeCluster(unexplained)), 3);
 });
 
 test('members that only the configuration names are reported as not known', () => {

@@ -1,0 +1,31 @@
+import type { ClusterEvidence } from '../etcd/evidence.js';
+import { findHostEtcd } from '../etcd/host.js';
+import type { ExaminationTask, ReadHost } from './host-report.js';
+
+/**
+ * Examines this host if its member does not serve. The examination of `previous` is kept for as long as the rest of
+ * the host's evidence is. Never rejects.
+ */
+export async function addStartEvidence(
+  evidence: ClusterEvidence,
+  previous: ClusterEvidence | undefined,
+  read: ReadHost | undefined,
+  task: ExaminationTask,
+): Promise<ClusterEvidence> {
+  const { host } = evidence;
+  const etcd = findHostEtcd(evidence);
+  // The data directory is read exactly while the member does not serve.
+  if (etcd === undefined || host?.stored === undefined || read === undefined) {
+    return evidence;
+  }
+  const before = previous?.start;
+  if (before?.examinedAtMs === host.readAtMs && (before.isThorough || !task.isThorough)) {
+    return { ...evidence, start: before };
+  }
+  const report = await read().catch(() => undefined);
+  const examined = await report?.examineStart?.(etcd, task);
+  return {
+    ...evidence,
+    start: examined && { ...examined, isThorough: task.isThorough, examinedAtMs: host.readAtMs },
+  };
+}

@@ -1,0 +1,153 @@
+/** Reports why this host's member does not start or serve, with one remedy. */
+
+import { formatCount } from '../../../base/text/quantities.js';
+import { capitalize } from '../../../base/text/sentence.js';
+import { isManagedByDistribution } from '../../../etcd/distributions/procedures/procedure.js';
+import type { ClusterEvidence } from '../evidence.js';
+import { reportOk, reportUnknown, type Verdict } from '../finding.js';
+import { commandsOf, findMemberOnHost } from '../host.js';
+import { type DownMember, findDownMember, isAlone, isDamaged, listStartCommands } from '../host-member.js';
+import { memberLabel } from '../responding-members.js';
+import { needsOtherData, type StartCause, type StartEvidence } from '../start/cause.js';
+import { etcdscopeCommand } from '../typed-command.js';
+import {
+  type Advice,
+  describeImpact,
+  describeStart,
+  isContested,
+  nameOf,
+  suggestRejoin,
+  suggestWithoutQuorum,
+} from './host-member.js';
+import { hasQuorum } from './quorum.js';
+import { replacementCommand } from './repair-commands.js';
+
+export function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict[] {
+  const { start } = evidence;
+  if (start === undefined) {
+    return [];
+  }
+  const down = findDownMember(evidence);
+  if (down === undefined) {
+    return judgeLeaderless(evidence, start);
+  }
+  const { causes } = down;
+  const name = nameOf(down);
+  if (causes.length === 0) {
+    return [
+      start.unchecked.length === 0
+        ? reportOk(`no fault in the log, data and configuration of ${name}`, name)
+        : reportUnknown(`why ${name} does not serve`, start.unchecked.join('; '), '', name),
+    ];
+  }
+  return causes.map((cause, index): Verdict => {
+    const isLast = index === causes.length - 1;
+    const steps = [findCorrection(cause), isLast ? suggestRemedy(evidence, down) : undefined].filter(
+      (step) => step !== undefined,
+    );
+    return {
+      severity: 'critical',
+      subject: name,
+      cause: cause.id,
+      title: `${name} ${describeFailure(down, cause)}: ${cause.title}`,
+      why: index === 0 ? describeConsequence(evidence, down, start) : '',
+      evidence: cause.evidence,
+      next:
+        steps.map(({ next }, at) => (at === 0 ? next : capitalize(next))).join('. ') ||
+        'see the next finding',
+      commands: steps.flatMap(({ commands = [] }) => commands),
+    };
+  });
+}
+
+/** A member that responds has started, so only its configuration can be the cause. */
+function judgeLeaderless(evidence: ClusterEvidence, { causes }: StartEvidence): readonly Verdict[] {
+  const member = findMemberOnHost(evidence);
+  if (member?.status.known !== true || member.status.value.leader !== undefined) {
+    return [];
+  }
+  return causes.flatMap((cause): readonly Verdict[] =>
+    cause.concerns === 'configuration'
+      ? [
+          {
+            severity: 'critical',
+            subject: memberLabel(member),
+            cause: cause.id,
+            title: `${memberLabel(member)} has no leader: ${cause.title}`,
+            why: 'it serves no write and no linearizable read',
+            evidence: cause.evidence,
+            next: `${cause.next}. Then restart etcd: ${commandsOf(evidence).restart}`,
+            commands: cause.commands ?? [],
+          },
+        ]
+      : [],
+  );
+}
+
+function describeFailure({ isRunning }: DownMember, { concerns }: StartCause): string {
+  if (concerns === 'self-repair') {
+    return 'is down';
+  }
+  return isRunning ? 'does not serve' : 'does not start';
+}
+
+function describeConsequence(
+  evidence: ClusterEvidence,
+  down: DownMember,
+  { lastRun }: StartEvidence,
+): string {
+  const count = lastRun?.failures.count ?? 0;
+  const impact = isAlone(evidence, down)
+    ? 'it is the only voting member, so the cluster is down'
+    : describeImpact(evidence, down, hasQuorum(evidence));
+  return count > 1 ? `${formatCount(count, 'start')} in a row have failed; ${impact}` : impact;
+}
+
+const findCorrection = (cause: StartCause): Advice | undefined =>
+  'next' in cause ? { next: cause.next, commands: cause.commands ?? [] } : undefined;
+
+/** The step that brings the member back once its configuration and its host are right. */
+function suggestRemedy(evidence: ClusterEvidence, down: DownMember): Advice {
+  if (isContested(evidence) && !hasQuorum(evidence)) {
+    return suggestWithoutQuorum(evidence, '');
+  }
+  if (down.causes.some(needsOtherData) || down.data === 'ahead') {
+    return hasQuorum(evidence) ? suggestReplacement(evidence, down) : suggestRescue(evidence, down);
+  }
+  const commands = listStartCommands({ ...down, causes: [] });
+  if (commands.length === 0) {
+    return { next: 'then check again before you start it', commands: [etcdscopeCommand('triage')] };
+  }
+  return down.causes.every(({ concerns }) => concerns === 'self-repair')
+    ? { next: `etcd repairs that by itself, so delete no file: ${describeStart(evidence, down)}`, commands }
+    : { next: `then start ${nameOf(down)}, and leave its data as it is`, commands };
+}
+
+function suggestReplacement(evidence: ClusterEvidence, down: DownMember): Advice {
+  return isManagedByDistribution(down.etcd.installation) && down.member?.id !== undefined
+    ? {
+        next: 'replace the member while the others have a quorum. This shows what to do on this host',
+        commands: [replacementCommand(down.member)],
+      }
+    : suggestRejoin(evidence, down);
+}
+
+function suggestRescue(evidence: ClusterEvidence, down: DownMember): Advice {
+  const name = nameOf(down);
+  if (!isDamaged(down)) {
+    const wait = `leave ${name} as it is until the others have a quorum, then join it again: etcdscope rejoin`;
+    return {
+      next: `${down.data === 'empty' ? describeStart(evidence, down) : wait}. If no quorum can come back, this shows how to recover the cluster`,
+      commands: [etcdscopeCommand('recover')],
+    };
+  }
+  return isAlone(evidence, down) && !isManagedByDistribution(down.etcd.installation)
+    ? {
+        next: 'delete no file. Rescue the data: this shows what comes back, asks first, and keeps the damaged files',
+        commands: [etcdscopeCommand('rescue')],
+      }
+    : {
+        next: `delete no file. If other members can form a quorum, start them, and ${name} gets their data. This shows the way, and the rescue if they cannot`,
+        commands: [etcdscopeCommand('recover')],
+      };
+}

@@ -1,0 +1,53 @@
+import type { ClusterEvidence } from '../evidence.js';
+import { needsOtherData, type StartCause } from './cause.js';
+
+/**
+ * The content of a member's data directory. `other-cluster` and `unlisted` are data that the cluster which responds
+ * does not accept. `ahead` has revisions that the cluster never had.
+ */
+export type DataState = 'intact' | 'empty' | 'unreadable' | 'other-cluster' | 'unlisted' | 'ahead';
+
+/** The causes that a comparison of the data directory with the responding cluster proves. */
+const refusals: Readonly<Partial<Record<DataState, Pick<StartCause, 'id' | 'title'>>>> = {
+  empty: { id: 'empty-directory', title: 'its data directory is empty' },
+  'other-cluster': { id: 'other-cluster', title: 'it has the data of another cluster' },
+  unlisted: { id: 'removed-member', title: 'it was removed from the cluster' },
+};
+
+const isRefusal = ({ id }: StartCause): boolean => Object.values(refusals).some((each) => each.id === id);
+
+/**
+ * Returns the causes that hold in this cluster, in the order in which they are corrected: the data comes last.
+ * Empty when this host was not examined.
+ * @param describeData says what the data directory has, as the evidence of a refusal
+ */
+export function selectCauses(
+  { start, membership }: ClusterEvidence,
+  data: DataState,
+  describeData: () => string,
+): readonly StartCause[] {
+  if (start === undefined) {
+    return [];
+  }
+  const corrections = start.causes.filter((cause) => 'next' in cause && cause.concerns !== 'unknown');
+  // The directory is then not the member's, and says nothing about its data.
+  if (corrections.some(({ id }) => id === 'unmounted-directory')) {
+    return corrections;
+  }
+  const refusal = membership.known ? refusals[data] : undefined;
+  if (refusal !== undefined) {
+    const logged = start.causes.find(({ id }) => id === refusal.id)?.evidence;
+    const evidence = [describeData(), logged].filter((part) => part !== undefined).join('; ');
+    return [...corrections, { ...refusal, concerns: 'membership', evidence }];
+  }
+  // A sound member also logs a cluster id mismatch, when the other side is wrong.
+  const isRefuted = (cause: StartCause): boolean =>
+    isRefusal(cause)
+      ? membership.known || (cause.id === 'empty-directory') !== (data === 'empty')
+      : data === 'empty';
+  const damages = start.causes.filter((cause) => needsOtherData(cause) && !isRefuted(cause));
+  const known = [...corrections, ...damages];
+  return known.length > 0
+    ? known
+    : start.causes.filter(({ concerns }) => concerns === 'unknown' || concerns === 'self-repair');
+}

@@ -1,0 +1,81 @@
+/** Finds out from this host's files and logs why its member does not start. */
+
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import type { ExaminationTask, ExaminedStart } from '../../collect/host-report.js';
+import { type Examination, type LastRun, needsOtherData, type StartCause } from '../../etcd/start/cause.js';
+import { examineLogs } from '../logs/examine-logs.js';
+import { waitAtMost } from '../wait-at-most.js';
+import { examineConfiguration } from './configuration/examine-configuration.js';
+import { examineData } from './data/examine-data.js';
+import { examineDisk } from './examine-disk.js';
+
+/** Never rejects, and changes nothing. */
+export async function examineStart(
+  host: HostFiles,
+  etcd: HostEtcd,
+  nowMs: number,
+  { isThorough, signal, onProgress }: ExaminationTask,
+): Promise<ExaminedStart> {
+  const [logs, configuration, disk, quick] = await Promise.all([
+    examineLogs(host, etcd, { nowMs }),
+    examineConfiguration(host, etcd, { nowMs }),
+    examineDisk(host, etcd),
+    examineData(host, etcd, { isThorough: false, signal }),
+  ]);
+  const isOutdated = await hasDataChanged(host, etcd, logs.lastRun);
+  const logged = logs.causes.filter((cause) => !(isOutdated && needsOtherData(cause)));
+  const listCauses = (data: Examination) =>
+    joinCauses([...configuration.causes, ...disk.causes, ...data.causes], logged);
+  const isKnown = listCauses(quick).some(
+    ({ concerns }) => concerns !== 'unknown' && concerns !== 'self-repair',
+  );
+  const data =
+    isKnown || !isThorough
+      ? quick
+      : await examineData(host, etcd, { isThorough, signal, ...(onProgress && { onProgress }) });
+  return {
+    causes: listCauses(data),
+    unchecked: [logs, configuration, disk, data].flatMap(({ unchecked }) => unchecked),
+    lastRun: logs.lastRun,
+  };
+}
+
+/** Files decide where they can: they know the place and the remedy. The log's line is added to the cause that it confirms. */
+function joinCauses(found: readonly StartCause[], logged: readonly StartCause[]): readonly StartCause[] {
+  const damage = found.find(({ concerns }) => concerns === 'data');
+  const findConfirmed = (line: StartCause): StartCause | undefined =>
+    found.find(({ id }) => id === line.id) ??
+    // etcd's messages do not tell all damages apart, and a panic over a damaged page may have any text.
+    (line.concerns === 'data' || line.concerns === 'unknown' ? damage : undefined);
+  const byCause = Map.groupBy(logged, findConfirmed);
+  return [
+    ...found.map((cause) => {
+      const [line] = byCause.get(cause) ?? [];
+      return line === undefined ? cause : { ...cause, evidence: `${cause.evidence}; ${line.evidence}` };
+    }),
+    ...(byCause.get(undefined) ?? []),
+  ];
+}
+
+/** Some logs have whole seconds. */
+const clockSlackMs = 2_000;
+
+/** True if the data was replaced or changed after the failure, as by a rescue. The log then says nothing about it. */
+async function hasDataChanged(
+  host: HostFiles,
+  { dataDirectory, walDirectory }: HostEtcd,
+  lastRun: LastRun | undefined,
+): Promise<boolean> {
+  const failedAtMs = lastRun?.fatal?.atMs;
+  if (dataDirectory === undefined || failedAtMs === undefined) {
+    return false;
+  }
+  const member = join(dataDirectory, 'member');
+  const paths = [member, join(member, 'snap', 'db'), walDirectory ?? join(member, 'wal')];
+  const readChangeTime = async (path: string) => (await stat(await host.actualPath(path))).ctimeMs;
+  const times = await Promise.all(paths.map((path) => waitAtMost(readChangeTime(path), 0)));
+  return times.some((changedAtMs) => changedAtMs > failedAtMs + clockSlackMs);
+}
