@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { FileContents, LogOptions } from '../../node-core/offline/open/file-contents.js';
+import type { SavedDatabase } from '../../node-core/offline/restore/save-database.js';
 import { ExpectedError } from '../../node-core/ports/expected-error.js';
 import { findOwnProgram } from './own-program.js';
 import { makeTemporaryData, removeTemporaryData } from './temporary-data.js';
@@ -23,7 +24,10 @@ export type FileServerReport =
   | { readonly step: 'unpacking' | 'reading'; readonly progress: number }
   /** Clients can connect. */
   | { readonly contents: FileContents }
-  /** The file cannot be shown. `failure` is a sentence. */
+  /** The responses to a path on the child's stdin, a line of JSON. */
+  | { readonly savedBytes: number }
+  | { readonly saved: SavedDatabase }
+  /** The file cannot be shown, or saved. `failure` is a sentence. */
   | { readonly failure: string };
 
 /** A server of this program that shows a file. It runs as a child, because reading a large file takes a while. */
@@ -34,6 +38,8 @@ export interface FileServer {
    * shown, or with the reason of the signal. The server has ended then.
    */
   readonly contents: Promise<FileContents>;
+  /** Writes the data to a new database file, once `contents` has resolved. The signal ends the server. */
+  save(path: string, signal: AbortSignal, onProgress: (bytes: number) => void): Promise<SavedDatabase>;
   /** Ends the server. It also ends with this process. */
   stop(): Promise<void>;
 }
@@ -80,59 +86,105 @@ export async function startFileServer(options: FileServerOptions): Promise<FileS
     },
     detached: true,
   });
-  let isReading = true;
-  // A server that reads does not notice that its pipe closes.
-  const abandon = () => isReading && child.kill('SIGKILL');
+  const reports = new Reports(child, options);
   const stop = async () => {
-    abandon();
+    reports.abandon();
     await end(child);
     await removeTemporaryData(directory);
   };
-  signal.addEventListener('abort', abandon, { once: true });
-  const contents = readReports(child, options)
-    .finally(() => {
-      isReading = false;
-      signal.removeEventListener('abort', abandon);
+  const contents = reports
+    .awaitResult(signal, (report) => {
+      if ('progress' in report) {
+        options.onProgress(report.step, report.progress);
+      }
+      return 'contents' in report ? report.contents : undefined;
     })
     .catch(async (error: unknown) => {
       await stop();
-      signal.throwIfAborted();
       throw error;
     });
-  return { socketPath, contents, stop };
+  const save: FileServer['save'] = (file, stopSaving, onProgress) => {
+    // A server that has ended reports that by itself.
+    child.stdin?.once('error', () => undefined).write(`${JSON.stringify(file)}\n`);
+    return reports.awaitResult(stopSaving, (report) => {
+      if ('savedBytes' in report) {
+        onProgress(report.savedBytes);
+      }
+      return 'saved' in report ? report.saved : undefined;
+    });
+  };
+  return { socketPath, contents, save, stop };
 }
 
-function readReports(child: ChildProcess, { path, onProgress }: FileServerOptions): Promise<FileContents> {
-  return new Promise((resolve, reject) => {
+/** The reports of a server, which does one long job at a time. */
+class Reports {
+  readonly #child: ChildProcess;
+  readonly #failure = Promise.withResolvers<never>();
+  #listener: ((report: FileServerReport) => void) | undefined;
+
+  constructor(child: ChildProcess, { path }: FileServerOptions) {
+    this.#child = child;
+    const fail = (message: string) => this.#failure.reject(new ExpectedError(message));
     let lastLogLine = '';
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       lastLogLine = (lastLogLine + text).slice(-500);
     });
-    child.once('error', (error) =>
-      reject(new ExpectedError(`the file's server could not be started: ${error.message}`)),
-    );
+    child.once('error', (error) => fail(`the file's server could not be started: ${error.message}`));
     child.once('close', (code, killed) =>
-      reject(
-        new ExpectedError(
-          crashSignals.has(killed)
-            ? `reading ${path} crashed with ${killed}, so its database is probably damaged: use another copy, or a backup`
-            : `the file's server exited early (${killed ?? code}): ${lastLogLine.trim()}`,
-        ),
+      fail(
+        crashSignals.has(killed)
+          ? `reading ${path} crashed with ${killed}, so its database is probably damaged: use another copy, or a backup`
+          : `the file's server exited early (${killed ?? code}): ${lastLogLine.trim()}`,
       ),
     );
     if (child.stdout !== null) {
       createInterface({ input: child.stdout }).on('line', (line) => {
-        const report: FileServerReport = JSON.parse(line);
-        if ('progress' in report) {
-          onProgress(report.step, report.progress);
-        } else if ('failure' in report) {
-          reject(new ExpectedError(report.failure));
-        } else {
-          resolve(report.contents);
+        const report = parseReport(line);
+        if (report !== undefined && 'failure' in report) {
+          fail(report.failure);
+        } else if (report !== undefined) {
+          this.#listener?.(report);
         }
       });
     }
-  });
+  }
+
+  /** Gives each report to `read`, until that returns the result of the job. */
+  async awaitResult<T>(signal: AbortSignal, read: (report: FileServerReport) => T | undefined): Promise<T> {
+    const result = Promise.withResolvers<T>();
+    this.#listener = (report) => {
+      const value = read(report);
+      if (value !== undefined) {
+        result.resolve(value);
+      }
+    };
+    signal.addEventListener('abort', this.abandon, { once: true });
+    try {
+      return await Promise.race([result.promise, this.#failure.promise]);
+    } catch (error) {
+      signal.throwIfAborted();
+      throw error;
+    } finally {
+      this.#listener = undefined;
+      signal.removeEventListener('abort', this.abandon);
+    }
+  }
+
+  /** Kills a server during a job, because it does not notice then that its pipe closes. */
+  readonly abandon = (): void => {
+    if (this.#listener !== undefined) {
+      this.#child.kill('SIGKILL');
+    }
+  };
+}
+
+/** A server that is killed may leave half a line. */
+function parseReport(line: string): FileServerReport | undefined {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return undefined;
+  }
 }
 
 async function end(child: ChildProcess): Promise<void> {

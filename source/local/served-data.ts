@@ -6,7 +6,7 @@ import type { EtcdClient } from '../etcd/client/api.js';
 import { systemEnvironment } from '../etcd/client/environment.js';
 import { localConnection } from '../etcd/connect/options.js';
 import type { Task } from '../etcd/snapshots/restore-snapshot.js';
-import { startFileServer } from './file-server.js';
+import { type FileServer, startFileServer } from './file-server.js';
 
 /** Reading or hashing a whole database takes minutes on a slow disk. */
 const wholeReadTimeoutMs = 30 * 60_000;
@@ -16,16 +16,21 @@ export async function connectToSocket(socketPath: string, commandTimeoutMs: numb
   return createEtcdClient({ ...localConnection('local'), socketPath, commandTimeoutMs }, systemEnvironment);
 }
 
+export interface ServedData extends Pick<FileServer, 'save'> {
+  readonly client: EtcdClient;
+  readonly contents: FileContents;
+  close(): Promise<void>;
+}
+
 /**
- * Serves a snapshot or the data directory of a stopped member while `use` runs.
+ * Serves a snapshot or the data directory of a stopped member.
  * @throws Error with a sentence that says why the data cannot be read
  */
-export async function withServedData<T>(
+export async function serveData(
   path: string,
   log: LogOptions,
   { signal, onProgress }: Task,
-  use: (client: EtcdClient, contents: FileContents) => Promise<T>,
-): Promise<T> {
+): Promise<ServedData> {
   const server = await startFileServer({
     path,
     log,
@@ -35,11 +40,25 @@ export async function withServedData<T>(
   });
   const contents = await server.contents;
   const client = await connectToSocket(server.socketPath, wholeReadTimeoutMs);
+  const close = (): Promise<void> => {
+    client.close();
+    return server.stop();
+  };
+  return { client, contents, save: server.save, close };
+}
+
+/** Does the same while `use` runs. */
+export async function withServedData<T>(
+  path: string,
+  log: LogOptions,
+  task: Task,
+  use: (client: EtcdClient, contents: FileContents) => Promise<T>,
+): Promise<T> {
+  const { client, contents, close } = await serveData(path, log, task);
   try {
     return await use(client, contents);
   } finally {
-    client.close();
-    await server.stop();
+    await close();
   }
 }
 

@@ -5,7 +5,9 @@ import { replyNotFound } from '../../api/http/routes.js';
 import { rpcError, toStatus } from '../../api/rpc/errors.js';
 import { openListener } from '../../api/rpc/transport/listener.js';
 import { realClock } from '../../ports/real-clock.js';
+import { realDisk } from '../../ports/real-disk.js';
 import { Turns } from '../../ports/turns.js';
+import { type SavedDatabase, saveDatabase } from '../restore/save-database.js';
 import type { FileContents, LogOptions } from './file-contents.js';
 import { createOfflineMember } from './member.js';
 import { openOfflineState } from './open-state.js';
@@ -27,6 +29,9 @@ export interface ServeOptions {
   readonly signal: AbortSignal;
 }
 
+/** Writes the served data to a new database file. `onProgress` gets the bytes so far. */
+export type SaveServed = (path: string, onProgress: (bytes: number) => void) => Promise<SavedDatabase>;
+
 const maxRequestBytes = 1.5 * 1024 * 1024;
 const messageOverheadBytes = 512 * 1024;
 const maxTxnOperations = 10_000;
@@ -39,7 +44,7 @@ const drainMs = 1_000;
  */
 export async function serveOffline(
   { path, name, socket, onProgress, acceptsDamage, log: logOptions, signal }: ServeOptions,
-  onReady: (contents: FileContents) => void,
+  onReady: (contents: FileContents, save: SaveServed) => void,
 ): Promise<void> {
   const turns = new Turns(realClock, setImmediate);
   const maxFragmentBytes = maxRequestBytes + messageOverheadBytes;
@@ -69,7 +74,7 @@ export async function serveOffline(
       },
       http: replyNotFound,
     });
-    onReady({
+    const contents = {
       revision: state.store.revision,
       firstRevision: Math.max(0, state.store.compactRevision) + 1,
       writtenMs,
@@ -77,7 +82,8 @@ export async function serveOffline(
       replayed: log?.replayed ?? 0,
       uncertain: log?.uncertain ?? 0,
       damage: damage?.message,
-    });
+    };
+    onReady(contents, (file, onBytes) => saveDatabase(realDisk, state.backend, file, onBytes));
     await untilAborted(signal);
     await listener.drain(rpcError('stopped'), drainMs);
     await listener.close();

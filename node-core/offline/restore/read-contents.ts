@@ -6,6 +6,7 @@ import { LivingKeys } from '../../formats/schema/living-keys.js';
 import { decodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
 import { decodeRevisionKey } from '../../formats/schema/revision-key.js';
 import { decodeHead } from '../../storage/mvcc/key-value-decoding.js';
+import { addToChecksum } from './save-database.js';
 
 const entriesPerProgress = 10_000;
 
@@ -20,10 +21,13 @@ export interface Contents {
   readonly alarms: number;
   /** All entries of the `meta` bucket. */
   readonly meta: readonly DatabaseEntry[];
+  /** As in `SavedDatabase`. 0 unless it was asked for. */
+  readonly checksum: number;
 }
 
 export interface ReadOptions {
   readonly signal: AbortSignal;
+  readonly computesChecksum?: boolean;
   /** Called with the number of entries read so far. */
   readonly onProgress: (entries: number) => void;
 }
@@ -36,6 +40,7 @@ export async function readContents(database: Database, options: ReadOptions): Pr
   const keys = new KeyCounter();
   const counts = new Map<string, number>();
   const meta: DatabaseEntry[] = [];
+  let checksum = 0;
   let read = 0;
   let reportedAt = 0;
   for (const nameBytes of await database.bucketNames()) {
@@ -47,6 +52,9 @@ export async function readContents(database: Database, options: ReadOptions): Pr
         keys.add(batch);
       } else if (name === 'meta') {
         meta.push(...batch);
+      }
+      if (options.computesChecksum === true) {
+        checksum = batch.reduce(addToChecksum, checksum);
       }
       counts.set(name, (counts.get(name) ?? 0) + batch.length);
       read += batch.length;
@@ -63,6 +71,7 @@ export async function readContents(database: Database, options: ReadOptions): Pr
     leases: counts.get('lease') ?? 0,
     alarms: counts.get('alarm') ?? 0,
     meta,
+    checksum,
   };
 }
 

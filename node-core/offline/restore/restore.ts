@@ -21,12 +21,15 @@ import { copyDatabase } from './copy-database.js';
 import { RestoreError } from './errors.js';
 import { encodeRaftSnapshot, raftSnapshotName, type SnapshotPlace } from './raft-snapshot.js';
 import { type Contents, readContents } from './read-contents.js';
+import type { SavedDatabase } from './save-database.js';
 
 export interface RestoreOptions {
   /** The snapshot's database, without the hash at its end. */
   readonly database: ReadAt;
   /** Gets the SHA-256 of the database, and throws if it is wrong. If absent, no hash is checked. */
   readonly checkHash?: ((sha256: Uint8Array) => void) | undefined;
+  /** The file of `database`, on the disk of the data directory. It is moved there in place of a copy. */
+  readonly saved?: SavedDatabase | undefined;
   /** Must not exist, or be empty. */
   readonly dataDirectory: string;
   /**
@@ -140,16 +143,28 @@ function placeOf({ members }: FoundingCluster): SnapshotPlace {
 }
 
 async function makeDatabase(path: string, place: SnapshotPlace, options: RestoreOptions): Promise<Contents> {
-  const { database, disk, signal, checkHash, onProgress, cluster, bumpRevision } = options;
+  const { database, disk, signal, checkHash, onProgress, cluster, bumpRevision, saved } = options;
   // Check this first, so that a file which is not a database is refused before the copy.
   await openDatabase(database);
-  const file = await disk.open(path, 'create');
+  if (saved !== undefined) {
+    await disk.rename(saved.path, path);
+  }
+  const file = await disk.open(path, saved === undefined ? 'create' : 'read-write');
   try {
-    const onBytes = (bytes: number) => onProgress({ step: 'copying', bytes });
-    await copyDatabase(database, file, { signal, checkHash, onProgress: onBytes });
+    if (saved === undefined) {
+      const onBytes = (bytes: number) => onProgress({ step: 'copying', bytes });
+      await copyDatabase(database, file, { signal, checkHash, onProgress: onBytes });
+    }
     const onEntries = (entries: number) => onProgress({ step: 'reading', entries });
     const copy = await openDatabase(await readFromFile(file));
-    const contents = await readContents(copy, { signal, onProgress: onEntries });
+    const contents = await readContents(copy, {
+      signal,
+      onProgress: onEntries,
+      computesChecksum: saved !== undefined,
+    });
+    if (saved !== undefined && contents.checksum !== saved.checksum) {
+      throw new RestoreError(`${path} does not have the data that was written to it: check this disk`);
+    }
     requireKnownVersion(contents.meta);
     const edits = editsFor(cluster.members, place, contents, bumpRevision);
     const auth = options.withoutAuth === true ? await readAuthTurnedOff(copy) : undefined;

@@ -2,6 +2,7 @@ import { oneOf, type Shape } from './shape.js';
 
 const ifStep = 'not `confirm`';
 const ifReplacement = '`confirm` of `member replace`';
+const ifSalvage = 'a rescue of damaged data';
 const ifNewMember = `a step about a new member; ${ifReplacement}`;
 
 export const auditShape: Shape = {
@@ -79,5 +80,10 @@ export const auditShape: Shape = {
     ['data_dir', 'string', 'the data directory', '`replace-data`'],
     ['kept', 'prose', 'where the old data is now', '`replace-data`'],
     ['bump_revision', 'number', 'the `--bump-revision`', 'a rescue'],
+    ['salvage', oneOf('exact', 'partial'), 'whether all data came back', ifSalvage],
+    ['proven_keys', 'number', 'keys that are proven', ifSalvage],
+    ['stale_keys', 'number', 'keys that are possibly stale', ifSalvage],
+    ['lost_keys', 'number', 'keys that are known to be lost', ifSalvage],
+    ['guessed_keys', 'number', 'guessed keys that were included', ifSalvage],
   ],
 };

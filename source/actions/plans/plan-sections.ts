@@ -25,11 +25,12 @@ export function listPlanSections(plan: MaintenancePlan, flags: CommandFlags): re
   const checks = plan.checks.map(({ result, text }) => ({ result, text: `${checkSigns[result]} ${text}` }));
   return [
     ...(found === undefined ? [] : [section('Now', found)]),
-    ...(plan.salvage?.sections ?? []).map(({ label, texts }) => section(label, texts)),
     section('What happens', happens),
     ...(sameAs.length === 0 ? [] : [section('Same as', [], sameAs)]),
     { kind: 'checks', label: 'Checked now', checks },
     ...(preview === undefined ? [] : [{ kind: 'preview', label: 'Changes', preview } as const]),
+    // A salvage comes late, so that a small terminal still shows it when it asks for confirmation.
+    ...(plan.salvage?.sections ?? []).map(({ label, texts }) => section(label, texts)),
     section('Undo', [undo]),
     ...(backup === undefined ? [] : [section('Backup', [backup.text], [backup.command])]),
   ];

@@ -2,34 +2,46 @@
 
 import { randomInt, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import type { SalvageOptions } from '../../../node-core/offline/open/salvage.js';
+import type { SavedDatabase } from '../../../node-core/offline/restore/save-database.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { byteSize, formatProgress } from '../../base/text/quantities.js';
 import { type Restored, restoreSnapshot, type Task } from '../../etcd/snapshots/restore-snapshot.js';
-import { saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
+import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { openUnpacked } from '../../etcd/snapshots/unpack.js';
-import { countKeys, type Digest, isSameDigest, readDigest, withServedData } from '../../local/served-data.js';
+import {
+  countKeys,
+  type Digest,
+  isSameDigest,
+  readDigest,
+  type ServedData,
+  withServedData,
+} from '../../local/served-data.js';
 import { tryRestore } from '../../local/trial-restore.js';
 import { createRescuedClusterId } from '../../triage/etcd/rescued-cluster.js';
 import { RescueError } from './errors.js';
 import type { LocalMember } from './local-member.js';
-import { describeData, wholeLogOf } from './source-data.js';
+import { type DataFacts, describeData, wholeLogOf } from './source-data.js';
 import { type DataDirectories, workDirectory } from './swap.js';
 
 export interface RescuedData {
   readonly member: LocalMember;
   /** Undefined for the member's own data. */
   readonly snapshot: string | undefined;
-  readonly salvage: SalvageOptions;
+  /** Serves the snapshot, or the member's own data. */
+  serveSource(task: Task): Promise<ServedData>;
+  /** The data that the operator has confirmed. */
+  readonly planned: Amount;
   readonly skipsHashCheck: boolean;
   readonly bumpRevision: number;
-  /** The `etcd` to verify the data with. Undefined: the bundled server. */
+  /** An `etcd` that must serve the data, too. */
   readonly etcd: string | undefined;
 }
 
+type Amount = Pick<DataFacts, 'keys' | 'revision'>;
+
 /**
- * A member must serve from the restored snapshot what the source holds, by revision, keys and HashKV. The staged
- * directory is then read with its log, because a raised revision changes the hash.
+ * The new database must match the checksum of its source, and all its pages are read. The bundled server must then
+ * serve the planned keys and revision from the staged directory itself.
  * @throws RescueError, and Errors with a sentence about data that cannot be read or written
  */
 export async function buildRescuedData(
@@ -37,33 +49,30 @@ export async function buildRescuedData(
   staged: DataDirectories,
   task: Task,
 ): Promise<Restored & { readonly server: string }> {
-  const { member, skipsHashCheck, bumpRevision, etcd } = rescued;
-  const { path, expected } = await readSource(rescued, task);
-  const file = await openUnpacked(path, task.signal, (share) =>
+  const { member, snapshot, planned, skipsHashCheck, bumpRevision, etcd } = rescued;
+  const { saved, digest } = await readSource(rescued, task);
+  const file = await openUnpacked(saved?.path ?? snapshot ?? '', task.signal, (share) =>
     task.onProgress(`unpacking, ${formatProgress(share)}`),
   );
   try {
+    const server = digest === undefined ? 'the bundled server' : await tryEtcd(file, etcd, digest, task);
     const target = {
       member: {
         name: member.name,
         peerUrls: new Map([[member.name, member.peerUrls]]),
         clusterToken: randomUUID(),
       },
-      clusterId: chooseClusterId(expected.revision, member.stored?.clusterId),
+      clusterId: chooseClusterId(planned.revision, member.stored?.clusterId),
       bumpRevision,
       dataDirectory: staged.data,
       walDirectory: staged.wal,
-      skipsHashCheck,
+      skipsHashCheck: skipsHashCheck || saved !== undefined,
+      saved,
     };
     const restored = await restoreSnapshot(file, target, task);
-    const trial = await tryRestore(file, { ...task, etcd, revision: expected.revision });
-    if (!isSameDigest(trial.restored, expected)) {
-      throw new RescueError(
-        `${trial.server} serves ${describeDigest(trial.restored)} from the new data, but its source has ${describeDigest(expected)}: use another member's data, or a backup`,
-      );
-    }
-    await requireReadable(staged, { keys: expected.keys, revision: restored.revision }, task);
-    return { ...restored, server: trial.server };
+    const revision = bumpRevision === 0 ? planned.revision : restored.revision;
+    await requireServed(staged, { keys: planned.keys, revision }, task);
+    return { ...restored, server };
   } finally {
     await file.close();
   }
@@ -75,33 +84,52 @@ function chooseClusterId(revision: number, oldId: bigint | undefined): bigint {
   return id === oldId ? chooseClusterId(revision, oldId) : id;
 }
 
-const describeDigest = (digest: Digest): string => `${describeData(digest)} with HashKV ${digest.hash}`;
-
-/** Saves the member's own data as a snapshot, which then has what only its log had. */
-function readSource({ member: { directories }, snapshot, salvage }: RescuedData, task: Task) {
+/** Saves the member's own data as a database, which then has what only its log had. Hashes the keys for an `etcd`. */
+async function readSource(
+  { member: { directories }, snapshot, serveSource, planned, etcd }: RescuedData,
+  task: Task,
+): Promise<{ readonly saved?: SavedDatabase | undefined; readonly digest?: Digest | undefined }> {
+  if (snapshot !== undefined && etcd === undefined) {
+    return {};
+  }
   const { signal, onProgress } = task;
-  const log = snapshot === undefined ? { ...wholeLogOf(directories, salvage), isLockedByCaller: true } : {};
-  return withServedData(snapshot ?? directories.data, log, task, async (client, { revision }) => {
-    onProgress('hashing the keys');
-    const expected = await readDigest(client, revision, signal);
+  const source = await serveSource(task);
+  try {
+    onProgress('reading the keys');
+    const digest = etcd === undefined ? undefined : await readDigest(source.client, planned.revision, signal);
     if (snapshot !== undefined) {
-      return { path: snapshot, expected };
+      return { digest };
     }
-    const path = join(workDirectory(directories.data), 'source.db');
     await makeDirectory(workDirectory(directories.data));
-    await saveSnapshot(client.maintenance.snapshot({ signal }), path, ({ receivedBytes }) =>
-      onProgress(`saving the data: ${byteSize(receivedBytes)}`),
-    );
-    return { path, expected };
-  });
+    const path = join(workDirectory(directories.data), 'source.db');
+    const onBytes = (bytes: number) => onProgress(`writing the new database: ${byteSize(bytes)}`);
+    return { digest, saved: await source.save(path, signal, onBytes) };
+  } finally {
+    await source.close();
+  }
 }
 
-async function requireReadable(
-  staged: DataDirectories,
-  wanted: Omit<Digest, 'hash'>,
+const describeDigest = (digest: Digest): string => `${describeData(digest)} with HashKV ${digest.hash}`;
+
+/** Starts the `etcd` on a copy. @returns its name and version */
+async function tryEtcd(
+  file: SnapshotFile,
+  etcd: string | undefined,
+  expected: Digest,
   task: Task,
-): Promise<void> {
-  const found = await withServedData(staged.data, wholeLogOf(staged), task, (client) =>
+): Promise<string> {
+  const { server, restored } = await tryRestore(file, { ...task, etcd, revision: expected.revision });
+  if (!isSameDigest(restored, expected)) {
+    throw new RescueError(
+      `${server} serves ${describeDigest(restored)} from the new data, but its source has ${describeDigest(expected)}: use another member's data, or a backup`,
+    );
+  }
+  return server;
+}
+
+async function requireServed(staged: DataDirectories, wanted: Amount, task: Task): Promise<void> {
+  const verifying = { ...task, onProgress: (text: string) => task.onProgress(`verifying: ${text}`) };
+  const found = await withServedData(staged.data, wholeLogOf(staged), verifying, (client) =>
     countKeys(client, 0, task.signal),
   );
   if (found.keys !== wanted.keys || found.revision !== wanted.revision) {

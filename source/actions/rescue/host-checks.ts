@@ -10,12 +10,14 @@ import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
 import { isStartedByKubelet } from '../plans/recovery-steps.js';
 import type { LocalMember } from './local-member.js';
 import { canGiveOwnership } from './ownership.js';
+import { isRunning } from './probe-members.js';
 import type { Situation } from './situation.js';
 
 /** @param isDryRun a dry run only warns, so that it can decide whether etcd is stopped at all */
 export function checkStopped({ own, isInUse, member }: Situation, isDryRun: boolean): PlanCheck {
   if (isInUse) {
-    return (isDryRun ? cautionCheck : failCheck)(`${own.label} runs on this host: stop it first`);
+    const how = isRunning(own) ? '' : ', or is started again and again';
+    return (isDryRun ? cautionCheck : failCheck)(`${own.label} runs on this host${how}: stop it first`);
   }
   return isStartedByKubelet(member.etcd)
     ? cautionCheck(

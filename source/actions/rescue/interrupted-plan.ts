@@ -8,9 +8,10 @@ import { createFinishingStep } from './replace-data.js';
 /** Plans the rest of a swap that the host's end has interrupted. The new data was verified and confirmed before. */
 export function planInterruptedSwap(
   action: Extract<MaintenancePlan['action'], 'rescue' | 'rejoin'>,
-  { name, directories, etcd }: LocalMember,
+  member: LocalMember,
   obstacle: string | undefined,
 ): PlanResult {
+  const { name, directories, etcd } = member;
   const data = safeText(directories.data);
   if (obstacle !== undefined) {
     return refusePlan(`the swap of ${data} was interrupted, and cannot be finished: ${obstacle}`);
@@ -27,7 +28,7 @@ export function planInterruptedSwap(
       undo: 'Stop etcd, and exchange the new data with the old.',
       confirmation: safeText(name),
       clusterId: 0n,
-      steps: [createFinishingStep(directories)],
+      steps: [createFinishingStep(member)],
       next: formatSteps([{ text: 'Here: start etcd, unless it runs by now', lines: startLines(etcd) }]),
     },
   };

@@ -1,6 +1,10 @@
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
 import type { PlanCheck } from '../plans/plan.js';
+import type { FoundBackups } from './find-backups.js';
+import type { OwnData } from './own-data.js';
+import type { Obstacle } from './rescue-checks.js';
 import type { Situation } from './situation.js';
+import type { DataFacts } from './source-data.js';
 
 /** The input that the plans of `rescue` and `rejoin` share. Both replace the data of this host's member. */
 export interface PlanFacts {
@@ -12,4 +16,17 @@ export interface PlanFacts {
   /** The arguments that run the same command again. */
   readonly again: readonly string[];
   readonly commandFlags: CommandFlags;
+}
+
+export interface RescueFacts extends PlanFacts {
+  readonly obstacle: Obstacle | undefined;
+  readonly snapshot: string | undefined;
+  /** The data that the new cluster gets. Undefined when there is none, or when etcd runs on it. */
+  readonly source: DataFacts | undefined;
+  readonly ownData: OwnData;
+  readonly includesGuesses: boolean;
+  readonly listsKeys: boolean;
+  readonly backups: FoundBackups;
+  readonly bumpRevision: number;
+  readonly nowMs: number;
 }

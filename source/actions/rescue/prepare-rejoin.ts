@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createWal } from '../../../node-core/formats/wal/open.js';
-import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
 import { Metadata } from '../../../proto/generated/etcdserverpb.js';
 import { hexId } from '../../base/text/quantities.js';
@@ -16,11 +15,11 @@ import { isUnstarted } from '../../triage/etcd/responding-members.js';
 import { newestRevision } from '../../triage/etcd/rules/same-cluster.js';
 import { sharesUrl } from '../../triage/host/merge-members.js';
 import type { DataStep, PlanResult } from '../plans/plan.js';
-import { fingerprintData } from './data-in-use.js';
 import { RescueError } from './errors.js';
 import { checkDisk } from './host-checks.js';
 import { planInterruptedSwap } from './interrupted-plan.js';
 import type { LocalMember, MemberOptions } from './local-member.js';
+import { factsOf, markInUse, type OwnData, OwnDataReader } from './own-data.js';
 import { isRunning, joinMembers, memberAt } from './probe-members.js';
 import { findListed, planRejoin, type RejoinFacts } from './rejoin-plan.js';
 import { rememberCluster } from './remember-cluster.js';
@@ -34,7 +33,7 @@ import {
   type RescuePorts,
   type Situation,
 } from './situation.js';
-import { type DataFacts, readDataFacts, wholeLogOf } from './source-data.js';
+import type { DataFacts } from './source-data.js';
 import { type DataDirectories, isSwapInterrupted } from './swap.js';
 
 export interface RejoinRequest extends MemberOptions {
@@ -116,43 +115,44 @@ export async function prepareRejoin(
   if (await isSwapInterrupted(member.directories)) {
     return planInterruptedSwap('rejoin', member, undefined);
   }
-  const fingerprint = fingerprintData(member.directories);
-  const { ownData, damage, sample = [] } = await readOwnData(situation, ports);
+  const data = await readOwnData(situation, ports);
+  const { revision } = situation.own;
   const evidence = await collectEvidence(client, undefined, nowMs, signal);
   // A user without the right to read all keys may still change members.
   const counted = await countKeys(client, 0, signal).catch(() => undefined);
   signal.throwIfAborted();
   const facts: RejoinFacts = {
     ...request,
-    ownData,
-    damage,
-    sharesKeys: await sharesAnyKey(client, sample, signal).catch(() => undefined),
-    situation,
+    ownData: factsOf(data) ?? (revision === undefined ? undefined : { revision }),
+    damage: describeDamage(data) ?? (data.kind === 'in-use' ? member.damage : undefined),
+    sharesKeys: await sharesAnyKey(client, factsOf(data)?.sample ?? [], signal).catch(() => undefined),
+    situation: markInUse(situation, data),
     evidence,
     clusterData: counted ?? { revision: newestRevision(evidence) },
     keptName: nameKeptDirectory('rejoin', nowMs()),
     diskChecks: await checkDisk(member, 0),
     commandFlags: ports.commandFlags,
   };
-  return { kind: 'plan', plan: planRejoin(facts, createRejoinStep(facts, fingerprint, client, ports)) };
+  return { kind: 'plan', plan: planRejoin(facts, createRejoinStep(facts, data.fingerprint, client, ports)) };
 }
 
+/** Damaged data is salvaged, because it may still be the only real data. */
 async function readOwnData(
-  { member, own, isInUse }: Situation,
+  { member, isInUse }: Situation,
   ports: RescuePorts,
-): Promise<Pick<RejoinFacts, 'ownData' | 'damage'> & Partial<Pick<DataFacts, 'sample'>>> {
-  const { directories, stored, damage } = member;
+): Promise<OwnData & { readonly fingerprint: string }> {
+  const reader = new OwnDataReader(member, { backups: [], includesGuesses: false });
+  const { fingerprint } = reader;
   // A learner that has not started yet has a log, but no members and no database.
-  if (isInUse || stored === undefined || stored.members.length === 0) {
-    return { ownData: own.revision === undefined ? undefined : { revision: own.revision }, damage };
+  if (isInUse || member.stored?.members.length === 0) {
+    return { kind: isInUse ? 'in-use' : 'none', fingerprint };
   }
-  try {
-    const data = await readDataFacts(directories.data, wholeLogOf(directories), ports);
-    return { ownData: data, damage: undefined, sample: data.sample };
-  } catch (error) {
-    ports.signal.throwIfAborted();
-    return { ownData: undefined, damage: safeText(errorMessage(error)) };
-  }
+  return { ...(await reader.read(ports).finally(() => reader.close())), fingerprint };
+}
+
+function describeDamage(data: OwnData): string | undefined {
+  const salvage = factsOf(data)?.salvage;
+  return data.kind === 'unreadable' ? data.reason : salvage && safeText(salvage.damage[0] ?? '');
 }
 
 /** True if the cluster has one of these keys from the same write. Undefined without any key. */
@@ -194,7 +194,8 @@ function createRejoinStep(
       await writeEmptyLog(staged, listed.id, clusterId);
       return `${safeText(member.name)} is ready to start as member ${hexId(listed.id)} of cluster ${hexId(clusterId)}`;
     },
-    afterSwap: () => rememberCluster({ clusterId, revision: clusterData.revision }, members, ports),
+    afterSwap: () =>
+      rememberCluster({ clusterId, revision: clusterData.revision }, members, ports).then(() => undefined),
   });
 }
 

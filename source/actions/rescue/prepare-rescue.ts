@@ -1,30 +1,34 @@
 /** Reads what the plan of a rescue needs, and gives the plan its step. */
 
 import { join, resolve } from 'node:path';
-import type { SalvageOptions } from '../../../node-core/offline/open/salvage.js';
-import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
 import { explainError } from '../../base/errors/explain-error.js';
+import { InvariantError } from '../../base/errors/invariant-error.js';
 import { formatProgress, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { dropPeriod } from '../../base/text/sentence.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { openUnpacked } from '../../etcd/snapshots/unpack.js';
+import { serveData, withServedData } from '../../local/served-data.js';
 import { findLackOfSpace } from '../../local/trial-restore.js';
-import { type DataStep, type PlanResult, refusePlan } from '../plans/plan.js';
+import { type DataStep, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
 import { failCheck } from '../plans/plan-checks.js';
 import { buildRescuedData } from './build-rescued.js';
-import { fingerprintData, measureDatabase } from './data-in-use.js';
+import { measureDatabase } from './data-in-use.js';
 import { RescueError } from './errors.js';
 import { findBackups } from './find-backups.js';
 import { checkDisk } from './host-checks.js';
 import { planInterruptedSwap } from './interrupted-plan.js';
 import type { LocalMember, MemberOptions } from './local-member.js';
+import { factsOf, isDamaged, markInUse, type OwnData, OwnDataReader } from './own-data.js';
+import type { RescueFacts } from './plan-facts.js';
 import { isRunning } from './probe-members.js';
 import { recallCluster, rememberCluster } from './remember-cluster.js';
 import { createDataStep, nameKeptDirectory } from './replace-data.js';
-import { findObstacle } from './rescue-checks.js';
-import { describeKept, mayLackWrites, planRescue, type RescueFacts } from './rescue-plan.js';
+import { findObstacle, type RescueSource } from './rescue-checks.js';
+import { describeKept, mayLackWrites, planRescue } from './rescue-plan.js';
+import { auditSalvage, writeSalvageReport } from './salvage-record.js';
 import {
   addSnapshotMembers,
   listKnownMembers,
@@ -33,7 +37,7 @@ import {
   type RescuePorts,
   type Situation,
 } from './situation.js';
-import { type DataFacts, describeData, readDataFacts, wholeLogOf } from './source-data.js';
+import { type DataFacts, describeData, describeServed } from './source-data.js';
 import { isSwapInterrupted } from './swap.js';
 
 export interface RescueRequest extends MemberOptions {
@@ -43,85 +47,129 @@ export interface RescueRequest extends MemberOptions {
   /** A snapshot or a directory of them, as bases for the log of damaged data. */
   readonly backups?: string | undefined;
   readonly includesGuesses?: boolean;
+  /** True to show the whole salvage in the plan, in place of its outline. */
+  readonly listsKeys?: boolean;
   /** Undefined: raised for Kubernetes if writes may be missing. */
   readonly bumpRevision?: number | undefined;
-  /** The `etcd` to verify the data with. Undefined: the bundled server. */
+  /** An `etcd` that must serve the data, too. */
   readonly etcd?: string | undefined;
   readonly isDryRun?: boolean;
   /** The arguments that make this request again, for the lines that are printed. */
   readonly again: readonly string[];
 }
 
-/** Reads all of the data, and changes nothing. Rejects only with the reason of the signal. */
-export async function prepareRescue(request: RescueRequest, ports: RescuePorts): Promise<PlanResult> {
+/**
+ * Reads all of the data, and changes nothing. Rejects only with the reason of the signal.
+ * @param resources keeps the data served until the caller disposes it. Without it, the step reads the data again
+ */
+export async function prepareRescue(
+  request: RescueRequest,
+  ports: RescuePorts,
+  resources?: AsyncDisposableStack,
+): Promise<PlanResult> {
+  const temporary = new AsyncDisposableStack();
   try {
-    return await collectAndPlan(request, ports);
+    return await collectAndPlan(request, ports, resources ?? temporary);
   } catch (error) {
     ports.signal.throwIfAborted();
     return refusePlan(safeText(explainError(error)));
+  } finally {
+    await temporary.disposeAsync();
   }
 }
 
-async function collectAndPlan(request: RescueRequest, ports: RescuePorts): Promise<PlanResult> {
+async function collectAndPlan(
+  request: RescueRequest,
+  ports: RescuePorts,
+  resources: AsyncDisposableStack,
+): Promise<PlanResult> {
   const member = await locateStoppedMember(ports, request);
-  const { directories } = member;
+  if (await isSwapInterrupted(member.directories)) {
+    return planFinishing(member, ports);
+  }
   const snapshot =
     request.snapshot === undefined ? undefined : await readSnapshot(request.snapshot, request, ports);
-  const known = addSnapshotMembers(
-    await listKnownMembers(member, ports),
-    snapshot?.facts.members ?? [],
-    member,
-  );
-  const situation = await probeSituation(member, known, ports);
-  if (await isSwapInterrupted(directories)) {
-    const running = situation.others.find(isRunning);
-    return planInterruptedSwap(
-      'rescue',
-      member,
-      running && `${running.label} runs meanwhile; stop it, or use etcdscope rejoin`,
-    );
-  }
-  const fingerprint = fingerprintData(directories);
-  const isSnapshot = snapshot !== undefined;
-  const isPossible = findObstacle(situation, { isSnapshot, revision: undefined }) === undefined;
-  if (isPossible && !isSnapshot && member.stored === undefined && member.damage === undefined) {
-    throw new RescueError(
-      `${directories.data} has no data: check that its disk is mounted, run etcdscope recover on a host that has data, or ${backupAdvice}`,
-    );
-  }
   const backups = await findBackups(member, request.backups, ports);
-  const salvage = { backups: backups.paths, includesGuesses: request.includesGuesses === true };
-  const ownData =
-    isPossible && !situation.isInUse ? await readOwnData(member, salvage, isSnapshot, ports) : undefined;
-  const source = snapshot?.facts ?? ownData;
-  const databaseBytes = snapshot?.bytes ?? measureDatabase(directories);
-  const seenRevision = Math.max(
-    ownData?.revision ?? 0,
-    (await recallCluster(member.peerUrls, ports))?.revision ?? 0,
-  );
-  const lack = await findLackOfSpace(databaseBytes);
+  const reader = new OwnDataReader(member, {
+    backups: [...new Set([...(snapshot === undefined ? [] : [snapshot.path]), ...backups.paths])],
+    includesGuesses: request.includesGuesses === true,
+  });
+  resources.defer(() => reader.close());
+  const own = await reader.read(ports);
+  const source = snapshot?.facts ?? factsOf(own);
+  if (snapshot !== undefined) {
+    await reader.close();
+  }
+  // Damaged data may not say who the members are, while the backup below it does.
+  const listed = snapshot !== undefined || !member.stored?.members.length ? (source?.members ?? []) : [];
+  const known = addSnapshotMembers(await listKnownMembers(member, ports), listed, member);
+  const situation = markInUse(await probeSituation(member, known, ports), own);
+  const obstacle = findObstacle(situation, describeSource(snapshot !== undefined, source, own));
+  if (obstacle === undefined && source === undefined && !situation.isInUse) {
+    throw new RescueError(explainNoSource(member, own, backups.paths[0]));
+  }
+  const seenRevisions = [factsOf(own), member.stored, await recallCluster(member.peerUrls, ports)];
+  const seenRevision = Math.max(...seenRevisions.map((seen) => seen?.revision ?? 0));
   const facts: RescueFacts = {
     situation,
-    obstacle: findObstacle(situation, { isSnapshot, revision: source?.revision }),
+    obstacle,
     snapshot: snapshot?.path,
     source,
-    ownData,
-    bumpRevision: request.bumpRevision ?? chooseBump(situation, source, seenRevision, isSnapshot),
+    ownData: own,
+    includesGuesses: request.includesGuesses === true,
+    listsKeys: request.listsKeys === true,
+    backups,
+    bumpRevision: request.bumpRevision ?? chooseBump(situation, source, seenRevision, snapshot !== undefined),
     keptName: nameKeptDirectory('rescue', ports.nowMs()),
-    diskChecks: [
-      // The member's own data is saved as a snapshot first.
-      ...(await checkDisk(member, databaseBytes * (isSnapshot ? 1 : 2))),
-      ...(lack === undefined ? [] : [failCheck(safeText(lack))]),
-    ],
+    diskChecks: await checkSpace(member, source?.bytes || measureDatabase(member.directories), request),
     isDryRun: request.isDryRun === true,
     again: request.again,
     commandFlags: ports.commandFlags,
     nowMs: ports.nowMs(),
   };
-  return {
-    kind: 'plan',
-    plan: planRescue(facts, createRescueStep(facts, request, salvage, known, fingerprint, ports)),
-  };
+  return { kind: 'plan', plan: planRescue(facts, createRescueStep(facts, request, known, reader, ports)) };
+}
+
+async function planFinishing(member: LocalMember, ports: RescuePorts): Promise<PlanResult> {
+  const { others } = await probeSituation(member, await listKnownMembers(member, ports), ports);
+  const running = others.find(isRunning);
+  return planInterruptedSwap(
+    'rescue',
+    member,
+    running && `${running.label} runs meanwhile; stop it, or use etcdscope rejoin`,
+  );
+}
+
+const describeSource = (isSnapshot: boolean, source: DataFacts | undefined, own: OwnData): RescueSource => ({
+  isSnapshot,
+  revision: source?.revision,
+  cannotStart: own.kind === 'none' || isDamaged(own),
+  isPartial: source?.salvage?.isExact === false,
+});
+
+function explainNoSource(
+  { directories }: LocalMember,
+  own: OwnData,
+  newestBackup: string | undefined,
+): string {
+  const backup =
+    newestBackup === undefined
+      ? 'name a backup: etcdscope rescue SNAPSHOT'
+      : `go back to the newest backup: etcdscope rescue ${shellWord(newestBackup)}`;
+  if (own.kind !== 'unreadable') {
+    return `${directories.data} has no data: check that its disk is mounted, run etcdscope recover on a host that has data, or ${backup}`;
+  }
+  return `${dropPeriod(own.reason)}. Use the data of another member, or ${backup}`;
+}
+
+/** A trial of `etcd` gets a copy in the temporary directory. */
+async function checkSpace(
+  member: LocalMember,
+  bytes: number,
+  { etcd }: RescueRequest,
+): Promise<readonly PlanCheck[]> {
+  const lack = etcd === undefined ? undefined : await findLackOfSpace(bytes);
+  return [...(await checkDisk(member, bytes)), ...(lack === undefined ? [] : [failCheck(safeText(lack))])];
 }
 
 /** Checks the file before the plan, so that nothing is stopped or confirmed for a damaged one. */
@@ -136,35 +184,12 @@ async function readSnapshot(given: string, { skipsHashCheck = false }: RescueReq
         task.onProgress(`checking, ${formatProgress(bytes / file.fileBytes)}`),
       );
     }
-    return { path, bytes: file.database.size, facts: await readDataFacts(path, {}, task) };
+    const facts = await withServedData(path, {}, task, (client, contents) =>
+      describeServed(client, contents, task.signal),
+    );
+    return { path, facts };
   } finally {
     await file.close();
-  }
-}
-
-const backupAdvice = 'name a backup: etcdscope rescue SNAPSHOT';
-
-/** @param isOptional true if a snapshot is the source. Data that cannot be read is then undefined */
-async function readOwnData(
-  { directories }: LocalMember,
-  salvage: SalvageOptions,
-  isOptional: boolean,
-  task: Task,
-): Promise<DataFacts | undefined> {
-  try {
-    return await readDataFacts(directories.data, wholeLogOf(directories, salvage), task);
-  } catch (error) {
-    task.signal.throwIfAborted();
-    if (isOptional) {
-      return undefined;
-    }
-    // The reader's own advice is for inspecting the data.
-    const [damage] = errorMessage(error).split('; ');
-    const database = shellWord(join(directories.data, 'member', 'snap', 'db'));
-    const alone = `If only the WAL is damaged, continue with the database: etcdscope rescue ${database} --skip-hash-check. `;
-    throw new RescueError(
-      `${damage}. ${measureDatabase(directories) === 0 ? '' : alone}Use the data of another member, or ${backupAdvice}`,
-    );
   }
 }
 
@@ -187,31 +212,37 @@ function chooseBump(
 }
 
 function createRescueStep(
-  { situation: { member, own }, snapshot, source, bumpRevision, keptName }: RescueFacts,
-  { skipsHashCheck = false, etcd }: RescueRequest,
-  salvage: SalvageOptions,
+  { situation: { member, own }, snapshot, source, ownData, bumpRevision, keptName }: RescueFacts,
+  { skipsHashCheck = false, includesGuesses = false, etcd }: RescueRequest,
   known: readonly KnownMember[],
-  fingerprint: string,
+  reader: OwnDataReader,
   ports: RescuePorts,
 ): DataStep {
+  const salvage = source?.salvage;
+  const serveSource = (task: Task) =>
+    snapshot === undefined ? reader.take(task) : serveData(snapshot, {}, task);
   let result: { readonly clusterId: bigint; readonly revision: number } | undefined;
   return createDataStep({
     member,
     keptName,
-    fingerprint,
+    fingerprint: reader.fingerprint,
     details: {
       data_dir: safeText(member.directories.data),
       source: safeText(snapshot ?? member.directories.data),
       revision: source?.revision ?? 0,
       bump_revision: bumpRevision,
       kept: describeKept(member, keptName),
+      ...(salvage && auditSalvage(salvage, includesGuesses)),
     },
     build: async (staged, task) => {
-      const rescued = { member, snapshot, salvage, skipsHashCheck, bumpRevision, etcd };
+      if (source === undefined) {
+        throw new InvariantError('a rescue runs without data that was read');
+      }
+      const rescued = { member, snapshot, serveSource, planned: source, skipsHashCheck, bumpRevision, etcd };
       const built = await buildRescuedData(rescued, staged, task);
       task.onProgress('probing the other members again');
       const now = await probeSituation(member, known, { ...ports, ...task });
-      const obstacle = findObstacle(now, { isSnapshot: snapshot !== undefined, revision: source?.revision });
+      const obstacle = findObstacle(now, describeSource(snapshot !== undefined, source, ownData));
       if (obstacle !== undefined) {
         throw new RescueError(obstacle.text);
       }
@@ -220,6 +251,14 @@ function createRescueStep(
         built.alarms === 0 ? '' : '; an alarm is still raised, see etcdscope triage once etcd runs';
       return `${safeText(member.name)} has ${describeData(built)} as cluster ${hexId(built.clusterId)}, verified by ${built.server}${alarm}`;
     },
-    afterSwap: async () => result && rememberCluster(result, [{ ...own.member, isLearner: false }], ports),
+    afterSwap: async () => {
+      const [, report] = await Promise.allSettled([
+        result && rememberCluster(result, [{ ...own.member, isLearner: false }], ports),
+        salvage && writeSalvageReport(salvage, join(member.directories.data, keptName)),
+      ]);
+      return report.status === 'fulfilled'
+        ? report.value
+        : `the list of keys was not saved: ${explainError(report.reason)}`;
+    },
   });
 }

@@ -1,5 +1,6 @@
 /** The plan of a rejoin: this host's member begins again, empty, in the cluster that the others run. */
 
+import type { Salvage } from '../../../node-core/offline/open/salvage.js';
 import { formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
@@ -29,6 +30,7 @@ interface Amount {
   readonly revision: number;
   /** Undefined when only the revision is known. */
   readonly keys?: number | undefined;
+  readonly salvage?: Salvage | undefined;
 }
 
 export interface RejoinFacts extends PlanFacts {
@@ -108,7 +110,9 @@ const describeAmount = ({ revision, keys }: Amount): string =>
 function describeOwnData(facts: RejoinFacts): string {
   const { ownData, damage, situation } = facts;
   if (damage !== undefined || !hasData(facts)) {
-    return damage === undefined ? 'has no data' : `cannot be read: ${dropPeriod(damage)}`;
+    return damage === undefined
+      ? 'has no data'
+      : `${ownData?.salvage === undefined ? 'cannot be read' : 'is damaged'}: ${dropPeriod(damage)}`;
   }
   const cluster = hexId(situation.member.stored?.clusterId ?? 0n);
   return `has ${ownData === undefined ? 'data' : describeAmount(ownData)} of cluster ${cluster}`;
@@ -195,7 +199,10 @@ function checkData(facts: RejoinFacts): readonly PlanCheck[] {
   }
   const advice =
     'To keep this data, stop that cluster, then start or rescue this member. To give it up, add --accept-loss';
-  return [...forced, acceptsLoss ? cautionCheck(loss) : failCheck(`${loss}. ${advice}`)];
+  // A rescue prefers a sound member to a partial salvage, so that choice has been made.
+  const isChosen =
+    ownData.salvage?.isExact === false && findRescuedRevision(facts.evidence.clusterId) !== undefined;
+  return [...forced, acceptsLoss || isChosen ? cautionCheck(loss) : failCheck(`${loss}. ${advice}`)];
 }
 
 function describeLoss(
@@ -208,6 +215,10 @@ function describeLoss(
     return own.revision > rescued
       ? `the cluster was rescued from data up to revision ${formatNumber(rescued)}, and this member has later writes, up to ${formatNumber(own.revision)}`
       : undefined;
+  }
+  // The first keys and the count of a partial salvage may be long out of date.
+  if (own.salvage?.isExact === false && !isOther && own.revision <= clusterData.revision) {
+    return undefined;
   }
   const accident = 'so that cluster may have been bootstrapped by accident';
   if (

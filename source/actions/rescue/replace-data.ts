@@ -6,6 +6,7 @@ import { realLocker } from '../../../node-core/ports/real-lock.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
+import { serviceControl } from '../../etcd/distributions/service-control.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import type { DataStep } from '../plans/plan.js';
 import { fingerprintData, isDatabaseLocked } from './data-in-use.js';
@@ -30,8 +31,8 @@ export interface Replacement {
   readonly details: DataStep['details'];
   /** Builds and verifies the new data, and checks the other members. @returns a sentence about the result */
   build(staged: DataDirectories, task: Task): Promise<string>;
-  /** Called once the new data is in its place. A failure is ignored. */
-  afterSwap(): Promise<void>;
+  /** Called once the new data is in its place. A failure is ignored. @returns a clause for the result */
+  afterSwap(): Promise<string | undefined>;
 }
 
 /** Such as `before-rescue-20260102T030405Z`. */
@@ -43,9 +44,7 @@ export function createDataStep(replacement: Replacement): DataStep {
   const { directories, ownership } = member;
   const requireUnused = (): void => {
     if (fingerprintData(directories) !== fingerprint) {
-      throw new RescueError(
-        'etcd has run on the data since the plan was made: stop it, and run the command again',
-      );
+      throw new RescueError(`etcd has run on the data since the plan was made: ${adviseStop(member)}`);
     }
   };
   return createStep(directories, details, async (task) => {
@@ -59,25 +58,31 @@ export function createDataStep(replacement: Replacement): DataStep {
     for (const directory of listDirectories(directories)) {
       await claimForOwner(directory, ownership);
     }
-    await requireStopped(directories);
+    await requireStopped(member);
     task.signal.throwIfAborted();
     await swapData(directories, keptName, requireUnused);
-    await replacement.afterSwap().catch(() => undefined);
-    return message;
+    const note = await replacement.afterSwap().catch(() => undefined);
+    return note === undefined ? message : `${message}; ${safeText(note)}`;
   });
 }
 
 /** Completes the renames of a run whose host went down among them. */
-export const createFinishingStep = (directories: DataDirectories): DataStep =>
-  createStep(directories, { data_dir: safeText(directories.data) }, async () => {
-    await requireStopped(directories);
-    await finishSwap(directories);
+export const createFinishingStep = (member: LocalMember): DataStep =>
+  createStep(member.directories, { data_dir: safeText(member.directories.data) }, async () => {
+    await requireStopped(member);
+    await finishSwap(member.directories);
     return 'the new data is in its place';
   });
 
-async function requireStopped(directories: DataDirectories): Promise<void> {
-  if (await isDatabaseLocked(directories)) {
-    throw new RescueError('etcd was started meanwhile: stop it, and run the command again');
+/** systemd and the kubelet start a failing etcd again and again, so it may look stopped to the operator. */
+function adviseStop({ etcd }: LocalMember): string {
+  const stop = etcd?.parkedManifest === undefined ? etcd && serviceControl(etcd)?.stop : undefined;
+  return `stop it${stop === undefined ? '' : ` (${stop})`}, and run the command again`;
+}
+
+async function requireStopped(member: LocalMember): Promise<void> {
+  if (await isDatabaseLocked(member.directories)) {
+    throw new RescueError(`etcd was started meanwhile: ${adviseStop(member)}`);
   }
 }
 

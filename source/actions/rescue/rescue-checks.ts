@@ -12,6 +12,10 @@ export interface RescueSource {
   readonly isSnapshot: boolean;
   /** Undefined while it could not be read. */
   readonly revision: number | undefined;
+  /** True if this member's data is damaged or gone, so that it counts for no quorum. */
+  readonly cannotStart?: boolean;
+  /** True for a salvage that is not exact. */
+  readonly isPartial?: boolean;
 }
 
 /** A reason against the rescue, and the command that helps. */
@@ -45,7 +49,7 @@ export function findObstacle(situation: Situation, source: RescueSource): Obstac
   }
   const led = [own, ...others].filter(({ hasLeader }) => hasLeader);
   if (led.length > 0) {
-    return { text: describeWorking(led, source, member.stored?.revision ?? 0), command: 'triage' };
+    return describeWorking(led, source, situation);
   }
   const [first] = running;
   if (source.isSnapshot && first !== undefined) {
@@ -55,37 +59,57 @@ export function findObstacle(situation: Situation, source: RescueSource): Obstac
       on: first,
     };
   }
-  return findPossibleQuorum(situation) ?? findNewerMember(running, source.revision ?? own.revision);
+  const cannotStart = source.cannotStart === true && !isRunning(own);
+  return (
+    findPossibleQuorum(situation, cannotStart) ??
+    findNewerMember(running, source.revision ?? own.revision) ??
+    (cannotStart ? findSoundMember(running, source) : undefined)
+  );
 }
+
+const findNewest = (members: readonly ProbedMember[]): ProbedMember | undefined =>
+  members.toSorted((one, other) => (other.revision ?? 0) - (one.revision ?? 0))[0];
 
 const atRevision = ({ revision }: ProbedMember): string =>
   revision === undefined ? '' : ` at revision ${formatNumber(revision)}`;
 
 function describeWorking(
   led: readonly ProbedMember[],
-  { isSnapshot }: RescueSource,
-  ownRevision: number,
-): string {
-  const newest = led.toSorted((one, other) => (other.revision ?? 0) - (one.revision ?? 0))[0];
+  { isSnapshot, cannotStart }: RescueSource,
+  { member, own }: Situation,
+): Obstacle {
+  const newest = findNewest(led);
+  const ownRevision = member.stored?.revision ?? 0;
   const works = `the cluster works: ${namesOf(led)} ${led.length === 1 ? 'has' : 'have'} a leader${newest === undefined ? '' : atRevision(newest)}`;
   if (!isSnapshot && (newest?.revision ?? 0) < ownRevision) {
-    return `${works}, but this member has revision ${formatNumber(ownRevision)}. If they have lost their data and were re-initialized, stop etcd there first`;
+    return {
+      text: `${works}, but this member has revision ${formatNumber(ownRevision)}. If they have lost their data and were re-initialized, stop etcd there first`,
+      command: 'triage',
+    };
   }
-  return isSnapshot
-    ? `${works}. To go back to the snapshot on purpose, stop etcd on all hosts first`
-    : `${works}, so nothing has to be rescued`;
+  const needsRejoin = cannotStart === true && !isRunning(own);
+  const instead = needsRejoin
+    ? `so ${own.label} gets its data from there: rejoin it`
+    : 'so nothing has to be rescued';
+  return {
+    text: isSnapshot
+      ? `${works}. To go back to the snapshot on purpose, stop etcd on all hosts first`
+      : `${works}, ${instead}`,
+    command: needsRejoin ? 'rejoin' : 'triage',
+  };
 }
 
-function findPossibleQuorum(situation: Situation): Obstacle | undefined {
+function findPossibleQuorum(situation: Situation, cannotStart: boolean): Obstacle | undefined {
   const { own, others, isInUse } = situation;
   const running = others.filter(isRunning).filter(isVoter);
   const voters = countVoters(situation);
-  const together = isVoter(own) ? [own, ...running] : running;
+  const isCounted = isVoter(own) && !cannotStart;
+  const together = isCounted ? [own, ...running] : running;
   if (running.length === 0 || together.length < quorumSize(voters)) {
     return undefined;
   }
   const advice =
-    isInUse || !isVoter(own)
+    isInUse || !isCounted
       ? 'find out why they do not work together, and restart one that hangs'
       : `start ${own.label} on its data`;
   return {
@@ -98,7 +122,7 @@ function findNewerMember(
   running: readonly ProbedMember[],
   revision: number | undefined,
 ): Obstacle | undefined {
-  const [newest] = running.toSorted((one, other) => (other.revision ?? 0) - (one.revision ?? 0));
+  const newest = findNewest(running);
   return newest !== undefined && revision !== undefined && (newest.revision ?? 0) > revision
     ? {
         text: `${newest.label} has newer data${atRevision(newest)}, and this member ends at ${formatNumber(revision)}: rescue that one`,
@@ -106,6 +130,29 @@ function findNewerMember(
         on: newest,
       }
     : undefined;
+}
+
+/** Sound data is better than a salvage, unless that is exact and newer. A member at revision 1 has no data. */
+function findSoundMember(
+  running: readonly ProbedMember[],
+  { revision, isPartial }: RescueSource,
+): Obstacle | undefined {
+  const sound = findNewest(running.filter((each) => each.revision !== 1));
+  if (
+    sound === undefined ||
+    (isPartial !== true && (revision ?? 0) > (sound.revision ?? Number.POSITIVE_INFINITY))
+  ) {
+    return undefined;
+  }
+  const otherwise =
+    revision === undefined
+      ? ''
+      : `. To continue with this member's salvage at revision ${formatNumber(revision)} instead, stop etcd there`;
+  return {
+    text: `${sound.label} runs on sound data${atRevision(sound)}, and this member has none: rescue that one${otherwise}`,
+    command: 'recover',
+    on: sound,
+  };
 }
 
 /** Says what is known about the others once there is no obstacle. Silence does not show that a member is lost. */

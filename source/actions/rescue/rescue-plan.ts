@@ -1,9 +1,8 @@
 import { join } from 'node:path';
 import { duration, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { dropPeriod } from '../../base/text/sentence.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
-import { salvageJson } from '../../local/salvage/json.js';
-import { outlineSalvage } from '../../local/salvage/text.js';
 import { quorumSize } from '../../triage/etcd/responding-members.js';
 import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { type DataStep, failedChecks, type MaintenancePlan, type PlanCheck } from '../plans/plan.js';
@@ -17,22 +16,13 @@ import {
 } from '../plans/recovery-steps.js';
 import { checkStopped, forcesNewCluster } from './host-checks.js';
 import type { LocalMember } from './local-member.js';
-import type { PlanFacts } from './plan-facts.js';
-import { checkOthers, countVoters, describeOthers, namesOf, type Obstacle } from './rescue-checks.js';
+import { factsOf, isDamaged } from './own-data.js';
+import type { RescueFacts } from './plan-facts.js';
+import { checkOthers, countVoters, describeOthers, namesOf } from './rescue-checks.js';
+import { checkSalvage, describeSalvage } from './salvage-plan.js';
 import type { Situation } from './situation.js';
 import { type DataFacts, describeData } from './source-data.js';
 import { keptDirectories, listDirectories } from './swap.js';
-
-export interface RescueFacts extends PlanFacts {
-  readonly obstacle: Obstacle | undefined;
-  readonly snapshot: string | undefined;
-  /** The data that the new cluster gets. Undefined when it was not read, because etcd runs or there is an obstacle. */
-  readonly source: DataFacts | undefined;
-  /** The member's own data, if it was read. */
-  readonly ownData: DataFacts | undefined;
-  readonly bumpRevision: number;
-  readonly nowMs: number;
-}
 
 /** Each write is on a quorum, so only a member that is in every quorum has all of them. */
 export function mayLackWrites(situation: Situation, isSnapshot: boolean, source?: DataFacts): boolean {
@@ -48,13 +38,14 @@ export function mayLackWrites(situation: Situation, isSnapshot: boolean, source?
 export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan {
   const { situation, obstacle, keptName } = facts;
   const { member, own } = situation;
-  const salvage = facts.source?.salvage;
+  const salvage = obstacle === undefined ? facts.source?.salvage : undefined;
   const checks =
     obstacle === undefined
       ? [
           checkStopped(situation, facts.isDryRun),
           ...checkOthers(situation),
           ...checkSource(facts),
+          ...checkSalvage(facts),
           ...facts.diskChecks,
         ]
       : [failCheck(obstacle.text)];
@@ -62,7 +53,7 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
     action: 'rescue',
     title: `Rescue ${own.label} as a new cluster of one`,
     found: [...describeSources(facts), ...describeOthers(situation)],
-    ...(salvage && { salvage: { sections: outlineSalvage(salvage), json: salvageJson(salvage) } }),
+    ...(salvage && { salvage: describeSalvage(salvage, facts) }),
     happens: describeEffects(facts),
     sameAs: [],
     checks,
@@ -82,11 +73,14 @@ function describeSources({ situation, snapshot, source, ownData, nowMs }: Rescue
     data === undefined
       ? []
       : [
-          `${safeText(name)} has ${describeData(data)}, written ${duration(Math.max(0, nowMs - data.writtenMs))} ago.`,
+          `${safeText(name)} ${data.salvage === undefined ? 'has' : 'is damaged. A salvage gives'} ${describeData(data)}, written ${duration(Math.max(0, nowMs - data.writtenMs))} ago.`,
         ];
   return [
     ...(snapshot === undefined ? [] : describe(snapshot, source)),
-    ...describe(member.directories.data, ownData),
+    ...describe(member.directories.data, factsOf(ownData)),
+    ...(ownData.kind === 'unreadable' && !situation.isInUse
+      ? [`${safeText(member.directories.data)} cannot be read: ${dropPeriod(ownData.reason)}.`]
+      : []),
     ...(own.revision === undefined ? [] : [`${own.label} runs at revision ${formatNumber(own.revision)}.`]),
   ];
 }
@@ -94,12 +88,14 @@ function describeSources({ situation, snapshot, source, ownData, nowMs }: Rescue
 function describeEffects(facts: RescueFacts): readonly string[] {
   const { situation, snapshot, source, bumpRevision, keptName } = facts;
   const { member, own, others } = situation;
-  const from = snapshot === undefined ? 'the database and the whole WAL of this member' : safeText(snapshot);
+  const ownSource =
+    source?.salvage === undefined ? 'the database and the whole WAL of this member' : 'the salvage';
+  const from = snapshot === undefined ? ownSource : safeText(snapshot);
   const after =
     source === undefined ? 'of the last moment' : `after revision ${formatNumber(source.revision)}`;
   return [
     `Builds a new data directory from ${from}, ${describeSettings(member)}.`,
-    'Verifies it: a temporary member must serve the same revision, keys and HashKV.',
+    'Verifies it: its checksum, revision and keys must be those of the source.',
     `Probes the other members again, then swaps the directories. The old data stays in ${describeKept(member, keptName)}.`,
     others.length === 0
       ? `${own.label} then starts with a new cluster id.`
@@ -135,20 +131,20 @@ function describeUndo({ directories: { data, wal }, stored, damage }: LocalMembe
 
 function checkSource({ situation, snapshot, source, ownData }: RescueFacts): readonly PlanCheck[] {
   const { member, others } = situation;
-  const isOlder =
-    snapshot !== undefined && source !== undefined && (ownData?.revision ?? 0) > source.revision;
+  const soundRevision = isDamaged(ownData) ? 0 : (factsOf(ownData)?.revision ?? 0);
+  const isOlder = snapshot !== undefined && source !== undefined && soundRevision > source.revision;
   return [
     ...(isOlder
       ? [
           cautionCheck(
-            `this host has newer data than the snapshot, up to revision ${formatNumber(ownData?.revision ?? 0)}: without a snapshot, rescue continues with that`,
+            `this host has newer data than the snapshot, up to revision ${formatNumber(soundRevision)}: without a snapshot, rescue continues with that`,
           ),
         ]
       : []),
     ...(source?.keys === 0
       ? [cautionCheck('this data has no keys: look for another member with data, or a backup')]
       : []),
-    ...(snapshot === undefined && others.length === 0
+    ...(snapshot === undefined && others.length === 0 && !isDamaged(ownData)
       ? [cautionCheck('a single member needs no quorum: unless etcd fails on this data, just start it')]
       : []),
     ...(member.etcd?.settings?.get('enable-v2') === 'true'

@@ -1,19 +1,22 @@
 /** Reads what a data directory or a snapshot holds. */
 
-import type { LogOptions } from '../../../node-core/offline/open/file-contents.js';
-import type { Salvage, SalvageOptions } from '../../../node-core/offline/open/salvage.js';
+import type { FileContents, LogOptions } from '../../../node-core/offline/open/file-contents.js';
+import type { Salvage } from '../../../node-core/offline/open/salvage.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
-import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
+import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
-import { countKeys, everyKey, withServedData } from '../../local/served-data.js';
+import { countKeys, everyKey } from '../../local/served-data.js';
 import type { DataDirectories } from './swap.js';
 
 export interface DataFacts {
   readonly revision: number;
   readonly keys: number;
+  /** The size of the database that is served. */
+  readonly bytes: number;
   readonly isOfKubernetes: boolean;
   /** Wall time in milliseconds. A copy may have the time of the copying. */
   readonly writtenMs: number;
@@ -27,23 +30,29 @@ export interface DataFacts {
 const sampleSize = 50;
 
 /** All of the log counts: an entry that was not known to be committed here may have been acknowledged by the leader. */
-export const wholeLogOf = ({ wal }: DataDirectories, salvage?: SalvageOptions): LogOptions => ({
+export const wholeLogOf = ({ wal }: DataDirectories): LogOptions => ({
   directory: wal,
   includesUncertain: true,
-  salvage,
 });
 
-/** @throws Error with a sentence that says why the data cannot be read */
-export function readDataFacts(path: string, log: LogOptions, task: Task): Promise<DataFacts> {
-  return withServedData(path, log, task, async (client, { revision, writtenMs, members, salvage }) => ({
+export async function describeServed(
+  client: EtcdClient,
+  { revision, writtenMs, members, salvage }: FileContents,
+  signal: AbortSignal,
+): Promise<DataFacts> {
+  return {
     revision,
-    keys: (await countKeys(client, 0, task.signal)).keys,
-    isOfKubernetes: (await findObjectsRoot(client, likelyRoots(undefined), task.signal)) !== undefined,
+    keys: (await countKeys(client, 0, signal)).keys,
+    bytes: (await client.maintenance.status({ signal })).dbSize,
+    // The key by which a registry is recognized may be among the lost ones.
+    isOfKubernetes:
+      salvage?.directories.some(({ directory }) => isRegistryKey(directory)) === true ||
+      (await findObjectsRoot(client, likelyRoots(undefined), signal)) !== undefined,
     writtenMs,
     salvage,
-    sample: (await client.kv.range({ ...everyKey, limit: sampleSize }, { signal: task.signal })).kvs,
+    sample: (await client.kv.range({ ...everyKey, limit: sampleSize }, { signal })).kvs,
     members: members.map((member) => ({ ...member, id: undefined, clientUrls: [], isLearner: false })),
-  }));
+  };
 }
 
 export const describeData = ({ keys, revision }: Pick<DataFacts, 'keys' | 'revision'>): string =>

@@ -29,6 +29,11 @@ const ownFlags: readonly FlagSpec[] = [
       'for damaged data: also keep the keys that only unreachable pages have; they may have been deleted long ago',
   },
   {
+    name: 'list-keys',
+    type: 'boolean',
+    description: 'for damaged data: name each key that is not proven in the plan',
+  },
+  {
     name: 'bump-revision',
     type: 'string',
     placeholder: 'N',
@@ -43,14 +48,14 @@ const ownFlags: readonly FlagSpec[] = [
   {
     name: 'etcd',
     type: 'boolean',
-    description: 'verify the new data with the etcd in PATH, instead of the bundled server',
+    description: 'also start the etcd in PATH on a copy of the new data, and compare its HashKV',
   },
 ];
 
 export const rescueCommand: Command = {
   name: 'rescue',
   summary:
-    "when the quorum is lost permanently: make this host's stopped member a new cluster; shows a plan and asks first",
+    "when the quorum is lost permanently, or the only data is damaged: make this host's stopped member a new cluster; shows a plan and asks first",
   operands: '[SNAPSHOT]',
   minOperands: 0,
   maxOperands: 1,
@@ -65,7 +70,11 @@ export const rescueCommand: Command = {
       line: 'etcdscope rescue',
       does: "build a cluster of one from this member's data, verify it, swap it in, and keep the old data",
     },
-    { line: 'etcdscope rescue backup.db', does: 'the same from a snapshot' },
+    {
+      line: 'etcdscope rescue --backups backup.db',
+      does: 'for a damaged database: apply the WAL to this backup, which brings back the later writes, too',
+    },
+    { line: 'etcdscope rescue backup.db', does: 'go back to a snapshot, without the writes after it' },
   ],
   run: runRescue,
 };
@@ -77,6 +86,7 @@ async function runRescue(invocation: Invocation): Promise<number> {
     snapshot: operands[0],
     backups: parseTextFlag(flags, 'backups'),
     includesGuesses: flags.has('include-guessed'),
+    listsKeys: flags.has('list-keys'),
     skipsHashCheck: flags.has('skip-hash-check'),
     bumpRevision: flags.has('bump-revision') ? parseCountFlag(flags, 'bump-revision', 0) : undefined,
     etcd: flags.has('etcd') ? await findEtcdProgram(io.env['PATH']) : undefined,
@@ -84,9 +94,14 @@ async function runRescue(invocation: Invocation): Promise<number> {
     again: repeatArguments('rescue', ownFlags, invocation),
   };
   return withMemberClient(invocation, async (client, connection) => {
-    const planned = await withProgress(io, (task) =>
-      prepareRescue(request, createRescuePorts(client, connection, invocation, task)),
-    );
-    return confirmAndRunPlan(client, planned, connection, invocation);
+    const resources = new AsyncDisposableStack();
+    try {
+      const planned = await withProgress(io, (task) =>
+        prepareRescue(request, createRescuePorts(client, connection, invocation, task), resources),
+      );
+      return await confirmAndRunPlan(client, planned, connection, invocation);
+    } finally {
+      await resources.disposeAsync();
+    }
   });
 }

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { createInterface } from 'node:readline';
 import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import {
@@ -57,10 +58,8 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
   const report = (message: FileServerReport) => write(io.stdout, `${JSON.stringify(message)}\n`);
   const stop = new AbortController();
   io.signal.addEventListener('abort', () => stop.abort(), { once: true });
-  io.stdin
-    .once('end', () => stop.abort())
-    .once('close', () => stop.abort())
-    .resume();
+  io.stdin.once('close', () => stop.abort());
+  const requests = createInterface({ input: io.stdin }).once('close', () => stop.abort());
   const createProgress = (step: 'unpacking' | 'reading') => {
     let shownPercent = -1;
     return (progress: number): void => {
@@ -83,7 +82,19 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
         log: JSON.parse(io.env[logVariable] ?? '{}'),
         signal: stop.signal,
       },
-      (contents) => void report({ contents }),
+      (contents, save) => {
+        requests.on('line', (line) => {
+          const file: string = JSON.parse(line);
+          void save(file, (savedBytes) => void report({ savedBytes }))
+            .then(
+              (saved) => report({ saved }),
+              (error: unknown) =>
+                report({ failure: safeText(`${file} cannot be written: ${explainError(error)}`) }),
+            )
+            .catch(() => stop.abort());
+        });
+        void report({ contents });
+      },
     );
     return 0;
   } catch (error) {

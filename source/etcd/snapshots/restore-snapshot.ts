@@ -1,5 +1,6 @@
 /** Creates a data directory from a snapshot. */
 
+import type { SavedDatabase } from '../../../node-core/offline/restore/save-database.js';
 import { byteSize, formatNumber } from '../../base/text/quantities.js';
 import type { SnapshotFile } from './snapshot-file.js';
 
@@ -19,6 +20,8 @@ export interface RestoreTarget {
   readonly dataDirectory: string;
   readonly walDirectory: string | undefined;
   readonly skipsHashCheck: boolean;
+  /** Set if the file was saved for this restore, which then moves it. */
+  readonly saved?: SavedDatabase | undefined;
   /** True to turn authentication off. */
   readonly withoutAuth?: boolean;
 }
@@ -60,7 +63,7 @@ export async function restoreSnapshot(
       onProgress(
         now.step === 'copying'
           ? `copying ${byteSize(now.bytes)} of ${byteSize(file.database.size)}`
-          : `checking what was copied: ${formatNumber(now.entries)} entries`,
+          : `checking the new database: ${formatNumber(now.entries)} entries`,
       ),
   });
   return { ...restored, memberId, clusterId: cluster.id };

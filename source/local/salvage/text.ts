@@ -28,24 +28,24 @@ export function summarizeSalvage({ isExact, counts }: Salvage): string {
 /** The most sentences of a kind, and the most groups or keys of a state, in the short form. */
 const shortListMax = 3;
 
-/** The short form, which fits a small terminal. */
-export function outlineSalvage(salvage: Salvage): readonly SalvageSection[] {
+/** The short form, which fits a small terminal. @param notes follow the result */
+export function outlineSalvage(salvage: Salvage, notes: readonly string[] = []): readonly SalvageSection[] {
   const groups = listGroups(salvage);
   const result = uncertainStates
     .filter((state) => salvage.counts[state] > 0)
     .map((state) => `${capitalize(stateNames[state])}: ${outlineState(salvage, groups, state)}.`);
-  return describeSections(salvage, result, shortListMax);
+  return describeSections(salvage, [...result, ...notes], shortListMax);
 }
 
 /** The long form, with every directory, and every key that is not proven. */
-export function listSalvage(salvage: Salvage): readonly SalvageSection[] {
+export function listSalvage(salvage: Salvage, notes: readonly string[] = []): readonly SalvageSection[] {
   const { counts, keys } = salvage;
   const describeGroup = (group: KeyGroup): string => {
     const states = keyStates.filter((state) => group[state] > 0);
     return `${nameGroup(group)}: ${states.map((state) => `${formatNumber(group[state])} ${stateNames[state]}`).join(', ')}`;
   };
   return [
-    ...describeSections(salvage, [], Number.POSITIVE_INFINITY),
+    ...describeSections(salvage, notes, Number.POSITIVE_INFINITY),
     ...uncertainStates.map((state) => ({
       label: `${capitalize(stateNames[state])} keys`,
       texts: [...keys[state].map(showKey), ...describeRest(counts[state] - keys[state].length)],

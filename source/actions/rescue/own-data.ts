@@ -1,0 +1,93 @@
+import type { SalvageOptions } from '../../../node-core/offline/open/salvage.js';
+import { explainError } from '../../base/errors/explain-error.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
+import { type ServedData, serveData } from '../../local/served-data.js';
+import { fingerprintData, isDatabaseLocked } from './data-in-use.js';
+import type { LocalMember } from './local-member.js';
+import type { Situation } from './situation.js';
+import { type DataFacts, describeServed, wholeLogOf } from './source-data.js';
+
+/** The state of the data of this host's member. */
+export type OwnData =
+  | { readonly kind: 'none' }
+  /** An etcd had the files open, or changed them while they were read. One that fails at each start does that, too. */
+  | { readonly kind: 'in-use' }
+  /** `reason` is safe text. */
+  | { readonly kind: 'unreadable'; readonly reason: string }
+  /** The files are damaged if the facts have a salvage. */
+  | { readonly kind: 'read'; readonly facts: DataFacts };
+
+export const isDamaged = (data: OwnData): boolean =>
+  data.kind === 'unreadable' || (data.kind === 'read' && data.facts.salvage !== undefined);
+
+export const factsOf = (data: OwnData): DataFacts | undefined =>
+  data.kind === 'read' ? data.facts : undefined;
+
+/** A probe misses an etcd that fails at each start, because it runs for moments only. */
+export const markInUse = (situation: Situation, data: OwnData): Situation => ({
+  ...situation,
+  isInUse: situation.isInUse || data.kind === 'in-use',
+});
+
+/** Reads the member's data for a plan. Its server stays until `close`, so that the plan's step need not read it again. */
+export class OwnDataReader {
+  /** The files as they were before they were read. */
+  readonly fingerprint: string;
+  readonly #member: LocalMember;
+  readonly #salvage: SalvageOptions;
+  #served: ServedData | undefined;
+
+  constructor(member: LocalMember, salvage: SalvageOptions) {
+    this.#member = member;
+    this.#salvage = salvage;
+    this.fingerprint = fingerprintData(member.directories);
+  }
+
+  /** Rejects only with the reason of the signal. */
+  async read(task: Task): Promise<OwnData> {
+    const { directories, stored, damage } = this.#member;
+    if (stored === undefined && damage === undefined) {
+      return { kind: 'none' };
+    }
+    if (await isDatabaseLocked(directories)) {
+      return { kind: 'in-use' };
+    }
+    const data = await this.#readFacts(task).catch(
+      (error: unknown): OwnData => ({ kind: 'unreadable', reason: safeText(explainError(error)) }),
+    );
+    task.signal.throwIfAborted();
+    const isInUse =
+      fingerprintData(directories) !== this.fingerprint || (await isDatabaseLocked(directories));
+    return isInUse ? { kind: 'in-use' } : data;
+  }
+
+  /** Hands the server to a caller that holds the lock of the data directory, and that closes the server. */
+  async take(task: Task): Promise<ServedData> {
+    const served = this.#served ?? (await this.#serve(task, true));
+    this.#served = undefined;
+    return served;
+  }
+
+  async close(): Promise<void> {
+    await this.#served?.close();
+    this.#served = undefined;
+  }
+
+  async #readFacts(task: Task): Promise<OwnData> {
+    this.#served = await this.#serve(task, false);
+    return {
+      kind: 'read',
+      facts: await describeServed(this.#served.client, this.#served.contents, task.signal),
+    };
+  }
+
+  #serve(task: Task, isLockedByCaller: boolean): Promise<ServedData> {
+    const { directories } = this.#member;
+    return serveData(
+      directories.data,
+      { ...wholeLogOf(directories), salvage: this.#salvage, isLockedByCaller },
+      task,
+    );
+  }
+}

@@ -1,0 +1,69 @@
+/** The parts of a rescue's plan that concern damaged data. */
+
+import type { Salvage } from '../../../node-core/offline/open/salvage.js';
+import { formatCount } from '../../base/text/quantities.js';
+import { salvageJson } from '../../local/salvage/json.js';
+import { listSalvage, outlineSalvage } from '../../local/salvage/text.js';
+import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import type { MaintenancePlan, PlanCheck } from '../plans/plan.js';
+import { cautionCheck } from '../plans/plan-checks.js';
+import { factsOf } from './own-data.js';
+import type { RescueFacts } from './plan-facts.js';
+import { namesOf } from './rescue-checks.js';
+import { describeData } from './source-data.js';
+
+export function describeSalvage(
+  salvage: Salvage,
+  { listsKeys, includesGuesses }: RescueFacts,
+): NonNullable<MaintenancePlan['salvage']> {
+  const { guessed, stale, lost } = salvage.counts;
+  const guesses = includesGuesses
+    ? 'Guessed keys are included, although they may have been deleted long ago.'
+    : 'Guessed keys stay out, because they may have been deleted long ago; --include-guessed keeps them.';
+  const notes = [
+    ...(guessed > 0 ? [guesses] : []),
+    ...(guessed + stale + lost > 0 && !listsKeys ? ['--dry-run --list-keys names all of them.'] : []),
+  ];
+  return { sections: (listsKeys ? listSalvage : outlineSalvage)(salvage, notes), json: salvageJson(salvage) };
+}
+
+/** Names better data than that of the plan, where there may be some. */
+export function checkSalvage(facts: RescueFacts): readonly PlanCheck[] {
+  const { snapshot, source, situation, backups } = facts;
+  if (snapshot !== undefined) {
+    return checkSnapshotAlone(facts);
+  }
+  if (source?.salvage?.isExact !== false) {
+    return [];
+  }
+  const { others } = situation;
+  return [
+    ...(others.length === 0
+      ? []
+      : [
+          `${namesOf(others)} may have sound data: run etcdscope rescue --dry-run on each host that you can reach, and compare`,
+        ]),
+    ...backups.problems,
+    ...(source.salvage.sources.some(({ kind }) => kind === 'log') && backups.paths.length === 0
+      ? ['no backup was found here. One that the WAL reaches back to gives every key: add --backups PATH']
+      : []),
+  ].map(cautionCheck);
+}
+
+function checkSnapshotAlone({ source, ownData, again, commandFlags }: RescueFacts): readonly PlanCheck[] {
+  const own = factsOf(ownData);
+  if (source === undefined || own?.salvage === undefined || own.revision <= source.revision) {
+    return [];
+  }
+  const { sources, isExact, counts } = own.salvage;
+  const base = sources.find(({ kind }) => kind === 'backup')?.path;
+  const flags = again.filter((word) => /^--(?!backups=|skip-hash-check)/u.test(word));
+  const command = etcdscopeCommand('rescue', ...flags, ...(base === undefined ? [] : [`--backups=${base}`]));
+  const from = base === undefined ? "this host's damaged files give" : "a backup with this host's WAL gives";
+  const quality = isExact ? '' : ` (${formatCount(counts.proven, 'key')} proven)`;
+  return [
+    cautionCheck(
+      `the snapshot alone has ${describeData(source)}, but ${from} ${describeData(own)}${quality}. For that, run: ${commandText(command, commandFlags)}`,
+    ),
+  ];
+}
