@@ -19,6 +19,7 @@ import { countPrefix, memoryOfKeys, startWithKeys } from './million-keys.js';
 import { openLargeFile } from './open-file.js';
 import { manyKeyRanges, oneKeyRanges } from './ranges.js';
 import { readAll } from './read-all.js';
+import { rescue } from './rescue.js';
 import { restore } from './restore.js';
 import { treeLive } from './tree-live.js';
 import { treeMemory } from './tree-memory.js';
@@ -54,6 +55,7 @@ const server: readonly Bench[] = [
   memoryOfKeys,
   startWithKeys,
   restore,
+  rescue,
   openLargeFile,
   clusterPuts,
   clusterReads,

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { cpuSeconds, memoryUse } from './process-usage.js';
+import { cpuSeconds, listDescendants, memoryUse } from './process-usage.js';
 
 const sampleEveryMs = 20;
 
@@ -14,24 +14,30 @@ export interface Run {
   readonly command: string;
   readonly args: readonly string[];
   readonly env?: NodeJS.ProcessEnv;
+  /** True to add the processes that it starts. */
+  readonly hasChildren?: boolean;
   /** Resolves when the work is done, for a program that continues. Otherwise the run ends with the program. */
   readonly untilDone?: (child: ChildProcess) => Promise<unknown>;
 }
 
 /** Runs a program, and ends it when its work is done. @throws Error if it fails */
-export async function measureRun({ command, args, env, untilDone }: Run): Promise<Usage> {
+export async function measureRun({ command, args, env, hasChildren, untilDone }: Run): Promise<Usage> {
   const started = performance.now();
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'ignore'], ...(env && { env }) });
   const exited = new Promise<number | null>((resolve) => child.once('exit', resolve));
   const pid = child.pid ?? 0;
-  let cpu = 0;
+  const cpu = new Map<number, number>();
   let residentBytes = 0;
   const sample = (): void => {
     try {
-      cpu = cpuSeconds(pid);
-      residentBytes = Math.max(residentBytes, memoryUse(pid).residentBytes);
+      const pids = [pid, ...(hasChildren === true ? listDescendants(pid) : [])];
+      for (const each of pids) {
+        cpu.set(each, cpuSeconds(each));
+      }
+      const bytes = pids.reduce((sum, each) => sum + memoryUse(each).residentBytes, 0);
+      residentBytes = Math.max(residentBytes, bytes);
     } catch {
-      // The process has ended. The `exit` event follows.
+      // A process has ended since it was listed.
     }
   };
   const timer = setInterval(sample, sampleEveryMs);
@@ -49,5 +55,9 @@ export async function measureRun({ command, args, env, untilDone }: Run): Promis
   if (code !== 0) {
     throw new Error(`${command} ended with ${String(code)}`);
   }
-  return { seconds, cpuSeconds: cpu, residentMegabytes: residentBytes / 1e6 };
+  return {
+    seconds,
+    cpuSeconds: [...cpu.values()].reduce((sum, each) => sum + each, 0),
+    residentMegabytes: residentBytes / 1e6,
+  };
 }

@@ -46,3 +46,9 @@ export function memoryUse(pid: number): MemoryUse {
     fileBytes: bytes('RssFile'),
   };
 }
+
+/** The processes below one, which their main threads have started (Linux). */
+export function listDescendants(pid: number): readonly number[] {
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/gu) ?? [];
+  return children.map(Number).flatMap((child) => [child, ...listDescendants(child)]);
+}

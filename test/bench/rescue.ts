@@ -1,0 +1,79 @@
+import { mkdtemp, open, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { findEtcd } from '../support/etcd/etcd-binaries.js';
+import { freePorts } from '../support/network/free-ports.js';
+import { bundle } from '../support/program/bundle.js';
+import type { Bench } from './bench.js';
+import { snapshotKeys, snapshotValueBytes, writeLargeSnapshot } from './support/large-snapshot.js';
+import { measureRun, type Usage } from './support/measure-run.js';
+import { median } from './support/statistics.js';
+
+const rounds = 3;
+const pageBytes = 4096;
+const leafFlag = 2;
+
+/** No base exists and the log is empty, so every page is salvaged, and the revision is raised. */
+export const rescue: Bench = {
+  name: 'rescue',
+  summary: `rescue of ${snapshotKeys.toLocaleString('en')} keys of ${snapshotValueBytes} bytes with a zeroed page, compared with etcdutl snapshot restore`,
+  async run(report) {
+    const etcdutl = findEtcd('3.6')?.etcdutl;
+    if (etcdutl === undefined) {
+      throw new Error('there is no etcdutl 3.6');
+    }
+    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-bench-'));
+    try {
+      const used = await measureRounds(etcdutl, directory);
+      const compare = (value: (usage: Usage) => number) =>
+        ({
+          ours: median(used.ours.map(value)),
+          peer: median(used.peer.map(value)),
+          peerName: 'etcdutl',
+          better: 'less',
+        }) as const;
+      report({ what: 'time', unit: 's', ...compare((usage) => usage.seconds), goal: { must: 3, aim: 2 } });
+      report({ what: 'CPU time', unit: 's', ...compare((usage) => usage.cpuSeconds) });
+      const memory = compare((usage) => usage.residentMegabytes);
+      report({ what: 'memory of all processes at its highest', unit: 'MB', ...memory, limit: 600 });
+    } finally {
+      await rm(directory, { recursive: true, force: true });
+    }
+  },
+};
+
+async function measureRounds(etcdutl: string, directory: string) {
+  const [snapshot, data] = [join(directory, 'snapshot.db'), join(directory, 'data')];
+  const [clientUrl, peerUrl] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+  const member = ['--data-dir', data, `--initial-advertise-peer-urls=${peerUrl}`];
+  const restoring = ['snapshot', 'restore', snapshot, ...member, `--initial-cluster=default=${peerUrl}`];
+  const rescuing = [bundle, 'rescue', ...member, `--endpoints=${clientUrl}`, '--yes'];
+  const env = { PATH: process.env['PATH'], HOME: directory, ETCDSCOPE_ROOT: directory };
+  await writeLargeSnapshot(snapshot);
+  const used = { ours: [] as Usage[], peer: [] as Usage[] };
+  for (let round = 0; round < rounds; round += 1) {
+    used.peer.push(await measureRun({ command: etcdutl, args: restoring }));
+    await zeroMiddleLeaf(join(data, 'member/snap/db'));
+    used.ours.push(await measureRun({ command: process.execPath, args: rescuing, env, hasChildren: true }));
+    await rm(data, { recursive: true });
+  }
+  return used;
+}
+
+async function zeroMiddleLeaf(path: string): Promise<void> {
+  const file = await open(path, 'r+');
+  try {
+    const page = Buffer.alloc(pageBytes);
+    let id = Math.floor((snapshotKeys * snapshotValueBytes) / pageBytes / 2);
+    while (
+      (await file.read(page, 0, pageBytes, id * pageBytes)).bytesRead > 0 &&
+      page.readUInt16LE(8) !== leafFlag
+    ) {
+      id += 1;
+    }
+    await file.write(page.fill(0), 0, pageBytes, id * pageBytes);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}
