@@ -8,6 +8,8 @@ export interface VolumeMount {
   /** Undefined for a volume that is no path of the host. */
   readonly outside: string | undefined;
   readonly isReadOnly: boolean;
+  /** True when the kubelet starts no container while `outside` is missing. */
+  readonly mustExist: boolean;
 }
 
 /** How a unit or a static pod starts a program. It can hold secrets. */

@@ -197,16 +197,23 @@ function listMounts(manifest: YamlValue, container: YamlValue): readonly VolumeM
   const volumes = new Map(
     itemsOf(findYamlValue(manifest, 'spec', 'volumes')).map((volume) => [
       textOf(findYamlValue(volume, 'name')),
-      textOf(findYamlValue(volume, 'hostPath', 'path')),
+      findYamlValue(volume, 'hostPath'),
     ]),
   );
   return itemsOf(findYamlValue(container, 'volumeMounts')).flatMap((mount) => {
     const inside = textOf(findYamlValue(mount, 'mountPath'));
-    const volume = volumes.get(textOf(findYamlValue(mount, 'name')));
+    const hostPath = volumes.get(textOf(findYamlValue(mount, 'name')));
+    const path = textOf(findYamlValue(hostPath, 'path'));
     const below = textOf(findYamlValue(mount, 'subPath'));
-    const outside = volume === undefined || below === undefined ? volume : `${volume}/${below}`;
     return inside === undefined
       ? []
-      : { inside, outside, isReadOnly: isTrue(findYamlValue(mount, 'readOnly')) };
+      : {
+          inside,
+          outside: path === undefined || below === undefined ? path : `${path}/${below}`,
+          isReadOnly: isTrue(findYamlValue(mount, 'readOnly')),
+          mustExist:
+            below === undefined &&
+            /^(?:File|Directory)$/u.test(textOf(findYamlValue(hostPath, 'type')) ?? ''),
+        };
   });
 }

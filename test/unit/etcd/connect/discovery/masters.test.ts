@@ -7,6 +7,7 @@ import { machineHostFiles } from '../../../../../source/etcd/connect/discovery/h
 import { createAuthority } from '../../../../support/etcd/certificates.js';
 import { kubeadmManifest, kubeadmUrls } from '../../../../support/hosts/host-tree.js';
 import { found, problems, search, settingsOf, tree } from '../../../../support/hosts/searching.js';
+import { examineHost } from '../../../../support/hosts/service-host.js';
 
 /** Real kinds of hosts, each with its special features. */
 
@@ -342,6 +343,7 @@ for (const [what, master] of Object.entries(masters)) {
     assert.equal(etcd?.installation.kind, master.installation);
     assert.equal(etcd?.quotaBytes, master.quotaBytes);
     assert.deepEqual(etcd?.metricsUrls, master.metricsUrls ?? []);
+    assert.deepEqual((await examineHost(machineHostFiles(host.root))).causes, []);
   });
 }
 

@@ -6,7 +6,7 @@ import { describeSetting } from '../sources.js';
 import { type FlagUrl, listListeners } from '../urls.js';
 import { type Authorities, checkAcceptance, type Identity, type Role } from './acceptance.js';
 import { describeReissue, describeRenewal } from './renewal.js';
-import { isTlsFile, parseKey, readChain, readTlsFile } from './tls-files.js';
+import { isTlsFile, parseAuthorities, parseChain, parseKey, readTlsFile } from './tls-files.js';
 
 export async function checkCertificates(member: Member): Promise<readonly Result[]> {
   return member.isLiteral
@@ -74,13 +74,17 @@ async function readIdentity(member: Member, prefix: string): Promise<Identity | 
   if (!isTlsFile(file)) {
     return { problem: file };
   }
-  const chain = await readChain(member, file);
+  const chain = parseChain(file);
   const [leaf] = chain;
   if (leaf === undefined) {
     return report(
       'certificate-file',
       `${file.path} holds no certificate`,
-      await describeReissue(member, flag, 'put the certificate back, in PEM format'),
+      await describeReissue(
+        member,
+        flag,
+        'put the certificate back, in PEM format without a byte-order mark',
+      ),
     );
   }
   if (!isTlsFile(keyFile)) {
@@ -108,7 +112,17 @@ async function readIdentity(member: Member, prefix: string): Promise<Identity | 
 
 async function readAuthorities(member: Member, flag: string): Promise<Authorities | Failure> {
   const file = await readTlsFile(member, flag);
-  return isTlsFile(file)
-    ? { path: file.path, certificates: await readChain(member, file) }
-    : { problem: file };
+  if (!isTlsFile(file)) {
+    return { problem: file };
+  }
+  const certificates = parseAuthorities(file);
+  return certificates === undefined
+    ? {
+        problem: configurationCause('certificate-file', {
+          title: `${file.path} holds more than certificates`,
+          evidence: `${describeSetting(member.sources, flag)}; one of its PEM blocks is a key, or is damaged`,
+          next: 'leave only the certificates of the CA in that file',
+        }),
+      }
+    : { path: file.path, certificates };
 }

@@ -1,9 +1,8 @@
 /** Reads the files of etcd's TLS settings as etcd does, and says why it could not. */
 
-import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto';
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { errorMessage } from '../../../../../../node-core/ports/error-message.js';
 import { errorCode } from '../../../../../base/files/error-code.js';
-import { readReadableCertificates } from '../../../../../etcd/connect/discovery/disk-certificates.js';
 import { findVolume, isWithin, lacksVolume, resolveLinks } from '../files/host-paths.js';
 import { describeDenial, describeUser, findDenial, findEtcdUser, read } from '../files/permissions.js';
 import type { Member } from '../member.js';
@@ -87,13 +86,33 @@ async function isLinkedOutOfVolumes(member: Member, inside: string): Promise<boo
   return !tops.some((top) => isWithin(target, top)) && lacksVolume(member, target);
 }
 
-export const readChain = ({ host }: Member, { path }: TlsFile): Promise<readonly X509Certificate[]> =>
-  readReadableCertificates(host, path);
+/** Go finds a PEM block only at the start of a line, so a byte-order mark hides the first one. */
+const listBlocks = ({ bytes }: TlsFile): readonly string[] =>
+  bytes.toString('latin1').match(/^-----BEGIN [^\n]*\n(?:(?!-----)[\s\S])*-----END .*/gmu) ?? [];
+
+function parseCertificate(block: string): X509Certificate | undefined {
+  try {
+    return new X509Certificate(block);
+  } catch {
+    return undefined;
+  }
+}
+
+/** The file of a certificate may also hold its key. */
+export const parseChain = (file: TlsFile): readonly X509Certificate[] =>
+  listBlocks(file).flatMap((block) => parseCertificate(block) ?? []);
+
+/** Undefined when a block is no certificate: etcd refuses such a CA file. */
+export function parseAuthorities(file: TlsFile): readonly X509Certificate[] | undefined {
+  const certificates = parseChain(file);
+  return certificates.length === listBlocks(file).length ? certificates : undefined;
+}
 
 /** Undefined for a file without a key, and for a key with a passphrase, which etcd cannot ask for. */
-export function parseKey({ bytes }: TlsFile): KeyObject | undefined {
+export function parseKey(file: TlsFile): KeyObject | undefined {
+  const block = listBlocks(file).find((each) => each.includes('PRIVATE KEY-----'));
   try {
-    return bytes.includes('ENCRYPTED') ? undefined : createPrivateKey(bytes);
+    return block === undefined || block.includes('ENCRYPTED') ? undefined : createPrivateKey(block);
   } catch {
     return undefined;
   }

@@ -115,6 +115,7 @@ export async function checkNamedFiles(member: Member): Promise<readonly Result[]
     view.root === '/' && program !== undefined && (await statOnHost(member, program)) === undefined;
   return [
     ...findMissingEnvironment(launch),
+    ...(await findMissingVolumes(member, launch)),
     ...(lacksProgram ? [reportMissingFile('its program', program, launch)] : []),
     ...(sources.configFile !== undefined &&
     launch.args.some((arg) => arg.endsWith(sources.configFile ?? '')) &&
@@ -128,6 +129,14 @@ export async function checkNamedFiles(member: Member): Promise<readonly Result[]
         ]
       : []),
   ];
+}
+
+async function findMissingVolumes(member: Member, launch: Launch): Promise<readonly Cause[]> {
+  const required = (launch.mounts ?? []).flatMap(({ outside, mustExist }) => (mustExist && outside) || []);
+  const stats = await Promise.all(required.map((path) => statOnHost(member, path)));
+  return required
+    .filter((_, index) => stats[index] === undefined)
+    .map((path) => reportMissingFile('the hostPath of a volume', path, launch));
 }
 
 /** Other units write the files in `/run` while the host boots. */

@@ -14,6 +14,8 @@ interface Format {
   readonly isValid: (value: string, isInFile: boolean) => boolean;
   /** Follows "it must be". */
   readonly expected: string;
+  /** Matches the versions that accept more. */
+  readonly except?: RegExp;
 }
 
 const goInteger = /^(?:0x[\da-f_]+|0o?[0-7_]*|0b[01_]+|[1-9][\d_]*)$/iu;
@@ -65,6 +67,18 @@ const formats: readonly Format[] = [
     expected: 'TLS1.2 or TLS1.3',
   },
   {
+    flags: /^log-level$/u,
+    isValid: (value) => /^(?:debug|info|warn|error|d?panic|fatal|)$/iu.test(value),
+    expected: 'debug, info, warn or error',
+  },
+  { flags: /^logger$/u, isValid: (value) => value === 'zap', expected: 'zap', except: /^3\.4\b/u },
+  {
+    flags: /^feature-gates$/u,
+    isValid: (value) =>
+      value.split(',').every((gate) => /^(?:\s*\w+\s*=\s*(?:[01tf]|true|false)\s*)?$/iu.test(gate)),
+    expected: 'a list of NAME=true or NAME=false',
+  },
+  {
     flags: /^cipher-suites$/u,
     isValid: (value) => value === '' || value.split(',').every((name) => /^TLS_\w+$/u.test(name)),
     expected: 'names such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, with commas and no blanks',
@@ -80,11 +94,24 @@ const formats: readonly Format[] = [
     expected: 'URLs with IP addresses: etcd does not listen on a host name',
   },
   {
+    flags: /^listen-.*-urls$/u,
+    isValid: (value) => parseUrls('', value).every(({ port }) => port <= 65_535),
+    expected: 'URLs with a port below 65536',
+  },
+  {
     flags: /^(?:advertise-client|initial-advertise-peer)-urls$/u,
     isValid: (value) => parseUrls('', value).every(({ host }) => host !== ''),
     expected: 'URLs with a host',
   },
 ];
+
+async function isRequired({ readVersion }: Member, { except }: Format): Promise<boolean> {
+  if (except === undefined) {
+    return true;
+  }
+  const version = await readVersion();
+  return version !== undefined && !except.test(version);
+}
 
 export async function checkValues(member: Member): Promise<readonly Result[]> {
   const { isLiteral, isManaged, settings, sources, launch, etcd } = member;
@@ -103,7 +130,7 @@ export async function checkValues(member: Member): Promise<readonly Result[]> {
       ({ flags, isValid }) =>
         value !== undefined && flags.test(stableName(flag)) && !isValid(value, isInFile),
     );
-    if (format !== undefined && (await isKnownFlag(member, flag))) {
+    if (format !== undefined && (await isKnownFlag(member, flag)) && (await isRequired(member, format))) {
       const shown = etcd.settings?.get(flag)?.slice(0, 200);
       results.push(
         configurationCause('invalid-flag', {

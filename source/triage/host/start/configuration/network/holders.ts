@@ -64,14 +64,15 @@ async function checkLockHolder(member: Member, pid: number): Promise<readonly Re
 }
 
 /** Recognizes the member's own etcd also before it has opened its data, and after the data was moved. */
-function isOwn({ etcd, launch }: Member, holder: HostProcess): boolean {
+function isOwn({ etcd, launch, view }: Member, holder: HostProcess): boolean {
   const { installation, dataDirectory } = etcd;
   if (installation.kind === 'service' && findUnit(holder) === `${installation.unit}.service`) {
     return true;
   }
-  // The path of the data differs between mount namespaces.
-  const args = launch?.args.filter((arg) => !arg.startsWith('--data-dir=')) ?? [];
-  const hasOwnArguments = args.length > 0 && args.every((arg) => holder.args.includes(arg));
+  // A process outside the host's root has that root in its paths.
+  const given = holder.args.map((arg) => arg.replace(`=${view.root}/`, '=/'));
+  const args = launch?.args ?? [];
+  const hasOwnArguments = args.length > 0 && args.every((arg) => given.includes(arg));
   const hasOwnData = holder.openFiles.some((path) => path.endsWith(`${databaseOf(dataDirectory)} (deleted)`));
   const isEtcd = holder.name === 'etcd';
   return (
