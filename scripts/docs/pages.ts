@@ -5,6 +5,7 @@ import { findingSections } from './findings.js';
 import { keyTables, nameTable } from './inspector.js';
 import { jsonSections } from './json/reference.js';
 import { kubernetesSections } from './kubernetes-findings.js';
+import { chineseMessageTables, messageTables } from './start-failures.js';
 
 const folder = path.join(import.meta.dirname, '../../docs');
 
@@ -15,6 +16,8 @@ const madeParts: Readonly<Record<string, Readonly<Record<string, () => string | 
   'json.md': { fields: jsonSections },
   'triage.md': { findings: findingSections },
   'kubernetes-triage.md': { findings: kubernetesSections },
+  'start-failures.md': messageTables,
+  'start-failures.zh-CN.md': chineseMessageTables,
   'server.md': { flags: serverFlags },
 };
 
