@@ -6,6 +6,7 @@ import type {
   SeenCluster,
 } from '../../source/triage/etcd/evidence.js';
 import type { RuleId } from '../../source/triage/etcd/finding.js';
+import type { LogEvidence } from '../../source/triage/etcd/log-evidence.js';
 import {
   calmHistory,
   clusterId,
@@ -153,6 +154,37 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
   ],
   backups: [withBackup(4, 3_600_000), withBackup(undefined, undefined), withBackup(0.04, 3_600_000)],
   fragmentation: [clusterOf([1, 2, 3].map((ordinal) => withStatus(ordinal, { dbSizeInUse: 120e6 })))],
+  'slow-requests': [
+    withHostLog({
+      slowRequests: {
+        source: 'the journal of etcd',
+        groups: [
+          {
+            request: 'range /registry/secrets/',
+            delay: 'size',
+            count: 42,
+            totalMs: 50_000,
+            longestMs: 2_400,
+            largestBytes: 63e6,
+            clients: ['10.0.0.5'],
+          },
+        ],
+        verySlow: { count: 42, minutes: 10 },
+        syncsMs: [],
+      },
+    }),
+  ],
+  'crash-loop': [true, false].map((hasServed) =>
+    withHostLog({
+      failedRuns: [3, 2, 1].map((ago) => ({
+        startMs: undefined,
+        endMs: probedAtMs - ago * fiveMinutesMs,
+        hasServed,
+        fatal: '"failed to commit tx: no space left on device"',
+        cause: 'its disk is full',
+      })),
+    }),
+  ),
   'member-count': [clusterOf(membersOf(4)), clusterOf([memberOf(1)])],
   metrics: [
     clusterOf([
@@ -348,4 +380,9 @@ function withDowngrade(storageVersion: string): ClusterEvidence {
 
 function withVersions(...versions: readonly string[]): ClusterEvidence {
   return clusterOf(versions.map((version, index) => withStatus(index + 1, { version })));
+}
+
+function withHostLog(log: Partial<LogEvidence>): ClusterEvidence {
+  const value = { failedRuns: [], restarts: undefined, slowRequests: undefined, ...log };
+  return clusterOf(membersOf(3), { host: hostOf(), hostLog: { value, readAtMs: probedAtMs } });
 }

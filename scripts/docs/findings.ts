@@ -75,6 +75,16 @@ const topics: Readonly<Record<RuleId, Topic>> = {
     about:
       'From the metrics. Warning if the p99 of WAL fsyncs (`etcd_disk_wal_fsync_duration_seconds`) is above 500 ms, or that of backend commits (`etcd_disk_backend_commit_duration_seconds`) above 250 ms. Critical if the p99 of fsyncs is above a second for at least four minutes. The last five minutes count; `etcdscope triage` sees only the time since the member was started, and watches for ten seconds when a write was slow just then.',
   },
+  'slow-requests': {
+    title: 'Slow requests',
+    about:
+      'From the last 10 minutes of the log of the member on this host, as far as they are in its last megabyte, or in the last 2,000 lines of its journal. A remark from 5 requests that etcd logged as slow, or from one of 500 ms. Warning from 20 requests of 500 ms in at least three different minutes, or from 200. The inspector reads the log once a minute. Without a log, nothing is said. [Slow requests](start-failures.md#slow-requests) says how the time is attributed.',
+  },
+  'crash-loop': {
+    title: 'Crash loops',
+    about:
+      'From the log of the member on this host, while it serves. A run has failed if it ends with a fatal line, or without having been asked to stop. Warning after three failures within an hour of runs that had served. Two failures within 24 hours, also of starts, are a remark. The kubelet keeps the log of only one earlier run: if that run failed within an hour of its start, the count is the kubelet’s count of all restarts. Without a log, nothing is said.',
+  },
   'open-files': {
     title: 'Open files',
     about: 'From the metrics. Warning from 80 % of the limit, critical from 95 %.',

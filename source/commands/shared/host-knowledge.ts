@@ -25,6 +25,8 @@ export function addHostKnowledge(
       ...(await readHost()),
       readDisks: (etcd) => readDisks(openHost(io), etcd),
       readIds: async (etcd) => (await import('../../triage/host/stored/ids.js')).readIds(openHost(io), etcd),
+      readLog: async (etcd) =>
+        (await import('../../triage/host/logs/recent-past.js')).readRecentPast(openHost(io), etcd, io.now()),
       findFormerMembers: async (etcd, listedUrls) =>
         (await loadFormerMembers()).findFormerMembers(openHost(io), etcd, listedUrls),
       readMembersBeforeRescue: async (etcd) =>

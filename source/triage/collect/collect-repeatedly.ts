@@ -4,6 +4,7 @@ import { findRespondingMembers } from '../etcd/responding-members.js';
 import { mayDiskBeSlow } from '../etcd/rules/disk-speed.js';
 import { hasStall } from '../etcd/rules/slow-members.js';
 import { collectEvidence } from './evidence.js';
+import { readHostLog } from './host-log.js';
 import { addHostReport, type ReadHost } from './host-report.js';
 import { MetricsReader } from './metrics-reader.js';
 import { type LatencyPorts, probeLatency } from './probe-latency.js';
@@ -42,6 +43,7 @@ export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<Clus
   if (findRespondingMembers(evidence).length === 0 && (findDownMember(evidence)?.causes.length ?? 0) > 0) {
     return evidence;
   }
+  const readingLog = readHostLog(evidence, undefined, ports.readHost);
   const metrics = new MetricsReader(ports);
   // Not during a probe: a member that collects its metrics responds more slowly.
   await metrics.addMetrics(evidence);
@@ -60,7 +62,7 @@ export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<Clus
     latencyRounds = [...latencyRounds, ...(await probeLatency(ports, evidence, stallWatchMs))];
     evidence = await collectOnce(evidence);
   }
-  evidence = { ...evidence, latencyRounds };
+  evidence = { ...evidence, latencyRounds, hostLog: await readingLog };
   const complete = await metrics.addMetrics(evidence, { isNow: true });
   if (ports.signal.aborted || !mayDiskBeSlow(complete)) {
     return complete;

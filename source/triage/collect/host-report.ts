@@ -8,6 +8,7 @@ import type {
   MemberStatus,
 } from '../etcd/evidence.js';
 import { addHostQuota, findMemberOnHost, plainUrl } from '../etcd/host.js';
+import type { LogEvidence } from '../etcd/log-evidence.js';
 import { findRescuedRevision } from '../etcd/rescued-cluster.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
 import { addOwnFailure } from './peer-contact.js';
@@ -32,6 +33,8 @@ export interface HostReport {
   readonly readDisks?: (etcd: HostEtcd) => Promise<HostEvidence['disks']>;
   /** Reads the ids at the head of the member's log. Never rejects. */
   readonly readIds?: (etcd: HostEtcd) => Promise<Pick<MemberStatus, 'clusterId' | 'memberId'> | undefined>;
+  /** Reads the crashes and the slow requests in the log of a member that serves. */
+  readonly readLog?: (etcd: HostEtcd) => Promise<LogEvidence | undefined>;
 }
 
 export interface ExaminationTask {

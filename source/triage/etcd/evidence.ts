@@ -2,6 +2,7 @@ import type { FreeSpace } from '../../base/files/free-space.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMember, MemberSource, StoredCluster } from '../../etcd/distributions/known-members.js';
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
+import type { LogEvidence } from './log-evidence.js';
 import type { StartEvidence } from './start/cause.js';
 
 /**
@@ -54,6 +55,8 @@ export interface ClusterEvidence {
   readonly host?: HostEvidence | undefined;
   /** Why this host's member does not serve. Undefined while it does, and where nobody asks for the cause. */
   readonly start?: StartEvidence | undefined;
+  /** The log of this host's member. The value is undefined when it could not be read. */
+  readonly hostLog?: { readonly value: LogEvidence | undefined; readonly readAtMs: number } | undefined;
   /** The cluster that the same members had earlier. Undefined when there was none. */
   readonly seenBefore?: SeenCluster | undefined;
   /** The directories on this host that are known to get backups of the cluster. */

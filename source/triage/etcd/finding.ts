@@ -21,6 +21,8 @@ export type RuleId =
   | 'raft-lag'
   | 'apply-lag'
   | 'response-times'
+  | 'slow-requests'
+  | 'crash-loop'
   | 'disk-space'
   | 'disk-speed'
   | 'peer-speed'

@@ -45,6 +45,12 @@ export function findMemberOnHost({
   return candidates.find(({ length }) => length === 1)?.[0];
 }
 
+/** The member on this host, if it has returned its status. */
+export function findServingOnHost(evidence: ClusterEvidence): MemberEvidence | undefined {
+  const member = findMemberOnHost(evidence);
+  return member?.status.known === true ? member : undefined;
+}
+
 /**
  * The etcd on this host, if it belongs to this cluster. The other members are assumed to be installed and set
  * up in the same way.

@@ -7,6 +7,7 @@ import { judgeAlarms } from './rules/alarms.js';
 import { judgeBackups } from './rules/backups.js';
 import { judgeCertificateFiles } from './rules/certificate-files.js';
 import { judgeCertificates } from './rules/certificates.js';
+import { judgeCrashLoop } from './rules/crash-loop.js';
 import { judgeData } from './rules/data.js';
 import { judgeDiskSpace } from './rules/disk-space.js';
 import { judgeDiskSpeed } from './rules/disk-speed.js';
@@ -23,6 +24,7 @@ import { judgeProposals } from './rules/proposals.js';
 import { judgeMemberCount, judgeQuorum } from './rules/quorum.js';
 import { judgeSameCluster } from './rules/same-cluster.js';
 import { judgeSlowMembers } from './rules/slow-members.js';
+import { judgeSlowRequests } from './rules/slow-requests.js';
 import { judgeStartFailure } from './rules/start-failure.js';
 import { judgeFragmentation, judgeQuota } from './rules/storage.js';
 import { judgeVersions } from './rules/versions.js';
@@ -46,10 +48,12 @@ const rules: Readonly<Record<RuleId, Rule>> = {
   'member-answers': judgeMemberResponses,
   endpoints: judgeEndpoints,
   'peer-connections': judgePeerConnections,
+  'crash-loop': judgeCrashLoop,
   'raft-lag': judgeRaftLag,
   'apply-lag': judgeApplyLag,
   'response-times': judgeSlowMembers,
   'disk-speed': judgeDiskSpeed,
+  'slow-requests': judgeSlowRequests,
   'open-files': judgeOpenFiles,
   quota: judgeQuota,
   certificates: judgeCertificates,

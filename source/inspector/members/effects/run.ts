@@ -1,6 +1,7 @@
 /** Collects evidence about the cluster, for Members and Triage. */
 
 import { collectEvidence } from '../../../triage/collect/evidence.js';
+import { readHostLog } from '../../../triage/collect/host-log.js';
 import { addHostReport } from '../../../triage/collect/host-report.js';
 import { MetricsReader } from '../../../triage/collect/metrics-reader.js';
 import { addStartEvidence } from '../../../triage/collect/start-evidence.js';
@@ -39,8 +40,10 @@ export const runMembersEffect: RunEffect<MembersEffect, MembersEvent, Services> 
     // A file that is shown in place of a cluster has no host to read.
     const recalled = services.readHost === undefined ? withHost : await localEvidence(services).add(withHost);
     const all = await addMetrics(recalled, services, rereadsCertificates);
+    // The first probe does not wait for the log.
+    const hostLog = previous && (await readHostLog(all, known?.hostLog, services.readHost));
     if (!services.signal.aborted) {
-      dispatch({ type: 'probed', evidence: all, nowMs: services.nowMs() });
+      dispatch({ type: 'probed', evidence: { ...all, hostLog }, nowMs: services.nowMs() });
     }
   }
 };

@@ -24,7 +24,7 @@ export function describeLastRun(runs: readonly Run[]): LastRun | undefined {
 }
 
 /** The count of the kubelet or of systemd. It includes runs whose logs are gone. */
-export function countRestarts(runs: readonly Run[]): number | undefined {
+function countRestarts(runs: readonly Run[]): number | undefined {
   const counted = runs
     .slice(-2)
     .flatMap(({ entries }) => entries.filter(({ kind }) => kind === 'systemd'))

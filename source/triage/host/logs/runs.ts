@@ -7,7 +7,7 @@ export interface Run extends Omit<LogPart, 'lines'> {
   readonly entries: readonly Entry[];
   /** The line with which it failed. A panic during a requested stop is no failure. */
   readonly fatal: Entry | undefined;
-  /** Also true for a run whose beginning was not read, unless it still waits for its cluster. */
+  /** Also true for a run whose beginning was not read or not logged, unless it still waits for its cluster. */
   readonly hasServed: boolean;
   /** True when it was asked to stop. */
   readonly isStopped: boolean;
@@ -83,12 +83,14 @@ function splitAtStarts(entries: readonly Entry[]): readonly (readonly Entry[])[]
 function describeRun(part: Omit<LogPart, 'lines'>, entries: readonly Entry[]): Run {
   const stop = entries.findIndex(isStop);
   const served = entries.findLastIndex(isServing);
-  const isLong = part.isCut && !entries.some(isStart) && !entries.some(isWaiting);
+  const fatal = findFatal(entries.slice(served + 1, stop < 0 ? undefined : stop));
+  const isMarkMissing =
+    (part.isCut && !entries.some(isStart)) || (part.isQuiet === true && fatal === undefined);
   return {
     ...part,
     entries,
-    fatal: findFatal(entries.slice(served + 1, stop < 0 ? undefined : stop)),
-    hasServed: served >= 0 || isLong,
+    fatal,
+    hasServed: served >= 0 || (isMarkMissing && !entries.some(isWaiting)),
     isStopped: stop >= 0,
     startMs: entries.find(({ atMs }) => atMs !== undefined)?.atMs,
     endMs: entries.findLast(({ kind }) => kind !== 'systemd' && kind !== 'other')?.atMs,

@@ -11,8 +11,14 @@ import { readPodLog } from './pod-log.js';
 const timeoutMs = 5_000;
 
 /** Reads etcd's own log from where this installation keeps it. Never rejects. */
-export function readEtcdLog(host: HostFiles, etcd: HostEtcd): Promise<Log> {
-  return waitAtMost(readLog(host, etcd), { parts: [], problem: 'reading it takes too long' }, timeoutMs);
+export async function readEtcdLog(host: HostFiles, etcd: HostEtcd): Promise<Log> {
+  const log = await waitAtMost(
+    readLog(host, etcd),
+    { parts: [], problem: 'reading it takes too long' },
+    timeoutMs,
+  );
+  const isQuiet = /^(?:warn|error|panic|fatal)$/u.test(etcd.settings?.get('log-level') ?? '');
+  return { ...log, parts: log.parts.map((part) => ({ ...part, isQuiet })) };
 }
 
 /** The unit of the process that etcd runs in. Undefined for a container. */

@@ -18,6 +18,8 @@ export interface LogPart {
   readonly lines: readonly LogLine[];
   /** True when earlier lines were not read. */
   readonly isCut: boolean;
+  /** True when `--log-level` hides the lines that mark a start, a stop, and that etcd serves. */
+  readonly isQuiet?: boolean;
   /** The number of restarts before it, as the kubelet counts them. */
   readonly restarts?: number;
 }

@@ -1,0 +1,23 @@
+import type { ClusterEvidence } from '../etcd/evidence.js';
+import { findServingOnHost } from '../etcd/host.js';
+import type { ReadHost } from './host-report.js';
+
+const ageMaxMs = 60_000;
+
+/** Reads the log of this host's member while it serves, at most once a minute. Never rejects. */
+export async function readHostLog(
+  evidence: ClusterEvidence,
+  before: ClusterEvidence['hostLog'],
+  read: ReadHost | undefined,
+): Promise<ClusterEvidence['hostLog']> {
+  const { host, probedAtMs } = evidence;
+  const etcd = host?.etcd;
+  if (read === undefined || etcd === undefined || findServingOnHost(evidence) === undefined) {
+    return undefined;
+  }
+  if (before !== undefined && probedAtMs - before.readAtMs < ageMaxMs) {
+    return before;
+  }
+  const reading = read().then(({ readLog }) => readLog?.(etcd));
+  return { value: await reading.catch(() => undefined), readAtMs: probedAtMs };
+}

@@ -1,0 +1,51 @@
+/** What the log of this host's member says about its recent past, while it serves. All text is safe, and has no values. */
+export interface LogEvidence {
+  /** The runs of the last `failureWindowMs` that ended without being asked to, the oldest first. */
+  readonly failedRuns: readonly FailedRun[];
+  /** The kubelet's count of restarts. Only set when it has removed logs, and all earlier runs that are left failed. */
+  readonly restarts: number | undefined;
+  /** Undefined when no request of the last `slowWindowMs` was slow. */
+  readonly slowRequests: SlowRequests | undefined;
+}
+
+export const failureWindowMs = 24 * 3_600_000;
+export const slowWindowMs = 10 * 60_000;
+/** etcd logs requests from 100 ms on, and healthy clusters have those. This is slow enough for clients to notice. */
+export const verySlowMs = 500;
+
+export interface FailedRun {
+  /** Wall times. The start is undefined when that part of the log was not read. */
+  readonly startMs: number | undefined;
+  readonly endMs: number;
+  readonly hasServed: boolean;
+  /** The fatal line with its place and time. Undefined when the run was killed. */
+  readonly fatal: string | undefined;
+  /** The title of the cause, if the line is known. */
+  readonly cause: string | undefined;
+}
+
+/** Where the time of a request went. `agreement` is the wait for a quorum of members. */
+export type Delay = 'disk' | 'agreement' | 'size' | 'unknown';
+
+export interface SlowRequests {
+  readonly source: string;
+  /** By their total time, the largest first. */
+  readonly groups: readonly SlowGroup[];
+  /** The requests that took `verySlowMs` or longer, and the number of different minutes in which they ended. */
+  readonly verySlow: { readonly count: number; readonly minutes: number };
+  /** The durations of WAL syncs that took over a second. */
+  readonly syncsMs: readonly number[];
+}
+
+/** Slow requests of one kind, prefix and delay. */
+export interface SlowGroup {
+  /** Such as `range /registry/pods/`. */
+  readonly request: string;
+  readonly delay: Delay;
+  readonly count: number;
+  readonly totalMs: number;
+  readonly longestMs: number;
+  readonly largestBytes: number;
+  /** Addresses without ports, the most frequent first. etcd logs them from 300 ms on. */
+  readonly clients: readonly string[];
+}

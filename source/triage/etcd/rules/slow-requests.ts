@@ -1,0 +1,88 @@
+import {
+  byteSize,
+  duration,
+  formatCount,
+  formatNumber,
+  minuteMs,
+  percent,
+} from '../../../base/text/quantities.js';
+import type { ClusterEvidence } from '../evidence.js';
+import type { Verdict } from '../finding.js';
+import { findServingOnHost } from '../host.js';
+import { type Delay, type SlowGroup, type SlowRequests, slowWindowMs } from '../log-evidence.js';
+import { memberLabel } from '../responding-members.js';
+
+const groupsShown = 3;
+
+const delays: Readonly<Record<Delay, { readonly name: string; readonly next: string }>> = {
+  disk: {
+    name: 'the disk',
+    next: 'find what else uses the disk of its data directory (iostat -x 1), or give etcd a faster disk of its own',
+  },
+  agreement: {
+    name: 'agreement among the members',
+    next: 'check the disks of all members, and the network between them. These requests only waited, and are not the cause',
+  },
+  size: {
+    name: 'large responses',
+    next: 'let those clients read in pages or from a cache, or remove keys that are not needed under those prefixes',
+  },
+  unknown: {
+    name: 'a step that the log does not name',
+    next: 'check the CPU and the disk of this host: top, iostat -x 1',
+  },
+};
+
+/** Judges the slow requests in the log of this host's member. One burst, as in an election, is only a remark. */
+export function judgeSlowRequests(evidence: ClusterEvidence): readonly Verdict[] {
+  const [member, slow] = [findServingOnHost(evidence), evidence.hostLog?.value?.slowRequests];
+  if (member === undefined || slow === undefined) {
+    return [];
+  }
+  const { groups, verySlow } = slow;
+  const count = sum(groups, (group) => group.count);
+  if (count < 5 && verySlow.count === 0) {
+    return [];
+  }
+  const timeOf = (delay: Delay): number =>
+    sum(groups, (group) => (group.delay === delay ? group.totalMs : 0));
+  const [main = 'unknown'] = (Object.keys(delays) as Delay[]).toSorted(
+    (one, other) => timeOf(other) - timeOf(one),
+  );
+  const share = percent(timeOf(main) / sum(groups, ({ totalMs }) => totalMs));
+  const name = memberLabel(member);
+  return [
+    {
+      severity: (verySlow.count >= 20 && verySlow.minutes >= 3) || verySlow.count >= 200 ? 'warning' : 'ok',
+      subject: name,
+      title: `${name} logged ${formatCount(count, 'slow request')} in the last ${slowWindowMs / minuteMs} minutes`,
+      why: `${share} of their time went to ${delays[main].name}`,
+      evidence: describeRequests(slow),
+      next: delays[main].next,
+    },
+  ];
+}
+
+const sum = (groups: readonly SlowGroup[], figure: (group: SlowGroup) => number): number =>
+  groups.reduce((total, group) => total + figure(group), 0);
+
+function describeRequests({ groups, syncsMs, source }: SlowRequests): string {
+  const others = sum(groups.slice(groupsShown), ({ count }) => count);
+  const parts = [
+    ...groups.slice(0, groupsShown).map(describeGroup),
+    ...(others === 0 ? [] : [formatCount(others, 'other')]),
+    ...(syncsMs.length === 0
+      ? []
+      : [`${formatCount(syncsMs.length, 'slow fdatasync')}, up to ${duration(Math.max(...syncsMs))}`]),
+  ];
+  return `${parts.join('; ')} (${source})`;
+}
+
+/** `12 × range /registry/pods/ from 10.0.0.5, up to 1.2 s (size: 63.0 MB)` */
+function describeGroup({ request, delay, count, longestMs, largestBytes, clients }: SlowGroup): string {
+  const more = clients.length > 2 ? ` and ${clients.length - 2} more` : '';
+  const from = clients.length === 0 ? '' : ` from ${clients.slice(0, 2).join(', ')}${more}`;
+  const reason =
+    delay === 'unknown' ? '' : ` (${delay === 'size' ? `size: ${byteSize(largestBytes)}` : delay})`;
+  return `${formatNumber(count)} × ${request}${from}, up to ${duration(longestMs)}${reason}`;
+}

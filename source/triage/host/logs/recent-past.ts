@@ -1,0 +1,47 @@
+import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { type FailedRun, failureWindowMs, type LogEvidence, slowWindowMs } from '../../etcd/log-evidence.js';
+import { explainFailure } from './etcd-causes.js';
+import { readEtcdLog } from './read/etcd-log.js';
+import { findRuns, type Run } from './runs.js';
+import { sumUpSlowRequests } from './slow/slow-requests.js';
+
+/** Reads the crashes and the slow requests of a member that serves. Undefined when no log can be read. */
+export async function readRecentPast(
+  host: HostFiles,
+  etcd: HostEtcd,
+  nowMs: number,
+): Promise<LogEvidence | undefined> {
+  const runs = findRuns(await readEtcdLog(host, etcd));
+  const last = runs.at(-1);
+  if (last === undefined) {
+    return undefined;
+  }
+  const ofPod = runs.filter((run) => run.pod === last.pod && run !== last);
+  const areLogsRemoved = (ofPod[0]?.restarts ?? 0) > 0;
+  const recent = last.entries.filter(({ atMs = 0 }) => nowMs - atMs < slowWindowMs);
+  return {
+    failedRuns: runs
+      .filter((run) => (run !== last || run.fatal !== undefined) && hasFailed(run))
+      .filter(({ endMs = 0 }) => nowMs - endMs < failureWindowMs)
+      .map(describeRun),
+    restarts: areLogsRemoved && ofPod.every(hasFailed) ? last.restarts : undefined,
+    slowRequests: sumUpSlowRequests(last.source, recent),
+  };
+}
+
+/** Without its lines of level info, a run that was stopped looks like one that was killed. */
+const hasFailed = ({ fatal, isStopped, isQuiet }: Run): boolean =>
+  fatal !== undefined || (!isStopped && !isQuiet);
+
+function describeRun(run: Run): FailedRun {
+  const { fatal, isCut, startMs, endMs = 0, hasServed } = run;
+  const cause = fatal && explainFailure(run, fatal);
+  return {
+    startMs: isCut ? undefined : startMs,
+    endMs: fatal?.atMs ?? endMs,
+    hasServed,
+    fatal: cause?.evidence,
+    cause: cause?.concerns === 'unknown' ? undefined : cause?.title,
+  };
+}
