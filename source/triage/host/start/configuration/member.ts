@@ -53,6 +53,7 @@ export async function readMember(host: HostFiles, etcd: HostEtcd, nowMs: number)
     found !== undefined &&
     (sources.configFile !== undefined || (setup.launch?.isLiteral ?? true));
   const walDirectory = etcd.walDirectory ?? (dataDirectory && posix.join(dataDirectory, 'member/wal'));
+  const view = await readHostView(host, dataDirectory);
   return {
     ...setup,
     host,
@@ -63,10 +64,11 @@ export async function readMember(host: HostFiles, etcd: HostEtcd, nowMs: number)
     isLiteral,
     isComplete:
       isLiteral &&
+      view.hasAllFiles &&
       (setup.launch !== undefined || sources.configFile !== undefined) &&
       !setup.launch?.missingFiles.length,
     walDirectory,
-    view: await readHostView(host, dataDirectory),
+    view,
     hasWal: walDirectory === undefined ? undefined : await hasWal(host, walDirectory),
     readVersion: once(() => readVersion(host, setup.launch)),
     readStored: once(() => readHostData(host, etcd).then((data) => (data.known ? data.value : undefined))),

@@ -15,7 +15,8 @@ const authority = await createAuthority();
 after(authority.remove);
 const hosts = ['localhost', '127.0.0.1', '10.0.0.1'];
 const server = await authority.issue({ commonName: 'server', hosts });
-const client = await authority.issue({ commonName: 'client' });
+// The hard way has one certificate for both.
+const client = await authority.issue({ commonName: 'client', hosts });
 const gibibyte = 1024 ** 3;
 
 interface Master {

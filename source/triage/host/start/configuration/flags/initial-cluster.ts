@@ -10,12 +10,12 @@ const defaultPeerUrl = 'http://localhost:2380';
 
 /** etcd reads `--initial-cluster` only at the first start of a member, when it has no WAL. */
 export function checkInitialCluster(member: Member): readonly Cause[] {
-  const { settings, sources, hasWal, isComplete, view } = member;
+  const { settings, sources, hasWal, isComplete } = member;
   const text = settings.get(flag);
   const usesDiscovery = ['discovery', 'discovery-srv', 'discovery-endpoints'].some((name) =>
     settings.get(name),
   );
-  if (hasWal !== false || !isComplete || !view.hasAllFiles || !text || usesDiscovery) {
+  if (hasWal !== false || !isComplete || !text || usesDiscovery) {
     return [];
   }
   const report = (title: string, next: string, ...others: readonly string[]) => [
