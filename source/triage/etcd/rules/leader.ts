@@ -133,9 +133,8 @@ export function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdic
   const { history, probedAtMs } = evidence;
   const counted = probedAtMs - history.sinceMs < windowMs ? findElectionCount(evidence) : undefined;
   if (history.probes < 2 && counted === undefined) {
-    return [
-      reportUnknown('leader stability', 'elections show only over several probes', 'keep the inspector open'),
-    ];
+    const next = findRespondingMembers(evidence).length === 0 ? '' : 'keep the inspector open';
+    return [reportUnknown('leader stability', 'elections show only over several probes', next)];
   }
   const all = history.leaderChanges.filter(({ atMs }) => probedAtMs - atMs <= windowMs);
   const recent = all.filter((change) => !hasKnownCause(evidence, change));
