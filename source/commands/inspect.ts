@@ -36,7 +36,7 @@ export const inspectCommand: Command = {
 async function findAndInspect(invocation: Invocation): Promise<number> {
   const file = findGivenFile(invocation);
   return file === undefined
-    ? inspectTarget(await findCluster(invocation), invocation)
+    ? inspectTarget(await findCluster({ ...invocation, isDiagnosis: canDraw(invocation.io) }), invocation)
     : inspectPath(file, invocation, { acceptsDamage: false });
 }
 

@@ -90,7 +90,9 @@ async function runTriage(invocation: Invocation): Promise<number> {
   const name = flags.get('report');
   try {
     const files = typeof name === 'string' ? await chooseFiles(name, flags.has('yes'), io) : undefined;
-    return await withClient(invocation, (client, target) => showTriage(client, target, invocation, files));
+    return await withClient({ ...invocation, isDiagnosis: true }, (client, target) =>
+      showTriage(client, target, invocation, files),
+    );
   } catch (error) {
     if (error instanceof UsageError || findLostOutput(io) !== undefined) {
       throw error;

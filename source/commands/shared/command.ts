@@ -47,6 +47,8 @@ export interface Invocation {
   /** The arguments after the command's name, unparsed, for commands that take another program's flags. */
   readonly rest: readonly string[];
   readonly io: CommandIo;
+  /** True if the command says why etcd does not start, and so also runs where that fault prevents a connection. */
+  readonly isDiagnosis?: boolean;
 }
 
 export interface Example {

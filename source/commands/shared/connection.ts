@@ -19,7 +19,7 @@ import { clusterName } from './cluster-name.js';
 import { type CommandIo, type Invocation, UsageError } from './command.js';
 import { commandFlagsOf } from './command-flags.js';
 import { fileFlag } from './file-flag.js';
-import { addHostKnowledge, openHost } from './host-knowledge.js';
+import { addHostKnowledge, hasStartFault, openHost } from './host-knowledge.js';
 import { createPrinter } from './output/printer.js';
 import { linesText } from './output/write.js';
 import { acceptsConnections, probeLoopback } from './reachability.js';
@@ -154,7 +154,7 @@ async function resolveTarget(invocation: Invocation): Promise<ConnectionTarget> 
   };
 }
 
-function resolveInvocation({ flags, io }: Invocation): Promise<Resolved> {
+function resolveInvocation({ flags, io, isDiagnosis }: Invocation): Promise<Resolved> {
   const context = flags.get('context');
   return resolveConnection({
     flags,
@@ -165,6 +165,7 @@ function resolveInvocation({ flags, io }: Invocation): Promise<Resolved> {
     readContexts: () => readContexts(contextsPath(io.env, userHome())),
     probeLoopback,
     acceptsConnections,
+    hasStartFault: isDiagnosis === true ? (etcd) => hasStartFault(etcd, io) : undefined,
   });
 }
 

@@ -45,6 +45,13 @@ export function addHostKnowledge(
   };
 }
 
+export async function hasStartFault(etcd: HostEtcd | undefined, io: HostIo): Promise<boolean> {
+  const { examineConfiguration } = await import(
+    '../../triage/host/start/configuration/examine-configuration.js'
+  );
+  return (await examineConfiguration(openHost(io), etcd, { nowMs: io.now() })).causes.length > 0;
+}
+
 export const openHost = ({ env }: HostIo) => machineHostFiles(env['ETCDSCOPE_ROOT'] || '/');
 
 /** The readers of etcd's files are loaded only when this host's member does not serve. */

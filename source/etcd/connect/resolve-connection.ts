@@ -35,6 +35,11 @@ export interface ResolveInputs {
   readonly probeLoopback: () => Promise<LoopbackState>;
   /** Returns true when the endpoint accepts connections. Tries for a moment. */
   readonly acceptsConnections: (endpoint: string) => Promise<boolean>;
+  /**
+   * Given by commands that diagnose: returns true if this host's files show why etcd does not start. The same fault
+   * may leave no certificate or address to connect with, and is then no reason to refuse the command.
+   */
+  readonly hasStartFault?: ((etcd: HostEtcd | undefined) => Promise<boolean>) | undefined;
 }
 
 /** The facts in this host's files about its etcd. */
@@ -173,6 +178,10 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   }
   const wantsTls = isGiven('cacert', 'cert', 'insecure-skip-tls-verify', 'tls-server-name');
   const state = await inputs.probeLoopback();
+  const unusable = state === 'silence' ? await resolveUnusable(discovery, inputs) : undefined;
+  if (unusable !== undefined) {
+    return { ...found, ownMember: discovery.etcd, ...unusable };
+  }
   if (state !== (wantsTls ? 'tls' : 'plain')) {
     throw new ConnectionError(describeNothingFound(discovery, describeLoopbackProblem(state)));
   }
@@ -180,6 +189,26 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   const ground: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };
   const notes = [...listObstacles(discovery), `found an etcd that responds at ${endpoint}`];
   return { ...found, ground, source: 'loopback', notes, otherMembers: [] };
+}
+
+/** Returns the endpoint of a member that is down, and whose files give no connection, without certificates. */
+async function resolveUnusable(
+  discovery: Discovery,
+  { acceptsConnections, hasStartFault }: ResolveInputs,
+): Promise<Pick<Resolved, 'ground' | 'source' | 'notes'> | undefined> {
+  const source = discovery.attempts.find(({ isThere }) => isThere)?.source;
+  const endpoint = discovery.etcd?.clientUrls[0] ?? `https://${loopback}`;
+  if (
+    source === undefined ||
+    (await acceptsConnections(endpoint)) ||
+    !(await hasStartFault?.(discovery.etcd))
+  ) {
+    return undefined;
+  }
+  const notes = [
+    `found ${source}, whose files give no connection; once they are corrected, run etcdscope again`,
+  ];
+  return { ground: { source, values: new Map([['endpoints', endpoint]]) }, source, notes };
 }
 
 /**

@@ -21,7 +21,7 @@ export interface HostReport {
   /** Reads the member's data directory, and checks its port. Never rejects. */
   readonly examine?: (etcd: HostEtcd) => Promise<Pick<HostEvidence, 'stored' | 'isListening'>>;
   /** Finds out why the member does not start. Never rejects. */
-  readonly examineStart?: (etcd: HostEtcd, task: ExaminationTask) => Promise<ExaminedStart>;
+  readonly examineStart?: (etcd: HostEtcd | undefined, task: ExaminationTask) => Promise<ExaminedStart>;
   /** Asks the configured members that are not at these peer URLs. Never rejects. */
   readonly findFormerMembers?: (
     etcd: HostEtcd,

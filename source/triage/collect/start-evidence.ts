@@ -1,5 +1,6 @@
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { findHostEtcd } from '../etcd/host.js';
+import { findRespondingMembers } from '../etcd/responding-members.js';
 import type { ExaminationTask, ReadHost } from './host-report.js';
 
 /**
@@ -14,8 +15,12 @@ export async function addStartEvidence(
 ): Promise<ClusterEvidence> {
   const { host } = evidence;
   const etcd = findHostEtcd(evidence);
-  // The data directory is read exactly while the member does not serve.
-  if (etcd === undefined || host?.stored === undefined || read === undefined) {
+  // The data directory is read exactly while the member does not serve. A manifest that cannot be parsed names no member.
+  const isDown =
+    etcd === undefined
+      ? host?.isSource === true && findRespondingMembers(evidence).length === 0
+      : host?.stored !== undefined;
+  if (host === undefined || !isDown || read === undefined) {
     return evidence;
   }
   const before = previous?.start;

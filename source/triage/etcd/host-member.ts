@@ -4,7 +4,7 @@ import { formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { serviceControl } from '../../etcd/distributions/service-control.js';
-import type { ClusterEvidence, MemberEvidence } from './evidence.js';
+import type { ClusterEvidence, MemberEvidence, ProbeFailure } from './evidence.js';
 import { findHostEtcd, findMemberOnHost } from './host.js';
 import { findRescuedRevision } from './rescued-cluster.js';
 import { describeMissingResponse, findVoters, mayBeHealthy } from './responding-members.js';
@@ -36,7 +36,7 @@ export function findDownMember(evidence: ClusterEvidence): DownMember | undefine
   const isDown =
     member === undefined
       ? !isListening || data === 'other-cluster' || data === 'unlisted'
-      : !member.status.known && !mayBeHealthy(member.status.why);
+      : !member.status.known && (!mayBeHealthy(member.status.why) || isClosed(evidence, member.status.why));
   if (!isDown) {
     return undefined;
   }
@@ -52,6 +52,10 @@ export function isAlone(evidence: ClusterEvidence, { member }: DownMember): bool
   const isListComplete = evidence.knownFrom.includes('cluster') || evidence.knownFrom.includes('data');
   return isListComplete && findVoters(evidence).every((voter) => voter === member);
 }
+
+/** True for a member that was not probed, because its advertised URL is outdated, and whose own port is closed. */
+const isClosed = ({ host }: ClusterEvidence, { reason }: ProbeFailure): boolean =>
+  reason === 'not-asked' && host?.isSource === true && host.isListening === false;
 
 function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefined): DataState {
   const { host, membership, members, clusterId } = evidence;

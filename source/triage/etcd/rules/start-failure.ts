@@ -4,7 +4,7 @@ import { formatCount } from '../../../base/text/quantities.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import { isManagedByDistribution } from '../../../etcd/distributions/procedures/procedure.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict } from '../finding.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf, findMemberOnHost } from '../host.js';
 import { type DownMember, findDownMember, isAlone, isDamaged, listStartCommands } from '../host-member.js';
 import { memberLabel } from '../responding-members.js';
@@ -29,7 +29,7 @@ export function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict[]
   }
   const down = findDownMember(evidence);
   if (down === undefined) {
-    return judgeLeaderless(evidence, start);
+    return judgeConfiguration(evidence, start);
   }
   const { causes } = down;
   const name = nameOf(down);
@@ -37,7 +37,12 @@ export function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict[]
     return [
       start.unchecked.length === 0
         ? reportOk(`no fault in the log, data and configuration of ${name}`, name)
-        : reportUnknown(`why ${name} does not serve`, start.unchecked.join('; '), '', name),
+        : reportUnknown(
+            `why ${name} does not serve`,
+            `no cause was found. Not checked: ${start.unchecked.join('; ')}`,
+            '',
+            name,
+          ),
     ];
   }
   return causes.map((cause, index): Verdict => {
@@ -60,28 +65,30 @@ export function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict[]
   });
 }
 
-/** A member that responds has started, so only its configuration can be the cause. */
-function judgeLeaderless(evidence: ClusterEvidence, { causes }: StartEvidence): readonly Verdict[] {
+/**
+ * Reports faults of the configuration where there is no member to start: it responds without a leader, or the fault
+ * hides it from this host's files.
+ */
+function judgeConfiguration(evidence: ClusterEvidence, { causes }: StartEvidence): readonly Verdict[] {
   const member = findMemberOnHost(evidence);
-  if (member?.status.known !== true || member.status.value.leader !== undefined) {
+  const isLeaderless = member?.status.known === true && member.status.value.leader === undefined;
+  if (!isLeaderless && evidence.host?.etcd !== undefined) {
     return [];
   }
-  return causes.flatMap((cause): readonly Verdict[] =>
-    cause.concerns === 'configuration'
-      ? [
-          {
-            severity: 'critical',
-            subject: memberLabel(member),
-            cause: cause.id,
-            title: `${memberLabel(member)} has no leader: ${cause.title}`,
-            why: 'it serves no write and no linearizable read',
-            evidence: cause.evidence,
-            next: `${cause.next}. Then restart etcd: ${commandsOf(evidence).restart}`,
-            commands: cause.commands ?? [],
-          },
-        ]
-      : [],
-  );
+  const name = isLeaderless ? memberLabel(member) : 'etcd';
+  const then = isLeaderless ? `restart etcd: ${commandsOf(evidence).restart}` : 'run etcdscope triage again';
+  return causes
+    .flatMap((cause) => (cause.concerns === 'configuration' ? [cause] : []))
+    .map(({ id, title, evidence, next, commands = [] }) => ({
+      severity: 'critical',
+      subject: isLeaderless ? name : wholeCluster,
+      cause: id,
+      title: `${name} ${isLeaderless ? 'has no leader' : 'does not start'}: ${title}`,
+      why: 'it serves no write and no linearizable read',
+      evidence,
+      next: `${next}. Then ${then}`,
+      commands,
+    }));
 }
 
 function describeFailure({ isRunning }: DownMember, { concerns }: StartCause): string {
@@ -96,11 +103,14 @@ function describeConsequence(
   down: DownMember,
   { lastRun }: StartEvidence,
 ): string {
-  const count = lastRun?.failures.count ?? 0;
+  const { failures, restarts = 0 } = lastRun ?? {};
+  const count = failures?.count ?? 0;
   const impact = isAlone(evidence, down)
     ? 'it is the only voting member, so the cluster is down'
     : describeImpact(evidence, down, hasQuorum(evidence));
-  return count > 1 ? `${formatCount(count, 'start')} in a row have failed; ${impact}` : impact;
+  // The kubelet keeps the logs of two runs, so its own count may be far higher.
+  const total = restarts > count ? `, of ${formatCount(restarts, 'restart')} in all` : '';
+  return count > 1 ? `the last ${count} starts have failed${total}; ${impact}` : impact;
 }
 
 const findCorrection = (cause: StartCause): Advice | undefined =>

@@ -22,14 +22,21 @@ const isRefusal = ({ id }: StartCause): boolean => Object.values(refusals).some(
  * @param describeData says what the data directory has, as the evidence of a refusal
  */
 export function selectCauses(
-  { start, membership }: ClusterEvidence,
+  { start, membership, quorumRead, host }: ClusterEvidence,
   data: DataState,
   describeData: () => string,
 ): readonly StartCause[] {
   if (start === undefined) {
     return [];
   }
-  const corrections = start.causes.filter((cause) => 'next' in cause && cause.concerns !== 'unknown');
+  // Waiting for a quorum is a fault of this host only while the others have one.
+  const isCutOff = quorumRead.known && host?.isListening === true;
+  const corrections = start.causes.filter(
+    (cause) =>
+      'next' in cause &&
+      cause.concerns !== 'unknown' &&
+      (cause.id !== 'no-quorum' || (isCutOff && start.causes.length === 1)),
+  );
   // The directory is then not the member's, and says nothing about its data.
   if (corrections.some(({ id }) => id === 'unmounted-directory')) {
     return corrections;
@@ -37,8 +44,11 @@ export function selectCauses(
   const refusal = membership.known ? refusals[data] : undefined;
   if (refusal !== undefined) {
     const logged = start.causes.find(({ id }) => id === refusal.id)?.evidence;
-    const evidence = [describeData(), logged].filter((part) => part !== undefined).join('; ');
-    return [...corrections, { ...refusal, concerns: 'membership', evidence }];
+    const evidence = [describeData(), logged].filter((part) => part !== undefined).join('. Its log: ');
+    return [
+      ...corrections.filter(({ id }) => id !== 'no-quorum'),
+      { ...refusal, concerns: 'membership', evidence },
+    ];
   }
   // A sound member also logs a cluster id mismatch, when the other side is wrong.
   const isRefuted = (cause: StartCause): boolean =>

@@ -12,13 +12,19 @@ import { examineConfiguration } from './configuration/examine-configuration.js';
 import { examineData } from './data/examine-data.js';
 import { examineDisk } from './examine-disk.js';
 
-/** Never rejects, and changes nothing. */
+/**
+ * Never rejects, and changes nothing.
+ * @param etcd undefined if this host's files name no member
+ */
 export async function examineStart(
   host: HostFiles,
-  etcd: HostEtcd,
+  etcd: HostEtcd | undefined,
   nowMs: number,
   { isThorough, signal, onProgress }: ExaminationTask,
 ): Promise<ExaminedStart> {
+  if (etcd === undefined) {
+    return { ...(await examineConfiguration(host, etcd, { nowMs })), lastRun: undefined };
+  }
   const [logs, configuration, disk, quick] = await Promise.all([
     examineLogs(host, etcd, { nowMs }),
     examineConfiguration(host, etcd, { nowMs }),
@@ -30,7 +36,7 @@ export async function examineStart(
   const listCauses = (data: Examination) =>
     joinCauses([...configuration.causes, ...disk.causes, ...data.causes], logged);
   const isKnown = listCauses(quick).some(
-    ({ concerns }) => concerns !== 'unknown' && concerns !== 'self-repair',
+    ({ id, concerns }) => concerns !== 'unknown' && concerns !== 'self-repair' && id !== 'start-limit',
   );
   const data =
     isKnown || !isThorough
@@ -43,22 +49,37 @@ export async function examineStart(
   };
 }
 
-/** Files decide where they can: they know the place and the remedy. The log's line is added to the cause that it confirms. */
+/**
+ * Files decide where they can: they know the place and the remedy. A line of the log is added to the cause that it
+ * confirms.
+ */
 function joinCauses(found: readonly StartCause[], logged: readonly StartCause[]): readonly StartCause[] {
-  const damage = found.find(({ concerns }) => concerns === 'data');
   const findConfirmed = (line: StartCause): StartCause | undefined =>
-    found.find(({ id }) => id === line.id) ??
-    // etcd's messages do not tell all damages apart, and a panic over a damaged page may have any text.
-    (line.concerns === 'data' || line.concerns === 'unknown' ? damage : undefined);
+    found.find(({ id }) => id === line.id) ?? found.find((cause) => mayExplain(cause, line));
   const byCause = Map.groupBy(logged, findConfirmed);
-  return [
-    ...found.map((cause) => {
-      const [line] = byCause.get(cause) ?? [];
-      return line === undefined ? cause : { ...cause, evidence: `${cause.evidence}; ${line.evidence}` };
-    }),
-    ...(byCause.get(undefined) ?? []),
-  ];
+  const joined = found.map((cause) => {
+    const [line] = byCause.get(cause) ?? [];
+    if (line === undefined) {
+      return cause;
+    }
+    const evidence = `${cause.evidence.replace(/\.$/u, '')}. Its log: ${line.evidence}`;
+    // etcd has tried to repair it, and has failed.
+    return cause.concerns === 'self-repair' && line.concerns === 'data'
+      ? { ...line, evidence }
+      : { ...cause, evidence };
+  });
+  const all = [...joined, ...(byCause.get(undefined) ?? [])];
+  // systemd gives up because of the other cause, and accepts a start again some seconds later.
+  return all.length > 1 ? all.filter(({ id }) => id !== 'start-limit') : all;
 }
+
+const isOfCertificate = ({ id }: StartCause): boolean =>
+  id.startsWith('certificate-') || id === 'key-mismatch';
+
+/** etcd's messages do not tell all damages apart, nor all bad certificates. A panic over a damaged page may have any text. */
+const mayExplain = (cause: StartCause, line: StartCause): boolean =>
+  (cause.concerns === 'data' && (line.concerns === 'data' || line.concerns === 'unknown')) ||
+  (isOfCertificate(cause) && isOfCertificate(line));
 
 /** Some logs have whole seconds. */
 const clockSlackMs = 2_000;
