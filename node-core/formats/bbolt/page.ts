@@ -85,6 +85,11 @@ export class Page {
     return this.#bytes.subarray(start, end);
   }
 
+  /** Only for a leaf page: where a value begins in it. */
+  offsetOfValue(index: number): number {
+    return this.#locateKey(index).end;
+  }
+
   /** Only for a branch page: the id of the child page. */
   child(index: number): number {
     return readUint64(this.#bytes, this.#elementAt(index) + 8);

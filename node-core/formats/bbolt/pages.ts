@@ -69,7 +69,11 @@ export function requireInFile({ highWater }: Meta, id: number): void {
 }
 
 /** Returns the length of a page with its overflow. @throws CorruptDatabaseError */
-export function readPageLength({ pageBytes, highWater }: Meta, id: number, page: Uint8Array): number {
+export function readPageLength(
+  { pageBytes, highWater }: Pick<Meta, 'pageBytes' | 'highWater'>,
+  id: number,
+  page: Uint8Array,
+): number {
   const header = readPageHeader(page);
   if (header.id !== id) {
     throw new CorruptDatabaseError(id, `its header has the id of page ${header.id}`);

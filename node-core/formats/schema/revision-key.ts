@@ -41,12 +41,17 @@ function writeRevision(bytes: Uint8Array, main: number, sub: number): void {
 
 /** Decodes the key `[start, end)` of the bytes. @throws MalformedRevisionKeyError */
 export function decodeRevisionKey(bytes: Uint8Array, start = 0, end = bytes.length): RevisionKey {
-  const length = end - start;
-  const tombstone = length === markedLength && bytes[start + plainLength] === tombstoneMark;
-  if ((length !== plainLength && !tombstone) || bytes[start + 8] !== separator) {
+  if (!isRevisionKey(bytes, start, end)) {
     throw new MalformedRevisionKeyError(bytes.subarray(start, end));
   }
+  const tombstone = end - start === markedLength;
   return { main: readUint64(bytes, start), sub: readUint64(bytes, start + 9), tombstone };
+}
+
+export function isRevisionKey(bytes: Uint8Array, start = 0, end = bytes.length): boolean {
+  const length = end - start;
+  const tombstone = length === markedLength && bytes[start + plainLength] === tombstoneMark;
+  return (length === plainLength || tombstone) && bytes[start + 8] === separator;
 }
 
 /** The `key` bucket has a key that etcd never writes: the database is damaged. */

@@ -162,7 +162,7 @@ export class ContentsBuilder {
  * state into an entry: its term becomes the entry's type, and its vote, a 64-bit member id, becomes the
  * entry's term.
  */
-function decodeEntry(data: Uint8Array): raftpb.Entry {
+export function decodeEntry(data: Uint8Array): raftpb.Entry {
   const entry = raftpb.Entry.decode(data);
   const possible =
     entry.type === raftpb.EntryType.EntryNormal ||
@@ -178,7 +178,7 @@ function decodeEntry(data: Uint8Array): raftpb.Entry {
  * Checks that nothing but a hard state was decoded: a flipped bit in the type can turn an entry into a hard
  * state, and an entry's payload is no field of a hard state.
  */
-function decodeHardState(data: Uint8Array): raftpb.HardState {
+export function decodeHardState(data: Uint8Array): raftpb.HardState {
   const hardState = raftpb.HardState.decode(data);
   if (raftpb.HardState.encode(hardState).length !== data.length) {
     throw new MalformedMessageError('the record of a hard state does not hold one');

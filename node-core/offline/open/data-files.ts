@@ -98,7 +98,7 @@ export function findReceived(directory: string, names: readonly string[]): EtcdF
  * Refuses a database that an etcd has open, because its pages change. etcd holds a lock on the file. One in another
  * container may not be listed; the change of the file shows that.
  */
-function requireNoEtcd(path: string): void {
+export function requireNoEtcd(path: string): void {
   const holder = findLockHolder(path);
   if (holder !== undefined) {
     throw new OfflineError(

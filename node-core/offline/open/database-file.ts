@@ -51,12 +51,12 @@ export function openDatabaseFile(path: string, mayBeCut = false): DatabaseFile {
 export const openDatabase = (descriptor: number, sizeBytes = anySize): SyncDatabase =>
   new SyncDatabase((offset, length, into) => readBytes(descriptor, offset, length, into), sizeBytes);
 
-const changedError = (path: string): OfflineError =>
+export const changedError = (path: string): OfflineError =>
   new OfflineError(
     `${path} changes while it is read, so an etcd is running on it: take a snapshot of that etcd with etcdscope snapshot save`,
   );
 
-function readBytes(
+export function readBytes(
   file: number,
   offset: number,
   length: number,

@@ -20,6 +20,7 @@ import { FileBackend } from './file-backend.js';
 import type { LogOptions } from './file-contents.js';
 import { readIndex } from './read-index.js';
 import { type ReplayedLog, replayLog } from './replay.js';
+import type { Salvage } from './salvage.js';
 
 export interface OfflineStateOptions {
   /** A snapshot, a copied database, or the data directory of a stopped member. */
@@ -42,13 +43,15 @@ export interface OfflineState {
   readonly log: ReplayedLog | undefined;
   /** The damage in the file, if any was found. */
   readonly damage: CorruptDatabaseError | undefined;
+  /** Set if the state was salvaged from damaged files. */
+  readonly salvage?: Salvage;
   /** Wall time in milliseconds. */
   readonly writtenMs: number;
   close(): Promise<void>;
 }
 
 /** A snapshot does not say which cluster and member it is from. */
-const unknownIdentity: MemberIdentity = { clusterId: 0n, memberId: 1n };
+export const unknownIdentity: MemberIdentity = { clusterId: 0n, memberId: 1n };
 
 /**
  * Opens the data of a file or a directory without changing anything there.
@@ -212,7 +215,7 @@ export function openStores(
   });
 }
 
-async function closeStores({ watches, store }: MemberState): Promise<void> {
+export async function closeStores({ watches, store }: MemberState): Promise<void> {
   watches.close();
   await store.close();
 }

@@ -25,6 +25,8 @@ export interface ServeOptions {
   /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
   readonly acceptsDamage: boolean;
   readonly log?: LogOptions | undefined;
+  /** Unpacks a backup for a salvage into a directory. It returns the path itself if the file is not compressed. */
+  readonly unpack?: (directory: string, path: string) => Promise<string>;
   /** Stops the server when it is aborted. */
   readonly signal: AbortSignal;
 }
@@ -43,14 +45,20 @@ const drainMs = 1_000;
  * @throws OfflineError, CorruptDatabaseError and others for data that cannot be read
  */
 export async function serveOffline(
-  { path, name, socket, onProgress, acceptsDamage, log: logOptions, signal }: ServeOptions,
+  { path, name, socket, onProgress, acceptsDamage, log: logOptions, unpack, signal }: ServeOptions,
   onReady: (contents: FileContents, save: SaveServed) => void,
 ): Promise<void> {
   const turns = new Turns(realClock, setImmediate);
   const maxFragmentBytes = maxRequestBytes + messageOverheadBytes;
   const temporaryDirectory = dirname(socket);
-  const { state, identity, log, damage, writtenMs, close } = await openOfflineState({
+  const open =
+    logOptions?.salvage === undefined
+      ? openOfflineState
+      : (await import('../salvage/salvage.js')).openOrSalvage;
+  const { state, identity, log, damage, salvage, writtenMs, close } = await open({
     path,
+    name,
+    unpack,
     temporaryDirectory,
     turns,
     maxFragmentBytes,
@@ -82,6 +90,7 @@ export async function serveOffline(
       replayed: log?.replayed ?? 0,
       uncertain: log?.uncertain ?? 0,
       damage: damage?.message,
+      ...(salvage && { salvage }),
     };
     onReady(contents, (file, onBytes) => saveDatabase(realDisk, state.backend, file, onBytes));
     await untilAborted(signal);

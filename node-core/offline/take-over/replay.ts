@@ -1,14 +1,12 @@
 /** The step of a takeover that adds the last writes from the log. */
 
-import { AuthUserAddRequest, AuthUserChangePasswordRequest } from '../../../proto/generated/etcdserverpb.js';
-import { type Entry, EntryType } from '../../../proto/generated/raftpb.js';
 import type { Clock } from '../../ports/clock.js';
 import { Turns } from '../../ports/turns.js';
-import { decodeProposal, encodeProposal } from '../../server/proposals/proposal-codec.js';
 import type { Passwords } from '../../storage/auth/passwords.js';
 import type { Backend } from '../../storage/backend/types.js';
+import { hashLoggedPassword } from '../open/logged-password.js';
 import { openStores } from '../open/open-state.js';
-import { isWithoutData, Replay } from '../open/replay.js';
+import { Replay } from '../open/replay.js';
 import { findSetVersion } from './cluster-version.js';
 import type { StoppedEtcd } from './stopped-etcd.js';
 
@@ -44,7 +42,7 @@ export async function replayInto(
     let gatheredBytes = 0;
     for (const entry of missing) {
       signal.throwIfAborted();
-      replay.apply(await hashPassword(entry, passwords));
+      replay.apply(await hashLoggedPassword(entry, passwords));
       const version = findSetVersion(entry);
       if (version !== undefined) {
         state.cluster.setVersion(version);
@@ -60,28 +58,4 @@ export async function replayInto(
     await state.store.close();
   }
   return missing.length;
-}
-
-/** etcd 3.4 writes passwords to its log as they are, and each member hashes them. Later versions write hashes. */
-async function hashPassword(entry: Entry, passwords: Passwords): Promise<Entry> {
-  if (entry.type !== EntryType.EntryNormal || isWithoutData(entry.data)) {
-    return entry;
-  }
-  const request = decodeProposal(entry.data);
-  const codec =
-    request.kind === 'authUserAdd'
-      ? AuthUserAddRequest
-      : request.kind === 'authUserChangePassword'
-        ? AuthUserChangePasswordRequest
-        : undefined;
-  const { password = '', hashedPassword = '' } = codec?.decode(request.body) ?? {};
-  if (codec === undefined || password === '' || hashedPassword !== '') {
-    return entry;
-  }
-  const hashed = {
-    ...codec.decode(request.body),
-    password: '',
-    hashedPassword: await passwords.hash(password),
-  };
-  return { ...entry, data: encodeProposal({ ...request, body: codec.encode(hashed) }) };
 }

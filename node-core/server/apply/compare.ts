@@ -56,7 +56,7 @@ function* holds(reader: RangeReader, compare: Compare): Steps<boolean> {
 /**
  * Compares one key. As in etcd, an unknown result type is always true, and an unknown target counts as equal.
  */
-function holdsFor(kv: StoredKeyValue, compare: Compare): boolean {
+export function holdsFor(kv: StoredKeyValue, compare: Compare): boolean {
   const order = orderOf(kv, compare);
   switch (compare.result) {
     case CompareResult.EQUAL:

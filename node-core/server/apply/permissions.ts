@@ -18,9 +18,9 @@ import type { Lessor } from '../../storage/lease/types.js';
  */
 export class Permissions {
   readonly #auth: AuthStore;
-  readonly #lessor: Lessor;
+  readonly #lessor: Pick<Lessor, 'keysOf'>;
 
-  constructor(auth: AuthStore, lessor: Lessor) {
+  constructor(auth: AuthStore, lessor: Pick<Lessor, 'keysOf'>) {
     this.#auth = auth;
     this.#lessor = lessor;
   }

@@ -1,7 +1,7 @@
-/** Writes the members in the old format that etcd reads from its `.snap` files. */
+/** Writes and reads the members in the old format that etcd reads from its `.snap` files. */
 
 import { formatId } from './member-id.js';
-import type { ClusterMember } from './member-json.js';
+import { type ClusterMember, decodeMemberJson } from './member-json.js';
 
 interface StoreNode {
   readonly Path: string;
@@ -49,4 +49,31 @@ function createNode(path: string, value: string, children: StoreNode['Children']
     Value: value,
     Children: children,
   };
+}
+
+/** Reads the members from the store of etcd's v2 API. Text of another form has none. */
+export function decodeMemberStore(text: string): ClusterMember[] {
+  const members = find(parseJson(text), 'Root', 'Children', '0', 'Children', 'members', 'Children');
+  return Object.entries(members ?? {}).flatMap(([id, node]) => {
+    const [raft, own] = ['raftAttributes', 'attributes'].map((name) =>
+      parseJson(String(find(node, 'Children', name, 'Value'))),
+    );
+    return /^[0-9a-f]{1,16}$/.test(id)
+      ? [{ ...decodeMemberJson(JSON.stringify({ ...raft, ...own, id: '0' })), id: BigInt(`0x${id}`) }]
+      : [];
+  });
+}
+
+const find = (root: unknown, ...path: string[]): unknown =>
+  path.reduce(
+    (node, name) => (typeof node === 'object' && node !== null ? Reflect.get(node, name) : undefined),
+    root,
+  );
+
+function parseJson(text: string): object {
+  try {
+    return { ...JSON.parse(text) };
+  } catch {
+    return {};
+  }
 }

@@ -80,6 +80,7 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
         onProgress: createProgress('reading'),
         acceptsDamage: io.env[damageVariable] === '1',
         log: JSON.parse(io.env[logVariable] ?? '{}'),
+        unpack: (directory, backup) => unpackInto(directory, backup, stop.signal, () => undefined),
         signal: stop.signal,
       },
       (contents, save) => {

@@ -1,0 +1,182 @@
+/** Reads the files of a member, and compares its database with its log. */
+
+import { fromBytes } from '../../formats/schema/byte-string.js';
+import type { MemberState } from '../../server/state.js';
+import { type ClusterMember, decodeMemberJson } from '../../storage/membership/member-json.js';
+import type { SalvageSource } from '../open/salvage.js';
+import { PageCensus } from './database/page-census.js';
+import type { SmallBuckets } from './database/small-buckets.js';
+import { readStoredState, revisionOf, type StoredState } from './database/stored-state.js';
+import { checkHash, findTransactions } from './database/transactions.js';
+import type { SourceFile, SourceFiles } from './files.js';
+import { MemberLog } from './log/member-log.js';
+import { LogOutline } from './log/outline.js';
+import { type RaftSnapshot, readRaftSnapshots } from './log/raft-snapshots.js';
+import { createNames, type Names } from './names.js';
+import type { Places } from './places.js';
+import type { Progress } from './progress.js';
+import { type Audit, type Evidence, Reconstruction } from './reconstruction/reconstruct.js';
+
+/** A stored state that the log may continue. */
+export interface Base {
+  readonly kind: SalvageSource['kind'];
+  readonly path: string;
+  readonly state: StoredState;
+  /** Undefined for the empty state. */
+  readonly pages: { readonly census: PageCensus; readonly rootPage: number } | undefined;
+}
+
+export interface ExaminationOptions {
+  readonly places: Places;
+  /** The database, as messages name it. */
+  readonly databaseName: string;
+  readonly files: SourceFiles;
+  readonly includesUncertain: boolean;
+  readonly progress: Progress;
+  openStores(buckets: SmallBuckets): MemberState;
+}
+
+export interface Examination {
+  /** The transactions of the member's database, the newest first. */
+  readonly bases: readonly Base[];
+  readonly census: PageCensus | undefined;
+  /** Of the first base. */
+  readonly audit: Audit | undefined;
+  readonly evidence: Evidence;
+  readonly snapshots: readonly RaftSnapshot[];
+  /** Sentences. */
+  readonly damage: readonly string[];
+  /** Sentences, each with a reason why no key can be proven. */
+  readonly doubts: readonly string[];
+}
+
+const phrasesMax = 5;
+/** So many puts that the log does not know are no longer a damaged page. */
+const foreignRowsMin = 3;
+
+export const listMembers = ({ buckets }: StoredState): ClusterMember[] =>
+  (buckets.get('members')?.entries ?? []).map(({ value }) => decodeMemberJson(fromBytes(value)));
+
+export const describeDamage = (path: string, phrases: readonly string[]): string =>
+  `In ${path}, ${phrases.slice(0, phrasesMax).join(', ')}${phrases.length > phrasesMax ? `, and there are ${phrases.length - phrasesMax} more damages` : ''}.`;
+
+export function readDatabase(file: SourceFile, kind: Base['kind'], names: Names, progress: Progress) {
+  const census = new PageCensus(file, names, progress.begin());
+  const { readable, hasNewest, damage } = findTransactions(census);
+  const bases = readable.map(
+    ({ rootPage }, at): Base => ({
+      kind: at > 0 && kind === 'database' ? 'previous-transaction' : kind,
+      path: file.path,
+      state: readStoredState(census, rootPage),
+      pages: { census, rootPage },
+    }),
+  );
+  const [newest, previous] = bases;
+  const wentBack =
+    newest !== undefined && previous !== undefined && revisionOf(newest.state) < revisionOf(previous.state);
+  if (wentBack && newest.state.holes.at(-1) !== newest.state.changes.length) {
+    const { holes, changes, damage: found } = newest.state;
+    const state = {
+      ...newest.state,
+      holes: [...holes, changes.length],
+      damage: [...found, 'the last changes are missing'],
+    };
+    bases[0] = { ...newest, state };
+  }
+  return { census, bases, hasNewest, damage: [...damage, ...(bases[0]?.state.damage ?? [])] };
+}
+
+export async function examine(options: ExaminationOptions): Promise<Examination> {
+  const { places, databaseName, files, progress, openStores } = options;
+  const names = createNames();
+  const file = places.hasDatabase ? files.open(places.database, databaseName) : undefined;
+  const database = file && readDatabase(file, 'database', names, progress);
+  const damage = describeDatabase(databaseName, file, database?.damage ?? []);
+  const doubts: string[] = [];
+  const bases = database?.bases ?? [];
+  const stored = bases[0]?.state;
+  const { log, snapshots } = readLog(options, stored);
+  const outline = await LogOutline.read(log, names, progress.begin());
+  let evidence: Evidence = {
+    log,
+    outline,
+    names,
+    hasBeginning: log?.hasBeginning === true,
+    openStores,
+    progress,
+  };
+  let audit = stored && new Reconstruction(stored, evidence).audit();
+  if (stored !== undefined && audit?.predatesLog === true) {
+    evidence = { ...evidence, hasBeginning: false };
+    audit = new Reconstruction(stored, evidence).audit();
+  }
+  if (log !== undefined && stored !== undefined && audit !== undefined && isForeign(log, stored, audit)) {
+    damage.push(`The log in ${log.directory} and ${databaseName} are not from the same cluster.`);
+    doubts.push(
+      'The log was not used, so the writes after the last transaction of the database are unknown.',
+    );
+    const empty = await LogOutline.read(undefined, names, () => undefined);
+    evidence = { ...evidence, log: undefined, outline: empty, hasBeginning: false };
+    audit = new Reconstruction(stored, evidence).audit();
+  }
+  if (audit?.isContradicted === true) {
+    const witness = evidence.log === undefined ? 'its own leases' : 'the log';
+    damage.push(`${databaseName} contradicts ${witness}: some of its pages are outdated or changed.`);
+  }
+  if (places.member === undefined && file !== undefined) {
+    if (checkHash(file) === 'wrong') {
+      damage.push(`${databaseName} does not match the SHA-256 at its end.`);
+      doubts.push('The checksum does not say where the damage is, so any value may have changed.');
+    } else if (database?.hasNewest !== true) {
+      doubts.push('The last transaction of the database may be lost.');
+    }
+  }
+  return {
+    bases,
+    census: database?.census,
+    audit,
+    evidence,
+    snapshots,
+    damage: [...damage, ...(log?.damage ?? [])],
+    doubts,
+  };
+}
+
+function describeDatabase(path: string, file: SourceFile | undefined, phrases: readonly string[]): string[] {
+  if (file === undefined || file.sizeBytes === 0) {
+    return [`${path} is ${file === undefined ? 'missing' : 'empty'}.`];
+  }
+  return phrases.length === 0 ? [] : [describeDamage(path, phrases)];
+}
+
+function readLog(
+  { places: { member }, files, includesUncertain, progress }: ExaminationOptions,
+  stored: StoredState | undefined,
+) {
+  if (member === undefined) {
+    return { log: undefined, snapshots: [] };
+  }
+  const snapshots = readRaftSnapshots(files, member.snapshots.directory, member.snapshots.names);
+  const log = new MemberLog({
+    ...member.log,
+    files,
+    snapshots,
+    stored: { index: stored?.index ?? 0, members: stored === undefined ? [] : listMembers(stored) },
+    includesUncertain,
+    onProgress: progress.begin(),
+  });
+  return { log, snapshots };
+}
+
+/** A restored cluster can have the ids of the old one, and etcd 3.4 stores no term. So the keys must disagree, too. */
+function isForeign(log: MemberLog, state: StoredState, audit: Audit): boolean {
+  const isStranger = !knowsMember(state, log) && listMembers(state).length > 0;
+  const isUnlike = isStranger || !hasTermOf(log, state) || audit.wrongRows.length >= foreignRowsMin;
+  return log.entries.length > 0 && audit.anchors === 0 && audit.isContradicted && isUnlike;
+}
+
+export const knowsMember = (state: StoredState, { identity }: MemberLog): boolean =>
+  listMembers(state).some(({ id }) => id === identity?.memberId);
+
+export const hasTermOf = (log: MemberLog, { index, term }: StoredState): boolean =>
+  term === 0 || (log.entries.termOf(index) ?? term) === term;

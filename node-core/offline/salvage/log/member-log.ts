@@ -1,0 +1,200 @@
+/** What is left of the write-ahead log of a member. */
+
+import { join } from 'node:path';
+import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
+import { ConfChange, Entry, EntryType } from '../../../../proto/generated/raftpb.js';
+import { findSegments } from '../../../formats/wal/segment-name.js';
+import type { EntryPlaces } from '../../../formats/wal/tolerant/entry-places.js';
+import { readSegmentMetadata, type ScannedLog, scanLog } from '../../../formats/wal/tolerant/scan.js';
+import type { MemberIdentity } from '../../../server/member.js';
+import { changeMembers } from '../../../server/proposals/forced-cluster.js';
+import type { ClusterMember } from '../../../storage/membership/member-json.js';
+import { OfflineError } from '../../open/errors.js';
+import type { Extent, SourceFile, SourceFiles } from '../files.js';
+import type { RaftSnapshot } from './raft-snapshots.js';
+import { unlessMalformed } from './requests.js';
+
+export interface LogSources {
+  readonly files: SourceFiles;
+  readonly directory: string;
+  /** Of the files in the directory. */
+  readonly names: readonly string[];
+  readonly snapshots: readonly RaftSnapshot[];
+  /** The last entry that the member's database has, and its members. */
+  readonly stored: { readonly index: number; readonly members: readonly ClusterMember[] };
+  readonly includesUncertain: boolean;
+  readonly onProgress: (share: number) => void;
+}
+
+export interface LoggedEntry {
+  readonly position: number;
+  readonly entry: Entry;
+  /** Finds a part of the entry's data in the files. */
+  locate(part: Uint8Array): Extent;
+}
+
+/** etcd reserves this size for each segment. */
+const reservedBytes = 64_000_000;
+const windowBytes = 256 << 10;
+
+export class MemberLog {
+  readonly directory: string;
+  /** The entries that the cluster had accepted. */
+  readonly entries: EntryPlaces;
+  readonly identity: MemberIdentity | undefined;
+  /** Sentences. */
+  readonly damage: string[] = [];
+  /** The last entry that any file of the member shows to have existed. */
+  readonly knownIndex: number;
+  /** True if there is evidence that the member received more than the log has. */
+  readonly isEndLost: boolean;
+  /** True if a part of a record follows the last whole one. That alone is no damage. */
+  readonly isTorn: boolean;
+  readonly hasBeginning: boolean;
+  /** The newest snapshot from which etcd would start. */
+  readonly snapshotIndex: number;
+  /** Number of entries at the end that were left out, because the cluster may not have accepted them. */
+  readonly uncertain: number;
+  readonly #segments: readonly SourceFile[];
+
+  constructor(sources: LogSources) {
+    const { directory, snapshots, stored } = sources;
+    this.directory = directory;
+    const { segments, identity } = this.#openSegments(sources);
+    this.#segments = segments;
+    this.identity = identity;
+    const scanned = scanLog(segments, sources.onProgress);
+    this.entries = scanned.entries;
+    this.damage.push(...scanned.damage);
+    const committed = scanned.snapshots.filter(({ index }) => index <= scanned.commit);
+    this.snapshotIndex = committed.reduce((most, { index }) => Math.max(most, index), 0);
+    const lastIndex = Math.max(this.entries.lastIndex, this.snapshotIndex);
+    // etcd saves the file of a snapshot from its leader before the log mentions it.
+    const accepted = Math.max(scanned.commit, stored.index, snapshots[0]?.index ?? 0);
+    this.isTorn = scanned.end === 'torn';
+    this.isEndLost = this.#judgeEnd(sources, scanned, lastIndex, accepted);
+    this.hasBeginning = scanned.hasBeginning && !snapshots.some(({ term }) => term <= 1);
+    const length = this.entries.length;
+    if (!sources.includesUncertain && !this.isEndLost) {
+      this.entries.dropAfter(this.#findAccepted(sources, scanned, accepted));
+    }
+    this.uncertain = length - this.entries.length;
+    this.knownIndex = Math.max(this.entries.lastIndex, accepted);
+    this.#checkSnapshot(snapshots);
+  }
+
+  /** Reads the entries at the positions `[from, to)`. */
+  *read(from: number, to = this.entries.length): Generator<LoggedEntry, void> {
+    let window: Uint8Array = new Uint8Array(0);
+    let windowStart = 0;
+    let windowFile: SourceFile | undefined;
+    for (let position = from; position < to; position += 1) {
+      const { segment, offset, length } = this.entries.at(position);
+      const file = this.#segments[segment];
+      if (file === undefined) {
+        throw new OfflineError(`the log in ${this.directory} has no entry at position ${position}`);
+      }
+      if (file !== windowFile || offset < windowStart || offset + length > windowStart + window.length) {
+        window = file.read(offset, position + 1 < to ? Math.max(length, windowBytes) : length);
+        windowStart = offset;
+        windowFile = file;
+      }
+      const bytes = window.subarray(offset - windowStart, offset - windowStart + length);
+      const locate = (part: Uint8Array) => ({
+        file,
+        offset: part.length === 0 ? 0 : offset + part.byteOffset - bytes.byteOffset,
+        length: part.length,
+      });
+      yield { position, entry: Entry.decode(bytes), locate };
+    }
+  }
+
+  /** Of segments from several members, it takes those of a member that the database knows, or else of the newest. */
+  #openSegments({ files, directory, names, stored }: LogSources) {
+    const all = findSegments(names).map(({ file: name, seq }) => {
+      const file = files.open(join(directory, name));
+      const bytes = readSegmentMetadata(file);
+      return { file, seq, metadata: bytes && unlessMalformed(() => Metadata.decode(bytes)) };
+    });
+    const owners = all.flatMap(({ metadata }) => metadata ?? []);
+    const owner =
+      owners.findLast(({ nodeID }) => stored.members.some(({ id }) => id === nodeID)) ?? owners.at(-1);
+    const segments: SourceFile[] = [];
+    let lastSeq: number | undefined;
+    for (const { file, seq, metadata = owner } of all) {
+      if (metadata?.nodeID !== owner?.nodeID || metadata?.clusterID !== owner?.clusterID) {
+        this.damage.push(`${file.path} is from another member.`);
+        continue;
+      }
+      if (seq > (lastSeq ?? seq) + 1) {
+        this.damage.push(`The log lacks a file before ${file.path}.`);
+      }
+      lastSeq = seq;
+      segments.push(file);
+    }
+    return { segments, identity: owner && { memberId: owner.nodeID, clusterId: owner.clusterID } };
+  }
+
+  #judgeEnd(
+    { names, directory }: LogSources,
+    { end }: ScannedLog,
+    lastIndex: number,
+    accepted: number,
+  ): boolean {
+    const newest = this.#segments.at(-1);
+    if (newest === undefined) {
+      this.damage.push(`The write-ahead log in ${directory} is missing.`);
+      return true;
+    }
+    // A repair shortens the file, and leaves a copy of the torn one.
+    const isRepaired = names.some((name) => join(directory, name) === `${newest.path}.broken`);
+    const isShort = newest.sizeBytes < reservedBytes;
+    if (lastIndex < accepted) {
+      this.damage.push(
+        `The log in ${directory} ends at entry ${lastIndex}, but entry ${accepted} was committed.`,
+      );
+    } else if (isShort && !isRepaired && (end === 'torn' || end === 'unreserved')) {
+      this.damage.push(`${newest.path} is cut off at byte ${newest.sizeBytes}.`);
+    } else if (!isShort && end === 'unreserved') {
+      this.damage.push(`The log lacks a file after ${newest.path}, which is full.`);
+    } else {
+      return end === 'lost';
+    }
+    return true;
+  }
+
+  /** A member that is the only voter accepts each entry that it writes. So it counts if the voters are unknown. */
+  #findAccepted({ snapshots, stored }: LogSources, scanned: ScannedLog, accepted: number): number {
+    if (accepted >= this.entries.lastIndex) {
+      return accepted;
+    }
+    const known = [
+      ...scanned.snapshots.map(({ index, confState }) => ({ index, voters: confState?.voters })),
+      ...snapshots.map(({ index, contents }) => ({ index, voters: contents?.confState?.voters })),
+    ].filter(({ voters = [] }) => voters.length > 0);
+    const start = known.sort((one, other) => other.index - one.index)[0] ?? {
+      index: this.entries.indexAt(0) === 1 ? 0 : stored.index,
+      voters:
+        this.entries.indexAt(0) === 1
+          ? []
+          : stored.members.filter(({ isLearner }) => !isLearner).map(({ id }) => id),
+    };
+    const voters = new Set(start.voters);
+    for (const { entry } of this.read(this.entries.countUpTo(start.index))) {
+      if (entry.index > accepted && [...voters].some((id) => id !== this.identity?.memberId)) {
+        return entry.index - 1;
+      }
+      if (entry.type === EntryType.EntryConfChange) {
+        unlessMalformed(() => changeMembers(ConfChange.decode(entry.data), voters, new Set()));
+      }
+    }
+    return this.entries.lastIndex;
+  }
+
+  #checkSnapshot(snapshots: readonly RaftSnapshot[]): void {
+    const needed = snapshots.find(({ index }) => index === this.snapshotIndex);
+    if (needed !== undefined && needed.contents === undefined) {
+      this.damage.push(`${needed.path} does not match its checksum.`);
+    }
+  }
+}

@@ -1,0 +1,123 @@
+/** What a salvage must know of the whole log before it follows the entries. */
+
+import { crc32 } from 'node:zlib';
+import type { PutRequest } from '../../../../proto/generated/etcdserverpb.js';
+import type { Entry } from '../../../../proto/generated/raftpb.js';
+import { fromBytes } from '../../../formats/schema/byte-string.js';
+import { realEntropy } from '../../../ports/real-entropy.js';
+import { Passwords } from '../../../storage/auth/passwords.js';
+import { hashLoggedPassword } from '../../open/logged-password.js';
+import { fingerprint, type Names } from '../names.js';
+import type { MemberLog } from './member-log.js';
+import { decodeRequest, listWrites, type Request } from './requests.js';
+
+/** etcd's default. */
+const bcryptCost = 10;
+
+export const checksumOf = (value: Uint8Array): number => (value.length === 0 ? 0 : crc32(value));
+
+export class LogOutline {
+  /** For each position, the number of entries before it that may raise the revision. */
+  readonly writersBefore: Uint32Array;
+  /** The positions of the first and of the second entry with a put, by its fingerprint. */
+  readonly firstPuts = new Map<number, number>();
+  readonly secondPuts = new Map<number, number>();
+  /** Keys with a put that keeps the value or the lease, so that no fingerprint is known. */
+  readonly inheritingKeys = new Set<number>();
+  /** By id, the position of a lease's last grant, and of its last grant or revocation. */
+  readonly lastGrants = new Map<bigint, number>();
+  readonly lastLeaseChanges = new Map<bigint, number>();
+  /** By position, ascending. Passwords are hashed. */
+  readonly authEntries = new Map<number, Entry>();
+  readonly alarmEntries = new Map<number, Entry>();
+  readonly clusterEntries: Entry[] = [];
+  /** The positions of the entries that do not follow the one before them, ascending. The first entry is one. */
+  readonly runStarts: number[] = [];
+  readonly #names: Names;
+
+  private constructor(length: number, names: Names) {
+    this.writersBefore = new Uint32Array(length + 1);
+    this.#names = names;
+  }
+
+  static async read(
+    log: MemberLog | undefined,
+    names: Names,
+    onProgress: (share: number) => void,
+  ): Promise<LogOutline> {
+    const length = log?.entries.length ?? 0;
+    const outline = new LogOutline(length, names);
+    let lastIndex = -1;
+    for (const { position, entry } of log?.read(0) ?? []) {
+      onProgress(position / length);
+      if (entry.index !== lastIndex + 1) {
+        outline.runStarts.push(position);
+      }
+      lastIndex = entry.index;
+      const canWrite = outline.#add(position, entry, decodeRequest(entry));
+      outline.writersBefore[position + 1] = (outline.writersBefore[position] ?? 0) + Number(canWrite);
+    }
+    const passwords = new Passwords(bcryptCost, realEntropy);
+    for (const [position, entry] of outline.authEntries) {
+      // etcd 3.4 refuses the same passwords as too long, or cuts them.
+      outline.authEntries.set(position, await hashLoggedPassword(entry, passwords).catch(() => entry));
+    }
+    return outline;
+  }
+
+  /** Counts the entries at the positions `[from, to)` that may raise the revision. */
+  countWriters(from: number, to: number): number {
+    return (this.writersBefore[to] ?? 0) - (this.writersBefore[from] ?? 0);
+  }
+
+  /** @returns true if the entry may raise the revision */
+  #add(position: number, entry: Entry, request: Request): boolean {
+    // The entry is a view of a large buffer.
+    const copy = () => ({ ...entry, data: Buffer.from(entry.data) });
+    switch (request.kind) {
+      case 'write': {
+        const writes = listWrites([...request.txn.success, ...request.txn.failure]);
+        for (const { requestPut } of writes) {
+          this.#addPut(position, requestPut);
+        }
+        return writes.length > 0;
+      }
+      case 'grant':
+        this.lastGrants.set(request.lease, position);
+        this.lastLeaseChanges.set(request.lease, position);
+        return false;
+      case 'revoke':
+        this.lastLeaseChanges.set(request.lease, position);
+        return true;
+      case 'auth':
+        this.authEntries.set(position, copy());
+        return false;
+      case 'alarm':
+        this.alarmEntries.set(position, copy());
+        return false;
+      case 'cluster':
+        this.clusterEntries.push(copy());
+        return false;
+      default:
+        return false;
+    }
+  }
+
+  #addPut(position: number, put: PutRequest | undefined): void {
+    if (put === undefined) {
+      return;
+    }
+    const key = this.#names.keys.idOf(fromBytes(put.key));
+    if (put.ignoreValue || put.ignoreLease) {
+      this.inheritingKeys.add(key);
+      return;
+    }
+    const print = fingerprint(key, checksumOf(put.value), this.#names.leases.idOf(put.lease));
+    const first = this.firstPuts.get(print);
+    if (first === undefined) {
+      this.firstPuts.set(print, position);
+    } else if (first !== position && !this.secondPuts.has(print)) {
+      this.secondPuts.set(print, position);
+    }
+  }
+}

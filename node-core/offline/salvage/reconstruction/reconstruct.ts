@@ -1,0 +1,255 @@
+/** Follows the whole log over a stored state. That checks the state, fills its holes, and adds the later writes. */
+
+import type { MemberState } from '../../../server/state.js';
+import { column } from '../database/change-rows.js';
+import type { SmallBuckets } from '../database/small-buckets.js';
+import { cellAt, revisionOf, type StoredState } from '../database/stored-state.js';
+import type { LoggedEntry, MemberLog } from '../log/member-log.js';
+import type { LogOutline } from '../log/outline.js';
+import { decodeRequest } from '../log/requests.js';
+import type { Names } from '../names.js';
+import type { Progress } from '../progress.js';
+import { type Anchor, findAnchors, fingerprintAt, type Run } from './anchors.js';
+import { Interpreter, type Witness } from './interpreter.js';
+import { Leases } from './leases.js';
+import { Ledger } from './ledger.js';
+import { Rules, ruleBuckets } from './rules.js';
+
+export interface Evidence {
+  /** Undefined for a single file. */
+  readonly log: MemberLog | undefined;
+  readonly outline: LogOutline;
+  readonly names: Names;
+  /** True if the log's first entry found a store without keys. */
+  readonly hasBeginning: boolean;
+  /** Opens stores in memory, without keys. */
+  openStores(buckets: SmallBuckets): MemberState;
+  readonly progress: Progress;
+}
+
+/** Where a stored state and the log disagree. */
+export interface Audit {
+  /** Number of puts that both have. */
+  readonly anchors: number;
+  /** Rows that the log rules out. */
+  readonly wrongRows: readonly number[];
+  /** These, and the rows next to writes that the state lacks. Their leaves may be outdated. */
+  readonly doubtedRows: readonly number[];
+  readonly isContradicted: boolean;
+  /** True if the state had keys before the log's first entry. */
+  readonly predatesLog: boolean;
+}
+
+const noWitness: Witness = { hasWritten: undefined, anchor: undefined };
+
+export class Reconstruction {
+  readonly state: StoredState;
+  readonly ledger: Ledger;
+  readonly leases: Leases;
+  readonly interpreter: Interpreter;
+  /** The users and alarms of the stored state, and later those after the log. */
+  readonly rules: Rules;
+  /** Entries after the stored state that the log lacks. */
+  skippedEntries = 0;
+  readonly #evidence: Evidence;
+  /** The position after the last entry that the state has. */
+  readonly #storedEnd: number;
+  readonly #onProgress: (share: number) => void;
+  #anchors = 0;
+  #predatesLog = false;
+
+  constructor(state: StoredState, evidence: Evidence) {
+    this.state = state;
+    this.#evidence = evidence;
+    this.#onProgress = evidence.progress.begin();
+    this.#storedEnd = evidence.log?.entries.countUpTo(state.index) ?? 0;
+    this.ledger = new Ledger(state, evidence.names);
+    this.leases = new Leases(state, evidence.outline, this.#storedEnd);
+    this.interpreter = new Interpreter(this.ledger, this.leases, evidence.names);
+    this.rules = new Rules(evidence.openStores(state.buckets));
+  }
+
+  /** Follows the entries that the state has. */
+  audit(): Audit {
+    const { state, ledger, interpreter } = this;
+    const runs = this.#listRuns();
+    const anchors = findAnchors(state, this.#evidence.outline, runs);
+    const wrongRows = runs.flatMap((run, at) => this.#followRun(run, anchors[at] ?? []));
+    const isNew = state.index === 0 && state.changes.length === 0 && state.holes.length === 0;
+    if (runs.at(-1)?.isLast !== true && !isNew) {
+      this.#skipEntries();
+    }
+    const isEndWhole = state.holes.at(-1) !== state.changes.length;
+    ledger.settle(Number.POSITIVE_INFINITY);
+    if (isEndWhole && ledger.contradictions.length === 0) {
+      interpreter.revision = revisionOf(state);
+      interpreter.isRevisionExact = true;
+    } else if (interpreter.revision < revisionOf(state)) {
+      interpreter.revision = revisionOf(state);
+      interpreter.isRevisionExact = false;
+    }
+    const replaced = ledger.contradictions.flatMap(({ stored }) => state.changes[stored] ?? []);
+    const neighbours = ledger.contradictions.flatMap(({ position }) => [
+      ...state.changes.subarray(Math.max(0, position - 1), position + 1),
+    ]);
+    const withoutLease = this.#listRowsWithoutLease();
+    const hasWrongLeases = !this.leases.settle(withoutLease.length > 0);
+    return {
+      anchors: this.#anchors,
+      wrongRows,
+      doubtedRows: [...wrongRows, ...replaced, ...neighbours, ...withoutLease],
+      isContradicted:
+        wrongRows.length + ledger.contradictions.length + withoutLease.length > 0 || hasWrongLeases,
+      predatesLog: this.#predatesLog,
+    };
+  }
+
+  /** Follows the entries after the state. `audit` comes first. @param isEndLost true if more may have followed */
+  finish(isEndLost: boolean): void {
+    const { log, outline } = this.#evidence;
+    this.rules.areKnown = this.#hasRules;
+    let lastIndex = this.state.index;
+    const skipTo = (index: number) => {
+      this.#skipEntries();
+      this.skippedEntries += index - lastIndex;
+      this.interpreter.revision += index - lastIndex;
+    };
+    for (const logged of log?.read(this.#storedEnd) ?? []) {
+      if (logged.entry.index !== lastIndex + 1) {
+        skipTo(logged.entry.index - 1);
+      }
+      lastIndex = logged.entry.index;
+      this.rules.apply(outline.authEntries.get(logged.position) ?? outline.alarmEntries.get(logged.position));
+      this.#follow(logged, this.rules, noWitness);
+    }
+    if (isEndLost) {
+      skipTo(Math.max(lastIndex, log?.knownIndex ?? 0));
+    }
+  }
+
+  get #hasRules(): boolean {
+    return ruleBuckets.every((name) => this.state.buckets.get(name)?.isWhole === true);
+  }
+
+  #listRuns(): Run[] {
+    const { log, outline } = this.#evidence;
+    const end = this.#storedEnd;
+    const reachesState = end > 0 && log?.entries.indexAt(end - 1) === this.state.index;
+    return outline.runStarts
+      .filter((from) => from < end)
+      .map((from, at, all) => ({
+        from,
+        to: all[at + 1] ?? end,
+        isLast: reachesState && at === all.length - 1,
+      }));
+  }
+
+  /** @returns the rows that no entry explains */
+  #followRun(run: Run, anchors: readonly Anchor[]): number[] {
+    const { log, outline, hasBeginning, openStores } = this.#evidence;
+    const isBeginning = hasBeginning && run.from === 0;
+    const rules = isBeginning ? new Rules(openStores(new Map())) : this.rules;
+    if (!isBeginning) {
+      this.#skipEntries();
+    }
+    const changes = [...outline.authEntries.keys(), ...outline.alarmEntries.keys()];
+    const lastChange = changes.reduce(
+      (last, position) => (position < run.to ? Math.max(last, position) : last),
+      -1,
+    );
+    this.leases.trustsStored = run.isLast && !isBeginning;
+    const confirmed: Anchor[] = [];
+    let next = 0;
+    for (const logged of log?.read(run.from, run.to) ?? []) {
+      const { position } = logged;
+      // After their last change, users and alarms are those of the state.
+      rules.areKnown = isBeginning || (run.isLast && position > lastChange && this.#hasRules);
+      if (isBeginning) {
+        rules.apply(outline.authEntries.get(position) ?? outline.alarmEntries.get(position));
+      }
+      const anchor = anchors[next];
+      if (anchor?.entry === position) {
+        next += 1;
+        confirmed.push(...this.#followAnchor(logged, rules, anchor, isBeginning && next === 1));
+      } else {
+        this.#follow(logged, rules, { hasWritten: this.#countOut(position, anchor), anchor: undefined });
+      }
+    }
+    this.#anchors += confirmed.length;
+    const from = isBeginning ? 0 : confirmed[0]?.change;
+    const to = run.isLast ? this.state.changes.length : confirmed.at(-1)?.change;
+    return from === undefined || to === undefined ? [] : this.#listUnexplained(from, to, run);
+  }
+
+  /** @returns the anchor, unless the entry has not made its put */
+  #followAnchor(logged: LoggedEntry, rules: Rules, anchor: Anchor, isFirstEver: boolean): Anchor[] {
+    const { revision, isRevisionExact } = this.interpreter;
+    if (!this.#follow(logged, rules, { hasWritten: undefined, anchor })) {
+      return [];
+    }
+    this.#predatesLog ||= isFirstEver && isRevisionExact && anchor.revision !== revision + 1;
+    this.ledger.settle(anchor.revision);
+    return [anchor];
+  }
+
+  /** Returns true if all entries up to the next anchor are needed to reach its revision, and false if none is. */
+  #countOut(position: number, next: Anchor | undefined): boolean | undefined {
+    const { revision, isRevisionExact } = this.interpreter;
+    const { outline } = this.#evidence;
+    if (next === undefined || !isRevisionExact || outline.countWriters(position, position + 1) === 0) {
+      return undefined;
+    }
+    const needed = next.revision - 1 - revision;
+    return needed === 0 ? false : needed === outline.countWriters(position, next.entry) || undefined;
+  }
+
+  /** @returns true if the entry has made the put of the witness */
+  #follow(logged: LoggedEntry, rules: Rules, witness: Witness): boolean {
+    const { interpreter, leases } = this;
+    this.#onProgress(logged.position / this.#evidence.outline.writersBefore.length);
+    const request = decodeRequest(logged.entry);
+    if (request.kind === 'write') {
+      return interpreter.write(request.txn, rules.allowsWrite(request.caller, request.txn), logged, witness);
+    }
+    if (request.kind === 'grant') {
+      leases.grant(request.lease, request.ttlSeconds, rules.allowsGrant());
+    } else if (request.kind === 'revoke') {
+      interpreter.revoke(request.lease, rules.allowsRevoke(request.caller, request.lease), witness);
+    } else if (request.kind === 'compaction') {
+      interpreter.noteRevision(request.revision);
+    }
+    return false;
+  }
+
+  #skipEntries(): void {
+    this.ledger.skipEntries();
+    this.leases.skipEntries();
+    this.rules.areKnown = false;
+    this.interpreter.isRevisionExact = false;
+  }
+
+  /** Lists the rows of the puts at the positions `[from, to)` that no entry up to the end of the run has. */
+  #listUnexplained(from: number, to: number, run: Run): number[] {
+    const { firstPuts, inheritingKeys } = this.#evidence.outline;
+    const { state } = this;
+    const isUnexplained = (change: number) =>
+      cellAt(state, change, column.version) > 0 &&
+      (firstPuts.get(fingerprintAt(state, change)) ?? run.to) >= run.to &&
+      !inheritingKeys.has(cellAt(state, change, column.key));
+    return [...state.changes.subarray(from, to).filter((_, at) => isUnexplained(from + at))];
+  }
+
+  /** A revocation deletes the keys with their lease, so the leaf of such a key or that of its lease is outdated. */
+  #listRowsWithoutLease(): number[] {
+    const { leases } = this.#evidence.names;
+    return this.ledger
+      .listLeases()
+      .filter((lease) => this.leases.isLacking(leases.at(lease)))
+      .flatMap((lease) =>
+        this.ledger.listLeased(lease).flatMap((key) => {
+          const { isCertain, lease: own, row } = this.ledger.find(key);
+          return isCertain && own === lease ? (row ?? []) : [];
+        }),
+      );
+  }
+}

@@ -1,0 +1,275 @@
+/** Builds a state from damaged parts. It has the best version of each key, and no history. */
+
+import { emptyBytes } from '../../../../proto/wire.js';
+import type { BucketName } from '../../../formats/schema/buckets.js';
+import { fromBytes, toBytes } from '../../../formats/schema/byte-string.js';
+import { encodeLease, leaseKey } from '../../../formats/schema/lease-record.js';
+import { encodeCompactRevision, metaKeys } from '../../../formats/schema/meta.js';
+import { encodeRevisionKey } from '../../../formats/schema/revision-key.js';
+import { ChangeTable } from '../../../storage/mvcc/change-table.js';
+import { encodeKeyValue } from '../../../storage/mvcc/key-value-encoding.js';
+import type { KeyState, SalvageSource } from '../../open/salvage.js';
+import { copyBuckets } from '../backend.js';
+import { column } from '../database/change-rows.js';
+import type { Bucket } from '../database/small-buckets.js';
+import { readStoredState, revisionOf, type StoredState } from '../database/stored-state.js';
+import { exists, type KeyVersion, readValue } from '../reconstruction/key-version.js';
+import { Reconstruction } from '../reconstruction/reconstruct.js';
+import { carryOverAccess } from './access.js';
+import { Remnants } from './remnants.js';
+import { type Building, encodeHead, type Result } from './result.js';
+import { Tally } from './tally.js';
+
+/** Each round sets aside the leaves that the one before found outdated. */
+const roundsMax = 4;
+/** For a lease whose record is lost. That is long enough for its owner to come back. */
+const assumedTtlSeconds = 3_600;
+const clusterBuckets: readonly BucketName[] = ['cluster', 'members', 'members_removed', 'meta'];
+
+export function buildReconstructed(building: Building): Result {
+  const { examination, backend, isEndLost } = building;
+  const { names } = examination.evidence;
+  const { reconstruction, wrongRows, isContradicted } = reconstruct(building);
+  reconstruction.finish(isEndLost || isContradicted);
+  const remnants = new Remnants(reconstruction, names);
+  const sources = collectRemnants(building, reconstruction.state, remnants, wrongRows);
+  const { tally, served, revisions } = sortKeys(building, remnants);
+  const table = new ChangeTable();
+  const leases = appendKeys(building, served, remnants, table);
+  copyBuckets(
+    new Map([...reconstruction.state.buckets].filter(([name]) => clusterBuckets.includes(name))),
+    backend,
+  );
+  markCompacted(building, findHighestRevision(building, reconstruction, revisions), table);
+  const doubts = [
+    ...describeHoles(reconstruction),
+    ...carryOverLeases(building, reconstruction, leases),
+    ...carryOverAccess(reconstruction, examination.evidence, backend),
+  ];
+  const { state } = reconstruction;
+  const last = examination.evidence.log?.entries;
+  const { index, term } =
+    last !== undefined && last.lastIndex > state.index ? last.at(last.length - 1) : state;
+  backend.setConsistent({ index, term });
+  return { state: building.openStores(table.pack()), tally, sources, doubts };
+}
+
+/** Counts the keys by their state, and lists those to serve by ascending revision. */
+function sortKeys({ examination, includesGuesses }: Building, remnants: Remnants) {
+  const { keys } = examination.evidence.names;
+  const tally = new Tally();
+  const served: number[] = [];
+  const revisions = new Float64Array(keys.values.length);
+  for (let key = 1; key < revisions.length; key += 1) {
+    const version = remnants.find(key);
+    if (!exists(version)) {
+      continue;
+    }
+    const isGuess = remnants.isGuess(key);
+    tally.add(keys.at(key), isGuess ? 'guessed' : judge(version));
+    revisions[key] = version.modRevision;
+    if (version.value !== undefined && (!isGuess || includesGuesses)) {
+      served.push(key);
+    }
+  }
+  served.sort((one, other) => (revisions[one] ?? 0) - (revisions[other] ?? 0));
+  return { tally, served, revisions };
+}
+
+function judge({ isCertain, value }: KeyVersion): KeyState {
+  if (value === undefined) {
+    return 'lost';
+  }
+  return isCertain ? 'proven' : 'stale';
+}
+
+function reconstruct({ examination, choice: { base, others } }: Building) {
+  const { pages } = base;
+  const audit = base === examination.bases[0] ? examination.audit : undefined;
+  const isDamaged = base.state.damage.length > 0 || audit?.isContradicted === true;
+  const doubtsEnd =
+    isDamaged &&
+    (examination.evidence.log !== undefined || findNewestPut(base.state) > revisionOf(base.state));
+  let doubtedRows = audit?.doubtedRows ?? [];
+  let wrongRows = audit?.wrongRows ?? [];
+  for (let round = 1; ; round += 1) {
+    const read =
+      pages === undefined || doubtedRows.length === 0
+        ? base.state
+        : readStoredState(pages.census, pages.rootPage, doubtedRows);
+    const state = addBuckets(
+      doubtsEnd ? doubtEnd(read) : read,
+      others.map((other) => other.state),
+    );
+    const reconstruction = new Reconstruction(state, examination.evidence);
+    const found = reconstruction.audit();
+    const isContradicted = found.doubtedRows.length > 0;
+    if (!isContradicted || round === roundsMax) {
+      return { reconstruction, wrongRows: new Set(wrongRows), isContradicted };
+    }
+    doubtedRows = [...doubtedRows, ...found.doubtedRows];
+    wrongRows = [...wrongRows, ...found.wrongRows];
+  }
+}
+
+/** Only a put states its revision twice, so that damage shows. */
+function findNewestPut({ rows }: Pick<StoredState, 'rows'>): number {
+  let newest = 0;
+  for (let row = 0; row < rows.length; row += 1) {
+    newest = Math.max(newest, rows.get(row, column.version) > 0 ? rows.get(row, column.main) : 0);
+  }
+  return newest;
+}
+
+/** The last leaf changes most often. In a damaged file it may be an older one, and only the log would show that. */
+function doubtEnd(state: StoredState): StoredState {
+  const end = state.changes.length;
+  return state.holes.at(-1) === end ? state : { ...state, holes: [...state.holes, end] };
+}
+
+/** Adds to each damaged bucket the entries that another state has. It still counts as damaged. */
+function addBuckets(state: StoredState, others: readonly StoredState[]): StoredState {
+  const fill = (name: BucketName, { entries }: Bucket): Bucket => {
+    const spare = others
+      .find((other) => other.index > 0 && other.buckets.get(name)?.isWhole)
+      ?.buckets.get(name);
+    const all = [...(spare?.entries ?? []), ...entries].map(
+      (entry) => [fromBytes(entry.key), entry] as const,
+    );
+    return { entries: [...new Map(all).values()], isWhole: false };
+  };
+  const buckets = [...state.buckets].map(
+    ([name, bucket]) => [name, bucket.isWhole ? bucket : fill(name, bucket)] as const,
+  );
+  return { ...state, buckets: new Map(buckets) };
+}
+
+function collectRemnants(
+  { examination: { census }, choice }: Building,
+  state: StoredState,
+  remnants: Remnants,
+  wrongRows: ReadonlySet<number>,
+): SalvageSource[] {
+  const listRows = function* (rows: Iterable<number>, { rows: table }: Pick<StoredState, 'rows'>) {
+    for (const row of rows) {
+      if (table !== census?.rows || !wrongRows.has(row)) {
+        yield row;
+      }
+    }
+  };
+  const sources: SalvageSource[] = [];
+  for (const { state: source, kind, path } of [{ ...choice.base, state }, ...choice.others]) {
+    const inLeaves = source.doubtedLeaves.flatMap(({ first, end }) => [...countUp(first, end)]);
+    const count = remnants.offer(
+      source,
+      listRows(source === state ? inLeaves : [...source.changes, ...inLeaves], source),
+      true,
+    );
+    if (count > 0 && source !== state) {
+      sources.push({ kind, path, detail: `older values of ${count} keys` });
+    }
+  }
+  const count =
+    census === undefined
+      ? 0
+      : remnants.offer(census, listRows(countUp(0, census.rows.length), census), false);
+  if (census !== undefined && count > 0) {
+    sources.push({ kind: 'pages', path: census.file.path, detail: `${count} keys in unreachable pages` });
+  }
+  return sources;
+}
+
+function* countUp(first: number, end: number): Generator<number, void> {
+  for (let number = first; number < end; number += 1) {
+    yield number;
+  }
+}
+
+/** @param keys by ascending revision @returns the leases of the keys */
+function appendKeys(
+  { examination, backend }: Building,
+  keys: readonly number[],
+  remnants: Remnants,
+  table: ChangeTable,
+): Set<bigint> {
+  const { names } = examination.evidence;
+  const leases = new Set<bigint>();
+  let revision = { main: 0, sub: 0, tombstone: false };
+  for (const key of keys) {
+    const found = remnants.find(key);
+    const { modRevision, version, row, value } = found;
+    const createRevision = Math.min(found.createRevision, modRevision);
+    const lease = names.leases.at(found.lease);
+    revision = {
+      main: modRevision,
+      sub: modRevision === revision.main ? revision.sub + 1 : 0,
+      tombstone: false,
+    };
+    if (row !== undefined && value !== undefined) {
+      backend.append(revision, value);
+    } else {
+      const fields = { key: toBytes(names.keys.at(key)), createRevision, modRevision, version, lease };
+      backend.put(
+        'key',
+        encodeRevisionKey(revision.main, revision.sub, false),
+        encodeKeyValue({ ...fields, value: readValue(found) }),
+      );
+    }
+    table.add(revision, encodeHead(names.keys.at(key), createRevision, version, lease));
+    leases.add(lease);
+  }
+  leases.delete(0n);
+  return leases;
+}
+
+/** Clients may have seen any revision that a file shows, even in an unreachable page. */
+function findHighestRevision(
+  { examination: { census }, choice }: Building,
+  { interpreter }: Reconstruction,
+  revisions: Float64Array,
+): number {
+  const others = choice.others.map(({ state }) => revisionOf(state));
+  const highest = Math.max(interpreter.revision, census === undefined ? 0 : findNewestPut(census), ...others);
+  return revisions.reduce((most, revision) => Math.max(most, revision), highest);
+}
+
+/** Watchers must list the keys again, for the history is gone. An empty change sets the revision, as in a restore. */
+function markCompacted({ backend }: Building, revision: number, table: ChangeTable): void {
+  backend.put('meta', metaKeys.scheduledCompaction, encodeCompactRevision(revision));
+  backend.put('meta', metaKeys.finishedCompaction, encodeCompactRevision(revision));
+  backend.put('key', encodeRevisionKey(revision + 1, 0, false), emptyBytes);
+  table.add({ main: revision + 1, sub: 0, tombstone: false }, emptyBytes);
+}
+
+function describeHoles({ ledger, skippedEntries }: Reconstruction): string[] {
+  return [
+    ...(ledger.hasUnknownKeys ? ['Damaged pages may have held keys that no other file names.'] : []),
+    ...(skippedEntries > 0
+      ? [`${skippedEntries} entries of the log are lost, which may have changed any key, lease or user.`]
+      : []),
+  ];
+}
+
+/** @returns doubts */
+function carryOverLeases(
+  { backend }: Building,
+  { leases, state }: Reconstruction,
+  used: ReadonlySet<bigint>,
+): string[] {
+  const known = leases.list();
+  const ids = new Set(known.map(({ id }) => id));
+  const assumed = [...used]
+    .filter((id) => !ids.has(id))
+    .map((id) => ({ id, ttlSeconds: assumedTtlSeconds, remainingTtlSeconds: 0 }));
+  for (const record of [...known, ...assumed]) {
+    backend.put('lease', leaseKey(record.id), encodeLease(record));
+  }
+  return [
+    ...(state.buckets.get('lease')?.isWhole === true
+      ? []
+      : ['Leases were on damaged pages, so some may be missing.']),
+    ...(assumed.length > 0
+      ? [`The records of ${assumed.length} leases with keys are lost. They now last an hour.`]
+      : []),
+  ];
+}

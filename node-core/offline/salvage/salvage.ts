@@ -1,0 +1,241 @@
+/** Serves what damaged files of etcd still have, and says how far each key can be trusted. */
+
+import { encodeCounter, metaKeys } from '../../formats/schema/meta.js';
+import { errorCode } from '../../ports/disk-error.js';
+import { errorMessage } from '../../ports/error-message.js';
+import { ExpectedError } from '../../ports/expected-error.js';
+import { FileBackend } from '../open/file-backend.js';
+import {
+  closeStores,
+  type OfflineState,
+  type OfflineStateOptions,
+  openOfflineState,
+  openStores,
+  unknownIdentity,
+} from '../open/open-state.js';
+import type { SalvageSource } from '../open/salvage.js';
+import { copyBuckets, SalvagedBackend } from './backend.js';
+import { type BaseSources, type Choice, chooseBase } from './bases.js';
+import type { SmallBuckets } from './database/small-buckets.js';
+import { revisionOf } from './database/stored-state.js';
+import { checkHash } from './database/transactions.js';
+import { type Examination, examine } from './examination.js';
+import { SourceFiles } from './files.js';
+import type { MemberLog } from './log/member-log.js';
+import { findPlaces, type Places } from './places.js';
+import { Progress } from './progress.js';
+import { updateMembership } from './result/membership.js';
+import { buildReconstructed } from './result/reconstructed.js';
+import { buildReplayed } from './result/replayed.js';
+
+export interface SalvageStateOptions extends OfflineStateOptions, Pick<BaseSources, 'unpack'> {
+  /** The path as messages name it. */
+  readonly name: string;
+}
+
+/**
+ * Opens sound files as `openOfflineState` does, and salvages damaged ones. Nothing is written to them.
+ * @throws as `openOfflineState`, if nothing can be salvaged
+ */
+export async function openOrSalvage(options: SalvageStateOptions): Promise<OfflineState> {
+  const progress = new Progress(options.onProgress);
+  const openSound = () =>
+    openOfflineState({ ...options, acceptsDamage: false, onProgress: progress.begin() });
+  const places = await findPlaces(options.path, options.log ?? {}).catch(ignoreDenial);
+  if (places === undefined) {
+    return openOfflineState(options);
+  }
+  const salvaged = isIntactSnapshot(places)
+    ? undefined
+    : await salvage(places, options, progress, []).catch(ignoreDenial);
+  try {
+    return salvaged ?? (await openSound());
+  } catch (error) {
+    // The strict readers refuse a few things that the examination passes over, such as a missing `.snap` file.
+    const refusal = `${errorMessage(error).replace(/[;:] (?:what|use) .*/, '')}.`;
+    const second =
+      error instanceof ExpectedError
+        ? await salvage(places, options, progress, [refusal]).catch(ignoreDenial)
+        : undefined;
+    if (second === undefined) {
+      throw error;
+    }
+    return second;
+  }
+}
+
+/** `openOfflineState` explains a lack of permission. */
+function ignoreDenial(error: unknown): undefined {
+  if (errorCode(error) !== 'EACCES') {
+    throw error;
+  }
+  return undefined;
+}
+
+function isIntactSnapshot({ database, member }: Places): boolean {
+  const files = new SourceFiles();
+  try {
+    return member === undefined && checkHash(files.open(database)) === 'right';
+  } catch (error) {
+    return ignoreDenial(error) ?? false;
+  } finally {
+    files.close();
+  }
+}
+
+/** @returns undefined if the files are sound, or have nothing */
+async function salvage(
+  places: Places,
+  options: SalvageStateOptions,
+  progress: Progress,
+  knownDamage: readonly string[],
+): Promise<OfflineState | undefined> {
+  const files = new SourceFiles();
+  let salvaged: OfflineState | undefined;
+  try {
+    const examination = await examine({
+      places,
+      databaseName: places.member === undefined ? options.name : places.database,
+      files,
+      includesUncertain: options.log?.includesUncertain === true,
+      progress,
+      openStores: (buckets) => openInMemory(buckets, options),
+    });
+    const { writtenMs } = files;
+    const choice = await chooseBase(examination, {
+      ...options,
+      places,
+      files,
+      backups: options.log?.salvage?.backups ?? [],
+    });
+    const found = [...examination.damage, ...describeAge(examination, choice)];
+    const damage = found.length > 0 ? found : knownDamage;
+    if (damage.length > 0 && hasData(examination, choice)) {
+      files.requireUnchanged();
+      salvaged = { ...build(examination, choice, damage, files, options), writtenMs };
+    }
+    return salvaged;
+  } finally {
+    files.close(salvaged === undefined ? undefined : []);
+  }
+}
+
+function openInMemory(buckets: SmallBuckets, options: OfflineStateOptions) {
+  const backend = new FileBackend({ database: undefined });
+  copyBuckets(buckets, backend);
+  return openStores(backend, options);
+}
+
+function hasData({ census, evidence }: Examination, { base }: Choice): boolean {
+  return (
+    base.pages !== undefined || (census?.rows.length ?? 0) > 0 || (evidence.log?.entries.length ?? 0) > 0
+  );
+}
+
+/** A database that lacks entries is only sound if etcd would find them: in its log, or in a snapshot of its leader. */
+function describeAge(
+  { bases: [newest], evidence: { log } }: Examination,
+  { base, isComplete }: Choice,
+): string[] {
+  if (
+    newest === undefined ||
+    log === undefined ||
+    (base.kind === 'received-snapshot' && base.state.index >= log.snapshotIndex)
+  ) {
+    return [];
+  }
+  const { index } = newest.state;
+  if (index < log.snapshotIndex) {
+    return [
+      `${newest.path} is outdated: it has entry ${index}, and the last Raft snapshot has entry ${log.snapshotIndex}.`,
+    ];
+  }
+  const reach = log.entries.findReach(index);
+  return !isComplete && reach < log.entries.lastIndex && log.damage.length === 0
+    ? [`${newest.path} has entry ${index}, and the log lacks entry ${reach + 1}.`]
+    : [];
+}
+
+function build(
+  examination: Examination,
+  choice: Choice,
+  damage: readonly string[],
+  files: SourceFiles,
+  options: SalvageStateOptions,
+): Omit<OfflineState, 'writtenMs'> {
+  const { log } = examination.evidence;
+  const endDoubts = [...examination.doubts, ...describeEnd(log)];
+  const backend = new SalvagedBackend(options.temporaryDirectory);
+  const { state, tally, sources, doubts } = (choice.isComplete ? buildReplayed : buildReconstructed)({
+    examination,
+    choice,
+    backend,
+    isEndLost: endDoubts.length > 0,
+    includesGuesses: options.log?.salvage?.includesGuesses === true,
+    openStores: (index) => openStores(backend, options, index),
+  });
+  updateMembership(state.cluster, choice.base.state, examination);
+  backend.put('meta', metaKeys.consistentIndex, encodeCounter(backend.consistent.index));
+  const identity = log?.identity ?? unknownIdentity;
+  const replayed =
+    log === undefined ? 0 : log.entries.length - log.entries.countUpTo(choice.base.state.index);
+  return {
+    state,
+    identity,
+    log: log && { identity, replayed, uncertain: log.uncertain },
+    damage: undefined,
+    salvage: {
+      damage,
+      sources: [...describeSources(choice, log), ...sources],
+      rejected: choice.rejected,
+      isExact: choice.isComplete && endDoubts.length === 0,
+      doubts: [...endDoubts, ...doubts],
+      ...tally.finish(),
+    },
+    close: closeAll(state, backend, files),
+  };
+}
+
+/** A closure in `build` would keep all that the examination has read in memory. */
+const closeAll = (state: OfflineState['state'], backend: SalvagedBackend, files: SourceFiles) => async () => {
+  await closeStores(state);
+  await backend.close();
+  files.close();
+};
+
+function describeEnd(log: MemberLog | undefined): string[] {
+  if (log?.isEndLost === true) {
+    return [
+      `The ${log.entries.length === 0 ? 'log' : 'end of the log'} is lost, so later writes cannot be ruled out.`,
+    ];
+  }
+  // A disk that has damaged other data may have confirmed this write, too.
+  return log?.isTorn === true
+    ? ['The last write to the log is torn, so later writes cannot be ruled out.']
+    : [];
+}
+
+function describeSources(
+  { base: { kind, path, state, pages }, isComplete }: Choice,
+  log: MemberLog | undefined,
+): SalvageSource[] {
+  const sources: SalvageSource[] = [];
+  if (pages !== undefined) {
+    const detail = `revision ${revisionOf(state)}, entry ${state.index}`;
+    const isDamaged = !isComplete && state.damage.length > 0;
+    sources.push(
+      isDamaged
+        ? { kind: 'pages', path, detail: `the reachable pages, up to entry ${state.index}` }
+        : { kind, path, detail },
+    );
+  }
+  const first = isComplete ? (log?.entries.countUpTo(state.index) ?? 0) : 0;
+  if (log !== undefined && first < log.entries.length) {
+    sources.push({
+      kind: 'log',
+      path: log.directory,
+      detail: `entries ${log.entries.indexAt(first)} to ${log.entries.lastIndex}`,
+    });
+  }
+  return sources;
+}
