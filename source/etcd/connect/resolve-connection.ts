@@ -183,7 +183,7 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     return { ...found, ownMember: discovery.etcd, ...unusable };
   }
   if (state !== (wantsTls ? 'tls' : 'plain')) {
-    throw new ConnectionError(describeNothingFound(discovery, describeLoopbackProblem(state)));
+    throw new ConnectionError(describeNothingFound(discovery, describeLoopbackProblem(state)), 'no-etcd');
   }
   const endpoint = `${wantsTls ? 'https' : 'http'}://${loopback}`;
   const ground: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };

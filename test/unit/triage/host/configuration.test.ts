@@ -84,7 +84,7 @@ test('a lost address is named in every file that has it, and not in comments or 
   ]) {
     assert.ok(text.includes(place), `${place} in ${text}`);
   }
-  assert.match(text, /on a healthy member: etcdscope member update m1 https:/u);
+  assert.match(text, /"etcdscope member update m1 https:\S+" on a healthy member/u);
 });
 
 test("addresses are unchecked where the network may not be the host's", async (t) => {

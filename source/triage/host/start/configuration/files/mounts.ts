@@ -1,5 +1,6 @@
 /** Finds data that is not mounted, or mounted read-only: on the host, or into the pod. */
 
+import { shellWord } from '../../../../../../node-core/ports/shell-word.js';
 import { maskUrls } from '../../../../../base/text/mask-secrets.js';
 import { hostCommand } from '../../../../etcd/typed-command.js';
 import type { Member } from '../member.js';
@@ -80,7 +81,7 @@ function findReadOnly(directories: readonly string[], mounts: readonly Mount[]):
       ? hostCause('read-only-directory', {
           title: 'the file system of its data is read-only',
           evidence: `${maskUrls(mount.device)} is mounted read-only on ${mount.point}`,
-          next: `the kernel does that after disk errors: read dmesg, and check the file system if it shows any. Then: mount -o remount,rw ${mount.point}`,
+          next: `the kernel does that after disk errors: read dmesg, and check the file system if it shows any. Make it writable with "mount -o remount,rw ${shellWord(mount.point)}"`,
         })
       : [],
   );

@@ -3,6 +3,7 @@
 import { createSocket } from 'node:dgram';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { shellWord } from '../../../../../../node-core/ports/shell-word.js';
 import { errorCode } from '../../../../../base/files/error-code.js';
 import { formatList } from '../../../../etcd/responding-members.js';
 import { hasPeers, type Member, readOwnEntry } from '../member.js';
@@ -83,7 +84,7 @@ async function describeChange(
   const isAlone = !(await hasPeers(member));
   if (installation.kind === 'k3s' || installation.kind === 'rke2') {
     return isAlone
-      ? `correct node-ip if it is set, stop the service, and run once: ${installation.kind} server --cluster-reset`
+      ? `correct node-ip if it is set, stop the service, and run "${installation.kind} server --cluster-reset" once`
       : 'remove this server from the cluster, and join it again with an empty db directory';
   }
   const entry = await readOwnEntry(member);
@@ -97,8 +98,8 @@ async function describeChange(
   if (peerUrl === undefined || member.hasWal === false) {
     return edit;
   }
-  const update = `etcdscope member update ${entry?.name || name} ${formatUrl({ ...peerUrl, host: address })}`;
+  const update = `"etcdscope member update ${shellWord(entry?.name || name)} ${shellWord(formatUrl({ ...peerUrl, host: address }))}"`;
   return isAlone
-    ? `${edit}; when etcd runs, type: ${update}`
-    : `${edit}, and type on a healthy member: ${update}. If no quorum is left, use etcdscope recover`;
+    ? `${edit}; when etcd runs, type ${update}`
+    : `${edit}, and type ${update} on a healthy member. If no quorum is left, use etcdscope recover`;
 }

@@ -1,0 +1,96 @@
+/** The remedies for a member that does not start are followed as printed, with the real kubeadm, etcd and kernel. */
+
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { parse } from 'yaml';
+import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { eventually } from '../../support/eventually.js';
+import { haveKubernetes } from '../../support/kubernetes/api-server.js';
+import { createHosts, type NamespaceHost, type Typed } from './namespace-hosts.js';
+
+const manifest = '/etc/kubernetes/manifests/etcd.yaml';
+const pki = '/etc/kubernetes/pki/etcd';
+const client = `--endpoints=https://127.0.0.1:2379 --cacert=${pki}/ca.crt --cert=${pki}/peer.crt --key=${pki}/peer.key`;
+const api = 'apiVersion: kubeadm.k8s.io/v1beta4';
+
+interface Finding {
+  readonly rule: string;
+  readonly title: string;
+  readonly evidence: string;
+  readonly next: string;
+  readonly commands: readonly string[];
+}
+
+async function findCause(host: NamespaceHost, title: RegExp): Promise<Finding> {
+  const output = await host.run('etcdscope triage -w json 2>/dev/null || test $? = 2');
+  const findings: readonly Finding[] = JSON.parse(output).findings;
+  return findings.find((finding) => title.test(finding.title)) ?? assert.fail(output);
+}
+
+/** Does the work of the kubelet. */
+async function startPod(host: NamespaceHost): Promise<Typed> {
+  const { command } = parse(await readFile(join(host.root, manifest), 'utf8')).spec.containers[0];
+  const pod = host.start(`exec ${command.join(' ')} --heartbeat-interval=10 --election-timeout=50`);
+  await eventually('etcd serves', () => pod.output().includes('serving client traffic') || undefined);
+  return pod;
+}
+
+/** The last command of a finding starts etcd, which the tests do themselves. */
+const typeCorrection = (host: NamespaceHost, { commands }: Finding) =>
+  host.run(['set -e', ...commands.filter((line) => !/crictl|etcdscope/u.test(line))].join('\n'));
+
+test('a single master comes back after a lost disk, a new address and a lost certificate', async (t) => {
+  if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
+    return;
+  }
+  const [host] = await createHosts(t, 1);
+  assert.ok(host);
+  await writeFile(
+    join(host.root, 'first.yaml'),
+    `${api}\nkind: InitConfiguration\nnodeRegistration: {name: m1}\nlocalAPIEndpoint: {advertiseAddress: ${host.address}}
+---\n${api}\nkind: ClusterConfiguration\nkubernetesVersion: v1.34.3\nencryptionAlgorithm: ECDSA-P256\n`,
+  );
+  const phases = ['ca', 'server', 'peer', 'healthcheck-client'].map((name) => `certs etcd-${name}`);
+  await host.run(
+    [...phases, 'etcd local'].map((phase) => `kubeadm init phase ${phase} --config=first.yaml`).join(' && '),
+  );
+  await host.run(
+    "mkdir /var/lib/disk && echo '/var/lib/disk /var/lib/etcd none bind' >/etc/fstab && mount /var/lib/etcd",
+  );
+  const first = await startPod(host);
+  await host.run(`etcdctl ${client} put /kept yes`);
+  await first.kill();
+
+  await host.run('umount /var/lib/etcd');
+  await typeCorrection(host, await findCause(host, /disk for \/var\/lib\/etcd is not mounted/u));
+  await host.run('mount -o remount,bind,ro /var/lib/etcd');
+  await findCause(host, /file system of its data is read-only/u);
+  await host.run('mount -o remount,bind,rw /var/lib/etcd');
+
+  await host.run(`ip addr del ${host.address}/24 dev eth0 && ip addr add 10.9.0.77/24 dev eth0`);
+  const moved = await findCause(host, /no longer has the address 10\.9\.0\.1$/u);
+  const lines = /etcd\.yaml:([\d,]*\d)/u.exec(moved.evidence)?.[1]?.split(',') ?? [];
+  await host.run(
+    `sed -i '${lines.map((line) => `${line}s/${host.address}/10.9.0.77/`).join(';')}' ${manifest}`,
+  );
+  await host.run(`! grep ${host.address} ${manifest} && rm ${pki}/peer.crt`);
+  await typeCorrection(host, await findCause(host, /peer\.crt does not exist/u));
+  assert.ok(new X509Certificate(await readFile(join(host.root, pki, 'peer.crt'))).checkIP('10.9.0.77'));
+
+  await host.run(`cp ${manifest} /etc/good.yaml && echo '[' >>${manifest}`);
+  await findCause(host, /manifest is not valid YAML/u);
+  await host.run(`cp /etc/good.yaml ${manifest}`);
+
+  await host.run(`cp ${pki}/peer.key ${pki}/server.key`);
+  await typeCorrection(host, await findCause(host, /server\.key is not the key/u));
+  await startPod(host);
+  const update = /etcdscope member update \S+ \S+:2380/u.exec(moved.next)?.[0] ?? '';
+  await host.run(`${update.replace('NEW_ADDRESS', '10.9.0.77')} --yes`);
+  assert.match(
+    await host.run(`etcdctl ${client} member list && etcdctl ${client} get /kept`),
+    /10\.9\.0\.77:2380.*yes/su,
+  );
+});
