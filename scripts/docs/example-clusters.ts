@@ -180,6 +180,7 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
         startMs: undefined,
         endMs: probedAtMs - ago * fiveMinutesMs,
         hasServed,
+        isStopped: false,
         fatal: '"failed to commit tx: no space left on device"',
         cause: 'its disk is full',
       })),

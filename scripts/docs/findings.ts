@@ -83,7 +83,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'crash-loop': {
     title: 'Crash loops',
     about:
-      'From the log of the member on this host, while it serves. A run has failed if it ends with a fatal line, or without having been asked to stop. Warning after three failures within an hour of runs that had served. Two failures within 24 hours, also of starts, are a remark. The kubelet keeps the log of only one earlier run: if that run failed within an hour of its start, the count is the kubelet’s count of all restarts. Without a log, nothing is said.',
+      'From the log of the member on this host, while it serves. A run has failed if it ends with a fatal line, or without having been asked to stop. Warning after three failures within an hour of runs that had served. Two failures within 24 hours, also of starts, are a remark. The kubelet keeps the log of only one earlier run: if that run failed within an hour of its start, the count is the kubelet’s count of all restarts, and a run that was stopped within 10 minutes gives a remark. Without a log, nothing is said.',
   },
   'open-files': {
     title: 'Open files',

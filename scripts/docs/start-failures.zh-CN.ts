@@ -137,6 +137,10 @@ export const chineseTexts = {
     '探针失败，kubelet 停止了 etcd。',
     '比较 manifest 中探针的地址与 `--listen-metrics-urls`。若两者一致，说明 etcd 不健康或太慢：检查磁盘，或提高 `failureThreshold`。',
   ],
+  'stopped-repeatedly': [
+    'etcd 没有报错，但 kubelet 反复停止它。',
+    '让 kubelet 和容器运行时使用相同的 cgroup driver（/etc/containerd/config.toml 中的 `SystemdCgroup`），并检查 manifest 中的探针。',
+  ],
   'unit-environment': ['unit 的环境变量文件丢失。', '恢复 unit 中 `EnvironmentFile=` 指定的文件。'],
   'unit-dependency': [
     '它依赖的 unit 启动失败。',

@@ -1,6 +1,6 @@
 /** What the log of this host's member says about its recent past, while it serves. All text is safe, and has no values. */
 export interface LogEvidence {
-  /** The runs of the last `failureWindowMs` that ended without being asked to, the oldest first. */
+  /** The runs of the last `failureWindowMs` that failed, the oldest first. */
   readonly failedRuns: readonly FailedRun[];
   /** The kubelet's count of restarts. Only set when it has removed logs, and all earlier runs that are left failed. */
   readonly restarts: number | undefined;
@@ -18,7 +18,9 @@ export interface FailedRun {
   readonly startMs: number | undefined;
   readonly endMs: number;
   readonly hasServed: boolean;
-  /** The fatal line with its place and time. Undefined when the run was killed. */
+  /** True for a short run that was asked to stop, and that the kubelet restarted. A probe or an operator may do that. */
+  readonly isStopped: boolean;
+  /** The fatal line with its place and time. Undefined when the run was killed or stopped. */
   readonly fatal: string | undefined;
   /** The title of the cause, if the line is known. */
   readonly cause: string | undefined;

@@ -14,7 +14,9 @@ export function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict[] {
     return [];
   }
   const { probedAtMs } = evidence;
-  const crashes = log.failedRuns.filter(({ hasServed, endMs }) => hasServed && probedAtMs - endMs < hourMs);
+  const crashes = log.failedRuns.filter(
+    ({ hasServed, isStopped, endMs }) => hasServed && !isStopped && probedAtMs - endMs < hourMs,
+  );
   const isLooping = countRestarts(log, crashes, probedAtMs - hourMs) >= loopLength;
   const runs = isLooping ? crashes : log.failedRuns;
   const count = countRestarts(log, runs, probedAtMs - failureWindowMs);
@@ -24,8 +26,6 @@ export function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict[] {
   }
   const name = memberLabel(member);
   const span = count > runs.length ? '' : ` in the last ${isLooping ? 'hour' : '24 hours'}`;
-  const when = `${duration(Math.max(0, probedAtMs - last.endMs))} ago`;
-  const reason = last.cause === undefined ? '' : `, because ${last.cause}`;
   return [
     {
       severity: isLooping ? 'warning' : 'ok',
@@ -34,17 +34,25 @@ export function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict[] {
       why: isLooping
         ? 'each restart breaks the watches of its clients, and may cause an election'
         : 'the failures return unless their cause was corrected',
-      evidence:
-        last.fatal === undefined
-          ? `it last ended ${when} without a message: it was killed, or the host went down`
-          : `it last failed ${when}${reason}: ${last.fatal}`,
-      next: !isLooping
-        ? ''
-        : last.fatal === undefined
-          ? 'see whether it ran out of memory: journalctl -k -g "Killed process"'
-          : `read the lines before that one: ${commandsOf(evidence).log}`,
+      evidence: describeEnd(last, `${duration(Math.max(0, probedAtMs - last.endMs))} ago`),
+      next: isLooping ? suggestReading(evidence, last) : '',
     },
   ];
+}
+
+function describeEnd({ fatal, cause, isStopped }: FailedRun, when: string): string {
+  if (fatal !== undefined) {
+    return `it last failed ${when}${cause === undefined ? '' : `, because ${cause}`}: ${fatal}`;
+  }
+  return isStopped
+    ? `it was last stopped ${when}, soon after its start. The kubelet does so when a probe fails, or when its cgroup driver is not that of the container runtime`
+    : `it last ended ${when} without a message: it was killed, or the host went down`;
+}
+
+function suggestReading(evidence: ClusterEvidence, { fatal }: FailedRun): string {
+  return fatal === undefined
+    ? 'see whether it ran out of memory: journalctl -k -g "Killed process"'
+    : `find the cause in the lines before its failure: ${commandsOf(evidence).log}`;
 }
 
 /** The kubelet keeps the log of one earlier run. If that run was short, its count of restarts stands for the others. */

@@ -109,6 +109,18 @@ function parseKlog(text: string): Entry | undefined {
   return { message, atMs, kind: level === 'F' ? 'fatal' : 'logged' };
 }
 
+/** klog writes an error that has line ends between `err=<` and `>`. This puts it into the line of its message. */
+export function joinLongErrors(lines: readonly LogLine[]): readonly LogLine[] {
+  return lines.map((line, index) => {
+    const following = line.text.endsWith('" err=<') ? lines.slice(index + 1, index + 10) : [];
+    const end = following.findIndex(({ text }) => text.trimStart().startsWith('>'));
+    const error = following.slice(0, end < 0 ? undefined : end).map(({ text }) => text.slice(0, 500).trim());
+    return following.length === 0
+      ? line
+      : { ...line, text: line.text.slice(0, -1) + JSON.stringify(error.join(' ')) };
+  });
+}
+
 /** k0s wraps each line of its components: `time="…" level=info msg="LINE" component=etcd stream=stderr`. */
 function parseLogrus(text: string): Entry | undefined {
   const pattern = /^time="([^"]{1,40})" level=(\w{1,10}) msg=(?:"((?:[^"\\]|\\.)*)"?|(\S*))(.*)/u;

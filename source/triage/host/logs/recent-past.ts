@@ -1,3 +1,4 @@
+import { minuteMs } from '../../../base/text/quantities.js';
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { type FailedRun, failureWindowMs, type LogEvidence, slowWindowMs } from '../../etcd/log-evidence.js';
@@ -19,6 +20,8 @@ export async function readRecentPast(
   }
   const ofPod = runs.filter((run) => run.pod === last.pod && run !== last);
   const areLogsRemoved = (ofPod[0]?.restarts ?? 0) > 0;
+  const hasFailed = (run: Run): boolean =>
+    hasCrashed(run) || (areLogsRemoved && ofPod.includes(run) && isShort(run));
   const recent = last.entries.filter(({ atMs = 0 }) => nowMs - atMs < slowWindowMs);
   return {
     failedRuns: runs
@@ -31,16 +34,21 @@ export async function readRecentPast(
 }
 
 /** Without its lines of level info, a run that was stopped looks like one that was killed. */
-const hasFailed = ({ fatal, isStopped, isQuiet }: Run): boolean =>
+const hasCrashed = ({ fatal, isStopped, isQuiet }: Run): boolean =>
   fatal !== undefined || (!isStopped && !isQuiet);
 
+/** Failed probes end a run within minutes. */
+const isShort = ({ isStopped, isCut, startMs = 0, endMs = 0 }: Run): boolean =>
+  isStopped && !isCut && endMs - startMs < 10 * minuteMs;
+
 function describeRun(run: Run): FailedRun {
-  const { fatal, isCut, startMs, endMs = 0, hasServed } = run;
+  const { fatal, isCut, startMs, endMs = 0, hasServed, isStopped } = run;
   const cause = fatal && explainFailure(run, fatal);
   return {
     startMs: isCut ? undefined : startMs,
     endMs: fatal?.atMs ?? endMs,
     hasServed,
+    isStopped: isStopped && fatal === undefined,
     fatal: cause?.evidence,
     cause: cause?.concerns === 'unknown' ? undefined : cause?.title,
   };

@@ -1,6 +1,6 @@
 /** Divides a log into the runs of a program, and says how each ended. */
 
-import { type Entry, flagErrors, parseEntry } from './entry.js';
+import { type Entry, flagErrors, joinLongErrors, parseEntry } from './entry.js';
 import type { Log, LogPart } from './read/log.js';
 
 export interface Run extends Omit<LogPart, 'lines'> {
@@ -21,7 +21,14 @@ const beginsWith =
   ({ message, kind }: Entry): boolean =>
     kind !== 'other' && heads.some((head) => message.startsWith(head));
 
-const isStart = beginsWith('Running: ', 'etcd Version: ', ...flagErrors);
+/** An error in the flags ends etcd before it writes its usual first line. */
+const isStart = beginsWith(
+  'Running: ',
+  'etcd Version: ',
+  'error verifying flags, ',
+  'conflicting environment variable',
+  ...flagErrors,
+);
 
 export const isServing = beginsWith(
   'ready to serve client requests',
@@ -50,7 +57,7 @@ const isStop = (entry: Entry): boolean =>
 /** The oldest first. */
 export function findRuns({ parts }: Log): readonly Run[] {
   return parts.flatMap(({ lines, ...part }) =>
-    splitAtStarts(addTimes(lines.map(parseEntry))).map((entries, index) =>
+    splitAtStarts(addTimes(joinLongErrors(lines).map(parseEntry))).map((entries, index) =>
       describeRun({ ...part, isCut: part.isCut && index === 0 }, entries),
     ),
   );

@@ -105,6 +105,12 @@ export const podMessages = {
     concerns: 'configuration',
     next: 'compare the address of the probe in the manifest with --listen-metrics-urls. If they agree, etcd was unhealthy or too slow: check the disk, or raise failureThreshold',
   },
+  'stopped-repeatedly': {
+    texts: ['CrashLoopBackOff'],
+    title: 'the kubelet keeps stopping it, although it has no error',
+    concerns: 'host',
+    next: 'give the kubelet and the container runtime the same cgroup driver (SystemdCgroup in /etc/containerd/config.toml), and check the probes in the manifest',
+  },
 } as const satisfies Catalogue;
 
 /** Messages of systemd about the unit of etcd. */

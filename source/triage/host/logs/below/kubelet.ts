@@ -1,24 +1,17 @@
 /** Finds why the kubelet does not start the static pod of etcd. */
 
-import { minuteMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { Installation } from '../../../../etcd/distributions/installation.js';
 import type { Examination, StartCause } from '../../../etcd/start/cause.js';
-import { fatalMessages } from '../../../etcd/start/messages/etcd.js';
-import { kubeletMessages, podMessages } from '../../../etcd/start/messages/host.js';
-import {
-  buildCause,
-  findCause,
-  type KnownMessage,
-  matchesMessage,
-} from '../../../etcd/start/messages/message.js';
+import { fatalMessages, waitingMessages } from '../../../etcd/start/messages/etcd.js';
+import { kubeletMessages } from '../../../etcd/start/messages/host.js';
+import { findCause, matchesMessage } from '../../../etcd/start/messages/message.js';
 import { hostCommand } from '../../../etcd/typed-command.js';
-import type { Entry } from '../entry.js';
 import { citeLine } from '../quote.js';
 import { readUnitJournal } from '../read/journal.js';
-import { readLogFile, readWriteTime } from '../read/log-file.js';
 import { findFailedRun, findRuns, type Run } from '../runs.js';
 import { findKubeletFileCauses, findRuntimeUnit } from './kubelet-files.js';
+import { findPodComplaint } from './pod-complaints.js';
 import type { Situation } from './situation.js';
 import { isUnitActive } from './unit-state.js';
 
@@ -39,7 +32,7 @@ export async function examineKubelet(situation: Situation): Promise<Examination>
   // A running container needs no kubelet. An etcd that waits for its peers writes every few seconds.
   const isRunning =
     last?.fatal === undefined && last?.isStopped === false && nowMs - (last.endMs ?? 0) < 10_000;
-  if (unit === undefined || etcd.parkedManifest !== undefined) {
+  if (unit === undefined || isRunning || etcd.parkedManifest !== undefined) {
     return { causes: [], unchecked: [] };
   }
   const runtimeUnit = etcd.installation.kind === 'openshift' ? 'crio' : await findRuntimeUnit(host);
@@ -47,9 +40,9 @@ export async function examineKubelet(situation: Situation): Promise<Examination>
     readService(situation, unit),
     runtimeUnit === undefined ? undefined : readService(situation, runtimeUnit),
   ]);
-  const down = isRunning ? [] : await explainDown(situation, kubelet, runtime);
+  const down = await explainDown(situation, kubelet, runtime);
   return {
-    causes: down.length > 0 || isRunning ? down : await explainPod(situation, kubelet),
+    causes: down.length > 0 ? down : await findPodComplaint(situation, kubelet.runs.at(-1)),
     unchecked: kubelet.problem === undefined ? [] : [`the log of ${unit}: ${kubelet.problem}`],
   };
 }
@@ -74,7 +67,7 @@ async function readService({ host, timeoutMs }: Situation, unit: string): Promis
 }
 
 async function explainDown(
-  { host, etcd, nowMs }: Situation,
+  { host, etcd, runs, nowMs }: Situation,
   kubelet: Service,
   runtime: Service | undefined,
 ): Promise<readonly StartCause[]> {
@@ -91,9 +84,18 @@ async function explainDown(
     ? await findKubeletFileCauses(host, { nowMs, isDown: kubelet.isDown === true })
     : [];
   const name = kubelet.unit === 'kubelet' ? 'the kubelet' : kubelet.unit;
-  const isUnexplained = kubelet.isDown === true && inFiles.length === 0;
+  // RKE2 exits whenever it has waited too long for etcd.
+  const isConsequence =
+    etcd.installation.kind === 'rke2' && kubelet.failed !== undefined && findFailedRun(runs) !== undefined;
+  const isUnexplained = kubelet.isDown === true && inFiles.length === 0 && !isConsequence;
   return [...ofRuntime, ...inFiles, ...(isUnexplained ? [reportDown(kubelet, 'kubelet-down', name)] : [])];
 }
+
+const rke2Messages = {
+  'other-token': fatalMessages['other-token'],
+  'not-a-member': waitingMessages['not-a-member'],
+  'disk-full': fatalMessages['disk-full'],
+};
 
 function explainKubeletFailure({ unit, failed }: Service): StartCause | undefined {
   if (failed?.fatal === undefined) {
@@ -104,8 +106,7 @@ function explainKubeletFailure({ unit, failed }: Service): StartCause | undefine
   const expiry = fatal.message.includes('bootstrap kubeconfig')
     ? entries.findLast(({ message }) => matchesMessage(kubeletMessages['kubelet-certificate'], message))
     : undefined;
-  const { 'other-token': token, 'disk-full': full } = fatalMessages;
-  const catalogue = unit === 'kubelet' ? kubeletMessages : { 'other-token': token, 'disk-full': full };
+  const catalogue = unit === 'kubelet' ? kubeletMessages : rke2Messages;
   return findCause(catalogue, (expiry ?? fatal).message, citeLine(source, expiry ?? fatal));
 }
 
@@ -119,53 +120,4 @@ function reportDown({ unit, failed }: Service, id: string, name: string): StartC
         commands: [hostCommand('systemctl', 'start', unit)],
       }
     : { ...cause, evidence: citeLine(failed.source, failed.fatal), next: 'correct what its message names' };
-}
-
-/** The kubelet repeats its complaints about a pod at least every five minutes. */
-const complaintAgeMaxMs = 10 * minuteMs;
-
-/** Finds the last complaint of a running kubelet about the pod of etcd. */
-async function explainPod(situation: Situation, kubelet: Service): Promise<readonly StartCause[]> {
-  const { etcd, runs, nowMs } = situation;
-  const { installation } = etcd;
-  const run =
-    installation.kind === 'rke2' ? await readRke2Kubelet(situation, installation) : kubelet.runs.at(-1);
-  const manifest = 'manifest' in installation ? installation.manifest : '/pod-manifests/etcd.yaml';
-  // A complaint from before the last edit of the manifest is about another pod.
-  const sinceMs = Math.max(
-    nowMs - complaintAgeMaxMs,
-    (await readWriteTime(situation.host, manifest)) - 1_000,
-  );
-  const last = runs.at(-1);
-  const isCurrent = (id: string, { message, atMs = 0 }: Entry): boolean => {
-    if (id === 'invalid-manifest') {
-      return atMs >= sinceMs && message.includes(manifest);
-    }
-    const isOfPod =
-      /pod="(?:kube-system|openshift-etcd)\/etcd-(?!manager-events|guard)|Container etcd /u.test(message);
-    // The probe of an etcd that never served fails for the reason that its own log gives.
-    const fitsRun =
-      id === 'probe-failed'
-        ? last?.isStopped === true && Math.abs((last.endMs ?? 0) - atMs) < minuteMs
-        : atMs > (last?.endMs ?? 0);
-    return atMs >= sinceMs && isOfPod && fitsRun;
-  };
-  const find = ([id, known]: [string, KnownMessage]): readonly StartCause[] => {
-    const entry = run?.entries.findLast((each) => isCurrent(id, each) && matchesMessage(known, each.message));
-    return run === undefined || entry === undefined
-      ? []
-      : [buildCause(id, known, citeLine(run.source, entry))];
-  };
-  const lostRuntime = run?.entries.findLast(
-    ({ message, atMs = 0 }) =>
-      nowMs - atMs < minuteMs / 2 && matchesMessage(kubeletMessages['runtime-down'], message),
-  );
-  return run !== undefined && lostRuntime !== undefined
-    ? [buildCause('runtime-down', kubeletMessages['runtime-down'], citeLine(run.source, lostRuntime))]
-    : Object.entries(podMessages).flatMap(find).slice(0, 1);
-}
-
-/** RKE2 runs the kubelet as a child, with a log of its own. */
-async function readRke2Kubelet({ host }: Situation, { dataDirectory }: { dataDirectory: string }) {
-  return findRuns(await readLogFile(host, `${dataDirectory}/agent/logs/kubelet.log`)).at(-1);
 }

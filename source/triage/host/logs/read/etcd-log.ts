@@ -7,8 +7,8 @@ import type { Log } from './log.js';
 import { readLogFile } from './log-file.js';
 import { readPodLog } from './pod-log.js';
 
-/** Longer than two runs of `journalctl`. */
-const timeoutMs = 5_000;
+/** Longer than `journalctl` may take. */
+const timeoutMs = 3_000;
 
 /** Reads etcd's own log from where this installation keeps it. Never rejects. */
 export async function readEtcdLog(host: HostFiles, etcd: HostEtcd): Promise<Log> {

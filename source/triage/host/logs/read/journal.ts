@@ -3,43 +3,25 @@
 import { spawn } from 'node:child_process';
 import { errorCode } from '../../../../base/files/error-code.js';
 import { type HostFiles, listNames } from '../../../../etcd/connect/discovery/host-files.js';
-import { beginsInTrace, type Log, type LogLine, parseObject } from './log.js';
+import { isTraceFrame, isTraceHead, type Log, type LogLine, parseObject } from './log.js';
 
 const usualLines = 2_000;
-const traceLines = 50_000;
+/** The distance at which the head of a Go trace is still found. */
+const linesMax = 50_000;
 const outputBytesMax = 32 * 1024 * 1024;
 const usualTimeoutMs = 2_000;
 
 /** Reads the newest lines of a service, with a part for each invocation. `unit` has no `.service`. */
-export async function readUnitJournal(
-  host: HostFiles,
-  unit: string,
-  timeoutMs = usualTimeoutMs,
-): Promise<Log> {
-  const query = { source: `the journal of ${unit}`, match: `--unit=${unit}.service`, timeoutMs };
-  const log = await readJournal(host, query, usualLines);
-  // The last invocation may have only just begun.
-  const [oldest] = log.parts.length <= 2 ? log.parts : [];
-  return oldest?.isCut === true && beginsInTrace(oldest.lines) ? readJournal(host, query, traceLines) : log;
+export function readUnitJournal(host: HostFiles, unit: string, timeoutMs = usualTimeoutMs): Promise<Log> {
+  return readJournal(host, `the journal of ${unit}`, `--unit=${unit}.service`, timeoutMs);
 }
 
 /** Reads the newest lines of the kernel, also from before a reboot. */
-export function readKernelJournal(host: HostFiles, timeoutMs = usualTimeoutMs): Promise<Log> {
-  const query = { source: 'the journal of the kernel', match: '_TRANSPORT=kernel', timeoutMs };
-  return readJournal(host, query, usualLines);
+export function readKernelJournal(host: HostFiles, timeoutMs: number): Promise<Log> {
+  return readJournal(host, 'the journal of the kernel', '_TRANSPORT=kernel', timeoutMs);
 }
 
-interface Query {
-  readonly source: string;
-  readonly match: string;
-  readonly timeoutMs: number;
-}
-
-async function readJournal(
-  host: HostFiles,
-  { source, match, timeoutMs }: Query,
-  lines: number,
-): Promise<Log> {
+async function readJournal(host: HostFiles, source: string, match: string, timeoutMs: number): Promise<Log> {
   const journals = await Promise.all(
     ['/run/log/journal', '/var/log/journal'].map((at) => listNames(host, at)),
   );
@@ -47,50 +29,77 @@ async function readJournal(
     return { parts: [], problem: 'this host has no journal' };
   }
   const root = await host.actualPath('/');
-  // Newest first, so that an output which is cut off still has the last run.
-  const { output, problem } = await runJournalctl(timeoutMs, [
+  const args = [
     ...['--no-pager', '--quiet', '--all', '--reverse', '--output=json'],
     '--output-fields=MESSAGE,PRIORITY,_PID,_SYSTEMD_INVOCATION_ID,INVOCATION_ID',
-    `--lines=${lines}`,
+    `--lines=${linesMax}`,
     ...(root === '/' ? [] : [`--root=${root}`]),
     match,
-  ]);
-  const records = output
-    .split('\n', lines)
-    .map(parseObject)
-    .filter((record) => record !== undefined);
-  const isCut = records.length >= lines || problem !== undefined;
-  const parts = groupByInvocation(records.toReversed()).map((each, index) => ({
+  ];
+  const newest = new NewestRecords();
+  const problem = await runJournalctl(args, timeoutMs, (line) => newest.add(line));
+  const isCut = newest.isFull || problem !== undefined;
+  const parts = groupByInvocation(newest.records.toReversed()).map((lines, index) => ({
     source,
-    lines: each,
+    lines,
     isCut: isCut && index === 0,
   }));
   const nothing = `${source} has no lines${process.getuid?.() === 0 ? '' : ' for this user: run with sudo'}`;
   return { parts, problem: parts.length === 0 ? (problem ?? nothing) : undefined };
 }
 
+/** Collects records, the newest first: the usual number, or as many as reach beyond the head of the last Go trace. */
+class NewestRecords {
+  readonly records: JournalRecord[] = [];
+  #wanted = usualLines;
+  #hasTraceHead = false;
+
+  get isFull(): boolean {
+    return this.records.length >= this.#wanted;
+  }
+
+  /** Returns true when no more are wanted. */
+  add(line: string): boolean {
+    const record = parseObject(line);
+    if (record !== undefined) {
+      this.records.push(record);
+      const text = typeof record['MESSAGE'] === 'string' ? record['MESSAGE'] : '';
+      this.#hasTraceHead ||= isTraceHead(text);
+      if (!this.#hasTraceHead && isTraceFrame(text)) {
+        this.#wanted = Math.min(linesMax, Math.max(this.#wanted, this.records.length + 200));
+      }
+    }
+    return this.isFull;
+  }
+}
+
+/** Passes each line of the output to `take`, until that returns true. Resolves with the problem, if there was one. */
 function runJournalctl(
-  timeoutMs: number,
   args: readonly string[],
-): Promise<{ output: string; problem: string | undefined }> {
+  timeoutMs: number,
+  take: (line: string) => boolean,
+): Promise<string | undefined> {
   return new Promise((resolve) => {
     const env = { ...process.env, SYSTEMD_COLORS: '0' };
     const child = spawn('journalctl', args, { env, stdio: ['ignore', 'pipe', 'ignore'] });
-    const chunks: Buffer[] = [];
-    let bytes = 0;
     // It does not wait for the exit: a process that reads a dead disk survives SIGKILL.
     const finish = (problem?: string): void => {
       clearTimeout(timer);
       child.kill('SIGKILL');
       child.stdout.destroy();
       child.unref();
-      resolve({ output: Buffer.concat(chunks.splice(0)).toString(), problem });
+      resolve(problem);
     };
     const timer = setTimeout(finish, timeoutMs, 'journalctl did not respond in time');
-    child.stdout.on('data', (chunk: Buffer) => {
-      chunks.push(chunk);
-      bytes += chunk.length;
-      if (bytes > outputBytesMax) {
+    let [rest, length] = ['', 0];
+    child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
+      const lines = chunk.split('\n');
+      lines[0] = rest + lines[0];
+      rest = lines.pop() ?? '';
+      length += chunk.length;
+      if (lines.some(take)) {
+        finish();
+      } else if (length > outputBytesMax) {
         finish('the lines of the journal are too long');
       }
     });

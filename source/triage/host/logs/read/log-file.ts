@@ -4,7 +4,16 @@ import { stat } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { errorCode } from '../../../../base/files/error-code.js';
 import { type HostFiles, listNames } from '../../../../etcd/connect/discovery/host-files.js';
-import { beginsInTrace, type Log, type LogLine, parseObject, parseTime, traceHeads } from './log.js';
+import {
+  isTraceFrame,
+  isTraceHead,
+  type Log,
+  type LogLine,
+  type LogPart,
+  parseObject,
+  parseTime,
+  traceHeads,
+} from './log.js';
 
 /** Enough for some minutes of a busy etcd. */
 export const usualBytes = 1024 * 1024;
@@ -13,14 +22,16 @@ const traceBytesMax = 48 * 1024 * 1024;
 /** A file of nothing but line ends must not cost more than a real log. */
 const linesMax = 20_000;
 
+type Lines = Pick<LogPart, 'lines' | 'isCut'>;
+
 /** Reads about `bytes` of a file's end. If that is inside a Go trace, it reads around the trace's head instead. */
 export async function readLogFile(host: HostFiles, path: string, bytes = usualBytes): Promise<Log> {
   try {
     const end = await readWithRotated(host, path, bytes);
-    const lines = unwrapLines(end, end.length >= bytes);
-    const isLost = end.length >= bytes && beginsInTrace(lines);
+    const { lines, isCut } = unwrapLines(end, end.length >= bytes);
+    const isLost = isCut && lacksTraceHead(lines);
     const head = isLost ? cutAtTraceHead(await readWithRotated(host, path, traceBytesMax), bytes) : undefined;
-    return { parts: [{ source: path, ...(head ?? { lines, isCut: end.length >= bytes }) }] };
+    return { parts: [{ source: path, ...(head ?? { lines, isCut }) }] };
   } catch (error) {
     return { parts: [], problem: describeFailure(path, error) };
   }
@@ -57,18 +68,22 @@ async function readWithRotated(host: HostFiles, path: string, bytes: number): Pr
   return Buffer.concat([before, end]);
 }
 
-function cutAtTraceHead(
-  end: Buffer,
-  bytes: number,
-): { lines: readonly LogLine[]; isCut: boolean } | undefined {
+/** True when the lines end in a trace, and lack its head. A fatal error prints every goroutine, which can take megabytes. */
+function lacksTraceHead(lines: readonly LogLine[]): boolean {
+  return (
+    lines.slice(-100).some(({ text }) => isTraceFrame(text)) && !lines.some(({ text }) => isTraceHead(text))
+  );
+}
+
+function cutAtTraceHead(end: Buffer, bytes: number): Lines | undefined {
   const head = Math.max(...traceHeads.map((text) => end.lastIndexOf(text)));
   const isCut = head > bytes || end.length >= traceBytesMax;
   const around = end.subarray(Math.max(0, head - bytes), head + 8_192);
-  return head < 0 ? undefined : { lines: unwrapLines(around, isCut), isCut };
+  return head < 0 ? undefined : unwrapLines(around, isCut);
 }
 
 /** Removes the envelopes, and joins continued lines. Runtimes cut lines at 16 KiB, for each stream apart. */
-function unwrapLines(bytes: Buffer, isCut: boolean): readonly LogLine[] {
+function unwrapLines(bytes: Buffer, isCut: boolean): Lines {
   // A power cut leaves zeros at the end of a file, and the next line is appended to them.
   const texts = bytes.toString().replaceAll('\0', '').split('\n');
   const lines: LogLine[] = [];
@@ -83,7 +98,7 @@ function unwrapLines(bytes: Buffer, isCut: boolean): readonly LogLine[] {
       lines.push(line);
     }
   }
-  return [...lines, ...begun.values()];
+  return { lines: [...lines, ...begun.values()], isCut: isCut || texts.length > linesMax };
 }
 
 interface Piece extends LogLine {

@@ -34,12 +34,10 @@ export interface Log {
 /** The first lines of Go's traces. */
 export const traceHeads = ['panic: ', 'fatal error: ', 'unexpected fault address ', 'SIGABRT: ', 'SIGQUIT: '];
 
-/** True when the lines begin inside a Go trace. A fatal error prints every goroutine, which can take megabytes. */
-export function beginsInTrace(lines: readonly LogLine[]): boolean {
-  const first = lines.slice(0, 200);
-  const head = first.findIndex(({ text }) => traceHeads.some((each) => text.startsWith(each)));
-  return first.slice(0, head < 0 ? undefined : head).some(({ text }) => /^\t\S+\.go:\d+ /u.test(text));
-}
+export const isTraceHead = (text: string): boolean => traceHeads.some((head) => text.startsWith(head));
+
+/** journald may have removed the tab before a frame's file. */
+export const isTraceFrame = (text: string): boolean => /^\s{0,8}\S{1,300}\.go:\d+ \+0x/u.test(text);
 
 /** Parses a JSON object. Undefined for anything else. */
 export function parseObject(text: string): Readonly<Record<string, unknown>> | undefined {

@@ -6,7 +6,7 @@ import type { Log, LogPart } from './log.js';
 import { describeFailure, readLogFile, readWriteTime, usualBytes } from './log-file.js';
 
 const root = '/var/log/pods';
-const podsMax = 20;
+const podsMax = 100;
 /** Of earlier runs only the end matters. */
 const earlierBytes = 128 * 1024;
 
@@ -28,7 +28,10 @@ export async function readPodLog(host: HostFiles, query: PodQuery): Promise<Log>
     return space === (namespace ?? space) && pod.startsWith(`${program}-`);
   };
   try {
-    const names = (await listPods(host)).filter(isWanted).slice(0, podsMax);
+    const named = (await listPods(host)).filter(isWanted);
+    // The uid of a static pod is a hash. Pods of the API server, such as a job `etcd-backup`, have a UUID.
+    const hashed = named.filter((name) => /_[\da-f]{32}$/u.test(name));
+    const names = (hashed.length > 0 ? hashed : named).slice(0, podsMax);
     const pods = await Promise.all(names.map((name) => findFiles(host, `${root}/${name}/${program}`)));
     const files = pods
       .toSorted((one, other) => one.writtenAtMs - other.writtenAtMs)

@@ -1,0 +1,145 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { machineHostFiles } from '../../../../../source/etcd/connect/discovery/host-files.js';
+import { readHostLog } from '../../../../../source/triage/collect/host-log.js';
+import { judgeCluster } from '../../../../../source/triage/etcd/judge.js';
+import { readRecentPast } from '../../../../../source/triage/host/logs/recent-past.js';
+import { tree } from '../../../../support/hosts/searching.js';
+import { clusterOf, hostOf, membersOf, probedAtMs } from '../../../../support/triage/cluster-evidence.js';
+import {
+  criFile,
+  etcdOf,
+  type LoggedVersion,
+  podLogs,
+  realLines,
+} from '../../../../support/triage/logs/host-logs.js';
+
+const ago = (minutes: number): number => probedAtMs - minutes * 60_000;
+const [serving, stop, crc] = [realLines('3.6', 'serving'), realLines('3.6', 'stop'), realLines('3.6', 'crc')];
+const crash = [...serving, 'panic: runtime error: invalid memory address'];
+
+/** `files` are the logs of the pod, by their number. */
+async function judge(t: TestContext, files: Readonly<Record<number, string>>) {
+  const { root } = await tree(
+    t,
+    Object.fromEntries(Object.entries(files).map(([n, text]) => [`${podLogs}/${n}.log`, text])),
+  );
+  const value = await readRecentPast(machineHostFiles(root), etcdOf(), probedAtMs);
+  const evidence = clusterOf(membersOf(3), { host: hostOf(), hostLog: { value, readAtMs: probedAtMs } });
+  const findings = judgeCluster(evidence).filter(
+    ({ rule }) => rule === 'crash-loop' || rule === 'slow-requests',
+  );
+  return {
+    findings,
+    severities: findings.map(({ severity }) => severity),
+    groups: value?.slowRequests?.groups ?? [],
+  };
+}
+
+const runsBefore = (lines: readonly string[], ...minutes: readonly number[]) => [
+  ...minutes.map((each) => criFile(lines, ago(each))),
+  criFile(serving, ago(1)),
+];
+
+test('three crashes within an hour are a warning with the last fatal line', async (t) => {
+  const [finding] = (await judge(t, runsBefore(crash, 50, 30, 10))).findings;
+  assert.equal(finding?.severity, 'warning');
+  assert.match(finding.title, /m1 .* 3 times/u);
+  assert.match(finding.evidence, /10 m.* ago.*panic: runtime error.*2\.log/u);
+  assert.deepEqual((await judge(t, runsBefore(serving, 50, 30, 10))).severities, ['warning'], 'killed');
+});
+
+test('what is over, old, single or asked for is no warning', async (t) => {
+  const severitiesOf = async (files: readonly string[]) => (await judge(t, files)).severities;
+  assert.deepEqual(await severitiesOf(runsBefore(crc, 5, 4, 3, 2)), ['ok']);
+  assert.deepEqual(await severitiesOf(runsBefore(crash, 300, 200, 100)), ['ok']);
+  assert.deepEqual(await severitiesOf(runsBefore(crash, 3000, 2000, 1500)), []);
+  assert.deepEqual(await severitiesOf(runsBefore(crash, 5)), []);
+  assert.deepEqual(await severitiesOf(runsBefore([...serving, ...stop], 5, 4, 3)), []);
+  assert.deepEqual(await severitiesOf([]), []);
+});
+
+test('where the kubelet has removed logs, its count stands for short runs only', async (t) => {
+  const now = criFile(serving, ago(1));
+  const { findings } = await judge(t, { 16: criFile(crash, ago(5)), 17: now });
+  assert.match(`${findings[0]?.severity} ${findings[0]?.title}`, /^warning .* 17 times$/u);
+  const longRun = criFile(serving, ago(90_000)) + criFile(crash.slice(-1), ago(5));
+  assert.deepEqual((await judge(t, { 16: longRun, 17: now })).severities, []);
+  assert.deepEqual((await judge(t, { 16: criFile([...serving, ...stop], ago(5)), 17: now })).severities, [
+    'ok',
+  ]);
+});
+
+/**
+ * The lines of a member that read 63 MB of secrets, then a lease while its peers were paused, and then wrote an event,
+ * a pod and a user while each fdatasync took 1.2 s. They keep their distances, and end at `endMs`.
+ */
+function slowFile(version: LoggedVersion, endMs: number): string {
+  const lines = realLines(version, 'slow');
+  const timeOf = (line = ''): number =>
+    Date.parse(line.startsWith('{') ? JSON.parse(line).ts : line.slice(0, 26));
+  return lines.map((line) => criFile([line], endMs + timeOf(line) - timeOf(lines.at(-1)))).join('');
+}
+
+for (const version of ['3.4', '3.6', '3.7'] as const) {
+  test(`the slow requests of etcd ${version} have their prefix, client and delay`, async (t) => {
+    const { groups, severities } = await judge(t, [slowFile(version, ago(1))]);
+    const delayOf = (request: string) =>
+      groups.filter((group) => group.request === request).map(({ delay }) => delay);
+    assert.deepEqual(['range /registry/secrets/', 'range /registry/leases/', 'useradd'].map(delayOf), [
+      ['size'],
+      ['agreement'],
+      ['disk'],
+    ]);
+    const lease = groups.find(({ delay }) => delay === 'agreement');
+    assert.deepEqual([lease?.count, lease?.clients], [1, version === '3.4' ? [] : ['10.77.0.1']]);
+    assert.deepEqual(severities, ['ok']);
+  });
+}
+
+test('slow requests are a warning only while they keep coming', async (t) => {
+  const severitiesAt = async (...minutes: readonly number[]) =>
+    (await judge(t, [minutes.map((each) => slowFile('3.6', ago(each))).join('')])).severities;
+  assert.deepEqual(await severitiesAt(8, 6, 4, 2), ['warning']);
+  assert.deepEqual(await severitiesAt(2, 2, 2, 2), ['ok']);
+  assert.deepEqual(await severitiesAt(18, 16, 14, 12), []);
+});
+
+test('a prefix has no name that may be a secret', async (t) => {
+  const keys = {
+    '/registry/cert-manager.io/orders/shop/x': '/registry/cert-manager.io/orders/',
+    '/sessions/aGhQzWtR9x7Lm2/user': '/sessions/…',
+    '/tokens/letters': '/tokens/',
+    hunter: '…',
+    compact_rev_key: 'compact_rev_key',
+  };
+  const lines = Object.keys(keys).map((key) =>
+    JSON.stringify({
+      level: 'warn',
+      msg: 'apply request took too long',
+      took: '1s',
+      prefix: 'read-only range ',
+      request: `key:"${key}" `,
+    }),
+  );
+  const { groups } = await judge(t, [criFile(lines, ago(1))]);
+  assert.deepEqual(
+    groups.map(({ request }) => request),
+    Object.values(keys).map((prefix) => `range ${prefix}`),
+  );
+});
+
+test('the log is read once a minute, also when it cannot be read', async () => {
+  let readings = 0;
+  const readLog = () => Promise.reject(new Error(`reading ${++readings}`));
+  let hostLog: Awaited<ReturnType<typeof readHostLog>>;
+  for (let seconds = 0; seconds < 100; seconds += 2) {
+    const evidence = clusterOf(membersOf(3), { host: hostOf(), probedAtMs: probedAtMs + seconds * 1000 });
+    hostLog = await readHostLog(evidence, hostLog, async () => ({
+      certificateFiles: undefined,
+      etcd: undefined,
+      readLog,
+    }));
+  }
+  assert.equal(readings, 2);
+});
