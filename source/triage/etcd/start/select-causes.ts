@@ -1,4 +1,6 @@
 import type { ClusterEvidence } from '../evidence.js';
+import { findMemberOnHost } from '../host.js';
+import { isUnstarted } from '../responding-members.js';
 import { needsOtherData, type StartCause } from './cause.js';
 
 /**
@@ -22,10 +24,11 @@ const isRefusal = ({ id }: StartCause): boolean => Object.values(refusals).some(
  * @param describeData says what the data directory has, as the evidence of a refusal
  */
 export function selectCauses(
-  { start, membership, quorumRead, host }: ClusterEvidence,
+  evidence: ClusterEvidence,
   data: DataState,
   describeData: () => string,
 ): readonly StartCause[] {
+  const { start, membership, quorumRead, host } = evidence;
   if (start === undefined) {
     return [];
   }
@@ -44,10 +47,13 @@ export function selectCauses(
   const refusal = membership.known ? refusals[data] : undefined;
   if (refusal !== undefined) {
     const logged = start.causes.find(({ id }) => id === refusal.id)?.evidence;
-    const evidence = [describeData(), logged].filter((part) => part !== undefined).join('. Its log: ');
+    const parts = [describeData(), logged].filter((part) => part !== undefined);
+    const member = findMemberOnHost(evidence);
+    // A member that has run and lost its data cannot join by its flags: with correct ones, it panics at the first heartbeat.
+    const moot = ['no-quorum', ...(member === undefined || isUnstarted(member) ? [] : ['member-list'])];
     return [
-      ...corrections.filter(({ id }) => id !== 'no-quorum'),
-      { ...refusal, concerns: 'membership', evidence },
+      ...corrections.filter(({ id }) => !moot.includes(id)),
+      { ...refusal, concerns: 'membership', evidence: parts.join('. Its log: ') },
     ];
   }
   // A sound member also logs a cluster id mismatch, when the other side is wrong.
