@@ -68,9 +68,23 @@ function joinCauses(found: readonly StartCause[], logged: readonly StartCause[])
       ? { ...line, evidence }
       : { ...cause, evidence };
   });
-  const all = [...joined, ...(byCause.get(undefined) ?? [])];
+  const all = [...joined, ...(byCause.get(undefined) ?? []).map(noteUnconfirmed)];
   // systemd gives up because of the other cause, and accepts a start again some seconds later.
   return all.length > 1 ? all.filter(({ id }) => id !== 'start-limit') : all;
+}
+
+/** The examination of the host looks for these causes, too. */
+const lastingCauses = ['address-missing', 'port-in-use', 'wrong-owner', 'unknown-flag', 'disk-full'];
+
+/** The log keeps its last line after the operator has corrected the cause. */
+function noteUnconfirmed(line: StartCause): StartCause {
+  return 'next' in line && lastingCauses.includes(line.id)
+    ? {
+        ...line,
+        evidence: `${line.evidence}. Only the log shows it, so it may have been corrected since`,
+        next: `unless that is done, ${line.next}`,
+      }
+    : line;
 }
 
 const isOfCertificate = ({ id }: StartCause): boolean =>
