@@ -20,6 +20,8 @@ export interface CampaignUsage {
     Record<string, { readonly what: string; readonly defaultValue: number | undefined }>
   >;
   readonly texts?: Readonly<Record<string, string>>;
+  /** Options that take one of `names`. `text` reads them. */
+  readonly choices?: Readonly<Record<string, { readonly what: string; readonly names: readonly string[] }>>;
   readonly switches?: Readonly<Record<string, string>>;
   readonly examples: readonly string[];
 }
@@ -28,12 +30,13 @@ export interface CampaignUsage {
  * Reads `argv`. It prints the help if asked, and a message if an option is wrong, and then ends the process.
  */
 export function campaignOptions(usage: CampaignUsage, argv = process.argv.slice(2)): CampaignOptions {
-  const { counts, texts = {}, switches = {} } = usage;
+  const { counts, texts = {}, choices = {}, switches = {} } = usage;
   const named = (type: 'string' | 'boolean', names: Readonly<Record<string, unknown>>) =>
     Object.keys(names).map((name) => [name, { type }] as const);
   const options = Object.fromEntries([
     ...named('string', counts),
     ...named('string', texts),
+    ...named('string', choices),
     ...named('boolean', switches),
     ['help', { type: 'boolean' } as const],
   ]);
@@ -46,6 +49,12 @@ export function campaignOptions(usage: CampaignUsage, argv = process.argv.slice(
     const value = values[name];
     if (value !== undefined && !/^\d{1,15}$/.test(String(value))) {
       refuse(usage, `--${name} must be a number, not ${JSON.stringify(value)}`);
+    }
+  }
+  for (const [name, { names }] of Object.entries(choices)) {
+    const value = values[name];
+    if (value !== undefined && !names.includes(String(value))) {
+      refuse(usage, `--${name} must be one of ${names.join(', ')}`);
     }
   }
   const drawn = Date.now() % 1_000_000_000;
@@ -75,13 +84,25 @@ function refuse({ command }: CampaignUsage, reason: string): never {
   process.exit(badUsageCode);
 }
 
-function helpOf({ command, summary, counts, texts = {}, switches = {}, examples }: CampaignUsage): string {
+function helpOf({
+  command,
+  summary,
+  counts,
+  texts = {},
+  choices = {},
+  switches = {},
+  examples,
+}: CampaignUsage): string {
   const rows = [
     ...Object.entries(counts).map(([name, { what, defaultValue: otherwise }]) => [
       `--${name} N`,
       `${what} (default: ${otherwise ?? 'random'})`,
     ]),
     ...Object.entries(texts).map(([name, what]) => [`--${name} FILE`, what]),
+    ...Object.entries(choices).map(([name, { what, names }]) => [
+      `--${name} NAME`,
+      `${what}: ${names.join(', ')}`,
+    ]),
     ...Object.entries(switches).map(([name, what]) => [`--${name}`, what]),
   ];
   const lines = rows.map(([option = '', what = '']) => `  ${option.padEnd(16)}${what}\n`);

@@ -12,6 +12,9 @@ import type { Scenario } from './scenario.js';
 
 const setupLimitMs = 60_000;
 
+/** Stands in for a block device: it keeps its files while the data directory is not mounted. */
+const dataDisk = '/dev/vdb';
+
 /** A host with its etcd. */
 export interface Machine {
   readonly host: Host;
@@ -34,7 +37,7 @@ async function createHost(number: number, mounts: Record<string, string>, progra
 
 /** Creates the machines and adds them to `machines` one by one, so that a failure can show their logs. */
 export async function startCluster(scenario: Scenario, program: string, machines: Machine[]): Promise<void> {
-  const { layout, version, voters, hasLearner, isDataMounted } = scenario;
+  const { layout, version, voters, hasLearner, isDataMounted, takesSnapshots } = scenario;
   const etcd = findEtcd(version);
   if (etcd === undefined) {
     throw new Error(`etcd ${version} is not installed; scripts/build-etcd.sh builds it`);
@@ -49,12 +52,14 @@ export async function startCluster(scenario: Scenario, program: string, machines
     if (isDataMounted) {
       const path = layout.dataDirectory;
       await host.run(
-        `mkdir -p ${path}; mount -t tmpfs -o mode=700 data ${path}; mkdir -m 700 ${path}/lost+found`,
+        `mkdir -p ${path} ${dataDisk}; mount -t tmpfs -o mode=700 data ${dataDisk}; mkdir -m 700 ${dataDisk}/lost+found
+        echo '${dataDisk} ${path} none bind,nofail 0 0' >>/etc/fstab; mount ${path}`,
       );
     }
     const cluster = hosts.slice(0, Math.max(founders, index + 1));
-    const setup = { etcd, cluster, isJoining: index >= founders, first: hosts[0] ?? host };
+    const setup = { etcd, cluster, takesSnapshots, isJoining: index >= founders, first: hosts[0] ?? host };
     const supervisor = await layout.install(host, setup);
+    await scenario.fault.prepare?.(host, scenario);
     const read = (name: string): string => host.read(`${etcdPki}/${name}`);
     const certificate =
       layout.scheme === 'https'

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { campaignOptions } from '../../support/campaign-options.js';
 import { bundle } from '../../support/program/bundle.js';
+import { faults } from './faults/fault-list.js';
 import { defaultJobs, findObstacle, formatResult, hasFailed, runSeeds } from './run-seeds.js';
 
 const options = campaignOptions({
@@ -14,8 +15,9 @@ const options = campaignOptions({
     jobs: { what: 'seeds that run at the same time', defaultValue: defaultJobs },
   },
   texts: { program: 'etcdscope.mjs of another build, in place of dist/' },
+  choices: { fault: { what: 'the fault of all seeds', names: faults.map(({ name }) => name) } },
   switches: { verbose: 'also print the transcripts of clean seeds' },
-  examples: ['--seeds 200', '--seeds 1 --seed 17 --verbose'],
+  examples: ['--seeds 200', '--seeds 1 --seed 17 --verbose', '--seeds 20 --fault stale-database'],
 });
 const obstacle = findObstacle();
 if (obstacle !== undefined) {
@@ -23,10 +25,15 @@ if (obstacle !== undefined) {
   process.exit(1);
 }
 const seeds = Array.from({ length: options.count('seeds') }, (_, index) => options.count('seed') + index);
-const program = resolve(options.text('program') ?? bundle);
+const campaign = {
+  program: resolve(options.text('program') ?? bundle),
+  fault: options.text('fault'),
+  jobs: options.count('jobs'),
+  isVerbose: options.has('verbose'),
+};
 const failures: string[] = [];
-await runSeeds(seeds, { program, jobs: options.count('jobs') }, (seed, result) => {
-  process.stdout.write(`${formatResult(seed, result, options.has('verbose'))}\n`);
+await runSeeds(seeds, campaign, (seed, result) => {
+  process.stdout.write(`${formatResult(seed, result, campaign)}\n`);
   if (hasFailed(result)) {
     const reasons = result.violations.map(({ invariant }) => invariant).join(', ');
     failures.push(`  seed ${seed}: ${reasons || 'the game itself failed'}\n`);

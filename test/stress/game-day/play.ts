@@ -4,15 +4,16 @@
  */
 
 import { readlinkSync } from 'node:fs';
+import { Diagnoses } from './checks/diagnoses.js';
 import { KeptWrites } from './checks/kept-writes.js';
 import { Referee } from './checks/referee.js';
 import { Writer } from './checks/writer.js';
 import { type Machine, startCluster } from './cluster.js';
+import { Sabotage } from './faults/sabotage.js';
 import { waitUntil } from './limits.js';
 import { Operator } from './operator/operator.js';
 import { Typist } from './operator/typist.js';
 import type { SeedResult } from './run-seeds.js';
-import { Sabotage } from './sabotage.js';
 import { chooseScenario, type Scenario } from './scenario.js';
 import { Transcript } from './transcript.js';
 
@@ -21,11 +22,12 @@ const visitsPerHost = 2;
 const seedLimitMs = 480_000;
 const logLines = 12;
 
-const [seed, program = '', outerNetwork] = process.argv.slice(2);
+const [seed, program = '', outerNetwork, faultName] = process.argv.slice(2);
 if (outerNetwork === undefined || outerNetwork === readlinkSync('/proc/self/ns/net')) {
   throw new Error('play.ts needs namespaces of its own; run "npm run game-day"');
 }
 const transcript = new Transcript();
+const diagnoses = new Diagnoses(transcript);
 const allMachines: Machine[] = [];
 
 async function causeFaults(scenario: Scenario, writer: Writer, keptWrites: KeptWrites): Promise<Sabotage> {
@@ -35,14 +37,15 @@ async function causeFaults(scenario: Scenario, writer: Writer, keptWrites: KeptW
   const others = dice.shuffle(candidates.filter((machine) => machine !== own));
   const learner = allMachines.find(({ isLearner }) => isLearner);
   const act = new Sabotage(
-    { layout, writer, keptWrites, transcript },
+    { layout, writer, keptWrites, diagnoses, transcript },
     learner !== undefined && dice.isOneIn(3) ? learner : own,
   );
   await act.write(own);
-  await fault.cause({ own, others, majority: Math.ceil(voters / 2), act, dice });
+  await fault.cause({ scenario, own, others, learner, majority: Math.ceil(voters / 2), act, dice });
   for (const { supervisor } of allMachines) {
     supervisor.willFailOnce = scenario.hasFailingStart;
   }
+  diagnoses.hasFailingStart = scenario.hasFailingStart;
   return act;
 }
 
@@ -69,7 +72,8 @@ async function playRounds(
       await act.letTimePass();
     }
     const working = await referee.findWorking();
-    const down = machines.filter((each) => !working.includes(each));
+    const unrepaired = await diagnoses.findUnrepaired();
+    const down = machines.filter((each) => !working.includes(each) || each === unrepaired);
     // A host with a working member comes last: triage there may know what to do about the others.
     const helpers = down.length > 0 ? working.slice(0, 1) : [];
     const open = [...down, ...helpers].toSorted((one, other) => countVisits(one) - countVisits(other));
@@ -90,12 +94,16 @@ async function play(scenario: Scenario): Promise<readonly string[]> {
   }
   const act = await causeFaults(scenario, writer, keptWrites);
   const machines = allMachines.filter(({ host }) => host.link !== 'gone');
-  const referee = new Referee(machines, writer, keptWrites, transcript);
+  const referee = new Referee(machines, writer, keptWrites, diagnoses, transcript);
   const typist = new Typist(referee, transcript);
   // No operator is there before the election that follows a fault.
   await referee.findWorking();
-  const operator = new Operator({ machines, typist, referee, transcript, dice: scenario.dice });
+  const operator = new Operator({ machines, typist, referee, diagnoses, transcript, dice: scenario.dice });
   await playRounds(operator, referee, machines, act, scenario);
+  // A violation ends the rounds early, so the state that is left would only repeat it.
+  if (transcript.violations.length > 0) {
+    return [];
+  }
   return (await referee.checkEnd(() => typist.killServers())).map(({ host }) => host.name);
 }
 
@@ -112,7 +120,7 @@ async function failLate(): Promise<never> {
   throw new Error('the seed did not end');
 }
 
-const outcome = await Promise.race([play(chooseScenario(Number(seed))), failLate()]).then(
+const outcome = await Promise.race([play(chooseScenario(Number(seed), faultName)), failLate()]).then(
   (leftDown) => ({ leftDown }),
   (error: unknown) => ({
     leftDown: [],

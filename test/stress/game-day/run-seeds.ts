@@ -21,6 +21,14 @@ export interface SeedResult {
   readonly transcript: readonly string[];
 }
 
+export interface Campaign {
+  readonly program: string;
+  /** The name of the fault of all seeds. Undefined if each seed chooses one. */
+  readonly fault: string | undefined;
+  readonly jobs: number;
+  readonly isVerbose: boolean;
+}
+
 /** A seed waits most of its time. */
 export const defaultJobs = Math.min(12, 3 * availableParallelism());
 
@@ -44,7 +52,7 @@ export function findObstacle(): string | undefined {
 }
 
 /** All processes of the seed end with this one, however it ends. */
-async function playSeed(seed: number, program: string): Promise<SeedResult> {
+async function playSeed(seed: number, { program, fault }: Campaign): Promise<SeedResult> {
   const entry = fileURLToPath(new URL('play.ts', import.meta.url));
   const node = [
     process.execPath,
@@ -53,6 +61,7 @@ async function playSeed(seed: number, program: string): Promise<SeedResult> {
     String(seed),
     program,
     readlinkSync('/proc/self/ns/net'),
+    ...(fault === undefined ? [] : [fault]),
   ];
   // The shell is pid 1, and reaps orphans.
   const args = [
@@ -82,31 +91,35 @@ async function playSeed(seed: number, program: string): Promise<SeedResult> {
 
 export async function runSeeds(
   seeds: readonly number[],
-  { program, jobs }: { readonly program: string; readonly jobs: number },
+  campaign: Campaign,
   onResult: (seed: number, result: SeedResult) => void,
 ): Promise<void> {
   const queue = seeds.values();
   const work = async (): Promise<void> => {
     for (const seed of queue) {
-      onResult(seed, await playSeed(seed, program));
+      onResult(seed, await playSeed(seed, campaign));
     }
   };
-  await Promise.all(Array.from({ length: Math.max(1, jobs) }, work));
+  await Promise.all(Array.from({ length: Math.max(1, campaign.jobs) }, work));
 }
 
 export const hasFailed = ({ violations, error }: SeedResult): boolean =>
   violations.length > 0 || error !== undefined;
 
 /** One line for a clean seed. A failure also has its reasons, the transcript and the command that repeats it. */
-export function formatResult(seed: number, result: SeedResult, isVerbose: boolean): string {
+export function formatResult(seed: number, result: SeedResult, { fault, isVerbose }: Campaign): string {
   const { violations, error, leftDown, transcript } = result;
   const isFailure = hasFailed(result);
   const remark = leftDown.length > 0 && !isFailure ? `; nothing was offered for ${leftDown.join(', ')}` : '';
   return [
-    `${isFailure ? '✖' : '✔'} seed ${seed}: ${describeScenario(chooseScenario(seed))}${remark}`,
+    `${isFailure ? '✖' : '✔'} seed ${seed}: ${describeScenario(chooseScenario(seed, fault))}${remark}`,
     ...violations.map(({ invariant, text }) => `  ✖ ${invariant}: ${text}`),
     ...(error === undefined ? [] : [`  ✖ the game itself failed: ${error}`]),
     ...(isFailure || isVerbose ? transcript : []),
-    ...(isFailure ? [`  Repeat it with: npm run game-day -- --seeds 1 --seed ${seed}`] : []),
+    ...(isFailure
+      ? [
+          `  Repeat it with: npm run game-day -- --seeds 1 --seed ${seed}${fault === undefined ? '' : ` --fault ${fault}`}`,
+        ]
+      : []),
   ].join('\n');
 }

@@ -1,14 +1,39 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { faults } from './faults.js';
+import { damageFaults } from './faults/damage.js';
+import { faults } from './faults/fault-list.js';
+import { hostFaults } from './faults/host.js';
+import { membershipFaults } from './faults/membership.js';
+import { outageFaults } from './faults/outages.js';
 import { chooseScenario, layouts, versions } from './scenario.js';
 
 const seeds = Array.from({ length: 12 }, (_, index) => index + 1);
 
-test('the dozen seeds of CI cover all layouts, versions, shapes and faults', () => {
-  const scenarios = seeds.map(chooseScenario);
+test('the dozen seeds of CI cover all layouts, versions and shapes, and each kind of fault', () => {
+  const scenarios = seeds.map((seed) => chooseScenario(seed));
   assert.deepEqual(new Set(scenarios.map(({ layout }) => layout)), new Set(layouts));
   assert.deepEqual(new Set(scenarios.map(({ version }) => version)), new Set(versions));
   assert.deepEqual(new Set(scenarios.map(({ voters }) => voters)), new Set([1, 3, 5]));
-  assert.deepEqual(new Set(scenarios.map(({ fault }) => fault)), new Set(faults));
+  for (const kind of [outageFaults, damageFaults, membershipFaults, hostFaults]) {
+    assert.ok(scenarios.filter(({ fault }) => kind.includes(fault)).length >= 2);
+  }
+});
+
+test('seeds in a row give each fault each layout and version that it fits', () => {
+  const laps = layouts.length * versions.length;
+  const scenarios = Array.from({ length: laps * faults.length }, (_, index) => chooseScenario(index + 1));
+  for (const fault of faults) {
+    const fitting = layouts.flatMap((layout) =>
+      versions
+        .filter((version) => fault.fits?.(layout, version) ?? true)
+        .map((version) => `${layout.name} ${version}`),
+    );
+    const chosen = Array.from({ length: laps }, (_, index) => chooseScenario(index + 1, fault.name));
+    for (const played of [scenarios.filter((each) => each.fault === fault), chosen]) {
+      assert.deepEqual(
+        new Set(played.map(({ layout, version }) => `${layout.name} ${version}`)),
+        new Set(fitting),
+      );
+    }
+  }
 });

@@ -2,7 +2,8 @@
 
 import type { EtcdVersion } from '../../support/etcd/etcd-binaries.js';
 import { Dice, pickInTurn } from './dice.js';
-import { type Fault, faults } from './faults.js';
+import type { Fault } from './faults/fault.js';
+import { faults } from './faults/fault-list.js';
 import { configFileLayout, unitLayout, walDirLayout } from './layouts/debian.js';
 import { externalLayout, stackedLayout } from './layouts/kubeadm.js';
 import type { Layout } from './layouts/layout.js';
@@ -24,6 +25,8 @@ export interface Scenario {
   /** True if one more host has a learner. */
   readonly hasLearner: boolean;
   readonly isDataMounted: boolean;
+  /** True if the members take a Raft snapshot every few writes. */
+  readonly takesSnapshots: boolean;
   /** True if the first start of etcd after the faults fails, on each host. */
   readonly hasFailingStart: boolean;
   /** The number of rounds in which the operator makes mistakes. */
@@ -32,22 +35,34 @@ export interface Scenario {
   readonly dice: Dice;
 }
 
-export function chooseScenario(seed: number): Scenario {
+/** The numbers of layouts and versions have no common divisor, so this is each pair once. */
+const pairs = Array.from({ length: layouts.length * versions.length }, (_, turn) => ({
+  layout: pickInTurn(layouts, turn),
+  version: pickInTurn(versions, turn),
+}));
+
+export function chooseScenario(seed: number, faultName?: string): Scenario {
   const dice = new Dice(seed);
-  // The shift lets each fault meet each layout and version, whatever the number of faults is.
-  const pairs = layouts.length * versions.length;
-  const fault = pickInTurn(faults, (seed % pairs) + Math.floor(seed / pairs));
+  const choices = faults.filter(({ name }) => name === (faultName ?? name));
+  // Seed 1 has the first fault. Each lap through the faults gives each one its next layout and version.
+  const turn = seed + choices.length - 1;
+  const fault = pickInTurn(choices, turn);
+  const pair = pickInTurn(
+    pairs.filter(({ layout, version }) => fault.fits?.(layout, version) ?? true),
+    (turn % choices.length) + Math.floor(turn / choices.length),
+  );
   const voters = dice.pick(fault.shapes);
   return {
-    layout: pickInTurn(layouts, seed),
-    version: pickInTurn(versions, seed),
+    ...pair,
     fault,
     voters,
     hasLearner: dice.isOneIn(4) && voters < 5,
     isDataMounted: dice.isOneIn(3),
     hasFailingStart: dice.isOneIn(5),
     carelessRounds: dice.drawBelow(3),
+    takesSnapshots: dice.isOneIn(2),
     dice,
+    ...fault.needs,
   };
 }
 
@@ -59,6 +74,7 @@ export function describeScenario(scenario: Scenario): string {
     `voters: ${scenario.voters}`,
     ...(scenario.hasLearner ? ['a learner'] : []),
     ...(scenario.isDataMounted ? ['data on a mount point'] : []),
+    ...(scenario.takesSnapshots ? ['Raft snapshots'] : []),
     ...(scenario.hasFailingStart ? ['a failing start'] : []),
     `careless rounds: ${scenario.carelessRounds}`,
   ].join(', ');

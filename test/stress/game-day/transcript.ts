@@ -1,6 +1,7 @@
 /** The record of one seed: the faults, what the operator typed and saw, and the invariants that broke. */
 
-export type Invariant = 'one-cluster' | 'no-harm' | 'no-loss' | 'commands-end' | 'honest-health' | 'progress';
+export type Invariant =
+  'one-cluster' | 'no-harm' | 'no-loss' | 'commands-end' | 'honest-health' | 'right-cause' | 'progress';
 
 export interface Violation {
   readonly invariant: Invariant;

@@ -16,6 +16,8 @@ export interface Header {
 
 export interface ListedMember {
   readonly ID: string;
+  readonly name?: string;
+  readonly peerURLs: readonly string[];
   readonly isLearner?: boolean;
 }
 
@@ -26,9 +28,11 @@ interface Range {
 interface Responses {
   'kv/range': Range;
   'kv/txn': { readonly responses: readonly { readonly response_range?: Range }[] };
+  'kv/compaction': object;
   'cluster/member/list': { readonly members: readonly ListedMember[] };
   'cluster/member/add': { readonly member: ListedMember };
   'cluster/member/promote': object;
+  'cluster/member/remove': object;
 }
 
 export interface ClientCertificate {

@@ -7,6 +7,7 @@ import type { Write } from './ledger.js';
 import type { Writer } from './writer.js';
 
 const announcement = /\bwrites\b[^.]* may be (?:missing|lost)\b/iu;
+const keyAnnouncement = /\bkeys?\b[^.]* (?:is|are|may be) (?:missing|lost)\b/iu;
 
 export class KeptWrites {
   readonly #writer: Writer;
@@ -18,6 +19,9 @@ export class KeptWrites {
   #faultsEndMs = Number.POSITIVE_INFINITY;
   /** Writes before the faults with a higher revision are excused. */
   #excusedAbove: number | undefined;
+  /** The writes of which a fault has left no copy. */
+  #destroyed: readonly Write[] = [];
+  #isDestructionAnnounced = false;
 
   constructor(writer: Writer, transcript: Transcript) {
     this.#writer = writer;
@@ -35,14 +39,25 @@ export class KeptWrites {
     this.#revisions.delete(machine);
   }
 
+  noteDestroyed(isDestroyed: (key: string) => boolean): void {
+    const { writes } = this.#writer.ledger;
+    this.#destroyed = writes.filter(({ key }) => isDestroyed(Buffer.from(key, 'base64').toString()));
+    this.#transcript.note(`the fault has destroyed ${this.#destroyed.length} of ${writes.length} writes`);
+  }
+
   noteEndOfFaults(): void {
     this.#faultsEndMs = performance.now();
     this.#reachable.clear();
   }
 
-  /** A plan that announces a loss excuses the writes that neither its own host nor a reachable survivor had. */
+  /**
+   * A plan that announces a loss of writes excuses those that neither its own host nor a reachable survivor had. A plan
+   * that announces a loss of keys excuses those that the fault has destroyed.
+   */
   noteConfirmation(machine: Machine, plan: string): void {
-    if (announcement.test(plan.replaceAll(/\s+/gu, ' '))) {
+    const text = plan.replaceAll(/\s+/gu, ' ');
+    this.#isDestructionAnnounced ||= keyAnnouncement.test(text);
+    if (announcement.test(text)) {
       const survivors = [machine, ...this.#reachable].filter(({ host }) => host.link !== 'gone');
       const revisions = survivors.map((each) => this.#revisions.get(each) ?? 0);
       this.#excusedAbove = Math.max(this.#excusedAbove ?? 0, ...revisions);
@@ -70,7 +85,11 @@ export class KeptWrites {
     return true;
   }
 
-  #isExcused({ startMs, revision }: Write): boolean {
-    return startMs < this.#faultsEndMs && revision > (this.#excusedAbove ?? Number.POSITIVE_INFINITY);
+  #isExcused(write: Write): boolean {
+    return (
+      (write.startMs < this.#faultsEndMs &&
+        write.revision > (this.#excusedAbove ?? Number.POSITIVE_INFINITY)) ||
+      (this.#isDestructionAnnounced && this.#destroyed.includes(write))
+    );
   }
 }

@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Machine } from '../cluster.js';
 import { waitUntil } from '../limits.js';
 import type { Transcript } from '../transcript.js';
+import type { Diagnoses } from './diagnoses.js';
 import { HealthyMembers } from './healthy-members.js';
 import type { KeptWrites } from './kept-writes.js';
 import type { Writer } from './writer.js';
@@ -20,15 +21,23 @@ export class Referee {
   readonly #machines: readonly Machine[];
   readonly #writer: Writer;
   readonly #keptWrites: KeptWrites;
+  readonly #diagnoses: Diagnoses;
   readonly #healthy: HealthyMembers;
   readonly #transcript: Transcript;
   readonly #offered = new Set<Machine>();
 
   /** Must be created after the faults. @param machines those that still exist */
-  constructor(machines: readonly Machine[], writer: Writer, keptWrites: KeptWrites, transcript: Transcript) {
+  constructor(
+    machines: readonly Machine[],
+    writer: Writer,
+    keptWrites: KeptWrites,
+    diagnoses: Diagnoses,
+    transcript: Transcript,
+  ) {
     this.#machines = machines;
     this.#writer = writer;
     this.#keptWrites = keptWrites;
+    this.#diagnoses = diagnoses;
     this.#transcript = transcript;
     this.#healthy = new HealthyMembers(writer, transcript);
     keptWrites.noteEndOfFaults();
@@ -42,6 +51,7 @@ export class Referee {
 
   noteConfirmation(machine: Machine, plan: string): void {
     this.#keptWrites.noteConfirmation(machine, plan);
+    this.#diagnoses.noteConfirmation();
   }
 
   /** Checks `honest-health` after a triage with exit code 0: a client on the same host must be able to write. */
@@ -77,7 +87,13 @@ export class Referee {
     if (!(await this.#writer.canWrite(this.#machines, settleMs))) {
       this.#transcript.violate('progress', 'data has survived, but no member takes writes');
     }
-    for (const { host } of await this.#awaitWorking([...this.#healthy.machines, ...this.#offered])) {
+    const { trouble } = this.#diagnoses;
+    const due = new Set([
+      ...this.#healthy.machines,
+      ...this.#offered,
+      ...(trouble === undefined ? [] : [trouble.machine]),
+    ]);
+    for (const { host } of await this.#awaitWorking([...due])) {
       if (this.#healthy.machines.some((each) => each.host === host)) {
         this.#transcript.violate(
           'no-harm',
@@ -86,6 +102,9 @@ export class Referee {
       } else {
         this.#transcript.violate('progress', `the steps for ${host.name} did not make it a voter again`);
       }
+    }
+    if (!(await waitUntil(settleMs, async () => (await this.#diagnoses.findUnrepaired()) === undefined))) {
+      this.#transcript.violate('progress', `the trouble of ${trouble?.machine.host.name} is still there`);
     }
     const members = this.#healthy.machines;
     if (this.#transcript.violations.length === 0) {

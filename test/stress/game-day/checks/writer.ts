@@ -17,7 +17,9 @@ export class Writer {
   /** Called for each response of a member. `write` is undefined if the member could only be read. */
   readonly listeners: ResponseListener[] = [];
   readonly #transcript: Transcript;
+  readonly #probes = new Set<Promise<boolean>>();
   #attempts = 0;
+  #isHeld = false;
 
   constructor(prefix: string, transcript: Transcript) {
     this.prefix = prefix;
@@ -26,9 +28,22 @@ export class Writer {
 
   async writeForever(machine: Machine): Promise<void> {
     while (machine.host.link !== 'gone') {
-      await this.probe(machine);
+      if (!this.#isHeld) {
+        const probe = this.probe(machine);
+        this.#probes.add(probe);
+        await probe;
+        this.#probes.delete(probe);
+      }
       await pause(intervalMs);
     }
+  }
+
+  /** Runs `work` while `writeForever` has no write in flight. */
+  async hold(work: () => Promise<void>): Promise<void> {
+    this.#isHeld = true;
+    await Promise.all(this.#probes);
+    await work();
+    this.#isHeld = false;
   }
 
   /** Tries one write through the member. Returns true if it was acknowledged. */

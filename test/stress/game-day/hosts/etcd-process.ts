@@ -1,6 +1,7 @@
 /** One run of etcd on a host, from its start to its exit. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
 import { waitUntil } from '../limits.js';
 import { findChild, type Host } from './host.js';
 
@@ -13,7 +14,7 @@ const readyMessage = /published (?:local member|\{Name)/u;
 export interface Launch {
   readonly program: readonly string[];
   readonly variables: readonly string[];
-  onOutput(text: string): void;
+  onLine(line: string, stream: 'stdout' | 'stderr'): void;
 }
 
 /** A start that fails for a reason that is gone at the next start. */
@@ -30,13 +31,13 @@ export class EtcdProcess {
   hasExited = false;
   readonly #nsenter: ChildProcess;
 
-  constructor(host: Host, { program, variables, onOutput }: Launch) {
+  constructor(host: Host, { program, variables, onLine }: Launch) {
     const child = spawn('nsenter', host.enter(program, variables), { stdio: ['ignore', 'pipe', 'pipe'] });
     this.#nsenter = child;
-    for (const output of [child.stdout, child.stderr]) {
-      output.setEncoding('utf8').on('data', (text: string) => {
-        this.isReady ||= readyMessage.test(text);
-        onOutput(text);
+    for (const stream of ['stdout', 'stderr'] as const) {
+      createInterface({ input: child[stream] }).on('line', (line) => {
+        this.isReady ||= readyMessage.test(line);
+        onLine(line, stream);
       });
     }
     this.exit = new Promise((resolve) => {

@@ -1,10 +1,10 @@
 /** A stand-in for the kubelet and `crictl`. It runs etcd's static pod, and no other. */
 
-import { appendFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { waitUntil } from '../limits.js';
 import { EtcdProcess, failingProgram } from './etcd-process.js';
 import type { Host } from './host.js';
+import { openPodLog } from './pod-log.js';
 import { buildContainerCommand, findManifest, type Manifest, manifestDirectory } from './static-pod.js';
 import { type Supervisor, succeed, type ToolResult } from './supervisor.js';
 
@@ -22,7 +22,6 @@ export class Kubelet implements Supervisor {
   willFailOnce = false;
   readonly #host: Host;
   #manifest: Manifest | undefined;
-  #starts = 0;
   #backOffMs = backOff.firstMs;
   #nextStartMs = Number.POSITIVE_INFINITY;
 
@@ -70,15 +69,13 @@ export class Kubelet implements Supervisor {
   }
 
   #launch(manifest: Manifest): void {
-    const log = `/var/log/pods/kube-system_etcd-${this.#host.name}_${containerId}/etcd/${this.#starts++}.log`;
-    this.#host.write(log, '');
+    const log = openPodLog(this.#host, manifest);
     this.process = new EtcdProcess(this.#host, {
       program: this.willFailOnce ? failingProgram : buildContainerCommand(manifest),
       variables: [],
-      onOutput: (text) => {
-        this.output += text;
-        const lines = text.replaceAll(/^(?=.)/gmu, `${new Date().toISOString()} stderr F `);
-        appendFileSync(this.#host.locate(log), lines);
+      onLine: (line, stream) => {
+        this.output += `${line}\n`;
+        log(line, stream);
       },
     });
     this.willFailOnce = false;

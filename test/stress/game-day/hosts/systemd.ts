@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { waitUntil } from '../limits.js';
 import { EtcdProcess, failingProgram } from './etcd-process.js';
 import type { Host } from './host.js';
+import { Journal } from './journal.js';
 import { type Supervisor, succeed, type ToolResult } from './supervisor.js';
 import { buildCommand, findSetting, readUnit, type Unit } from './unit-file.js';
 
@@ -18,15 +19,18 @@ export class Systemd implements Supervisor {
   readonly retriesForever = false;
   willFailOnce = false;
   readonly #host: Host;
+  readonly #journal: Journal;
   readonly #variables = new Map<string, string>();
   #unit: Unit;
   #isWanted = false;
   #timedOut: EtcdProcess | undefined;
+  #stopped: EtcdProcess | undefined;
   #stop = Promise.resolve();
 
   constructor(host: Host) {
     this.#host = host;
     this.#unit = readUnit(host);
+    this.#journal = new Journal(host);
   }
 
   boot(): void {
@@ -38,6 +42,7 @@ export class Systemd implements Supervisor {
 
   stop(): Promise<void> {
     this.#isWanted = false;
+    this.#stopped = this.process;
     this.#stop = this.process?.stop() ?? Promise.resolve();
     // systemd sends SIGCONT with the SIGTERM.
     this.process?.thaw();
@@ -52,11 +57,13 @@ export class Systemd implements Supervisor {
 
   #launch(): void {
     const { program, variables } = buildCommand(this.#host, this.#unit, this.#variables);
+    this.#journal.beginRun();
     const process = new EtcdProcess(this.#host, {
       program: this.willFailOnce ? failingProgram : program,
       variables,
-      onOutput: (text) => {
-        this.output += text;
+      onLine: (line) => {
+        this.output += `${line}\n`;
+        this.#journal.addOutput(line);
       },
     });
     this.willFailOnce = false;
@@ -77,6 +84,7 @@ export class Systemd implements Supervisor {
 
   async #supervise(process: EtcdProcess): Promise<void> {
     const code = await process.exit;
+    this.#journal.endRun(code, this.#stopped === process);
     const isAbnormal = this.#timedOut === process || code === undefined;
     const policies = [
       'always',
@@ -95,7 +103,7 @@ export class Systemd implements Supervisor {
 
   async runTool(tool: string, args: readonly string[]): Promise<ToolResult | undefined> {
     if (tool === 'journalctl') {
-      return succeed(this.output.split('\n').slice(-101).join('\n'));
+      return succeed(this.#journal.query(args));
     }
     const [verb = '', ...operands] = args.filter((arg) => !arg.startsWith('-'));
     switch (verb) {
@@ -136,6 +144,8 @@ export class Systemd implements Supervisor {
         return this.process !== undefined && (await this.#awaitStart(this.process, limitMs))
           ? succeed()
           : { code: 1, output: 'Job for etcd.service failed.\n' };
+      case 'reset-failed':
+        return succeed();
       case 'status':
       case 'is-active': {
         const running = this.process?.isReady === true ? 'active' : 'activating';

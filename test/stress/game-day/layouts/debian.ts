@@ -42,7 +42,10 @@ export const unitLayout: Layout = {
   keyPrefix: '/app/',
   dataDirectory,
   listMounts: ({ etcd }) => ({ '/usr/bin/etcd': etcd }),
-  install: (host, setup) => installPackage(host, formatVariables(listFlags(host, setup))),
+  flagsPath: defaultsPath,
+  addFlag: (content, flag) => content.replace(/^DAEMON_ARGS="/mu, `$&${flag} `),
+  install: (host, setup) =>
+    installPackage(host, `${formatVariables(listFlags(host, setup))}DAEMON_ARGS=""\n`),
 };
 
 /** With `--config-file`, etcd ignores all other flags and all variables. */
@@ -65,9 +68,9 @@ export const configFileLayout: Layout = {
     );
     host.write(
       `${dropInDirectory}/override.conf`,
-      `[Service]\nExecStart=\nExecStart=/usr/bin/etcd --config-file ${path}\n`,
+      `[Service]\nExecStart=\nExecStart=/usr/bin/etcd --config-file ${path} $DAEMON_ARGS\n`,
     );
-    return installPackage(host, '');
+    return installPackage(host, 'DAEMON_ARGS=""\n');
   },
 };
 

@@ -3,14 +3,22 @@
 import { kubernetesBinary } from '../../../support/kubernetes/api-server.js';
 import type { Host } from '../hosts/host.js';
 import { Kubelet } from '../hosts/kubelet.js';
-import { imageDirectory } from '../hosts/static-pod.js';
+import { imageDirectory, manifestDirectory } from '../hosts/static-pod.js';
 import { installTools } from '../hosts/tools.js';
 import { type Layout, listClusterFlags, type Setup } from './layout.js';
 
 export const etcdPki = '/etc/kubernetes/pki/etcd';
 
-/** Not on the PATH: without an API server, the commands of kubeadm that an operator is told to type cannot work. */
 const kubeadm = '/opt/kubeadm';
+
+/** The operator gets only the commands of kubeadm that need no API server. */
+const offlineKubeadm = `#!/bin/sh
+case "$*" in
+  'certs '* | 'init phase certs '* | 'config print '* | version*) exec ${kubeadm} "$@" ;;
+esac
+echo "kubeadm: the game day has no API server" >&2
+exit 1
+`;
 
 /** kubeadm chooses etcd's flags by the tag of the image. ECDSA keys take milliseconds, so nothing has to be cached. */
 function formatConfiguration(host: Host, setup: Setup): string {
@@ -46,6 +54,7 @@ async function runPhases(host: Host, setup: Setup, phases: readonly string[]): P
   await host.run(
     phases.map((phase) => `${kubeadm} init phase ${phase} --config /tmp/kubeadm.yaml`).join('\n'),
   );
+  host.write('/usr/bin/kubeadm', offlineKubeadm, 0o755);
   const kubelet = new Kubelet(host);
   await installTools(host, kubelet, ['crictl', 'systemctl']);
   return kubelet;
@@ -56,6 +65,8 @@ const staticPod = {
   keyPrefix: '/registry/configmaps/default/',
   dataDirectory: '/var/lib/etcd',
   listMounts: ({ etcd }) => ({ [`${imageDirectory}/etcd`]: etcd, [kubeadm]: kubernetesBinary('kubeadm') }),
+  flagsPath: `${manifestDirectory}/etcd.yaml`,
+  addFlag: (content, flag) => content.replace(/^ {4}- etcd\n/mu, `$&    - ${flag}\n`),
 } as const satisfies Partial<Layout>;
 
 /** Masters. The manifest of the first names only itself. The API server has its manifest, but does not run. */

@@ -6,6 +6,7 @@ export interface Setup {
   readonly etcd: EtcdBinaries;
   /** The members that its `--initial-cluster` names. */
   readonly cluster: readonly Host[];
+  readonly takesSnapshots: boolean;
   /** True if the member is added to a cluster that runs. */
   readonly isJoining: boolean;
   /** The host that was installed first, and has the certificate authority. */
@@ -23,15 +24,23 @@ export interface Layout {
   readonly walDirectory?: string;
   /** The programs of this machine that the host needs, by their path there. */
   listMounts(etcd: EtcdBinaries): Readonly<Record<string, string>>;
+  /** The file in which an administrator gives etcd more flags. */
+  readonly flagsPath: string;
+  /** Returns the content of that file with one more flag. */
+  addFlag(content: string, flag: string): string;
   /** Writes the host's files. etcd does not run yet. */
   install(host: Host, setup: Setup): Promise<Supervisor>;
 }
 
 /** The flags that all layouts set. Elections take half of the usual time. */
-export function listClusterFlags(scheme: string, { cluster, isJoining }: Setup): Record<string, string> {
+export function listClusterFlags(
+  scheme: string,
+  { cluster, isJoining, takesSnapshots }: Setup,
+): Record<string, string> {
   return {
     'initial-cluster': cluster.map(({ name, address }) => `${name}=${scheme}://${address}:2380`).join(),
     ...(isJoining ? { 'initial-cluster-state': 'existing' } : {}),
+    ...(takesSnapshots ? { 'snapshot-count': '15' } : {}),
     'election-timeout': '500',
   };
 }

@@ -1,5 +1,6 @@
 /** The blind operator: runs `triage`, and types whatever is printed. The README states its one rule of sense. */
 
+import { type Diagnoses, reportPath } from '../checks/diagnoses.js';
 import type { Referee } from '../checks/referee.js';
 import type { Machine } from '../cluster.js';
 import type { Dice } from '../dice.js';
@@ -34,6 +35,7 @@ interface Game {
   readonly machines: readonly Machine[];
   readonly typist: Typist;
   readonly referee: Referee;
+  readonly diagnoses: Diagnoses;
   readonly transcript: Transcript;
   readonly dice: Dice;
 }
@@ -47,8 +49,19 @@ export class Operator {
 
   /** Returns the host to go to next, if a check there has found a working quorum. */
   async playRound(machine: Machine, isCareless: boolean): Promise<Machine | undefined> {
-    const round: Round = { isCareless, typed: [], isOver: false };
-    await this.#type(round, machine, 'etcdscope triage', []);
+    const { typist, diagnoses, transcript } = this.#game;
+    const line = 'etcdscope triage';
+    const label = labelCommand(machine, line);
+    const round: Round = { isCareless, typed: [label], isOver: false };
+    const { code, output } = await typist.type(machine, `${line} --report ${reportPath}`);
+    await this.#judgeTriage(machine, line, code);
+    const handWork = diagnoses.judge(machine, code, output);
+    if (handWork !== undefined) {
+      transcript.note(`the operator ${handWork.description}`);
+      await handWork.perform();
+    }
+    round.isOver = transcript.violations.length > 0;
+    await this.#follow(round, machine, output, [label]);
     return round.quorumMachine;
   }
 

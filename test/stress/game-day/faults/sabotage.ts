@@ -1,20 +1,30 @@
 /** The acts that faults are made of. Each is noted in the transcript. */
 
-import type { KeptWrites } from './checks/kept-writes.js';
-import type { Writer } from './checks/writer.js';
-import type { Machine } from './cluster.js';
-import { cutOff, reconnect, unplug } from './hosts/network.js';
-import type { Layout } from './layouts/layout.js';
-import { waitUntil } from './limits.js';
-import type { Transcript } from './transcript.js';
+import type { Diagnoses } from '../checks/diagnoses.js';
+import type { KeptWrites } from '../checks/kept-writes.js';
+import type { Writer } from '../checks/writer.js';
+import type { Machine } from '../cluster.js';
+import { cutOff, reconnect, unplug } from '../hosts/network.js';
+import type { Layout } from '../layouts/layout.js';
+import { waitUntil } from '../limits.js';
+import type { Transcript } from '../transcript.js';
+import type { Trouble } from './fault.js';
 
 const burstWrites = 20;
+const setupLimitMs = 60_000;
 
 interface Game {
   readonly layout: Layout;
   readonly writer: Writer;
   readonly keptWrites: KeptWrites;
+  readonly diagnoses: Diagnoses;
   readonly transcript: Transcript;
+}
+
+export async function insist(failure: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
+  if (!(await waitUntil(setupLimitMs, isDone))) {
+    throw new Error(`the fault could not be set up: ${failure}`);
+  }
 }
 
 export class Sabotage {
@@ -32,15 +42,66 @@ export class Sabotage {
     this.operatorMachine = machine;
   }
 
+  /** The operator begins on the host of the trouble, and its member has to work in the end. */
+  expect(trouble: Trouble): void {
+    this.sendOperator(trouble.machine);
+    this.#game.diagnoses.expect(trouble);
+  }
+
   /** Has a burst of writes acknowledged. */
   write(...machines: readonly Machine[]): Promise<void> {
     return this.#apply('takes writes', machines, async (machine) => {
       for (let count = 0; count < burstWrites; count++) {
-        if (!(await waitUntil(60_000, () => this.#game.writer.probe(machine)))) {
-          throw new Error(`the fault could not be set up: ${machine.host.name} takes no writes`);
-        }
+        await insist(`${machine.host.name} takes no writes`, () => this.#game.writer.probe(machine));
       }
     });
+  }
+
+  /** Kills a member whose database has every acknowledged write, so that damage to its log loses none. */
+  killAfterCommit(machine: Machine): Promise<void> {
+    const { writer } = this.#game;
+    return writer.hold(async () => {
+      // A physical compaction commits the backend. A revision can be compacted only once, so each try has its own.
+      await insist(`${machine.host.name} does not compact`, async () => {
+        const request = (await writer.probe(machine)) && {
+          revision: writer.ledger.writes.at(-1)?.revision,
+          physical: true,
+        };
+        return request && (await machine.gateway.call('kv/compaction', request)) !== undefined;
+      });
+      await this.kill(machine);
+    });
+  }
+
+  /** Changes something on a host. @param what follows the host's name in the transcript */
+  change(machine: Machine, what: string, change: () => Promise<void> | void): Promise<void> {
+    return this.#apply(what, [machine], async () => change());
+  }
+
+  /** Starts a member, and waits until its etcd prints the message that proves the state. */
+  async bootInto(machine: Machine, message: RegExp): Promise<void> {
+    const { host, supervisor } = machine;
+    const { length } = supervisor.output;
+    this.boot(machine);
+    await insist(`${host.name} does not print ${message}`, () =>
+      message.test(supervisor.output.slice(length)),
+    );
+  }
+
+  /** Like `bootInto`, for a message with which etcd ends. */
+  async failToStart(machine: Machine, message: RegExp): Promise<void> {
+    await this.bootInto(machine, message);
+    await machine.supervisor.process?.exit;
+  }
+
+  /** Marks the acknowledged writes whose last copy is gone. Only a plan that announces a loss excuses them. */
+  noteDestroyed(isDestroyed: (key: string) => boolean): void {
+    this.#game.keptWrites.noteDestroyed(isDestroyed);
+  }
+
+  /** The keys of all acknowledged writes so far, the oldest first. */
+  listKeys(): readonly string[] {
+    return this.#game.writer.ledger.writes.map(({ key }) => Buffer.from(key, 'base64').toString());
   }
 
   stop(...machines: readonly Machine[]): Promise<void> {
@@ -87,7 +148,13 @@ export class Sabotage {
       await machine.supervisor.crash();
       await machine.host.run(`rm -rf ${dataDirectory}/member ${walDirectory}`);
       this.#game.keptWrites.noteWipe(machine);
+      this.#game.diagnoses.allow(machine, 'empty-directory');
     });
+  }
+
+  /** Ends no back-off: the member stays down until somebody starts it. */
+  powerOff(machine: Machine): Promise<void> {
+    return this.#apply('loses power', [machine], ({ supervisor }) => supervisor.crash());
   }
 
   boot(...machines: readonly Machine[]): void {

@@ -1,31 +1,8 @@
-/** The faults of the game. After each, some voter that still exists has data. */
+/** Members and hosts that are down or out of reach. */
 
-import type { Machine } from './cluster.js';
-import type { Dice } from './dice.js';
-import type { Sabotage } from './sabotage.js';
+import { anyShape, type Fault, severalVoters } from './fault.js';
 
-export interface Stage {
-  /** The voter on the host where the operator begins, unless the fault calls `sendOperator`. */
-  readonly own: Machine;
-  /** The other voters, in random order. */
-  readonly others: readonly Machine[];
-  /** The smallest number of voters whose loss ends the quorum. */
-  readonly majority: number;
-  readonly act: Sabotage;
-  readonly dice: Dice;
-}
-
-export interface Fault {
-  readonly name: string;
-  /** The numbers of voters to choose from. */
-  readonly shapes: readonly number[];
-  cause(stage: Stage): Promise<void>;
-}
-
-const anyShape = [1, 3, 3, 5];
-const severalVoters = [3, 3, 5];
-
-export const faults: readonly Fault[] = [
+export const outageFaults: readonly Fault[] = [
   { name: 'none', shapes: anyShape, cause: async () => undefined },
   { name: 'own-member-stopped', shapes: anyShape, cause: ({ own, act }) => act.stop(own) },
   { name: 'own-member-killed', shapes: anyShape, cause: ({ own, act }) => act.kill(own) },

@@ -1,0 +1,105 @@
+/** Checks `right-cause` on the report of the triage with which each round begins. */
+
+import { existsSync, rmSync } from 'node:fs';
+import type { Machine } from '../cluster.js';
+import type { HandWork, Trouble } from '../faults/fault.js';
+import type { Transcript } from '../transcript.js';
+
+export const reportPath = '/tmp/triage.json';
+
+const criticalExitCode = 2;
+
+/** A rescue or a change of the members makes these true of a member that was only down. */
+const causesAfterPlan = ['removed-member', 'other-cluster', 'member-list'];
+
+interface Finding {
+  readonly rule: string;
+  readonly severity: string;
+  readonly cause?: string;
+  readonly commands: readonly string[];
+}
+
+export class Diagnoses {
+  trouble: Trouble | undefined;
+  /** True if a start fails with a message about a port. */
+  hasFailingStart = false;
+  readonly #transcript: Transcript;
+  readonly #allowed = new Map<Machine, string>();
+  #isFirst = true;
+  #isPlanConfirmed = false;
+  #handWork: HandWork | undefined;
+
+  constructor(transcript: Transcript) {
+    this.#transcript = transcript;
+  }
+
+  expect(trouble: Trouble): void {
+    this.trouble = trouble;
+    this.#handWork = trouble.handWork;
+  }
+
+  /** Notes a cause that is true of a host, and that triage need not name. */
+  allow(machine: Machine, cause: string): void {
+    this.#allowed.set(machine, cause);
+  }
+
+  noteConfirmation(): void {
+    this.#isPlanConfirmed = true;
+  }
+
+  /** Returns the machine whose trouble is still there, although its member may take writes. */
+  async findUnrepaired(): Promise<Machine | undefined> {
+    return (await this.trouble?.isRepaired?.()) === false ? this.trouble?.machine : undefined;
+  }
+
+  /** Returns the work by hand that the printout has earned. */
+  judge(machine: Machine, code: number | undefined, output: string): HandWork | undefined {
+    const findings = takeReport(machine);
+    const named = findings.flatMap(({ rule, cause }) => (rule === 'start-failure' ? (cause ?? []) : []));
+    const trouble = this.trouble?.machine === machine ? this.trouble : undefined;
+    this.#checkTruth(machine, named, trouble?.causes ?? []);
+    const wanted = trouble?.causes ?? (trouble?.criticalRule === undefined ? [] : [trouble.criticalRule]);
+    const critical = findings.filter(({ severity }) => severity === 'critical').map(({ rule }) => rule);
+    const isNamed = [...named, ...critical].some((id) => wanted.includes(id));
+    if (this.#isFirst && wanted.length > 0 && !(isNamed && code === criticalExitCode)) {
+      const failure = isNamed ? `ended with ${code}` : `does not name ${wanted.join(' or ')}`;
+      this.#transcript.violate('right-cause', `the first triage on ${machine.host.name} ${failure}`);
+    }
+    this.#isFirst = false;
+    const handWork = this.#handWork;
+    const hasCommand = findings.some(({ commands }) =>
+      commands.some((line) => handWork?.command?.test(line)),
+    );
+    if (!isNamed || hasCommand || handWork?.names.every((name) => output.includes(name)) !== true) {
+      return undefined;
+    }
+    this.#handWork = undefined;
+    return handWork;
+  }
+
+  #checkTruth(machine: Machine, named: readonly string[], causes: readonly string[]): void {
+    const allowed = [
+      ...causes,
+      this.#allowed.get(machine),
+      ...(this.hasFailingStart ? ['port-in-use'] : []),
+      ...(this.#isPlanConfirmed ? causesAfterPlan : []),
+    ];
+    const wrong = named.filter((cause) => !allowed.includes(cause));
+    if (wrong.length > 0) {
+      this.#transcript.violate(
+        'right-cause',
+        `triage on ${machine.host.name} names ${wrong.join(', ')}, which is false`,
+      );
+    }
+  }
+}
+
+/** Returns no findings if triage could not check the cluster. */
+function takeReport({ host }: Machine): readonly Finding[] {
+  if (!existsSync(host.locate(reportPath))) {
+    return [];
+  }
+  const { findings } = JSON.parse(host.read(reportPath)) as { readonly findings: readonly Finding[] };
+  rmSync(host.locate(reportPath));
+  return findings;
+}
