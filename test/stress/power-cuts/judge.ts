@@ -1,0 +1,151 @@
+/** Judges what a rescue has said and made against the truth. */
+
+import type { Fixture } from './fixtures.js';
+import type { Change, Contents, KeyValue } from './real-etcd.js';
+import type { Traces } from './traces.js';
+
+/** What `etcdscope rescue` says about its result. */
+export interface Claim {
+  readonly isExact: boolean;
+  /** By key in base64. Any other key of the result is called proven. */
+  readonly states: ReadonlyMap<string, string>;
+  readonly doubts: readonly string[];
+}
+
+export interface Verdict {
+  readonly failures: readonly string[];
+  /** True if the result differs from what was claimed, and no file could have shown that. */
+  readonly isTraceless: boolean;
+}
+
+type Keys = ReadonlyMap<string, KeyValue>;
+
+const byKey = (kvs: readonly KeyValue[]): Keys => new Map(kvs.map((kv) => [kv.key, kv]));
+const show = (key: string): string => JSON.stringify(Buffer.from(key, 'base64').toString('latin1'));
+
+const hasSameValue = (one: KeyValue, other: KeyValue | undefined): boolean =>
+  other !== undefined && one.value === other.value && one.lease === other.lease;
+
+/** Counts the true keys that the result has with their true values, and those of them that it calls proven. */
+export function countReturned(truth: Contents, result: Contents, { states }: Claim) {
+  const keys = byKey(result.kvs);
+  const returned = truth.kvs.filter((kv) => hasSameValue(kv, keys.get(kv.key)));
+  return { returned: returned.length, proven: returned.filter(({ key }) => !states.has(key)).length };
+}
+
+export function judge(fixture: Fixture, traces: Traces, claim: Claim, result: Contents): Verdict {
+  const { truth, history } = fixture;
+  const always = [
+    ...(traces.hasSoundBase && !claim.isExact
+      ? ['a sound base and the log exist, but the result is not exact']
+      : []),
+    ...checkNamed(history, traces, claim, result),
+  ];
+  const compare = (keys: Keys, changed: ReadonlySet<number>) => compareKeys(keys, changed, claim, result);
+  const state = compareState(fixture, traces, claim, result);
+  const strict = [...compare(byKey(truth.kvs), new Set()), ...state.hash, ...state.accounts];
+  const excused = [
+    ...compare(byKey(truth.kvs), traces.changedRevisions),
+    ...(traces.changedRevisions.size > 0 ? [] : state.hash),
+    ...(traces.hasChangedAccount ? [] : state.accounts),
+  ];
+  const isExcused =
+    excused.length === 0 ||
+    holdsAtSomeRevision(
+      history,
+      traces.rolledBackTo ?? Number.POSITIVE_INFINITY,
+      (keys) => compare(keys, traces.changedRevisions).length === 0,
+    );
+  return {
+    failures: [...always, ...(isExcused ? [] : excused)],
+    isTraceless: isExcused && strict.length > 0,
+  };
+}
+
+/** Tests the keys of each revision from `first` on. */
+function holdsAtSomeRevision(
+  history: readonly Change[],
+  first: number,
+  test: (keys: Keys) => boolean,
+): boolean {
+  const keys = new Map<string, KeyValue>();
+  return history.some(({ type, kv }, at) => {
+    if (type === 'DELETE') {
+      keys.delete(kv.key);
+    } else {
+      keys.set(kv.key, kv);
+    }
+    return (
+      Number(kv.mod_revision) >= first && history[at + 1]?.kv.mod_revision !== kv.mod_revision && test(keys)
+    );
+  });
+}
+
+/** @param changed revisions whose records may differ */
+function compareKeys(
+  truth: Keys,
+  changed: ReadonlySet<number>,
+  claim: Claim,
+  result: Contents,
+): readonly string[] {
+  const isChanged = (kv: KeyValue | undefined) => changed.has(Number(kv?.mod_revision));
+  const keys = byKey(result.kvs);
+  const wrong = result.kvs.filter((kv) => {
+    const real = truth.get(kv.key);
+    const isRight = hasSameValue(kv, real) && (!claim.isExact || JSON.stringify(kv) === JSON.stringify(real));
+    return !isRight && !claim.states.has(kv.key) && !isChanged(kv) && !isChanged(real);
+  });
+  const unnamed = [...truth.values()].filter(
+    (kv) => !keys.has(kv.key) && !claim.states.has(kv.key) && !isChanged(kv),
+  );
+  return [
+    ...wrong.map(({ key, mod_revision }) => {
+      const real = truth.get(key);
+      const fact =
+        real === undefined ? 'does not exist' : `differs from its write at revision ${real.mod_revision}`;
+      return `${show(key)} (revision ${mod_revision}) is called proven, but ${fact}`;
+    }),
+    ...(claim.isExact || claim.doubts.length === 0
+      ? unnamed.map(
+          ({ key, mod_revision }) => `${show(key)} (revision ${mod_revision}) is missing without a word`,
+        )
+      : []),
+  ];
+}
+
+function compareState({ truth }: Fixture, traces: Traces, claim: Claim, result: Contents) {
+  const compare = (name: 'hash' | 'accounts' | 'leases') =>
+    claim.isExact && result[name] !== truth[name]
+      ? [`the result is called exact, but has the ${name} ${result[name]}, and not ${truth[name]}`]
+      : [];
+  // Elsewhere the rescue may raise the revision, which changes the hash.
+  return {
+    hash: traces.hasSoundBase ? compare('hash') : [],
+    accounts: [...compare('accounts'), ...compare('leases')],
+  };
+}
+
+/** A possibly stale key had its value once. Lost and guessed keys stay out. */
+function checkNamed(
+  history: readonly Change[],
+  traces: Traces,
+  claim: Claim,
+  result: Contents,
+): readonly string[] {
+  return result.kvs.flatMap(({ key, value, mod_revision }) => {
+    const state = claim.states.get(key);
+    if (state === undefined) {
+      return [];
+    }
+    if (state !== 'stale') {
+      return [`${show(key)} is called ${state}, but is in the result`];
+    }
+    const isPossible =
+      traces.changedRevisions.has(Number(mod_revision)) ||
+      history.some(
+        ({ kv }) =>
+          kv.key === key && (kv.value === value || traces.changedRevisions.has(Number(kv.mod_revision))),
+      );
+    return isPossible ? [] : [`${show(key)} is called possibly stale, but never had this value`];
+  });
+}

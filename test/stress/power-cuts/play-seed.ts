@@ -1,0 +1,152 @@
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
+import { examineData } from '../../../source/triage/host/start/data/examine-data.js';
+import { damages } from '../../support/etcd/damage.js';
+import { startApiServer } from '../../support/kubernetes/api-server.js';
+import { freePorts } from '../../support/network/free-ports.js';
+import { runProgram } from '../../support/program/run-program.js';
+import { seededRandom } from '../../support/seeded-random.js';
+import { apiServerFlags, copyFiles, type Fixture } from './fixtures.js';
+import { type Claim, countReturned, judge } from './judge.js';
+import { base64, memberName, RealEtcd, run } from './real-etcd.js';
+import { drawScenario, type Scenario } from './scenario.js';
+import { findTraces, type Traces } from './traces.js';
+
+export interface Outcome {
+  readonly kind: string;
+  readonly description: string;
+  readonly failures: readonly string[];
+  readonly hasSoundBase: boolean;
+  readonly isExact: boolean;
+  readonly isTraceless: boolean;
+  readonly hasRunApiServer: boolean;
+  /** The number of true keys, of those that came back, and of those among them that were called proven. */
+  readonly keys: number;
+  readonly returned: number;
+  readonly proven: number;
+}
+
+export interface Seed {
+  readonly seed: number;
+  readonly fixtures: readonly Fixture[];
+  /** An empty directory. It gets `damaged`, which stays as it is, and `rescued`. */
+  readonly directory: string;
+  readonly runsApiServer: boolean;
+}
+
+const firstLines = (error: unknown): string =>
+  String(error instanceof Error ? error.message : error).slice(0, 2_500);
+
+export async function playSeed({ seed, fixtures, directory, runsApiServer }: Seed): Promise<Outcome> {
+  const random = seededRandom(seed);
+  const scenario = drawScenario(seed, fixtures, random);
+  const { fixture, backup } = scenario;
+  const damaged = join(directory, 'damaged');
+  await copyFiles(fixture.dataDirectory, damaged);
+  const target = { dataDirectory: damaged, earlierDatabases: fixture.earlierDatabases };
+  const done = scenario.damages.map((kind) => damages[kind](target, random));
+  const traces = findTraces(scenario, damaged);
+  const diagnosis = await checkDiagnosis(fixture, directory);
+  const rescue = await checkRescue(scenario, traces, directory, runsApiServer).catch((error: unknown) => ({
+    failures: [firstLines(error)],
+  }));
+  return {
+    kind: scenario.kind,
+    description: `etcd ${fixture.version}, ${fixture.name}, ${basename(backup ?? 'no backup')}: ${done.join('; ')}`,
+    hasSoundBase: traces.hasSoundBase,
+    keys: fixture.truth.kvs.length,
+    isExact: false,
+    isTraceless: false,
+    hasRunApiServer: false,
+    returned: 0,
+    proven: 0,
+    ...rescue,
+    failures: [...diagnosis, ...rescue.failures],
+  };
+}
+
+export async function examine(dataDirectory: string) {
+  return examineData(machineHostFiles('/'), { dataDirectory }, { isThorough: true });
+}
+
+/** Where triage names no lasting cause, real etcd must start and accept a write. */
+async function checkDiagnosis(fixture: Fixture, directory: string): Promise<readonly string[]> {
+  const { causes, unchecked } = await examine(join(directory, 'damaged'));
+  if (unchecked.length > 0) {
+    return [`triage left something unchecked: ${unchecked.join('; ')}`];
+  }
+  if (causes.some(({ concerns }) => concerns !== 'self-repair')) {
+    return [];
+  }
+  const trial = join(directory, 'trial');
+  await copyFiles(join(directory, 'damaged'), trial);
+  return RealEtcd.with(fixture, trial, (etcd) => etcd.call('kv/put', { key: base64('/trial') })).then(
+    () => [],
+    (error: unknown) => [`triage says ${causes[0]?.evidence ?? 'nothing'}, but ${firstLines(error)}`],
+  );
+}
+
+async function checkRescue(scenario: Scenario, traces: Traces, directory: string, runsApiServer: boolean) {
+  const { fixture } = scenario;
+  const rescued = join(directory, 'rescued');
+  await copyFiles(join(directory, 'damaged'), rescued);
+  const { code, stdout, stderr } = await runRescue(scenario, traces, directory);
+  const kept = readdirSync(rescued).find((name) => name.startsWith('before-rescue-')) ?? '';
+  await run('diff', ['-rq', join(directory, 'damaged', 'member'), join(rescued, kept, 'member')]).catch(
+    (error: { stdout: string; stderr: string }) => {
+      throw new Error(`the original files have changed: ${error.stdout}${error.stderr}`);
+    },
+  );
+  if (code !== 0) {
+    return { failures: traces.isAllLost ? [] : [`rescue ended with ${code}: ${firstLines(stderr)}`] };
+  }
+  const claim = readClaim(stdout);
+  return RealEtcd.with(fixture, rescued, async (etcd) => {
+    const result = await etcd.readContents();
+    await etcd.call('kv/put', { key: base64('/trial') });
+    if (runsApiServer) {
+      await (await startApiServer(etcd.url, apiServerFlags)).stop();
+    }
+    return {
+      ...judge(fixture, traces, claim, result),
+      ...countReturned(fixture.truth, result, claim),
+      isExact: claim.isExact,
+      hasRunApiServer: runsApiServer,
+    };
+  });
+}
+
+async function runRescue({ fixture, backup }: Scenario, traces: Traces, directory: string) {
+  const home = join(directory, 'home');
+  mkdirSync(home);
+  const args = [
+    ...['rescue', '--yes', '-w', 'json', `--data-dir=${join(directory, 'rescued')}`, `--name=${memberName}`],
+    `--initial-advertise-peer-urls=${fixture.peerUrl}`,
+    `--endpoints=http://127.0.0.1:${(await freePorts(1))[0]}`,
+    ...(backup === undefined ? [] : [`--backups=${backup}`]),
+    ...(traces.hasSoundBase ? ['--bump-revision=0'] : []),
+  ];
+  const finished = await runProgram(args, { env: { HOME: home, ETCDSCOPE_ROOT: home } });
+  writeFileSync(
+    join(directory, 'rescue.txt'),
+    `etcdscope ${args.join(' ')}\n${finished.stderr}\n${finished.stdout}`,
+  );
+  return finished;
+}
+
+interface SalvageJson {
+  readonly exact: boolean;
+  readonly doubts: readonly string[];
+  readonly keys: readonly { readonly key?: string; readonly keyBase64?: string; readonly state: string }[];
+}
+
+/** A rescue that reports no salvage has taken the data for sound, and so for exact. */
+function readClaim(stdout: string): Claim {
+  const salvage: SalvageJson = JSON.parse(stdout).salvage ?? { exact: true, doubts: [], keys: [] };
+  return {
+    isExact: salvage.exact,
+    doubts: salvage.doubts,
+    states: new Map(salvage.keys.map(({ key = '', keyBase64 = base64(key), state }) => [keyBase64, state])),
+  };
+}
