@@ -76,7 +76,11 @@ export function readPageLength(
 ): number {
   const header = readPageHeader(page);
   if (header.id !== id) {
-    throw new CorruptDatabaseError(id, `its header has the id of page ${header.id}`);
+    const isZeros = header.id === 0 && header.flags === 0;
+    throw new CorruptDatabaseError(
+      id,
+      isZeros ? 'its header is zeros' : `its header has the id of page ${header.id}`,
+    );
   }
   const length = (header.overflow + 1) * pageBytes;
   if (id + header.overflow >= highWater || length > pageBytesMax) {

@@ -35,13 +35,14 @@ export interface DatabaseScan {
 
 /** @throws the errors of the file system that say nothing about the data */
 export async function scanDatabase(file: MemberFile, options: ReadOptions): Promise<DatabaseScan> {
-  const isComplete = options.isThorough || file.size <= quickBytesMax;
+  let isComplete = true;
   let state: DatabaseState | undefined;
   try {
     await readMemberFile(file, options, async (source) => {
       const database = await openDatabase(source);
       state = await readState(database);
       await requireFreelist(source, database);
+      isComplete = options.isThorough || database.sizeBytes <= quickBytesMax;
       if (isComplete) {
         await new PageWalk(source, database.pages.meta).check(await listBuckets(database));
       }
@@ -49,10 +50,10 @@ export async function scanDatabase(file: MemberFile, options: ReadOptions): Prom
     return { state, damage: undefined, isComplete };
   } catch (error) {
     if (error instanceof CorruptDatabaseError) {
-      return { state, damage: `page ${error.page}: ${error.damage}`, isComplete };
+      return { state, damage: `page ${error.page}: ${error.damage}`, isComplete: true };
     }
     if (errorCode(error) === 'EIO') {
-      return { state, damage: 'the disk reports an I/O error', isComplete };
+      return { state, damage: 'the disk reports an I/O error', isComplete: true };
     }
     throw error;
   }

@@ -109,7 +109,7 @@ function listUnread({ files, database, log }: DataScans): readonly string[] {
     ...(database?.isComplete === false ? [`the pages of ${files.database?.path}`] : []),
     ...(log.kind === 'unread' ? [`the records in ${files.walDirectory}`] : []),
   ];
-  return parts.map((part) => safeText(`${part}: not read, because the cause is known`));
+  return parts.map((part) => safeText(`${part}: not read, to save time`));
 }
 
 function explainFailure(error: unknown, { signal }: ReadOptions): string {

@@ -8,6 +8,7 @@ import {
   sectorBytes,
 } from '../../../../../node-core/formats/wal/record.js';
 import { readSegment } from '../../../../../node-core/formats/wal/segment-reader.js';
+import { findRecords } from '../../../../../node-core/formats/wal/tolerant/records.js';
 import { Metadata } from '../../../../../proto/generated/etcdserverpb.js';
 import { Entry, HardState } from '../../../../../proto/generated/raftpb.js';
 import * as walpb from '../../../../../proto/generated/walpb.js';
@@ -65,6 +66,9 @@ export async function scanLog(segments: readonly MemberFile[], options: ReadOpti
     // etcd does not compare checksums after a segment without records.
     crc = last.crc === 0 ? undefined : last.crc;
     end = { path, offset: last.offset };
+    if (newest && hasSyncedRecords(await source.read(last.offset, holeBytesMax))) {
+      throw new WalCorruptError(path, last.offset, 'records are missing here, and later ones follow');
+    }
     tear = last.torn ? await findTear(source, last.offset) : undefined;
   };
   try {
@@ -96,6 +100,21 @@ function explainStop(error: unknown, place: LogPlace): LogScan {
     return { kind: 'damaged', place, damage: 'the disk reports an I/O error' };
   }
   throw error;
+}
+
+const holeBytesMax = 1 << 20;
+
+/**
+ * etcd takes any hole for the torn end of its last write, and drops all that follows. A write has entries, then a hard
+ * state, and is synced before the next. So an entry after these shows that acknowledged writes would be dropped.
+ */
+function hasSyncedRecords(afterEnd: Uint8Array): boolean {
+  const expected: number[] = [recordType.entry, recordType.hardState, recordType.entry];
+  findRecords(afterEnd, {
+    record: ({ type }) => type === expected[0] && expected.shift(),
+    damage: () => undefined,
+  });
+  return expected.length === 0;
 }
 
 async function findTear(source: ReadAt, offset: number): Promise<LogOutline['tear']> {
