@@ -117,10 +117,12 @@ function itemLines(state: ActionsState, width: number, isSpaced: boolean): reado
   });
 }
 
+const actionsWithoutMembers: ReadonlySet<ActionId> = new Set(['recover', 'rescue', 'report']);
+
 /** Returns what the latest evidence says about an action. */
 function factsOf(action: ActionId, evidence: ClusterEvidence): readonly string[] {
   const all = findRespondingMembers(evidence);
-  if (all.length === 0) {
+  if (all.length === 0 && !actionsWithoutMembers.has(action)) {
     return [describeMissingMembers(evidence)];
   }
   switch (action) {

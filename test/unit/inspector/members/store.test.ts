@@ -8,6 +8,7 @@ import {
   revisionRates,
   summarizeMembers,
 } from '../../../../source/inspector/members/reduce.js';
+import { type AppEvent, initialApp, reduceApp } from '../../../../source/inspector/state/app.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { extendHistory } from '../../../../source/triage/etcd/history.js';
 import {
@@ -18,6 +19,7 @@ import {
   silentMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
+import { aloneAndDown, staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
 
 /** Returns the state after these events, and every effect and intent on the way. */
 function after(events: readonly MembersEvent[], from: MembersState = initialMembers) {
@@ -209,4 +211,13 @@ test('who may ask nothing is answered, and soon told when that changes', () => {
   assert.ok(refused !== undefined);
   const { state } = after([started, looked(refused, 0), looked(refused, 10_000), looked(refused, 60_000)]);
   assert.equal(state.nextProbeMs - 60_000, 4_500);
+});
+
+test('the inspector opens on the triage if this host’s member does not start, unless the operator has begun', () => {
+  const probed = { to: 'members', event: looked(withStartCause(aloneAndDown, staleDatabase), 0) } as const;
+  const findFocus = (...events: readonly AppEvent[]) =>
+    events.reduce((state, event) => reduceApp(state, event).state, initialApp).ui.focus;
+  assert.equal(findFocus(probed), 'triage');
+  assert.equal(findFocus({ to: 'ui', event: { type: 'input-began' } }, probed), 'keys');
+  assert.equal(findFocus({ to: 'members', event: looked(clusterOf([memberOf(1)]), 0) }, probed), 'keys');
 });
