@@ -229,6 +229,22 @@ async function loseOnlyMember(stage: Stage): Promise<void> {
   await stage.validateFile('Report file', 'report.json');
 }
 
+/** The member is down, and its log has a fatal line. */
+async function failToStart({ host, start, finish, validateFile, members }: Stage): Promise<void> {
+  const member = firstOf(members);
+  await member.end('SIGKILL');
+  const command = ['etcd', '--data-dir=/data', `--listen-client-urls=https://${member.address}`];
+  await host.write({
+    '/etc/kubernetes/manifests/etcd.yaml': JSON.stringify({
+      kind: 'Pod',
+      spec: { containers: [{ name: 'etcd', command }] },
+    }),
+    '/var/log/pods/kube-system_etcd-m1_1/etcd/0.log': `${new Date().toISOString()} stderr F panic: something new\n`,
+  });
+  await finish('triage', start(`triage --report ~/down.json --endpoints https://${member.address}`));
+  await validateFile('Report file', 'down.json');
+}
+
 async function saveContexts(t: TestContext, { start, run, host }: Stage): Promise<void> {
   const authority = await createAuthority();
   t.after(authority.remove);
@@ -285,6 +301,7 @@ test('the program prints the fields of docs/json.md, and no others', async (t) =
   await copyKeys(single, three);
   await changeKeys(single);
   await loseOnlyMember(single);
+  await failToStart(single);
   await saveContexts(t, single);
   await loseMembers(t, three);
   await single.validateFile('Audit log', auditLog);

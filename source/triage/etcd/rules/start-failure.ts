@@ -130,7 +130,10 @@ function suggestRemedy(evidence: ClusterEvidence, down: DownMember): Advice {
   }
   return down.causes.every(({ concerns }) => concerns === 'self-repair')
     ? { next: `etcd repairs that by itself, so delete no file: ${describeStart(evidence, down)}`, commands }
-    : { next: `then start ${nameOf(down)}, and leave its data as it is`, commands };
+    : {
+        next: `then ${down.isRunning ? 'restart' : 'start'} ${nameOf(down)}, and leave its data as it is`,
+        commands,
+      };
 }
 
 function suggestReplacement(evidence: ClusterEvidence, down: DownMember): Advice {

@@ -109,8 +109,12 @@ async function hasDataChanged(
     return false;
   }
   const member = join(dataDirectory, 'member');
-  const paths = [member, join(member, 'snap', 'db'), walDirectory ?? join(member, 'wal')];
-  const readChangeTime = async (path: string) => (await stat(await host.actualPath(path))).ctimeMs;
-  const times = await Promise.all(paths.map((path) => waitAtMost(readChangeTime(path), 0)));
-  return times.some((changedAtMs) => changedAtMs > failedAtMs + clockSlackMs);
+  const readChangeTimes = async (directory: string): Promise<readonly number[]> => {
+    const actual = await host.actualPath(directory);
+    const paths = [actual, ...(await host.list(directory)).map((name) => join(actual, name))];
+    return Promise.all(paths.map(async (path) => (await stat(path)).ctimeMs));
+  };
+  const directories = [member, join(member, 'snap'), walDirectory ?? join(member, 'wal')];
+  const times = await Promise.all(directories.map((each) => waitAtMost(readChangeTimes(each), [])));
+  return times.flat().some((changedAtMs) => changedAtMs > failedAtMs + clockSlackMs);
 }
