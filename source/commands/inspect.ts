@@ -37,20 +37,16 @@ async function findAndInspect(invocation: Invocation): Promise<number> {
   const file = findGivenFile(invocation);
   return file === undefined
     ? inspectTarget(await findCluster({ ...invocation, isDiagnosis: canDraw(invocation.io) }), invocation)
-    : inspectPath(file, invocation, { acceptsDamage: false });
+    : inspectPath(file, invocation);
 }
 
 /** Opens the inspector on a snapshot or a data directory. Without a terminal that can draw, it prints the contents. */
-export async function inspectPath(
-  path: string,
-  invocation: Invocation,
-  opening: { readonly acceptsDamage: boolean },
-): Promise<number> {
+export async function inspectPath(path: string, invocation: Invocation): Promise<number> {
   if (!canDraw(invocation.io)) {
-    return inspectTarget(await openFile(path, invocation, opening), invocation);
+    return inspectTarget(await openFile(path, invocation), invocation);
   }
   const { inspectFile } = await import('./local/inspect-file.js');
-  return inspectFile(path, invocation, opening);
+  return inspectFile(path, invocation);
 }
 
 /**

@@ -12,9 +12,6 @@ import { makeTemporaryData, removeTemporaryData } from './temporary-data.js';
 /** The variable that makes `etcdscope open` serve the file on this Unix socket, for the program that started it. */
 export const socketVariable = 'ETCDSCOPE_OPEN_SOCKET';
 
-/** The variable that lets it show a damaged file as of the last revision before the damage. */
-export const damageVariable = 'ETCDSCOPE_OPEN_DAMAGED';
-
 /** The variable that has its `LogOptions`, as JSON. */
 export const logVariable = 'ETCDSCOPE_OPEN_LOG';
 
@@ -53,8 +50,6 @@ const socketPathMax = 103;
 export interface FileServerOptions {
   readonly path: string;
   readonly signal: AbortSignal;
-  /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
-  readonly acceptsDamage: boolean;
   readonly log?: LogOptions;
   /** Gets the share of the file that was unpacked or read, from 0 to 1. */
   readonly onProgress: (step: 'unpacking' | 'reading', share: number) => void;
@@ -65,7 +60,7 @@ export interface FileServerOptions {
  * @throws Error with a sentence
  */
 export async function startFileServer(options: FileServerOptions): Promise<FileServer> {
-  const { path, signal, acceptsDamage, log = {} } = options;
+  const { path, signal, log = {} } = options;
   // The directory is private, and so is the socket in it.
   const directory = await makeTemporaryData();
   const socketPath = join(directory, 'etcd.sock');
@@ -82,7 +77,6 @@ export async function startFileServer(options: FileServerOptions): Promise<FileS
       ...process.env,
       [socketVariable]: socketPath,
       [logVariable]: JSON.stringify(log),
-      ...(acceptsDamage ? { [damageVariable]: '1' } : {}),
     },
     detached: true,
   });

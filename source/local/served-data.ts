@@ -35,7 +35,6 @@ export async function serveData(
     path,
     log,
     signal,
-    acceptsDamage: false,
     onProgress: (step, share) => onProgress(`${step} the data: ${formatProgress(share)}`),
   });
   const contents = await server.contents;

@@ -119,7 +119,8 @@ export const fileShapes: readonly Shape[] = [
       ['members[].peerUrls', 'string[]', 'peer URLs'],
       ['replayedEntries', 'number', 'WAL entries that the database lacked'],
       ['uncertainEntries', 'number', 'WAL entries that are left out, because they may not be committed'],
-      ['damage', 'prose', 'what is wrong; later changes may be missing', 'the data is damaged'],
+      ['damage', 'prose', 'what is wrong', 'the data is damaged'],
+      ['salvage', { shape: 'Salvage' }, 'what is shown of it', 'the data is damaged'],
     ],
   },
   {

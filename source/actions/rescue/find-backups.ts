@@ -29,7 +29,7 @@ const listingMs = 10_000;
  * @throws RescueError if `named` cannot be read
  */
 export async function findBackups(
-  { etcd, peerUrls, stored }: LocalMember,
+  { etcd, peerUrls, stored }: Pick<LocalMember, 'etcd' | 'peerUrls' | 'stored'>,
   named: string | undefined,
   ports: Pick<RescuePorts, 'environment' | 'signal'>,
 ): Promise<FoundBackups> {

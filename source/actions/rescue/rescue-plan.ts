@@ -19,7 +19,7 @@ import type { LocalMember } from './local-member.js';
 import { factsOf, isDamaged } from './own-data.js';
 import type { RescueFacts } from './plan-facts.js';
 import { checkOthers, countVoters, describeOthers, namesOf } from './rescue-checks.js';
-import { checkSalvage, describeSalvage } from './salvage-plan.js';
+import { checkSalvage, planSalvage } from './salvage-plan.js';
 import type { Situation } from './situation.js';
 import { type DataFacts, describeData } from './source-data.js';
 import { keptDirectories, listDirectories } from './swap.js';
@@ -53,7 +53,7 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
     action: 'rescue',
     title: `Rescue ${own.label} as a new cluster of one`,
     found: [...describeSources(facts), ...describeOthers(situation)],
-    ...(salvage && { salvage: describeSalvage(salvage, facts) }),
+    ...(salvage && { salvage: planSalvage(salvage, facts) }),
     happens: describeEffects(facts),
     sameAs: [],
     checks,

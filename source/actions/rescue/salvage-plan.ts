@@ -12,7 +12,7 @@ import type { RescueFacts } from './plan-facts.js';
 import { namesOf } from './rescue-checks.js';
 import { describeData } from './source-data.js';
 
-export function describeSalvage(
+export function planSalvage(
   salvage: Salvage,
   { listsKeys, includesGuesses }: RescueFacts,
 ): NonNullable<MaintenancePlan['salvage']> {

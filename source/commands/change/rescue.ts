@@ -3,6 +3,7 @@ import { findEtcdProgram } from '../../local/trial-restore.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { withProgress } from '../shared/progress.js';
+import { backupsFlag, guessesFlag } from '../shared/salvage-flags.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 import {
@@ -15,19 +16,8 @@ import {
 
 const ownFlags: readonly FlagSpec[] = [
   ...memberFlags,
-  {
-    name: 'backups',
-    type: 'string',
-    placeholder: 'PATH',
-    description:
-      'for damaged data: a snapshot, or a directory of them, to which the WAL is applied; those of snapshot save --dir are found without it',
-  },
-  {
-    name: 'include-guessed',
-    type: 'boolean',
-    description:
-      'for damaged data: also keep the keys that only unreachable pages have; they may have been deleted long ago',
-  },
+  backupsFlag,
+  guessesFlag,
   {
     name: 'list-keys',
     type: 'boolean',
@@ -84,8 +74,8 @@ async function runRescue(invocation: Invocation): Promise<number> {
   const request = {
     ...parseMemberFlags(invocation),
     snapshot: operands[0],
-    backups: parseTextFlag(flags, 'backups'),
-    includesGuesses: flags.has('include-guessed'),
+    backups: parseTextFlag(flags, backupsFlag.name),
+    includesGuesses: flags.has(guessesFlag.name),
     listsKeys: flags.has('list-keys'),
     skipsHashCheck: flags.has('skip-hash-check'),
     bumpRevision: flags.has('bump-revision') ? parseCountFlag(flags, 'bump-revision', 0) : undefined,

@@ -1,7 +1,7 @@
 import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import type { FileNews, FollowedFile } from '../../inspector/effects/followed-file.js';
-import type { ShownFile, UnreadFile } from '../../inspector/state/session.js';
+import type { ReadFile, ShownFile, UnreadFile } from '../../inspector/state/session.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import { describeContents } from '../shared/served-file.js';
 
@@ -55,11 +55,11 @@ export class FileReading implements FollowedFile {
     }
   }
 
-  finish(contents: FileContents, newest: Moment): void {
-    const { firstRevision, writtenMs, members, damage } = contents;
-    const isDamaged = damage !== undefined;
-    this.#current = { kind: 'read', newest, firstRevision, writtenMs, members, isDamaged };
-    this.#end({ kind: 'changed', notes: describeContents(contents) });
+  finish(contents: FileContents, newest: Moment, salvage?: ReadFile['salvage']): void {
+    const { firstRevision, writtenMs, members } = contents;
+    this.#current = { kind: 'read', newest, firstRevision, writtenMs, members, salvage };
+    const warning = salvage && `Damaged data is salvaged: see Triage (key 5) for what can be trusted.`;
+    this.#end({ kind: 'changed', notes: describeContents(contents), warning });
   }
 
   fail(error: unknown): void {

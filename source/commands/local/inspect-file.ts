@@ -4,7 +4,6 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { createLazyClient } from '../../etcd/client/lazy-client.js';
 import { openSnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { toFoundKey } from '../../keyspace/tree/discovery.js';
-import type { FileServerOptions } from '../../local/file-server.js';
 import { loadInspector, runOnTerminal } from '../run-on-terminal.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { fileTarget, openClient } from '../shared/connection.js';
@@ -20,21 +19,13 @@ const earlyKeysBytesMin = 50e6;
  * @returns the exit code
  * @throws Error with a sentence that says why the file cannot be read
  */
-export async function inspectFile(
-  path: string,
-  invocation: Invocation,
-  { acceptsDamage }: Pick<FileServerOptions, 'acceptsDamage'>,
-): Promise<number> {
+export async function inspectFile(path: string, invocation: Invocation): Promise<number> {
   const { io } = invocation;
   const file = new FileReading(io.now);
   const begun = Promise.withResolvers<void>();
-  const served = await serveFile(path, {
-    signal: io.signal,
-    acceptsDamage,
-    onProgress: (step, share) => {
-      file.setProgress(step, share);
-      begun.resolve();
-    },
+  const served = await serveFile(path, invocation, (step, share) => {
+    file.setProgress(step, share);
+    begun.resolve();
   });
   const target = fileTarget(served);
   const opened = connectWhenRead(served, file, io);
@@ -64,7 +55,9 @@ async function connectWhenRead(served: ServedFile, file: FileReading, io: Comman
   ]);
   const client = await openClient(fileTarget(served).options);
   try {
-    file.finish(contents, await readNewestMoment(client, io.now()));
+    const { salvage } = contents;
+    const salvaged = salvage && (await import('../../local/salvage/findings.js')).judgeSalvage(salvage);
+    file.finish(contents, await readNewestMoment(client, io.now()), salvaged);
     return client;
   } catch (error) {
     client.close();

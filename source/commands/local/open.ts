@@ -2,17 +2,13 @@ import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
-import {
-  damageVariable,
-  type FileServerReport,
-  logVariable,
-  socketVariable,
-} from '../../local/file-server.js';
+import { type FileServerReport, logVariable, socketVariable } from '../../local/file-server.js';
 import { removeTemporaryData } from '../../local/temporary-data.js';
 import { inspectPath } from '../inspect.js';
 import type { Command, CommandIo, Invocation } from '../shared/command.js';
 import { formatFlag } from '../shared/output/format.js';
 import { write } from '../shared/output/write.js';
+import { backupsFlag, guessesFlag } from '../shared/salvage-flags.js';
 
 export const openCommand: Command = {
   name: 'open',
@@ -21,10 +17,17 @@ export const openCommand: Command = {
   minOperands: 1,
   maxOperands: Number.POSITIVE_INFINITY,
   connects: false,
-  flags: [{ ...formatFlag, description: `with several directories: ${formatFlag.description}` }],
+  flags: [
+    { ...formatFlag, description: `with several directories: ${formatFlag.description}` },
+    backupsFlag,
+    guessesFlag,
+  ],
   examples: [
     { line: 'etcdscope open backup.db', does: 'browse a backup like a live cluster' },
-    { line: 'etcdscope open /var/lib/etcd', does: "see a dead member's data, with its WAL replayed" },
+    {
+      line: 'etcdscope open /var/lib/etcd',
+      does: "see a dead member's data, with its WAL replayed; damaged files are salvaged",
+    },
     {
       line: 'etcdscope open m1.etcd m2.etcd m3.etcd',
       does: 'find which of several dead members has the newest data',
@@ -48,7 +51,7 @@ async function runOpen(invocation: Invocation): Promise<number> {
   if (socket !== undefined) {
     return serveForParent(path, socket, io);
   }
-  return inspectPath(path, invocation, { acceptsDamage: true });
+  return inspectPath(path, invocation);
 }
 
 /** Serves the file to the program that started this one, until that program ends. */
@@ -78,7 +81,7 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
         name: path,
         socket,
         onProgress: createProgress('reading'),
-        acceptsDamage: io.env[damageVariable] === '1',
+        acceptsDamage: false,
         log: JSON.parse(io.env[logVariable] ?? '{}'),
         unpack: (directory, backup) => unpackInto(directory, backup, stop.signal, () => undefined),
         signal: stop.signal,

@@ -21,7 +21,7 @@ import { commandFlagsOf } from './command-flags.js';
 import { fileFlag } from './file-flag.js';
 import { addHostKnowledge, hasStartFault, openHost } from './host-knowledge.js';
 import { createPrinter } from './output/printer.js';
-import { linesText } from './output/write.js';
+import { linesText, write } from './output/write.js';
 import { acceptsConnections, probeLoopback } from './reachability.js';
 import type { ServedFile } from './served-file.js';
 
@@ -100,15 +100,16 @@ const fileTimeoutMs = 60_000;
  * Opens a snapshot or a data directory as a cluster that cannot be changed.
  * @throws Error with a sentence that says why the file cannot be read
  */
-export async function openFile(
-  file: string,
-  invocation: Invocation,
-  { acceptsDamage = false } = {},
-): Promise<ConnectionTarget> {
+export async function openFile(file: string, invocation: Invocation): Promise<ConnectionTarget> {
   const { describeContents, serveWholeFile } = await import('./served-file.js');
-  const served = await serveWholeFile(file, invocation.io, acceptsDamage);
+  const served = await serveWholeFile(file, invocation);
   const contents = await served.contents;
   const notes = describeContents(contents);
+  if (contents.salvage !== undefined) {
+    // A program that reads JSON gets no hints, but its user must not take this data for sound.
+    const { warnOfSalvage } = await import('../../local/salvage/text.js');
+    await write(invocation.io.stderr, linesText(warnOfSalvage(contents.salvage, served.path)));
+  }
   await printNotes({ notes }, invocation);
   return { ...fileTarget(served), notes, file: contents, close: served.stop };
 }

@@ -1,13 +1,15 @@
 import { stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
-import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
+import type { FileContents, LogOptions } from '../../../node-core/offline/open/file-contents.js';
 import { formatCount, formatProgress } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { openSnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { canUnpack } from '../../etcd/snapshots/unpacker.js';
 import { type FileServer, type FileServerOptions, startFileServer } from '../../local/file-server.js';
-import type { CommandIo } from './command.js';
+import type { Invocation } from './command.js';
 import { ProgressLine } from './progress.js';
+import { backupsFlag, guessesFlag } from './salvage-flags.js';
+import { parseTextFlag } from './text-flag.js';
 
 const isDirectory = (path: string): Promise<boolean> =>
   stat(path).then(
@@ -26,33 +28,38 @@ export interface ServedFile extends FileServer {
 const nameOf = (file: string): string => safeText(basename(resolve(file)));
 
 /**
- * Starts a server on a snapshot or a data directory.
+ * Starts a server on a snapshot or a data directory. Damaged files are salvaged.
  * @throws Error with a sentence that says why the file cannot be read
  */
-export async function serveFile(file: string, options: Omit<FileServerOptions, 'path'>): Promise<ServedFile> {
+export async function serveFile(
+  file: string,
+  { flags, io }: Invocation,
+  onProgress: FileServerOptions['onProgress'],
+): Promise<ServedFile> {
   const path = resolve(file);
-  if (!(await isDirectory(path)) && !(await canUnpack(path))) {
+  const { signal } = io;
+  const includesGuesses = flags.has(guessesFlag.name);
+  let log: LogOptions = { salvage: { backups: [], includesGuesses } };
+  if (await isDirectory(path)) {
+    const { findLogOptions } = await import('../../actions/rescue/find-log-options.js');
+    const named = parseTextFlag(flags, backupsFlag.name);
+    log = await findLogOptions(path, { named, includesGuesses }, { environment: io.env, signal });
+  } else if (!(await canUnpack(path))) {
     // Refuses a missing file at once, and one that only another program can unpack.
     await (await openSnapshotFile(path)).close();
   }
-  return { ...(await startFileServer({ ...options, path })), path, name: nameOf(file) };
+  return { ...(await startFileServer({ path, log, signal, onProgress })), path, name: nameOf(file) };
 }
 
 /** Does the same, and shows the progress until the server has read all of the file. */
-export async function serveWholeFile(
-  file: string,
-  io: CommandIo,
-  acceptsDamage: boolean,
-): Promise<ServedFile> {
+export async function serveWholeFile(file: string, invocation: Invocation): Promise<ServedFile> {
   const name = nameOf(file);
-  const progress = new ProgressLine(io);
+  const progress = new ProgressLine(invocation.io);
   try {
     progress.show(`reading ${name}`);
-    const served = await serveFile(file, {
-      signal: io.signal,
-      acceptsDamage,
-      onProgress: (step, share) => progress.show(`${step} ${name}: ${formatProgress(share)}`),
-    });
+    const served = await serveFile(file, invocation, (step, share) =>
+      progress.show(`${step} ${name}: ${formatProgress(share)}`),
+    );
     await served.contents;
     return served;
   } finally {
@@ -61,13 +68,14 @@ export async function serveWholeFile(
 }
 
 /** Returns sentences about what is shown in addition to the database, or left out. */
-export function describeContents({ revision, replayed, uncertain, damage }: FileContents): readonly string[] {
+export function describeContents({ replayed, uncertain, salvage }: FileContents): readonly string[] {
   const entries = (count: number): string => formatCount(count, 'entry', 'entries');
   return [
-    ...(damage === undefined ? [] : [`shown as of revision ${revision}, because ${damage}`]),
     ...(uncertain === 0
       ? []
       : [`left out: ${entries(uncertain)} at the end of the log, which the cluster may not have accepted`]),
-    ...(replayed === 0 ? [] : [`included: ${entries(replayed)} of the log that the database lacked`]),
+    ...(replayed === 0 || salvage !== undefined
+      ? []
+      : [`included: ${entries(replayed)} of the log that the database lacked`]),
   ];
 }

@@ -176,6 +176,9 @@ class Sessions {
       }
       runtime.dispatch({ to: 'all', event: { type: 'file-changed', file: file.current } });
       reportNotes(runtime, news.notes);
+      if (news.warning !== undefined) {
+        runtime.dispatch({ to: 'ui', event: { type: 'notify', tone: 'warning', text: news.warning } });
+      }
     });
     this.#ending.signal.addEventListener('abort', () => unfollow?.(), { once: true });
   }

@@ -1,8 +1,8 @@
 import type { ShownFile } from '../state/session.js';
 
 export type FileNews =
-  /** `notes` are sentences about what was read. */
-  | { readonly kind: 'changed'; readonly notes: readonly string[] }
+  /** `notes` are sentences about what was read, and `warning` one about damage. */
+  | { readonly kind: 'changed'; readonly notes: readonly string[]; readonly warning?: string | undefined }
   /** The file cannot be shown. `reason` is a sentence. */
   | { readonly kind: 'failed'; readonly reason: string };
 

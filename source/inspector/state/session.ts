@@ -2,6 +2,7 @@ import type { ConnectionState } from '../../etcd/client/api.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { FoundKey } from '../../keyspace/tree/discovery.js';
 import type { OwnMember } from '../../local/cluster/own-members.js';
+import type { Finding } from '../../triage/etcd/finding.js';
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
 
 /** A file that is shown in place of a running cluster. */
@@ -35,8 +36,8 @@ export interface ReadFile {
   /** When the file was last written. It is shown if the time of the data is not known. */
   readonly writtenMs: number;
   readonly members: readonly FileMember[];
-  /** True if the file may have had later changes, which cannot be read. */
-  readonly isDamaged: boolean;
+  /** Set if the file is damaged. The findings say how far its keys can be trusted. */
+  readonly salvage?: readonly Finding<'salvage'>[] | undefined;
 }
 
 /** A cluster that this program has started, and may therefore break. */

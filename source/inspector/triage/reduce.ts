@@ -9,7 +9,7 @@ import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
 import type { Severity } from '../../triage/severity.js';
 import { severityOrder } from '../../triage/severity.js';
 import type { Intent } from '../state/intent.js';
-import type { SessionEvent } from '../state/session.js';
+import type { SessionEvent, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import type { Health } from '../state/summary.js';
 
@@ -23,6 +23,8 @@ export interface TriageState {
   readonly commandFlags: CommandFlags;
   /** True if a file is shown: only what Kubernetes keeps in it is judged. */
   readonly isFile: boolean;
+  /** The findings about a file that is damaged. */
+  readonly salvage: readonly AnyFinding[];
   /** Index of the selected item in `listItems`. */
   readonly cursor: number;
   /** If false, the cursor follows the worst finding, whichever that is. */
@@ -94,6 +96,7 @@ export const initialTriage: TriageState = {
   kubernetes: undefined,
   commandFlags: noCommandFlags,
   isFile: false,
+  salvage: [],
   cursor: 0,
   isCursorMoved: false,
   scrolled: 0,
@@ -141,14 +144,19 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
         ...state,
         commandFlags: event.facts.commandFlags ?? noCommandFlags,
         isFile: event.facts.file !== undefined,
+        salvage: salvageOf(event.facts.file),
       });
-    case 'connection-changed':
     case 'file-changed':
+      return step({ ...state, salvage: salvageOf(event.file) });
+    case 'connection-changed':
     case 'moment-chosen':
     case 'second-passed':
       return step(state);
   }
 };
+
+const salvageOf = (file: ShownFile | undefined): readonly AnyFinding[] =>
+  (file?.kind === 'read' ? file.salvage : undefined) ?? [];
 
 /** Selects the action that the selected finding advises. */
 function suggestAction(state: TriageState): Intent {
@@ -226,7 +234,10 @@ export interface TriageItem {
 }
 
 export function listItems(state: TriageState): readonly TriageItem[] {
-  return [...itemsOf('etcd', state.findings), ...itemsOf('kubernetes', kubernetesFindings(state))];
+  return [
+    ...itemsOf('etcd', [...state.salvage, ...state.findings]),
+    ...itemsOf('kubernetes', kubernetesFindings(state)),
+  ];
 }
 
 function itemsOf(about: TriageItem['about'], findings: readonly AnyFinding[]): readonly TriageItem[] {

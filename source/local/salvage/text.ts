@@ -1,6 +1,7 @@
 /** A salvage in words. All text is safe for a terminal. */
 
 import type { KeyState, Salvage, SalvageSource } from '../../../node-core/offline/open/salvage.js';
+import { shellWord } from '../../../node-core/ports/shell-word.js';
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
@@ -12,7 +13,7 @@ export interface SalvageSection {
   readonly texts: readonly string[];
 }
 
-const uncertainStates = ['lost', 'stale', 'guessed'] as const;
+export const uncertainStates = ['lost', 'stale', 'guessed'] as const;
 
 /** Returns a clause such as `60 keys proven, 3 possibly stale, 2 lost`. */
 export function summarizeSalvage({ isExact, counts }: Salvage): string {
@@ -23,6 +24,12 @@ export function summarizeSalvage({ isExact, counts }: Salvage): string {
     ...(isExact ? ['nothing lost'] : []),
     ...(!isExact && others.length === 0 ? ['but not exact'] : []),
   ].join(', ');
+}
+
+/** Returns the lines that a command prints before it shows salvaged data. */
+export function warnOfSalvage(salvage: Salvage, path: string): readonly string[] {
+  const details = safeText(`  etcdscope open ${shellWord(path)} | less names the damage and the keys`);
+  return [`▲ ${safeText(path)} is damaged, and was salvaged: ${summarizeSalvage(salvage)}`, details];
 }
 
 /** The most sentences of a kind, and the most groups or keys of a state, in the short form. */
@@ -58,23 +65,29 @@ export function listSalvage(salvage: Salvage, notes: readonly string[] = []): re
 export const formatSections = (sections: readonly SalvageSection[]): readonly string[] =>
   sections.flatMap(({ label, texts }) => [label, ...texts.map((text) => `  ${text}`)]);
 
+/** @param most the number of sentences of a kind after which the rest is counted */
+export function describeSalvage({ damage, sources, rejected, doubts }: Salvage, most: number) {
+  const sentences = (texts: readonly string[]): readonly string[] => [
+    ...texts.slice(0, most).map((text) => `${dropPeriod(safeText(text))}.`),
+    ...describeRest(texts.length - most),
+  ];
+  return {
+    damage: sentences(damage),
+    sources: [...sources.map(describeSource), ...sentences(rejected.map((text) => `Not used: ${text}`))],
+    doubts: sentences(doubts),
+  };
+}
+
 function describeSections(
   salvage: Salvage,
   result: readonly string[],
   most: number,
 ): readonly SalvageSection[] {
-  const { damage, sources, rejected, doubts } = salvage;
-  const sentences = (texts: readonly string[]): readonly string[] => [
-    ...texts.slice(0, most).map((text) => `${capitalize(dropPeriod(safeText(text)))}.`),
-    ...describeRest(texts.length - most),
-  ];
+  const { damage, sources, doubts } = describeSalvage(salvage, most);
   return [
-    { label: 'Damage', texts: sentences(damage) },
-    {
-      label: 'Salvaged from',
-      texts: [...sources.map(describeSource), ...sentences(rejected.map((text) => `not used: ${text}`))],
-    },
-    { label: 'Result', texts: [`${summarizeSalvage(salvage)}.`, ...result, ...sentences(doubts)] },
+    { label: 'Damage', texts: damage },
+    { label: 'Salvaged from', texts: sources },
+    { label: 'Result', texts: [`${summarizeSalvage(salvage)}.`, ...doubts, ...result] },
   ];
 }
 
@@ -93,7 +106,7 @@ const describeSource = ({ kind, path, detail }: SalvageSource): string =>
 const describeRest = (count: number): readonly string[] =>
   count > 0 ? [`… and ${formatNumber(count)} more`] : [];
 
-const showKey = (key: string): string => keyText(toBytes(key));
+export const showKey = (key: string): string => keyText(toBytes(key));
 
 const shownLengthMax = 70;
 const shorten = (text: string): string =>

@@ -122,12 +122,12 @@ function fileRow(file: ShownFile, nowMs: number, isRoomy: boolean): Row {
     const revision = file.revision === undefined ? '' : `rev ${formatNumber(file.revision)}, `;
     return [span(`■ FILE: ${revision}${file.step} ${formatProgress(file.share)}`, 'accent', true)];
   }
-  const { newest, writtenMs, isDamaged } = file;
+  const { newest, writtenMs, salvage } = file;
   const written =
     newest.time === undefined ? `, written ${calendarDay(writtenMs)} ${clockTime(writtenMs)}` : '';
   const data = formatPastRevision(newest, nowMs, isRoomy) + written;
-  return isDamaged
-    ? [span(`▲ DAMAGED FILE, as of ${data}`, 'warning', true)]
+  return salvage !== undefined
+    ? [span(`▲ SALVAGED FILE: ${data}`, 'warning', true)]
     : [span(`■ FILE: ${data}`, 'accent', true)];
 }
 

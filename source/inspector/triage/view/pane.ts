@@ -121,7 +121,10 @@ function view(state: TriageState, size: PaneSize, { nowMs }: ViewContext): PaneC
     return { title: [span('checking', 'dim')], lines: [] };
   }
   if (isFile) {
-    return { title: [span('a file', 'dim')], lines: fileLines(state, size) };
+    return {
+      title: [state.salvage.length === 0 ? span('a file', 'dim') : span('a damaged file', 'warning')],
+      lines: fileLines(state, size),
+    };
   }
   return {
     title: titleRow(evidence, state),
@@ -132,6 +135,9 @@ function view(state: TriageState, size: PaneSize, { nowMs }: ViewContext): PaneC
 
 /** Judges only the objects of Kubernetes, because a file has no members. */
 function fileLines(state: TriageState, size: PaneSize): readonly PaneLine[] {
+  if (state.salvage.length > 0) {
+    return selectVisiblePart(state, size).lines;
+  }
   const text =
     'A file has no members to judge. The objects of a Kubernetes in it are judged as of its newest data.';
   const lines = wrap(text, size.columns).map(

@@ -11,7 +11,7 @@ const unread = (keys: readonly string[]): UnreadFile => ({
 
 const read: ReadFile = {
   ...{ kind: 'read', newest: { revision: 9, time: undefined }, firstRevision: 1 },
-  ...{ writtenMs: 0, members: [], isDamaged: false },
+  ...{ writtenMs: 0, members: [] },
 };
 
 /** Opens a file with these keys, of which the newest are known already. */

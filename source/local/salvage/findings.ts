@@ -1,0 +1,50 @@
+import type { KeyState, Salvage } from '../../../node-core/offline/open/salvage.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import type { Finding } from '../../triage/etcd/finding.js';
+import { listGroups, nameGroup, stateNames } from './groups.js';
+import { describeSalvage, showKey, summarizeSalvage, uncertainStates } from './text.js';
+
+const meanings: Readonly<Record<Exclude<KeyState, 'proven'>, string>> = {
+  lost: 'they existed, and their values are gone, so they are not shown',
+  stale: 'they had these values once, and may have been changed or deleted since',
+  guessed:
+    'only unreachable pages have them, so they may have been deleted long ago. Only open --include-guessed shows them',
+};
+
+/** The most groups, and the most keys, that a finding names. */
+const namesMax = 20;
+
+/** Returns the salvage as the findings of the inspector's triage pane. */
+export function judgeSalvage(salvage: Salvage): readonly Finding<'salvage'>[] {
+  const { damage, sources, doubts } = describeSalvage(salvage, Number.POSITIVE_INFINITY);
+  const whole: Finding<'salvage'> = {
+    rule: 'salvage',
+    severity: 'warning',
+    subject: 'files',
+    title: `salvaged from damaged data: ${summarizeSalvage(salvage)}`,
+    why: [...damage, ...doubts].join(' '),
+    evidence: sources.join(' '),
+    next: 'the files were not changed. etcdscope open FILE | less names all keys that are not proven',
+  };
+  const states = uncertainStates.filter((state) => salvage.counts[state] > 0);
+  return [whole, ...states.map((state) => judgeState(salvage, state))];
+}
+
+function judgeState(salvage: Salvage, state: Exclude<KeyState, 'proven'>): Finding<'salvage'> {
+  const groups = listGroups(salvage).filter((group) => group[state] > 0);
+  const list = (names: readonly string[], count: number): string =>
+    `${names.join(', ')}${count > names.length ? `, and ${formatNumber(count - names.length)} more` : ''}`;
+  const groupNames = groups
+    .slice(0, namesMax)
+    .map((group) => `${nameGroup(group)} (${formatNumber(group[state])})`);
+  const keys = list(salvage.keys[state].slice(0, namesMax).map(showKey), salvage.counts[state]);
+  return {
+    rule: 'salvage',
+    severity: 'warning',
+    subject: state,
+    title: `${formatCount(salvage.counts[state], 'key is', 'keys are')} ${stateNames[state]}`,
+    why: meanings[state],
+    evidence: `${list(groupNames, groups.length)}: ${keys}`,
+    next: '',
+  };
+}
