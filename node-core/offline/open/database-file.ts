@@ -12,23 +12,22 @@ export interface DatabaseFile {
   close(): void;
 }
 
-/** The start of a file of any size, for one that is cut off. Its missing pages are damage where they are needed. */
+/** The size of a file that another thread has checked. */
 const anySize = Number.POSITIVE_INFINITY;
 
 /**
  * Opens a snapshot or a copied database for reading only. The file is not locked, so that an etcd can still start
  * on it.
- * @param mayBeCut accepts a file that ends too early
  * @throws CorruptDatabaseError, ErrnoException
  */
-export function openDatabaseFile(path: string, mayBeCut = false): DatabaseFile {
+export function openDatabaseFile(path: string): DatabaseFile {
   const file = openSync(path, 'r');
   try {
     const opened = fstatSync(file, { bigint: true });
     return {
       path,
       descriptor: file,
-      database: openDatabase(file, mayBeCut ? anySize : Number(opened.size)),
+      database: openDatabase(file, Number(opened.size)),
       requireUnchanged: () => {
         const now = fstatSync(file, { bigint: true });
         if (now.mtimeNs !== opened.mtimeNs || now.size !== opened.size) {

@@ -5,7 +5,6 @@ import type { SyncBucket, SyncDatabase } from '../../formats/bbolt/sync-reader.j
 import type { BucketName } from '../../formats/schema/buckets.js';
 import { fromBytes } from '../../formats/schema/byte-string.js';
 import { decodeCounter, metaKeys } from '../../formats/schema/meta.js';
-import { decodeRevisionKey } from '../../formats/schema/revision-key.js';
 import { findNewestWrite, overlayRange } from '../../storage/backend/overlay.js';
 import {
   type Backend,
@@ -13,7 +12,6 @@ import {
   type BackendSnapshot,
   type BucketRange,
   type ConsistentPoint,
-  lendAll,
   type TakeLent,
   type VisitEntry,
 } from '../../storage/backend/types.js';
@@ -27,10 +25,6 @@ export interface FileBackendOptions {
   readonly onProgress?: (share: number) => void;
   /** Divides a scan between threads. */
   readonly takeStripe?: TakeStripe;
-  /** Scans in the order of revisions. That takes longer, and shows where the first damage is. */
-  readonly inOrder?: boolean;
-  /** Leaves out all changes from this revision on, because the file is damaged there. Needs `inOrder`. */
-  readonly damagedRevision?: number;
 }
 
 /** Limit for the changes in memory. A member writes its database far more often. */
@@ -45,7 +39,6 @@ export class FileBackend implements Backend {
   readonly #buckets = new Map<BucketName, SyncBucket | undefined>();
   readonly #changes = new WriteBuffer();
   #consistent: ConsistentPoint;
-  #scannedRevision = 0;
 
   constructor(options: FileBackendOptions) {
     this.#options = options;
@@ -61,11 +54,6 @@ export class FileBackend implements Backend {
 
   get durable(): ConsistentPoint {
     return this.#consistent;
-  }
-
-  /** The revision at which the last scan in order ended. Its changes may not all have been read. */
-  get scannedRevision(): number {
-    return this.#scannedRevision;
   }
 
   get sizeBytes(): number {
@@ -101,24 +89,7 @@ export class FileBackend implements Backend {
     if (this.#changes.bucket(bucket).size > 0) {
       throw new Error(`the bucket ${bucket} must be scanned before it changes`);
     }
-    const {
-      onProgress = () => undefined,
-      inOrder,
-      damagedRevision = Number.POSITIVE_INFINITY,
-    } = this.#options;
-    if (inOrder !== true) {
-      this.#scanInFileOrder(bucket, visit, onProgress);
-      return;
-    }
-    for (const { key, value } of this.#bucket(bucket)?.entries(undefined, onProgress) ?? []) {
-      if (bucket === 'key') {
-        this.#scannedRevision = decodeRevisionKey(key).main;
-        if (this.#scannedRevision >= damagedRevision) {
-          return;
-        }
-      }
-      visit(lendAll(key), lendAll(value));
-    }
+    this.#scanInFileOrder(bucket, visit, this.#options.onProgress ?? (() => undefined));
   }
 
   put(bucket: BucketName, key: Uint8Array, value: Uint8Array): void {

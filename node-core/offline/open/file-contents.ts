@@ -28,8 +28,6 @@ export interface FileContents {
   readonly replayed: number;
   /** Entries at the end of the log that are left out, because the cluster may not have accepted them. */
   readonly uncertain: number;
-  /** A sentence about damage. Changes after `revision` may be missing then. */
-  readonly damage?: string | undefined;
   /** Set if the files are damaged, and `LogOptions.salvage` was given. */
   readonly salvage?: Salvage | undefined;
 }

@@ -1,8 +1,6 @@
 /** Opens the stores on a snapshot, or on the directory of a stopped member. */
 
 import { dirname } from 'node:path';
-import { CorruptDatabaseError } from '../../formats/bbolt/errors.js';
-import { decodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
 import { WalCorruptError, WalSnapshotMissingError } from '../../formats/wal/errors.js';
 import { realClock } from '../../ports/real-clock.js';
 import { shellWord } from '../../ports/shell-word.js';
@@ -31,8 +29,6 @@ export interface OfflineStateOptions {
   readonly maxFragmentBytes: number;
   /** Gets the share of the database that was read, from 0 to 1. */
   readonly onProgress: (share: number) => void;
-  /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
-  readonly acceptsDamage: boolean;
   readonly log?: LogOptions | undefined;
 }
 
@@ -41,8 +37,6 @@ export interface OfflineState {
   readonly identity: MemberIdentity;
   /** Undefined for a single file. */
   readonly log: ReplayedLog | undefined;
-  /** The damage in the file, if any was found. */
-  readonly damage: CorruptDatabaseError | undefined;
   /** Set if the state was salvaged from damaged files. */
   readonly salvage?: Salvage;
   /** Wall time in milliseconds. */
@@ -82,7 +76,6 @@ async function openOwnFiles(files: OwnFiles, options: OfflineStateOptions): Prom
       state,
       identity: log.identity,
       log,
-      damage: undefined,
       writtenMs: await findLastWrite(files),
       close,
     };
@@ -103,11 +96,9 @@ function explainLmdbError(error: unknown): never {
 }
 
 async function openEtcdFiles(files: EtcdFiles, options: OfflineStateOptions): Promise<OfflineState> {
-  // Without the whole database, the log cannot be replayed.
-  const acceptsDamage = options.acceptsDamage && files.log === undefined;
-  const file = acceptsDamage ? openDatabaseFile(files.database, true) : openNewest(files);
+  const file = openNewest(files);
   try {
-    const { state, damage } = await openReadable(file, options, acceptsDamage);
+    const state = await openDatabaseStores(file, options);
     const log =
       files.log === undefined ? undefined : await replayOrExplain(files.log, files.database, state, options);
     file.requireUnchanged();
@@ -116,7 +107,7 @@ async function openEtcdFiles(files: EtcdFiles, options: OfflineStateOptions): Pr
       file.close();
     };
     const writtenMs = await findLastWrite(files);
-    return { state, identity: log?.identity ?? unknownIdentity, log, damage, writtenMs, close };
+    return { state, identity: log?.identity ?? unknownIdentity, log, writtenMs, close };
   } catch (error) {
     file.close();
     throw error;
@@ -144,52 +135,15 @@ async function replayOrExplain(
   }
 }
 
-/** Opens the stores, if need be only with the changes before the first damage. */
-async function openReadable(
+async function openDatabaseStores(
   { path, descriptor, database }: DatabaseFile,
   options: OfflineStateOptions,
-  acceptsDamage: boolean,
-): Promise<Pick<OfflineState, 'state' | 'damage'>> {
-  const { onProgress } = options;
+): Promise<MemberState> {
   if (database.findBucket('key') === undefined) {
     throw new OfflineError(`${path} is a database, but not one of etcd: it has no keys`);
   }
-  try {
-    const index = await readIndex(descriptor, database, onProgress);
-    return { state: openStores(new FileBackend({ database }), options, index), damage: undefined };
-  } catch (error) {
-    if (!(error instanceof CorruptDatabaseError)) {
-      throw error;
-    }
-  }
-  const backend = new FileBackend({ database, onProgress, inOrder: true });
-  try {
-    return { state: openStores(backend, options), damage: undefined };
-  } catch (error) {
-    if (!(error instanceof CorruptDatabaseError)) {
-      throw error;
-    }
-    const damagedRevision = backend.scannedRevision;
-    if (!isWholeBefore(damagedRevision, backend)) {
-      throw error;
-    }
-    if (!acceptsDamage) {
-      const before = `what it had at revision ${damagedRevision - 1}`;
-      throw new OfflineError(`${error.message}, or see ${before} with etcdscope open ${shellWord(path)}`);
-    }
-    return {
-      state: openStores(new FileBackend({ database, inOrder: true, damagedRevision }), options),
-      damage: error,
-    };
-  }
-}
-
-/** Before its compaction, a file does not have the state of any revision. */
-function isWholeBefore(revision: number, backend: FileBackend): boolean {
-  const compactions = [metaKeys.finishedCompaction, metaKeys.scheduledCompaction].map(
-    (key) => decodeCompactRevision(backend.get('meta', key)) ?? 1,
-  );
-  return revision > Math.max(...compactions);
+  const index = await readIndex(descriptor, database, options.onProgress);
+  return openStores(new FileBackend({ database }), options, index);
 }
 
 /**

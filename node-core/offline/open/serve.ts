@@ -22,8 +22,6 @@ export interface ServeOptions {
   readonly socket: string;
   /** Gets the share of the database that was read, from 0 to 1. */
   readonly onProgress: (share: number) => void;
-  /** Shows a damaged file as of the last revision before the damage, instead of refusing it. */
-  readonly acceptsDamage: boolean;
   readonly log?: LogOptions | undefined;
   /** Unpacks a backup for a salvage into a directory. It returns the path itself if the file is not compressed. */
   readonly unpack?: (directory: string, path: string) => Promise<string>;
@@ -45,7 +43,7 @@ const drainMs = 1_000;
  * @throws OfflineError, CorruptDatabaseError and others for data that cannot be read
  */
 export async function serveOffline(
-  { path, name, socket, onProgress, acceptsDamage, log: logOptions, unpack, signal }: ServeOptions,
+  { path, name, socket, onProgress, log: logOptions, unpack, signal }: ServeOptions,
   onReady: (contents: FileContents, save: SaveServed) => void,
 ): Promise<void> {
   const turns = new Turns(realClock, setImmediate);
@@ -55,7 +53,7 @@ export async function serveOffline(
     logOptions?.salvage === undefined
       ? openOfflineState
       : (await import('../salvage/salvage.js')).openOrSalvage;
-  const { state, identity, log, damage, salvage, writtenMs, close } = await open({
+  const { state, identity, log, salvage, writtenMs, close } = await open({
     path,
     name,
     unpack,
@@ -63,7 +61,6 @@ export async function serveOffline(
     turns,
     maxFragmentBytes,
     onProgress,
-    acceptsDamage,
     log: logOptions,
   });
   try {
@@ -89,7 +86,6 @@ export async function serveOffline(
       members: state.cluster.members().map(({ name, peerUrls }) => ({ name, peerUrls })),
       replayed: log?.replayed ?? 0,
       uncertain: log?.uncertain ?? 0,
-      damage: damage?.message,
       ...(salvage && { salvage }),
     };
     onReady(contents, (file, onBytes) => saveDatabase(realDisk, state.backend, file, onBytes));

@@ -40,12 +40,12 @@ export interface SalvageStateOptions extends OfflineStateOptions, Pick<BaseSourc
 export async function openOrSalvage(options: SalvageStateOptions): Promise<OfflineState> {
   const progress = new Progress(options.onProgress);
   const openSound = () =>
-    openOfflineState({ ...options, acceptsDamage: false, onProgress: progress.begin() });
+    openOfflineState({ ...options, onProgress: progress.begin() });
   const places = await findPlaces(options.path, options.log ?? {}).catch(ignoreDenial);
   if (places === undefined) {
     return openOfflineState(options);
   }
-  const salvaged = isIntactSnapshot(places)
+  const salvaged = options.log?.salvage?.isFallback === true || isIntactSnapshot(places)
     ? undefined
     : await salvage(places, options, progress, []).catch(ignoreDenial);
   try {
@@ -183,7 +183,6 @@ function build(
     state,
     identity,
     log: log && { identity, replayed, uncertain: log.uncertain },
-    damage: undefined,
     salvage: {
       damage,
       sources: [...describeSources(choice, log), ...sources],

@@ -81,7 +81,6 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
         name: path,
         socket,
         onProgress: createProgress('reading'),
-        acceptsDamage: false,
         log: JSON.parse(io.env[logVariable] ?? '{}'),
         unpack: (directory, backup) => unpackInto(directory, backup, stop.signal, () => undefined),
         signal: stop.signal,

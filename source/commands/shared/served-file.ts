@@ -39,7 +39,7 @@ export async function serveFile(
   const path = resolve(file);
   const { signal } = io;
   const includesGuesses = flags.has(guessesFlag.name);
-  let log: LogOptions = { salvage: { backups: [], includesGuesses } };
+  let log: LogOptions = { salvage: { backups: [], includesGuesses, isFallback: true } };
   if (await isDirectory(path)) {
     const { findLogOptions } = await import('../../actions/rescue/find-log-options.js');
     const named = parseTextFlag(flags, backupsFlag.name);

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
+import type { FileContents, LogOptions } from '../../../node-core/offline/open/file-contents.js';
 import { serveOffline } from '../../../node-core/offline/open/serve.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { createEtcdClient } from '../../../source/etcd/client/client.js';
@@ -12,14 +12,14 @@ import { temporaryDirectory } from './temporary-backend.js';
 export async function openServed(
   t: TestContext,
   path: string,
-  acceptsDamage = false,
+  log?: LogOptions,
 ): Promise<{ readonly client: EtcdClient; readonly contents: FileContents }> {
   const socketPath = join(temporaryDirectory(t), 'etcd.sock');
   const stop = new AbortController();
   const options = {
     path,
     name: path,
-    acceptsDamage,
+    log,
     socket: socketPath,
     signal: stop.signal,
     onProgress: () => undefined,

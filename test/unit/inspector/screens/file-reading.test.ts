@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Salvage } from '../../../../node-core/offline/open/salvage.js';
+import { judgeSalvage } from '../../../../source/local/salvage/findings.js';
+import { exampleSalvage } from '../../../support/node-core/example-salvage.js';
 import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { FileReading } from '../../../../source/commands/local/file-reading.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
@@ -16,10 +19,10 @@ function beginReading() {
   const opened = Promise.withResolvers<EtcdClient>();
   const connection = { endpoints: ['/backup.db'], commandTimeoutMs: 5_000, socketPath: '/etcd.sock' };
   const client = createLazyClient(connection, () => opened.promise, Date.now);
-  const finish = (revision: number, damage?: string): void => {
+  const finish = (revision: number, salvage?: Salvage): void => {
     const members = [{ name: 'master-1', peerUrls: ['https://10.0.0.1:2380'] }];
     const contents = { revision, firstRevision: 1, writtenMs: startMs, members, replayed: 0, uncertain: 0 };
-    file.finish({ ...contents, damage }, { revision, time: undefined });
+    file.finish({ ...contents, salvage }, { revision, time: undefined }, salvage && judgeSalvage(salvage));
     opened.resolve(new FakeClient({ ...demoCluster, revision, keys: { '/app/one': '1' } }).up());
   };
   return { options: { client, file, contextName: 'backup.db', source: 'file' }, file, finish };
@@ -47,14 +50,16 @@ for (const size of [
   });
 }
 
-test('damage that the reading finds corrects the revision that was shown', async () => {
+test('a salvage is marked, corrects the revision that was shown, and has its details in triage', async () => {
   const { options, finish } = beginReading();
-  await withScreen({ ...options, columns: 120, rows: 40 }, async (screen) => {
-    finish(900, 'page 7 is damaged');
+  await withScreen({ ...options, columns: 80, rows: 24 }, async (screen) => {
+    finish(900, exampleSalvage);
     await screen.settle();
     await screen.advance(1_000);
-    assert.match(screen.frame, /▲ DAMAGED FILE, as of rev 900/u);
-    assert.match(screen.frame, /shown as of revision 900, because page 7 is damaged/u);
+    assert.match(screen.frame, /▲ SALVAGED FILE: rev 900/u);
+    assert.match(screen.frame, /see Triage \(key 5\)/u);
+    await screen.press('5');
+    assertGolden(screen, 'file-salvaged-80x24');
   });
 });
 

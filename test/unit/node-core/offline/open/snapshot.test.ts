@@ -89,7 +89,9 @@ test('a file without a database, or a damaged one, is refused with a sentence', 
   await assert.rejects(openServed(t, path), /neither of the first two pages is a valid meta page/u);
 });
 
-test('a damaged file shows its state before the damage, if that is asked for', async (t) => {
+const asOpenDoes = { salvage: { backups: [], includesGuesses: false, isFallback: true } };
+
+test('a damaged file is salvaged, if that is asked for', async (t) => {
   const whole = await sampleDatabase('3.6.0');
   const { client: sound } = await openServed(t, await fileOf(t, whole));
   const damaged = Buffer.from(whole);
@@ -99,14 +101,20 @@ test('a damaged file shows its state before the damage, if that is asked for', a
   const path = await fileOf(t, damaged);
   await assert.rejects(
     openServed(t, path),
-    /damaged at page \d+: .* see what it had at revision \d+ with etcdscope open/u,
+    /damaged at page \d+/u,
   );
-  const { client, contents } = await openServed(t, path, true);
-  assert.match(contents.damage ?? '', /damaged at page/u);
-  assert.ok(contents.revision > 1 && contents.revision < 701, `revision ${contents.revision}`);
+  const { client, contents } = await openServed(t, path, asOpenDoes);
+  const { damage = [], keys } = contents.salvage ?? {};
+  assert.match(damage.join(), /page/u);
+  assert.equal(contents.revision, 701);
   const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-  const expected = await sound.kv.range({ ...all, revision: contents.revision });
-  assert.deepEqual((await client.kv.range(all)).kvs, expected.kvs);
+  const isProven = ({ key }: { readonly key: Uint8Array }) => !keys?.stale.includes(Buffer.from(key).toString('latin1'));
+  const truth = (await sound.kv.range(all)).kvs;
+  const proven = (await client.kv.range(all)).kvs.filter(isProven);
+  assert.ok(proven.length > 0);
+  for (const each of proven) {
+    assert.deepEqual(each, truth.find(({ key }) => Buffer.compare(key, each.key) === 0));
+  }
 });
 
 test('a file that is cut off where it has no data shows all of it, if that is asked for', async (t) => {
@@ -119,6 +127,6 @@ test('a file that is cut off where it has no data shows all of it, if that is as
   }
   const path = await fileOf(t, cut);
   await assert.rejects(openServed(t, path), /the file is incomplete/u);
-  const { contents } = await openServed(t, path, true);
-  assert.deepEqual([contents.revision, contents.damage], [701, undefined]);
+  const { contents } = await openServed(t, path, asOpenDoes);
+  assert.deepEqual([contents.revision, contents.salvage?.counts.stale, contents.salvage?.counts.lost], [701, 0, 0]);
 });
