@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { FileContents, LogOptions } from '../../node-core/offline/open/file-contents.js';
-import type { SavedDatabase } from '../../node-core/offline/restore/save-database.js';
+import type { ChecksumRequest } from '../../node-core/offline/open/serve.js';
 import { ExpectedError } from '../../node-core/ports/expected-error.js';
 import { findOwnProgram } from './own-program.js';
 import { makeTemporaryData, removeTemporaryData } from './temporary-data.js';
@@ -21,9 +21,9 @@ export type FileServerReport =
   | { readonly step: 'unpacking' | 'reading'; readonly progress: number }
   /** Clients can connect. */
   | { readonly contents: FileContents }
-  /** The responses to a path on the child's stdin, a line of JSON. */
-  | { readonly savedBytes: number }
-  | { readonly saved: SavedDatabase }
+  /** The responses to a `ChecksumRequest` on the child's stdin, a line of JSON. */
+  | { readonly doneBytes: number }
+  | { readonly checksum: number }
   /** The file cannot be shown, or saved. `failure` is a sentence. */
   | { readonly failure: string };
 
@@ -35,8 +35,12 @@ export interface FileServer {
    * shown, or with the reason of the signal. The server has ended then.
    */
   readonly contents: Promise<FileContents>;
-  /** Writes the data to a new database file, once `contents` has resolved. The signal ends the server. */
-  save(path: string, signal: AbortSignal, onProgress: (bytes: number) => void): Promise<SavedDatabase>;
+  /** Reads all data for its checksum, once `contents` has resolved. The signal ends the server. */
+  checksum(
+    request: ChecksumRequest,
+    signal: AbortSignal,
+    onProgress: (bytes: number) => void,
+  ): Promise<number>;
   /** Ends the server. It also ends with this process. */
   stop(): Promise<void>;
 }
@@ -97,17 +101,17 @@ export async function startFileServer(options: FileServerOptions): Promise<FileS
       await stop();
       throw error;
     });
-  const save: FileServer['save'] = (file, stopSaving, onProgress) => {
+  const checksum: FileServer['checksum'] = (request, stopReading, onProgress) => {
     // A server that has ended reports that by itself.
-    child.stdin?.once('error', () => undefined).write(`${JSON.stringify(file)}\n`);
-    return reports.awaitResult(stopSaving, (report) => {
-      if ('savedBytes' in report) {
-        onProgress(report.savedBytes);
+    child.stdin?.once('error', () => undefined).write(`${JSON.stringify(request)}\n`);
+    return reports.awaitResult(stopReading, (report) => {
+      if ('doneBytes' in report) {
+        onProgress(report.doneBytes);
       }
-      return 'saved' in report ? report.saved : undefined;
+      return 'checksum' in report ? report.checksum : undefined;
     });
   };
-  return { socketPath, contents, save, stop };
+  return { socketPath, contents, checksum, stop };
 }
 
 /** The reports of a server, which does one long job at a time. */

@@ -16,7 +16,7 @@ export async function connectToSocket(socketPath: string, commandTimeoutMs: numb
   return createEtcdClient({ ...localConnection('local'), socketPath, commandTimeoutMs }, systemEnvironment);
 }
 
-export interface ServedData extends Pick<FileServer, 'save'> {
+export interface ServedData extends Pick<FileServer, 'checksum'> {
   readonly client: EtcdClient;
   readonly contents: FileContents;
   close(): Promise<void>;
@@ -43,7 +43,7 @@ export async function serveData(
     client.close();
     return server.stop();
   };
-  return { client, contents, save: server.save, close };
+  return { client, contents, checksum: server.checksum, close };
 }
 
 /** Does the same while `use` runs. */

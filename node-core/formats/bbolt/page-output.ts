@@ -8,7 +8,8 @@ export class PageOutput {
   readonly #file: DiskFile;
   #nextPage: number;
   #written: number;
-  #waiting: Uint8Array[] = [];
+  /** One buffer serves all writes, because an array for each page costs more than the writing. Its free part is zeros. */
+  #waiting = new Uint8Array(0);
   #waitingBytes = 0;
 
   constructor(file: DiskFile, pageBytes: number, firstPage: number) {
@@ -35,20 +36,25 @@ export class PageOutput {
    */
   add(usedBytes: number, encode: (bytes: Uint8Array, id: number, overflow: number) => void): number {
     const pages = Math.ceil(usedBytes / this.pageBytes);
-    const bytes = new Uint8Array(pages * this.pageBytes);
+    const end = this.#waitingBytes + pages * this.pageBytes;
+    if (end > this.#waiting.length) {
+      const larger = new Uint8Array(Math.max(end, 2 * this.#waiting.length));
+      larger.set(this.#waiting);
+      this.#waiting = larger;
+    }
     const id = this.#nextPage;
-    encode(bytes, id, pages - 1);
+    encode(this.#waiting.subarray(this.#waitingBytes, end), id, pages - 1);
     this.#nextPage += pages;
-    this.#waiting.push(bytes);
-    this.#waitingBytes += bytes.length;
+    this.#waitingBytes = end;
     return id;
   }
 
+  /** No page may be added until it resolves. */
   async flush(): Promise<void> {
-    const bytes = Buffer.concat(this.#waiting);
-    this.#waiting = [];
-    this.#waitingBytes = 0;
+    const bytes = this.#waiting.subarray(0, this.#waitingBytes);
     await this.#file.write(this.#written, bytes);
     this.#written += bytes.length;
+    this.#waitingBytes = 0;
+    bytes.fill(0);
   }
 }

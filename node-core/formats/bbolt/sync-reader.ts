@@ -89,13 +89,11 @@ export class SyncBucket {
   /**
    * Reads keys and values in order. The arrays are views of their page, which never changes.
    * @param start smallest key to read; without it, reading begins with the bucket's first key
-   * @param onProgress gets the share of the bucket that was read, from 0 to 1, before each page
    */
-  *entries(start?: Uint8Array, onProgress?: (share: number) => void): Generator<DatabaseEntry, void> {
+  *entries(start?: Uint8Array): Generator<DatabaseEntry, void> {
     const cursor = new LeafCursor(this.#meta, this.#root);
     let leaf: LeafPosition | undefined = this.#database.run(cursor.begin(start));
     while (leaf !== undefined) {
-      onProgress?.(cursor.progress);
       const { page, from } = leaf;
       page.requireAll('keys');
       for (let index = from; index < page.count; index += 1) {

@@ -85,17 +85,6 @@ export class LeafCursor {
     this.#order = new OrderCheck(meta.highWater);
   }
 
-  /** Share of the bucket that lies before the current leaf, from 0 to 1. */
-  get progress(): number {
-    let progress = 0;
-    let share = 1;
-    for (const { page, index } of this.#stack) {
-      share /= page.count;
-      progress += index * share;
-    }
-    return progress;
-  }
-
   /** Goes to the leaf where keys from `start` on begin; without it, to the first one. Call this once. */
   *begin(start: Uint8Array | undefined): Reading<LeafPosition> {
     return yield* this.#enter(yield* readRoot(this.#meta, this.#root), start);

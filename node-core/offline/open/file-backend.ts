@@ -6,14 +6,14 @@ import type { BucketName } from '../../formats/schema/buckets.js';
 import { fromBytes } from '../../formats/schema/byte-string.js';
 import { decodeCounter, metaKeys } from '../../formats/schema/meta.js';
 import { findNewestWrite, overlayRange } from '../../storage/backend/overlay.js';
-import {
-  type Backend,
-  type BackendEntry,
-  type BackendSnapshot,
-  type BucketRange,
-  type ConsistentPoint,
-  type TakeLent,
-  type VisitEntry,
+import type {
+  Backend,
+  BackendEntry,
+  BackendSnapshot,
+  BucketRange,
+  ConsistentPoint,
+  TakeLent,
+  VisitEntry,
 } from '../../storage/backend/types.js';
 import { type BufferedBucket, type BufferedValue, WriteBuffer } from '../../storage/backend/write-buffer.js';
 import { OfflineError } from './errors.js';

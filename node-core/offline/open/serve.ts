@@ -7,10 +7,10 @@ import { openListener } from '../../api/rpc/transport/listener.js';
 import { realClock } from '../../ports/real-clock.js';
 import { realDisk } from '../../ports/real-disk.js';
 import { Turns } from '../../ports/turns.js';
-import { type SavedDatabase, saveDatabase } from '../restore/save-database.js';
 import type { FileContents, LogOptions } from './file-contents.js';
 import { createOfflineMember } from './member.js';
 import { openOfflineState } from './open-state.js';
+import { readChecksum, saveDatabase } from './save-database.js';
 import { offlineServices } from './services.js';
 
 export interface ServeOptions {
@@ -29,8 +29,16 @@ export interface ServeOptions {
   readonly signal: AbortSignal;
 }
 
-/** Writes the served data to a new database file. `onProgress` gets the bytes so far. */
-export type SaveServed = (path: string, onProgress: (bytes: number) => void) => Promise<SavedDatabase>;
+export interface ChecksumRequest {
+  /** A new database file that gets the data meanwhile. Without it, the served data must be such a file. */
+  readonly saveTo?: string;
+}
+
+/** Reads all served data, and returns its checksum. `onProgress` gets the bytes so far. */
+export type ChecksumServed = (
+  request: ChecksumRequest,
+  onProgress: (bytes: number) => void,
+) => Promise<number>;
 
 const maxRequestBytes = 1.5 * 1024 * 1024;
 const messageOverheadBytes = 512 * 1024;
@@ -44,7 +52,7 @@ const drainMs = 1_000;
  */
 export async function serveOffline(
   { path, name, socket, onProgress, log: logOptions, unpack, signal }: ServeOptions,
-  onReady: (contents: FileContents, save: SaveServed) => void,
+  onReady: (contents: FileContents, checksum: ChecksumServed) => void,
 ): Promise<void> {
   const turns = new Turns(realClock, setImmediate);
   const maxFragmentBytes = maxRequestBytes + messageOverheadBytes;
@@ -88,7 +96,11 @@ export async function serveOffline(
       uncertain: log?.uncertain ?? 0,
       ...(salvage && { salvage }),
     };
-    onReady(contents, (file, onBytes) => saveDatabase(realDisk, state.backend, file, onBytes));
+    onReady(contents, async ({ saveTo }, onBytes) =>
+      saveTo === undefined
+        ? readChecksum(state.backend, onBytes)
+        : saveDatabase(realDisk, state.backend, saveTo, onBytes),
+    );
     await untilAborted(signal);
     await listener.drain(rpcError('stopped'), drainMs);
     await listener.close();

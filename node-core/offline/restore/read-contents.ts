@@ -1,12 +1,11 @@
 /** Checks the database of a snapshot for a restore. */
 
 import type { DatabaseEntry } from '../../formats/bbolt/entry.js';
-import type { Database } from '../../formats/bbolt/reader.js';
+import type { Bucket, Database } from '../../formats/bbolt/reader.js';
 import { LivingKeys } from '../../formats/schema/living-keys.js';
 import { decodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
 import { decodeRevisionKey } from '../../formats/schema/revision-key.js';
 import { decodeHead } from '../../storage/mvcc/key-value-decoding.js';
-import { addToChecksum } from './save-database.js';
 
 const entriesPerProgress = 10_000;
 
@@ -21,13 +20,12 @@ export interface Contents {
   readonly alarms: number;
   /** All entries of the `meta` bucket. */
   readonly meta: readonly DatabaseEntry[];
-  /** As in `SavedDatabase`. 0 unless it was asked for. */
-  readonly checksum: number;
 }
 
 export interface ReadOptions {
   readonly signal: AbortSignal;
-  readonly computesChecksum?: boolean;
+  /** The number of keys, if the caller has written the changes itself. Only the last change is read then. */
+  readonly knownKeys?: number | undefined;
   /** Called with the number of entries read so far. */
   readonly onProgress: (entries: number) => void;
 }
@@ -40,21 +38,18 @@ export async function readContents(database: Database, options: ReadOptions): Pr
   const keys = new KeyCounter();
   const counts = new Map<string, number>();
   const meta: DatabaseEntry[] = [];
-  let checksum = 0;
   let read = 0;
   let reportedAt = 0;
   for (const nameBytes of await database.bucketNames()) {
     const name = Buffer.from(nameBytes).toString('latin1');
     const bucket = await database.findBucket(nameBytes);
-    for await (const batch of bucket?.entries() ?? []) {
+    const isKnown = name === 'key' && options.knownKeys !== undefined;
+    for await (const batch of readBatches(bucket, isKnown)) {
       options.signal.throwIfAborted();
       if (name === 'key') {
         keys.add(batch);
       } else if (name === 'meta') {
         meta.push(...batch);
-      }
-      if (options.computesChecksum === true) {
-        checksum = batch.reduce(addToChecksum, checksum);
       }
       counts.set(name, (counts.get(name) ?? 0) + batch.length);
       read += batch.length;
@@ -67,13 +62,19 @@ export async function readContents(database: Database, options: ReadOptions): Pr
   return {
     lastRevision: keys.lastRevision,
     revision: Math.max(1, keys.lastRevision, compactRevision(meta)),
-    keys: keys.alive,
+    keys: options.knownKeys ?? keys.alive,
     leases: counts.get('lease') ?? 0,
     alarms: counts.get('alarm') ?? 0,
     meta,
-    checksum,
   };
 }
+
+async function* readLastEntry(bucket: Bucket): AsyncGenerator<readonly DatabaseEntry[], void> {
+  yield (await bucket.lastEntries(1)).slice(0, 1);
+}
+
+const readBatches = (bucket: Bucket | undefined, isLastOnly: boolean) =>
+  bucket === undefined ? [] : isLastOnly ? readLastEntry(bucket) : bucket.entries();
 
 /**
  * Returns the revision of the last compaction. It may be newer than all stored changes, because a compaction

@@ -21,7 +21,12 @@ import { copyDatabase } from './copy-database.js';
 import { RestoreError } from './errors.js';
 import { encodeRaftSnapshot, raftSnapshotName, type SnapshotPlace } from './raft-snapshot.js';
 import { type Contents, readContents } from './read-contents.js';
-import type { SavedDatabase } from './save-database.js';
+
+/** A database that this program has just written. */
+export interface SavedDatabase {
+  readonly path: string;
+  readonly keys: number;
+}
 
 export interface RestoreOptions {
   /** The snapshot's database, without the hash at its end. */
@@ -160,11 +165,8 @@ async function makeDatabase(path: string, place: SnapshotPlace, options: Restore
     const contents = await readContents(copy, {
       signal,
       onProgress: onEntries,
-      computesChecksum: saved !== undefined,
+      knownKeys: saved?.keys,
     });
-    if (saved !== undefined && contents.checksum !== saved.checksum) {
-      throw new RestoreError(`${path} does not have the data that was written to it: check this disk`);
-    }
     requireKnownVersion(contents.meta);
     const edits = editsFor(cluster.members, place, contents, bumpRevision);
     const auth = options.withoutAuth === true ? await readAuthTurnedOff(copy) : undefined;

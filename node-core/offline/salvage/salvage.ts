@@ -39,15 +39,15 @@ export interface SalvageStateOptions extends OfflineStateOptions, Pick<BaseSourc
  */
 export async function openOrSalvage(options: SalvageStateOptions): Promise<OfflineState> {
   const progress = new Progress(options.onProgress);
-  const openSound = () =>
-    openOfflineState({ ...options, onProgress: progress.begin() });
+  const openSound = () => openOfflineState({ ...options, onProgress: progress.begin() });
   const places = await findPlaces(options.path, options.log ?? {}).catch(ignoreDenial);
   if (places === undefined) {
     return openOfflineState(options);
   }
-  const salvaged = options.log?.salvage?.isFallback === true || isIntactSnapshot(places)
-    ? undefined
-    : await salvage(places, options, progress, []).catch(ignoreDenial);
+  const salvaged =
+    options.log?.salvage?.isFallback === true || isIntactSnapshot(places)
+      ? undefined
+      : await salvage(places, options, progress, []).catch(ignoreDenial);
   try {
     return salvaged ?? (await openSound());
   } catch (error) {

@@ -2,7 +2,7 @@
 
 import { randomInt, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import type { SavedDatabase } from '../../../node-core/offline/restore/save-database.js';
+import type { SavedDatabase } from '../../../node-core/offline/restore/restore.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { byteSize, formatProgress } from '../../base/text/quantities.js';
 import { type Restored, restoreSnapshot, type Task } from '../../etcd/snapshots/restore-snapshot.js';
@@ -14,7 +14,7 @@ import {
   isSameDigest,
   readDigest,
   type ServedData,
-  withServedData,
+  serveData,
 } from '../../local/served-data.js';
 import { tryRestore } from '../../local/trial-restore.js';
 import { createRescuedClusterId } from '../../triage/etcd/rescued-cluster.js';
@@ -40,8 +40,8 @@ export interface RescuedData {
 type Amount = Pick<DataFacts, 'keys' | 'revision'>;
 
 /**
- * The new database must match the checksum of its source, and all its pages are read. The bundled server must then
- * serve the planned keys and revision from the staged directory itself.
+ * The bundled server must serve the planned keys and revision from the staged directory itself. The member's own data
+ * must also have its checksum there, and a snapshot its SHA-256 while it is copied.
  * @throws RescueError, and Errors with a sentence about data that cannot be read or written
  */
 export async function buildRescuedData(
@@ -50,7 +50,7 @@ export async function buildRescuedData(
   task: Task,
 ): Promise<Restored & { readonly server: string }> {
   const { member, snapshot, planned, skipsHashCheck, bumpRevision, etcd } = rescued;
-  const { saved, digest } = await readSource(rescued, task);
+  const { saved, checksum, digest } = await readSource(rescued, task);
   const file = await openUnpacked(saved?.path ?? snapshot ?? '', task.signal, (share) =>
     task.onProgress(`unpacking, ${formatProgress(share)}`),
   );
@@ -71,7 +71,7 @@ export async function buildRescuedData(
     };
     const restored = await restoreSnapshot(file, target, task);
     const revision = bumpRevision === 0 ? planned.revision : restored.revision;
-    await requireServed(staged, { keys: planned.keys, revision }, task);
+    await requireServed(staged, { keys: planned.keys, revision }, checksum, task);
     return { ...restored, server };
   } finally {
     await file.close();
@@ -84,11 +84,17 @@ function chooseClusterId(revision: number, oldId: bigint | undefined): bigint {
   return id === oldId ? chooseClusterId(revision, oldId) : id;
 }
 
+interface Source {
+  readonly saved?: SavedDatabase;
+  readonly checksum?: number;
+  readonly digest?: Digest | undefined;
+}
+
 /** Saves the member's own data as a database, which then has what only its log had. Hashes the keys for an `etcd`. */
 async function readSource(
   { member: { directories }, snapshot, serveSource, planned, etcd }: RescuedData,
   task: Task,
-): Promise<{ readonly saved?: SavedDatabase | undefined; readonly digest?: Digest | undefined }> {
+): Promise<Source> {
   if (snapshot !== undefined && etcd === undefined) {
     return {};
   }
@@ -103,7 +109,8 @@ async function readSource(
     await makeDirectory(workDirectory(directories.data));
     const path = join(workDirectory(directories.data), 'source.db');
     const onBytes = (bytes: number) => onProgress(`writing the new database: ${byteSize(bytes)}`);
-    return { digest, saved: await source.save(path, signal, onBytes) };
+    const checksum = await source.checksum({ saveTo: path }, signal, onBytes);
+    return { digest, checksum, saved: { path, keys: planned.keys } };
   } finally {
     await source.close();
   }
@@ -127,14 +134,28 @@ async function tryEtcd(
   return server;
 }
 
-async function requireServed(staged: DataDirectories, wanted: Amount, task: Task): Promise<void> {
-  const verifying = { ...task, onProgress: (text: string) => task.onProgress(`verifying: ${text}`) };
-  const found = await withServedData(staged.data, wholeLogOf(staged), verifying, (client) =>
-    countKeys(client, 0, task.signal),
-  );
-  if (found.keys !== wanted.keys || found.revision !== wanted.revision) {
-    throw new RescueError(
-      `the new directory has ${describeData(found)}, not ${describeData(wanted)}: check this disk`,
-    );
+async function requireServed(
+  staged: DataDirectories,
+  wanted: Amount,
+  checksum: number | undefined,
+  { signal, onProgress }: Task,
+): Promise<void> {
+  const report = (text: string) => onProgress(`verifying, ${text}`);
+  const served = await serveData(staged.data, wholeLogOf(staged), { signal, onProgress: report });
+  try {
+    const found = await countKeys(served.client, 0, signal);
+    if (found.keys !== wanted.keys || found.revision !== wanted.revision) {
+      throw new RescueError(
+        `the new directory has ${describeData(found)}, not ${describeData(wanted)}: check this disk`,
+      );
+    }
+    const onBytes = (bytes: number) => report(`comparing the values: ${byteSize(bytes)}`);
+    if (checksum !== undefined && checksum !== (await served.checksum({}, signal, onBytes))) {
+      throw new RescueError(
+        'the new directory does not have the data that was written to it: check this disk',
+      );
+    }
+  } finally {
+    await served.close();
   }
 }

@@ -85,14 +85,12 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
         unpack: (directory, backup) => unpackInto(directory, backup, stop.signal, () => undefined),
         signal: stop.signal,
       },
-      (contents, save) => {
+      (contents, readChecksum) => {
         requests.on('line', (line) => {
-          const file: string = JSON.parse(line);
-          void save(file, (savedBytes) => void report({ savedBytes }))
+          void readChecksum(JSON.parse(line), (doneBytes) => void report({ doneBytes }))
             .then(
-              (saved) => report({ saved }),
-              (error: unknown) =>
-                report({ failure: safeText(`${file} cannot be written: ${explainError(error)}`) }),
+              (checksum) => report({ checksum }),
+              (error: unknown) => report({ failure: safeText(explainError(error)) }),
             )
             .catch(() => stop.abort());
         });

@@ -1,6 +1,6 @@
 /** Creates a data directory from a snapshot. */
 
-import type { SavedDatabase } from '../../../node-core/offline/restore/save-database.js';
+import type { SavedDatabase } from '../../../node-core/offline/restore/restore.js';
 import { byteSize, formatNumber } from '../../base/text/quantities.js';
 import type { SnapshotFile } from './snapshot-file.js';
 

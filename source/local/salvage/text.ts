@@ -21,8 +21,7 @@ export function summarizeSalvage({ isExact, counts }: Salvage): string {
   return [
     `${formatCount(counts.proven, 'key')} proven`,
     ...others.map((state) => `${formatNumber(counts[state])} ${stateNames[state]}`),
-    ...(isExact ? ['nothing lost'] : []),
-    ...(!isExact && others.length === 0 ? ['but not exact'] : []),
+    ...(others.length > 0 ? [] : [isExact ? 'the result is exact' : 'but the result is not exact']),
   ].join(', ');
 }
 
@@ -97,7 +96,7 @@ const sourceNames: Readonly<Record<SalvageSource['kind'], string>> = {
   'received-snapshot': "The leader's snapshot",
   backup: 'The backup',
   log: 'The WAL',
-  pages: 'The readable pages of',
+  pages: 'The damaged database',
 };
 
 const describeSource = ({ kind, path, detail }: SalvageSource): string =>

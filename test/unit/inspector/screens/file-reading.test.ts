@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Salvage } from '../../../../node-core/offline/open/salvage.js';
-import { judgeSalvage } from '../../../../source/local/salvage/findings.js';
-import { exampleSalvage } from '../../../support/node-core/example-salvage.js';
 import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { FileReading } from '../../../../source/commands/local/file-reading.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
 import { createLazyClient } from '../../../../source/etcd/client/lazy-client.js';
+import { judgeSalvage } from '../../../../source/local/salvage/findings.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, startMs, withScreen } from '../../../support/inspector/harness.js';
+import { exampleSalvage } from '../../../support/node-core/example-salvage.js';
 
 /** A file of which 43 % are read. Calls of its client wait for `finish`. */
 function beginReading() {

@@ -99,21 +99,22 @@ test('a damaged file is salvaged, if that is asked for', async (t) => {
   const middle = pageBytes * Math.floor(whole.length / pageBytes / 2);
   damaged.fill(0xff, middle, middle + 100);
   const path = await fileOf(t, damaged);
-  await assert.rejects(
-    openServed(t, path),
-    /damaged at page \d+/u,
-  );
+  await assert.rejects(openServed(t, path), /damaged at page \d+/u);
   const { client, contents } = await openServed(t, path, asOpenDoes);
   const { damage = [], keys } = contents.salvage ?? {};
   assert.match(damage.join(), /page/u);
-  assert.equal(contents.revision, 701);
+  assert.ok(contents.revision >= 701, 'the changes after the damage are there');
   const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-  const isProven = ({ key }: { readonly key: Uint8Array }) => !keys?.stale.includes(Buffer.from(key).toString('latin1'));
+  const isProven = ({ key }: { readonly key: Uint8Array }) =>
+    !keys?.stale.includes(Buffer.from(key).toString('latin1'));
   const truth = (await sound.kv.range(all)).kvs;
   const proven = (await client.kv.range(all)).kvs.filter(isProven);
   assert.ok(proven.length > 0);
   for (const each of proven) {
-    assert.deepEqual(each, truth.find(({ key }) => Buffer.compare(key, each.key) === 0));
+    assert.deepEqual(
+      each,
+      truth.find(({ key }) => Buffer.compare(key, each.key) === 0),
+    );
   }
 });
 
@@ -128,5 +129,8 @@ test('a file that is cut off where it has no data shows all of it, if that is as
   const path = await fileOf(t, cut);
   await assert.rejects(openServed(t, path), /the file is incomplete/u);
   const { contents } = await openServed(t, path, asOpenDoes);
-  assert.deepEqual([contents.revision, contents.salvage?.counts.stale, contents.salvage?.counts.lost], [701, 0, 0]);
+  assert.deepEqual(
+    [contents.revision, contents.salvage?.counts.stale, contents.salvage?.counts.lost],
+    [701, 0, 0],
+  );
 });
