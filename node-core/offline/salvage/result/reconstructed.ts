@@ -243,7 +243,9 @@ function markCompacted({ backend }: Building, revision: number, table: ChangeTab
 
 function describeHoles({ ledger, skippedEntries }: Reconstruction): string[] {
   return [
-    ...(ledger.hasUnknownKeys ? ['Damaged pages may have held keys that no other file names.'] : []),
+    ...(ledger.hasUnknownKeys
+      ? ['More keys may be lost: no other file names those that only the damaged pages had.']
+      : []),
     ...(skippedEntries > 0
       ? [`${skippedEntries} entries of the log are lost, which may have changed any key, lease or user.`]
       : []),
