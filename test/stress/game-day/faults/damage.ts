@@ -1,9 +1,9 @@
 /** Damage that a power cut or a bad disk leaves in the files of one member. */
 
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { pageBytes } from '../../../support/etcd/damage/database-layout.js';
+import { listSegments, readLogRecords } from '../../../support/etcd/damage/log-layout.js';
 import type { Fault, Stage } from './fault.js';
-
-const pageBytes = 4_096;
 
 interface Damage extends Pick<Fault, 'name' | 'needs'> {
   readonly causes: readonly string[];
@@ -15,10 +15,10 @@ interface Damage extends Pick<Fault, 'name' | 'needs'> {
 
 function locateFiles({ own: { host }, scenario: { layout } }: Stage): { database: string; wal: string } {
   const walDirectory = host.locate(layout.walDirectory ?? `${layout.dataDirectory}/member/wal`);
-  const segment = readdirSync(walDirectory).find((name) => name.endsWith('.wal'));
+  const [wal = ''] = listSegments(walDirectory);
   return {
     database: host.locate(`${layout.dataDirectory}/member/snap/db`),
-    wal: `${walDirectory}/${segment}`,
+    wal,
   };
 }
 
@@ -27,11 +27,11 @@ function rewrite(path: string, edit: (content: Buffer) => Buffer): void {
   writeFileSync(path, edit(readFileSync(path)));
 }
 
-/** A key is the value of its write, too. In the log and in the database, these bytes are that value and no longer one. */
-const encodeValue = (key: string): Buffer => Buffer.concat([Buffer.of(key.length), Buffer.from(key)]);
+/** A key as protobuf stores it. The length in front keeps it from matching a longer key. */
+const encodeKey = (key: string): Buffer => Buffer.concat([Buffer.of(key.length), Buffer.from(key)]);
 
 function findRecord(content: Buffer, key: string): number {
-  const offset = content.indexOf(encodeValue(key));
+  const offset = content.indexOf(encodeKey(key));
   if (offset < 0) {
     throw new Error(`the fault could not be set up: the file lacks ${key}`);
   }
@@ -46,22 +46,23 @@ async function fillDatabase({ own, act }: Stage): Promise<void> {
   await act.killAfterCommit(own);
 }
 
-/** Also zeroes the free pages that have an older copy of the leaf. */
-function zeroLeaf(stage: Stage): Promise<void> {
+/** Also zeroes the free pages that have an older copy of the leaf. Returns what the pages had. */
+async function zeroLeaf(stage: Stage): Promise<Buffer> {
   const { own, act, dice } = stage;
   const key = dice.pick(act.listKeys());
-  return act.change(own, `has zeros in the pages with ${key}`, () =>
+  const pages: Buffer[] = [];
+  await act.change(own, `has zeros in the pages with ${key}`, () =>
     rewrite(locateFiles(stage).database, (content) => {
       do {
         const start = findRecord(content, key) & -pageBytes;
+        pages.push(Buffer.copyBytesFrom(content, start, pageBytes));
         content.fill(0, start, start + pageBytes);
-      } while (content.includes(encodeValue(key)));
+      } while (content.includes(encodeKey(key)));
       return content;
     }),
   );
+  return Buffer.concat(pages);
 }
-
-const badPage = /^panic: /mu;
 
 const damages: readonly Damage[] = [
   {
@@ -84,7 +85,7 @@ const damages: readonly Damage[] = [
   {
     name: 'zeroed-page',
     causes: ['damaged-database'],
-    message: badPage,
+    message: /^panic: /mu,
     async inflict(stage) {
       await fillDatabase(stage);
       await zeroLeaf(stage);
@@ -118,6 +119,31 @@ const damages: readonly Damage[] = [
       );
     },
   },
+  {
+    name: 'wal-torn',
+    causes: ['torn-wal'],
+    async inflict(stage) {
+      const { own, act } = stage;
+      await act.kill(own);
+      await act.change(own, 'has half a record at the end of its log', () =>
+        rewrite(locateFiles(stage).wal, (content) => {
+          const records = readLogRecords(content);
+          const { start = 0, end = 0 } = records.findLast(({ index }) => index !== undefined) ?? {};
+          const length = Math.ceil((records.at(-1)?.end ?? 0) / 8) * 8;
+          return Buffer.concat([content.subarray(0, length), content.subarray(start, (start + end) >> 1)]);
+        }),
+      );
+    },
+  },
+  {
+    name: 'lost-database',
+    needs: { takesSnapshots: true },
+    causes: ['missing-database'],
+    async inflict(stage) {
+      await stage.act.killAfterCommit(stage.own);
+      await stage.act.change(stage.own, 'has lost its database', () => rmSync(locateFiles(stage).database));
+    },
+  },
 ];
 
 /** No copy of the keys of one leaf is left. */
@@ -126,14 +152,10 @@ const lostLeaf: Damage = {
   causes: ['damaged-database', 'missing-wal'],
   async inflict(stage) {
     const { own, act } = stage;
-    const { database, wal } = locateFiles(stage);
     await fillDatabase(stage);
-    const before = readFileSync(database);
-    await zeroLeaf(stage);
-    await act.change(own, 'has lost its log', () => rmSync(wal));
-    const after = readFileSync(database);
-    const zeroed = Buffer.from(before.map((byte, offset) => (after[offset] === 0 ? byte : 0)));
-    act.noteDestroyed((key) => zeroed.includes(encodeValue(key)));
+    const zeroed = await zeroLeaf(stage);
+    await act.change(own, 'has lost its log', () => rmSync(locateFiles(stage).wal));
+    act.noteDestroyed((key) => zeroed.includes(encodeKey(key)));
   },
 };
 

@@ -27,7 +27,9 @@ const formatVariables = (flags: Record<string, string>): string =>
 
 /** @param variables lines for the end of /etc/default/etcd */
 async function installPackage(host: Host, variables: string): Promise<Systemd> {
-  host.write(unitPath, readFileSync(unitPath, 'utf8'));
+  for (const path of [unitPath, '/var/lib/dpkg/status']) {
+    host.write(path, readFileSync(path, 'utf8'));
+  }
   host.write(defaultsPath, `${readFileSync(defaultsPath, 'utf8')}${variables}`);
   await host.run(`install -d -o etcd -g etcd -m 700 /var/lib/etcd ${dataDirectory}`);
   const systemd = new Systemd(host);
