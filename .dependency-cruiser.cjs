@@ -6,7 +6,7 @@ const orders = {
   'source/etcd': ['distributions', 'metrics', 'snapshots', 'connect', 'client'],
   'source/kubernetes': ['codec', 'objects', 'serve'],
   'source/keyspace': ['tree', 'search', 'history', 'values', 'watch'],
-  'source/triage': ['etcd', 'collect', 'host', 'kubernetes', 'report'],
+  'source/triage': ['etcd', 'collect', 'host', 'upgrade', 'kubernetes', 'report'],
   'source/actions': ['plans', 'prepare', 'edit', 'copy', 'undelete', 'rescue'],
   'node-core': ['ports', 'formats', 'raft', 'storage', 'config', 'peers', 'server', 'api', 'offline'],
 };

@@ -119,6 +119,7 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
     }),
     clusterOf([memberOf(1), memberOf(2), memberOf(3, { clientUrls: ['https://127.0.0.1:2379'] })]),
   ],
+  'left-over-members': [withLeftOverMember()],
   'peer-connections': [clusterOf([withMetrics(1), withCutConnection(2, 3), withCutConnection(3, 2)])],
   'raft-lag': [withLog({ raftIndex: 31_198_118, appliedIndex: 31_198_118 })],
   'apply-lag': [
@@ -249,6 +250,11 @@ function withDownMember(value: StoredCluster | undefined): ClusterEvidence {
   return clusterOf([silentMember(1), memberOf(2), memberOf(3)], {
     host: { ...hostOf(), stored: { known: true, value } },
   });
+}
+
+function withLeftOverMember(): ClusterEvidence {
+  const leftOver = { ids: [memberId(2)], inV2Store: 'now' } as const;
+  return clusterOf([withStatus(1, {}), silentMember(2)], { host: { ...hostOf(), leftOver } });
 }
 
 function withFreeDisk(freeBytes: number, freeInodes = 1e6): ClusterEvidence {

@@ -52,6 +52,11 @@ const topics: Readonly<Record<RuleId, Topic>> = {
     about:
       'All endpoints should belong to one cluster, and the URLs that members advertise should lead to them.',
   },
+  'left-over-members': {
+    title: 'Left-over members',
+    about:
+      'Members that the database has and Raft does not, also called zombie members. A restore by etcd 3.4 leaves them, 3.5 hides them, and 3.6 lists them again. They are found in the data directory, so only on the host of a member. `etcdctl member remove` crashes etcd 3.6 with "failed to delete member from store", unless it has started from a Raft snapshot that 3.6 wrote. [`check upgrade`](upgrading-etcd.md) finds them beforehand.',
+  },
   'peer-connections': {
     title: 'Connections between members',
     about: 'From the metrics. Each voting member should be connected to all others.',

@@ -87,7 +87,7 @@ export const clusterShapes: readonly Shape[] = [
   },
   {
     title: 'triage',
-    about: '`etcdscope triage` and `etcdscope kube triage`.',
+    about: '`etcdscope triage`, `etcdscope kube triage` and `etcdscope check upgrade`.',
     fields: [
       ['verdict', severity, 'the worst severity'],
       ['findings', arrayOf('Finding'), 'worst first'],

@@ -8,10 +8,10 @@ import { findMemberOnHost } from '../../triage/etcd/host.js';
 import { memberLabel } from '../../triage/etcd/responding-members.js';
 import {
   databaseStepBytes,
-  growthBytes,
   inodesMin,
   lacksInodes,
   measureDefragment,
+  measureMargin,
   usableBytes,
 } from '../../triage/etcd/rules/disk-space.js';
 import type { PlanCheck, PlanStep } from './plan.js';
@@ -53,7 +53,7 @@ function checkCopy(member: MemberEvidence, disk: DiskEvidence, snapshotBytes: nu
   const free = `${directory} has ${byteSize(usableBytes(disk))} free`;
   if (usableBytes(disk) < neededBytes) {
     return failCheck(
-      `${name} needs ${byteSize(neededBytes)} for a copy of its database, and ${free}: free some space there`,
+      `${name} needs ${byteSize(neededBytes)} for a copy of its database and its next writes, and ${free}: free some space there`,
     );
   }
   if (usableBytes(disk) < neededBytes + snapshotBytes) {
@@ -96,9 +96,7 @@ export function findSnapshotShortage(
   if (freeBytes <= bytes) {
     return `has ${byteSize(freeBytes)} free, and the database has ${byteSize(bytes)}`;
   }
-  // A small snapshot matters little to etcd, and is worth most when the disk is about to fill.
-  const keptBytes =
-    shared === undefined ? 0 : Math.min(growthBytes(shared), Math.max(databaseStepBytes, bytes));
+  const keptBytes = shared === undefined ? 0 : measureMargin(shared, bytes);
   if (shared !== undefined && usableBytes(shared) < bytes + keptBytes) {
     return `is on etcd's own disk, which has ${byteSize(usableBytes(shared))} free: the database has ${byteSize(bytes)}, and etcd needs ${byteSize(keptBytes)} to continue`;
   }

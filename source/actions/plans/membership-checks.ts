@@ -17,6 +17,11 @@ import {
 } from '../../triage/etcd/responding-members.js';
 import { raftLag, raftLagWarning } from '../../triage/etcd/rules/lag.js';
 import { learnerProgress } from '../../triage/etcd/rules/learner.js';
+import {
+  isReadyForRemoval,
+  listLeftOverMembers,
+  omitLeftOverMembers,
+} from '../../triage/etcd/rules/left-over-members.js';
 import { findNewMember } from './new-member.js';
 import type { NewMember, PlanCheck, PlanMember, PlanStep } from './plan.js';
 import { cautionCheck, checkQuorum, failCheck, passCheck } from './plan-checks.js';
@@ -51,7 +56,7 @@ interface Removal {
 }
 
 function measureRemoval(evidence: ClusterEvidence, id: bigint): Removal {
-  const voters = findVoters(evidence);
+  const voters = findVoters(omitLeftOverMembers(evidence));
   const left = voters.filter((each) => each.id !== id);
   const count = (members: readonly MemberEvidence[]) => countSupporters(evidence, members);
   return {
@@ -85,6 +90,9 @@ function describeRemoval({ id, name }: PlanMember, evidence: ClusterEvidence): s
 function checkRemoval(evidence: ClusterEvidence, planned: PlanMember): readonly PlanCheck[] {
   const { id, name } = planned;
   const member = evidence.members.find((each) => each.id === id);
+  if (member !== undefined && listLeftOverMembers(evidence).includes(member)) {
+    return checkLeftOver(evidence, name);
+  }
   if (member === undefined || member.isLearner) {
     return [passCheck(`${name} has no vote`)];
   }
@@ -96,6 +104,23 @@ function checkRemoval(evidence: ClusterEvidence, planned: PlanMember): readonly 
   return [
     leftResponding >= needed ? passCheck(arithmetic) : failCheck(arithmetic),
     ...checkIsLost(evidence, member),
+  ];
+}
+
+function checkLeftOver(evidence: ClusterEvidence, name: string): readonly PlanCheck[] {
+  if (!isReadyForRemoval(evidence)) {
+    return [
+      failCheck(
+        `${name} is left over from before a restore, and etcd 3.6 would crash now: triage shows the way`,
+      ),
+    ];
+  }
+  const hasOthers = omitLeftOverMembers(evidence).members.length > 1;
+  return [
+    passCheck(`${name} is left over from before a restore, and has no vote`),
+    ...(hasOthers
+      ? [cautionCheck('another member crashes, unless triage on its host offers this removal too')]
+      : []),
   ];
 }
 

@@ -13,6 +13,7 @@ import {
   quorumSize,
 } from '../../triage/etcd/responding-members.js';
 import { learnerProgress } from '../../triage/etcd/rules/learner.js';
+import { omitLeftOverMembers } from '../../triage/etcd/rules/left-over-members.js';
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
 import { confirmationFor } from './confirmation.js';
 import { findSuccessor } from './defragment-plan.js';
@@ -44,7 +45,7 @@ export function planRemoval(facts: MembershipFacts, member: MemberEvidence): Pla
   // A successor that cannot be reached from this host has no endpoint.
   const through = move?.to.endpoint === '' ? undefined : (move?.to ?? findOtherLeader(evidence, member));
   const step = { kind: 'remove-member', member: toPlanMember(member), through } as const;
-  const left = findVoters(evidence).filter((each) => each !== member).length;
+  const left = findVoters(omitLeftOverMembers(evidence)).filter((each) => each !== member).length;
   const survived = left - quorumSize(left);
   return buildPlan(facts, {
     action: 'remove-member',

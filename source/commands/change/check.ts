@@ -9,6 +9,7 @@ import { prepareLoad } from '../../actions/prepare/prepare-load.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
+import { findAction } from '../shared/find-action.js';
 import { write } from '../shared/output/write.js';
 import { createLoadReport } from './load-report.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
@@ -18,15 +19,17 @@ const couldNotTest = 3;
 
 export const checkCommand: Command = {
   name: 'check',
-  summary: 'test write throughput and latency, and whether disk, network or CPU is the bottleneck',
-  operands: 'perf',
+  summary:
+    'test write throughput and latency, and find the bottleneck; or find what would stop an upgrade of etcd',
+  operands: 'perf | upgrade VERSION',
   minOperands: 1,
-  maxOperands: 1,
+  maxOperands: 2,
   connects: true,
   flags: [
     {
       name: 'load',
       type: 'string',
+      actions: ['perf'],
       choices: loadNames,
       description:
         'writes per second: s 150 (default), m 1000, l 8000, xl 15000; for a Kubernetes of about 50, 250, 1000 or 3000 nodes',
@@ -34,21 +37,47 @@ export const checkCommand: Command = {
     {
       name: 'duration',
       type: 'string',
+      actions: ['perf'],
       placeholder: 'TIME',
       description: 'duration of the test: 1s to 5m (default 60s)',
     },
     {
       name: 'prefix',
       type: 'string',
+      actions: ['perf'],
       placeholder: 'PREFIX',
       description: 'write below this prefix, which must have no keys (default /etcdscope-check-perf/)',
     },
-    ...gateFlags,
+    {
+      name: 'all',
+      type: 'boolean',
+      actions: ['upgrade'],
+      description: 'also list the checks that passed, one line each',
+    },
+    {
+      name: 'data-dir',
+      type: 'string',
+      placeholder: 'DIR',
+      actions: ['upgrade'],
+      description: "the member's data directory (default: the one in this host's unit or manifest)",
+    },
+    {
+      name: 'wal-dir',
+      type: 'string',
+      placeholder: 'DIR',
+      actions: ['upgrade'],
+      description: 'its WAL, if that is elsewhere',
+    },
+    ...gateFlags.map((flag) => (flag.type === 'boolean' ? { ...flag, actions: ['perf'] } : flag)),
   ],
   exitCodes: [
-    { code: 0, meaning: 'the cluster is fast enough, or a dry run' },
-    { code: 1, meaning: 'the cluster is too slow' },
-    { code: couldNotTest, meaning: 'the test could not run, or was refused' },
+    {
+      code: 0,
+      meaning: 'perf: the cluster is fast enough, or a dry run; upgrade: nothing on this host stops it',
+    },
+    { code: 1, meaning: 'perf: the cluster is too slow; upgrade: warnings' },
+    { code: 2, action: 'upgrade', meaning: 'something stops the new version' },
+    { code: couldNotTest, meaning: 'the check could not run, was incomplete, or was refused' },
   ],
   examples: [
     {
@@ -59,14 +88,25 @@ export const checkCommand: Command = {
       line: 'etcdscope check perf --duration 10s',
       does: 'run a short test',
     },
+    {
+      line: 'etcdscope check upgrade 3.6',
+      does: "as root on each member's host: find removed flags, v2 data and left-over members; only reads",
+    },
   ],
-  run: runCheck,
+  run: (invocation) => findAction(checkCommand, actions, invocation)(invocation),
 };
 
-async function runCheck(invocation: Invocation): Promise<number> {
-  const [what] = invocation.operands;
-  if (what !== 'perf') {
-    throw new UsageError(`check ${JSON.stringify(what)}: there is only etcdscope check perf`);
+const actions = new Map<string, Command['run']>([
+  ['perf', runPerf],
+  [
+    'upgrade',
+    async (invocation) => (await import('../cluster/check-upgrade.js')).runCheckUpgrade(invocation),
+  ],
+]);
+
+async function runPerf(invocation: Invocation): Promise<number> {
+  if (invocation.operands.length > 1) {
+    throw new UsageError('check perf takes no further operand');
   }
   const options = parseRequest(invocation.flags);
   try {

@@ -24,6 +24,12 @@ export function addHostKnowledge(
     readHost: async () => ({
       ...(await readHost()),
       readDisks: (etcd) => readDisks(openHost(io), etcd),
+      findLeftOver: async (etcd, silentIds) =>
+        (await import('../../triage/host/left-over-members.js')).findLeftOverMembers(
+          openHost(io),
+          etcd,
+          silentIds,
+        ),
       readIds: async (etcd) => (await import('../../triage/host/stored/ids.js')).readIds(openHost(io), etcd),
       readLog: async (etcd) =>
         (await import('../../triage/host/logs/recent-past.js')).readRecentPast(openHost(io), etcd, io.now()),

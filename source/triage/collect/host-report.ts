@@ -10,7 +10,9 @@ import type {
 import { addHostQuota, findMemberOnHost, plainUrl } from '../etcd/host.js';
 import type { LogEvidence } from '../etcd/log-evidence.js';
 import { findRescuedRevision } from '../etcd/rescued-cluster.js';
+import { isRunning, isUnstarted } from '../etcd/responding-members.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
+import { parseVersion } from '../etcd/version.js';
 import { addOwnFailure } from './peer-contact.js';
 
 /** The etcd and the certificates that this host's files describe. */
@@ -31,6 +33,8 @@ export interface HostReport {
   readonly readMembersBeforeRescue?: (etcd: HostEtcd) => Promise<HostEvidence['membersBeforeRescue']>;
   /** Never rejects. */
   readonly readDisks?: (etcd: HostEtcd) => Promise<HostEvidence['disks']>;
+  /** Never rejects. */
+  readonly findLeftOver?: (etcd: HostEtcd, silentIds: readonly bigint[]) => Promise<HostEvidence['leftOver']>;
   /** Reads the ids at the head of the member's log. Never rejects. */
   readonly readIds?: (etcd: HostEtcd) => Promise<Pick<MemberStatus, 'clusterId' | 'memberId'> | undefined>;
   /** Reads the crashes and the slow requests in the log of a member that serves. */
@@ -69,7 +73,11 @@ export async function addHostReport(
   const isTroubled = before?.etcd !== undefined && needsData({ ...evidence, host: before });
   const isDiskLow = before?.disks?.known === true && before.disks.value.some(isLow);
   const maxMs =
-    isTroubled || isDiskLow || before?.stored !== undefined || (before?.formerMembers ?? []).length > 0
+    isTroubled ||
+    isDiskLow ||
+    before?.leftOver !== undefined ||
+    before?.stored !== undefined ||
+    (before?.formerMembers ?? []).length > 0
       ? troubledAgeMaxMs
       : ageMaxMs;
   const isCurrent =
@@ -86,6 +94,7 @@ export async function addHostReport(
       examine,
       readDisks,
       readIds,
+      findLeftOver,
       findFormerMembers,
       readMembersBeforeRescue,
     } = await read();
@@ -98,6 +107,9 @@ export async function addHostReport(
     const examined =
       etcd !== undefined && needsData({ ...evidence, host }) ? await examine?.(etcd) : undefined;
     const disks = etcd && (await readDisks?.(etcd));
+    const silentIds = listDoubtfulIds({ ...evidence, host });
+    const leftOver =
+      etcd !== undefined && silentIds.length > 0 ? await findLeftOver?.(etcd, silentIds) : undefined;
     const listedUrls = evidence.members.flatMap(({ peerUrls }) => peerUrls);
     const mayHaveFormer = etcd !== undefined && examined === undefined && namesOtherMembers(etcd, listedUrls);
     const formerMembers = mayHaveFormer ? await findFormerMembers?.(etcd, listedUrls) : undefined;
@@ -105,7 +117,7 @@ export async function addHostReport(
     const membersBeforeRescue = isRescued ? await readMembersBeforeRescue?.(etcd) : undefined;
     return complete({
       ...evidence,
-      host: { ...host, ...examined, disks, formerMembers, membersBeforeRescue },
+      host: { ...host, ...examined, disks, leftOver, formerMembers, membersBeforeRescue },
       certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
     });
   } catch {
@@ -133,6 +145,16 @@ async function proveMember(
   );
   const ids = member && (await readIds?.(etcd));
   return ids?.clusterId === evidence.clusterId && ids?.memberId === member?.id ? member?.id : undefined;
+}
+
+/** Lists the members that may be left over in the database. etcd 3.5 does not list them, and 3.7 makes them voters. */
+function listDoubtfulIds(evidence: ClusterEvidence): readonly bigint[] {
+  const status = findMemberOnHost(evidence)?.status;
+  return status?.known === true && (parseVersion(status.value.version)?.minor ?? 0) === 6
+    ? evidence.members.flatMap((member) =>
+        isRunning(member) || isUnstarted(member) ? [] : (member.id ?? []),
+      )
+    : [];
 }
 
 /** True when this host's member is listed, and its `--initial-cluster` has a peer URL that is not. */

@@ -134,6 +134,8 @@ export interface HostEvidence {
   readonly formerMembers?: readonly FormerMember[] | undefined;
   /** The members before the rescue on this host, as long as their data is kept here. */
   readonly membersBeforeRescue?: readonly KnownMember[] | undefined;
+  /** Undefined when there are none. Only read while this host's member responds, and others do not. */
+  readonly leftOver?: LeftOverMembers | undefined;
   /** The file systems of the member's database and log. */
   readonly disks?: ProbeResult<readonly DiskEvidence[]> | undefined;
   /** The member that responds at this host's client URL and has its data here. Only read if nothing else shows it. */
@@ -142,6 +144,13 @@ export interface HostEvidence {
   readonly memoryBytes?: number;
   /** Wall time, in milliseconds. */
   readonly readAtMs: number;
+}
+
+/** Members that the database of this host's member has, and Raft does not. */
+export interface LeftOverMembers {
+  readonly ids: readonly bigint[];
+  /** When its v2 store has them too. etcd 3.6 puts them into each Raft snapshot, and loads that at its start. */
+  readonly inV2Store: 'now' | 'after-restart' | 'after-snapshot';
 }
 
 export interface DiskEvidence extends Pick<FreeSpace, 'freeBytes' | 'inodes' | 'device'> {

@@ -10,6 +10,7 @@ export type RuleId =
   | 'leader-stability'
   | 'quorum'
   | 'member-count'
+  | 'left-over-members'
   | 'member-answers'
   | 'member-errors'
   | 'endpoints'

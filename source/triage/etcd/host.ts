@@ -32,6 +32,8 @@ export function findMemberOnHost({
     (etcd.peerUrls.length === 0 && !isOwnDead);
   const candidates = [
     members.filter(({ peerUrls }) => sharesUrl(peerUrls, etcd.peerUrls)),
+    // A member that is left over from before a restore may have the same URL.
+    members.filter(({ peerUrls, status }) => status.known && sharesUrl(peerUrls, etcd.peerUrls)),
     members.filter(({ id }) => id !== undefined && id === stored?.memberId && host?.isSource === true),
     members.filter(({ id }) => id !== undefined && id === host?.provenMemberId),
     // Without a response there is no member list. The evidence then has only the endpoints that were asked.

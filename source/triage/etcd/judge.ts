@@ -15,6 +15,7 @@ import { judgeHostConfiguration } from './rules/host-configuration.js';
 import { judgeApplyLag, judgeRaftLag } from './rules/lag.js';
 import { judgeLeader, judgeLeaderStability } from './rules/leader.js';
 import { judgeLearner } from './rules/learner.js';
+import { judgeLeftOverMembers, omitLeftOverMembers } from './rules/left-over-members.js';
 import { judgeEndpoints, judgeMemberErrors, judgeMemberResponses } from './rules/members.js';
 import { judgeMetrics } from './rules/metrics.js';
 import { judgePeerConnections } from './rules/peer-connections.js';
@@ -45,6 +46,7 @@ const rules: Readonly<Record<RuleId, Rule>> = {
   'disk-space': judgeDiskSpace,
   alarms: judgeAlarms,
   data: judgeData,
+  'left-over-members': judgeLeftOverMembers,
   'member-answers': judgeMemberResponses,
   endpoints: judgeEndpoints,
   'peer-connections': judgePeerConnections,
@@ -76,8 +78,9 @@ const ruleIds = Object.keys(rules) as readonly RuleId[];
 /** Runs all rules on the evidence and returns their findings, worst first. */
 export function judgeCluster(evidence: ClusterEvidence): readonly Finding[] {
   const hasResponse = findRespondingMembers(evidence).length > 0;
+  const ofRaft = omitLeftOverMembers(evidence);
   const findings = ruleIds.flatMap((rule) =>
-    rules[rule](evidence).map((verdict) => ({
+    rules[rule](rule === 'left-over-members' ? evidence : ofRaft).map((verdict) => ({
       rule,
       ...(hasResponse ? verdict : shortenUnknown(rule, verdict)),
     })),

@@ -1,4 +1,5 @@
 import { resources } from '../../../kubernetes/codec/resources.js';
+import { targetVersions } from '../../../triage/upgrade/evidence.js';
 import type { Command, FlagSpec } from '../../shared/command.js';
 import { nextOperands } from './operands.js';
 
@@ -36,6 +37,7 @@ interface Typed {
 
 const fixedWords: Readonly<Record<string, readonly string[]>> = {
   KIND: resources.map(({ name }) => name),
+  VERSION: targetVersions,
   TYPE: ['put', 'create', 'update', 'delete'],
 };
 

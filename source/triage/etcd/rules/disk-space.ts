@@ -21,16 +21,21 @@ const inodeShareMin = 0.05;
 export const usableBytes = ({ freeBytes, reservedBytes }: DiskEvidence): number => freeBytes + reservedBytes;
 
 /** The bytes that etcd takes from this disk the next time that one of its files is full. */
-export const growthBytes = ({ holds }: DiskEvidence): number =>
+const growthBytes = ({ holds }: DiskEvidence): number =>
   holds === 'database' ? databaseStepBytes : walSegmentBytes;
 
 export const lacksInodes = ({ inodes }: DiskEvidence): boolean => (inodes?.free ?? Infinity) < inodesMin;
+
+/** The bytes that etcd must keep next to a new file. A small file is written quickly, and changes little. */
+export const measureMargin = (disk: DiskEvidence, fileBytes: number): number =>
+  Math.min(growthBytes(disk), Math.max(databaseStepBytes, fileBytes));
 
 /** Space for the copy that a defragmentation writes before it removes the old file, and for the writes meanwhile. */
 export function measureDefragment({ status }: MemberEvidence, disk: DiskEvidence): number {
   const usedBytes = status.known ? (status.value.dbSizeInUse ?? status.value.dbSize) : 0;
   // etcd fills the pages of the copy to 90 %.
-  return (disk.holds === 'log' ? 0 : usedBytes / 0.9) + growthBytes(disk);
+  const copyBytes = disk.holds === 'log' ? 0 : usedBytes / 0.9;
+  return copyBytes + measureMargin(disk, copyBytes);
 }
 
 export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict[] {
@@ -51,7 +56,8 @@ function judgeDisk(member: MemberEvidence, disk: DiskEvidence): Verdict {
   const ofBytes = { subject, why, ...describeShortage(disk, 'bytes') };
   const ofInodes = { subject, why, ...describeShortage(disk, 'inodes') };
   if (usableBytes(disk) < 2 * growthBytes(disk)) {
-    return { ...ofBytes, severity: 'critical', title: `${name} is almost full` };
+    const evidence = `${ofBytes.evidence}; etcd needs ${byteSize(2 * growthBytes(disk))} to grow`;
+    return { ...ofBytes, evidence, severity: 'critical', title: `${name} is almost full` };
   }
   if (lacksInodes(disk)) {
     return { ...ofInodes, severity: 'critical', title: `${name} has almost no free inodes` };
@@ -86,7 +92,7 @@ export function describeShortage(
   const reserve = reservedBytes > 0 ? `, and ${byteSize(reservedBytes)} more for root` : '';
   return {
     evidence: `${byteSize(freeBytes)} free for ${safeText(directory)}${reserve}`,
-    next: 'enlarge the file system, or remove other files from it, such as logs and old backups. Remove nothing below member/, and no *.wal file. Do not defragment until there is space',
+    next: 'enlarge the file system, or remove other files from it, such as logs and old backups. Remove nothing below member/, and no *.wal file',
     commands: [hostCommand('df', '-h', directory)],
   };
 }

@@ -19,16 +19,17 @@ const endOfLifeMinor = 4;
  * version. It comes from etcd's upgrade guides (https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/ and
  * https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/).
  */
-const patchBeforeUpgrade: ReadonlyMap<number, { readonly patch: number; readonly why: string }> = new Map([
-  [
-    5,
-    {
-      patch: 32,
-      why: 'after an upgrade from a release before 3.5.26, removed members can come back in 3.6',
-    },
-  ],
-  [6, { patch: 11, why: 'earlier releases may not work together with 3.7' }],
-]);
+export const patchBeforeUpgrade: ReadonlyMap<number, { readonly patch: number; readonly why: string }> =
+  new Map([
+    [
+      5,
+      {
+        patch: 32,
+        why: 'after an upgrade from a release before 3.5.26, removed members can come back in 3.6',
+      },
+    ],
+    [6, { patch: 11, why: 'earlier releases may not work together with 3.7' }],
+  ]);
 
 interface Running extends RespondingMember {
   readonly version: Version;

@@ -14,7 +14,7 @@ import {
   EntryType,
   HardState,
 } from '../../../../proto/generated/raftpb.js';
-import type * as walpb from '../../../../proto/generated/walpb.js';
+import * as walpb from '../../../../proto/generated/walpb.js';
 import type { StoredMember } from '../../../etcd/distributions/known-members.js';
 import type { Membership } from './membership.js';
 import { withFile } from './read-file.js';
@@ -25,6 +25,8 @@ export interface StoredLog {
   readonly changes: readonly Change[];
   /** A lower bound: etcd does not sync the log for a new commit index alone. */
   readonly commitIndex: number;
+  /** The index of the newest Raft snapshot that the log records as committed. */
+  readonly snapshotIndex: number;
   /** False when some of the wanted entries were not read. */
   readonly isComplete: boolean;
 }
@@ -33,8 +35,14 @@ interface Change extends ConfChange {
   readonly index: number;
 }
 
-/** Most segments that are read. Each has 64 MB. */
-const segmentsMax = 6;
+export interface LogOptions {
+  /** Most segments that are read. Each has 64 MB. */
+  readonly segmentsMax?: number;
+  readonly signal?: AbortSignal;
+  /** Gets every entry that is read, also replaced ones. Its data is valid only during the call. */
+  readonly onEntry?: (entry: Entry) => void;
+  readonly onSegment?: (segmentsLeft: number) => void;
+}
 
 /**
  * Reads the segments with the entries after an index, up to the first damage.
@@ -44,13 +52,16 @@ export async function readLog(
   directory: string,
   segments: readonly SegmentName[],
   afterIndex: number,
+  { segmentsMax = 6, signal, onEntry, onSegment }: LogOptions = {},
 ): Promise<StoredLog> {
   const newest = contiguousTail(segments).slice(-segmentsMax);
   const first = newest.findLastIndex(({ index }) => index <= afterIndex + 1);
-  const scan = new LogScan();
+  const scan = new LogScan(onEntry);
   let damage: unknown;
   try {
     for (const segment of newest.slice(Math.max(first, 0))) {
+      signal?.throwIfAborted();
+      onSegment?.(newest.length - newest.indexOf(segment));
       const path = join(directory, segment.file);
       await withFile(path, ({ size, read }) =>
         readSegment(
@@ -68,13 +79,27 @@ export async function readLog(
     throw damage ?? new ExpectedError(`the WAL in ${directory} is empty`);
   }
   const isComplete = first >= 0 && damage === undefined;
-  return { clusterId: metadata.clusterID, memberId: metadata.nodeID, changes, commitIndex, isComplete };
+  const snapshotIndex = scan.snapshotIndexes.findLast((index) => index <= commitIndex) ?? 0;
+  return {
+    clusterId: metadata.clusterID,
+    memberId: metadata.nodeID,
+    changes,
+    commitIndex,
+    snapshotIndex,
+    isComplete,
+  };
 }
 
 class LogScan {
   metadata: Metadata | undefined;
   commitIndex = 0;
   readonly changes: Change[] = [];
+  readonly snapshotIndexes: number[] = [];
+  readonly #onEntry: LogOptions['onEntry'];
+
+  constructor(onEntry: LogOptions['onEntry']) {
+    this.#onEntry = onEntry;
+  }
 
   add({ type, data }: walpb.Record): void {
     if (type === recordType.metadata) {
@@ -82,7 +107,11 @@ class LogScan {
     } else if (type === recordType.hardState) {
       this.commitIndex = HardState.decode(data).commit;
     } else if (type === recordType.entry) {
-      this.#addEntry(Entry.decode(data));
+      const entry = Entry.decode(data);
+      this.#addEntry(entry);
+      this.#onEntry?.(entry);
+    } else if (type === recordType.snapshot) {
+      this.snapshotIndexes.push(walpb.Snapshot.decode(data).index);
     }
   }
 

@@ -6,11 +6,13 @@ import { crc32c } from '../../../../node-core/formats/checksum/crc32c.js';
 import { decodeCounter, metaKeys } from '../../../../node-core/formats/schema/meta.js';
 import { decodeRevisionKey } from '../../../../node-core/formats/schema/revision-key.js';
 import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { decodeDowngradeTarget } from '../../../../node-core/storage/membership/downgrade-json.js';
 import { decodeMemberJson } from '../../../../node-core/storage/membership/member-json.js';
 import { Snapshot } from '../../../../proto/generated/raftpb.js';
 import * as snappb from '../../../../proto/generated/snappb.js';
 import type { StoredMember } from '../../../etcd/distributions/known-members.js';
 import { withFile } from './read-file.js';
+import { findValue, parseFields } from './v2-store.js';
 
 /** The members after the log entry with this index. */
 export interface Membership {
@@ -18,10 +20,23 @@ export interface Membership {
   readonly members: readonly StoredMember[];
 }
 
+export interface StoredDatabase extends Membership {
+  readonly revision: number | undefined;
+  /** Such as `3.5.0`. Empty until the members have agreed on one. */
+  readonly clusterVersion: string;
+  readonly downgradeTo: string | undefined;
+  readonly isAuthEnabled: boolean;
+}
+
+export interface RaftSnapshot extends Membership {
+  /** The root of the v2 store, as parsed JSON. */
+  readonly v2Store?: unknown;
+}
+
 const membersMax = 100;
 
 /** @throws CorruptDatabaseError, MalformedMemberError and the errors of the file system */
-export function readDatabase(path: string): Promise<Membership & { readonly revision: number | undefined }> {
+export function readDatabase(path: string): Promise<StoredDatabase> {
   const read = () =>
     withFile(path, async (file) => {
       const database = await openDatabase(file);
@@ -41,14 +56,26 @@ export function readDatabase(path: string): Promise<Membership & { readonly revi
         .then((keys) => keys?.lastEntry())
         .then((last) => (last === undefined ? 1 : decodeRevisionKey(last.key).main))
         .catch(() => undefined);
-      return { index, members, revision };
+      const readText = (bucket: string, key: string): Promise<string> =>
+        database
+          .findBucket(bucket)
+          .then(async (found) => Buffer.from((await found?.get(Buffer.from(key))) ?? []).toString())
+          .catch(() => '');
+      return {
+        index,
+        members,
+        revision,
+        clusterVersion: await readText('cluster', 'clusterVersion'),
+        downgradeTo: decodeDowngradeTarget(await readText('cluster', 'downgrade')),
+        isAuthEnabled: (await readText('auth', 'authEnabled')) === '\x01',
+      };
     });
   // A running etcd may reuse a page while it is read.
   return read().catch(read);
 }
 
 /** Reads the newest `.snap` file that is intact. Without one, the result is the state before the first entry. */
-export async function readRaftSnapshot(directory: string, names: readonly string[]): Promise<Membership> {
+export async function readRaftSnapshot(directory: string, names: readonly string[]): Promise<RaftSnapshot> {
   const newestFirst = names
     .filter((name) => /^[0-9a-f]{16}-[0-9a-f]{16}\.snap$/u.test(name))
     .sort()
@@ -64,7 +91,7 @@ export async function readRaftSnapshot(directory: string, names: readonly string
   return { index: 0, members: [] };
 }
 
-function decodeRaftSnapshot(bytes: Uint8Array): Membership | undefined {
+function decodeRaftSnapshot(bytes: Uint8Array): RaftSnapshot | undefined {
   const { crc, data } = snappb.Snapshot.decode(bytes);
   const { metadata, data: store } = Snapshot.decode(data);
   if (crc !== crc32c(data) || metadata?.confState === undefined) {
@@ -73,27 +100,9 @@ function decodeRaftSnapshot(bytes: Uint8Array): Membership | undefined {
   const { voters, learners } = metadata.confState;
   const root = parseFields(Buffer.from(store).toString())['Root'];
   const members = [...voters, ...learners].slice(0, membersMax).map((id) => {
-    const read = (name: string): Fields =>
-      parseFields(findValue(root, ['0', 'members', id.toString(16), name]));
+    const read = (name: string) => parseFields(findValue(root, ['0', 'members', id.toString(16), name]));
     const json = JSON.stringify({ id: String(id), ...read('raftAttributes'), ...read('attributes') });
     return { ...decodeMemberJson(json), isLearner: learners.includes(id) };
   });
-  return { index: metadata.index, members };
-}
-
-type Fields = Readonly<Record<string, unknown>>;
-
-const toFields = (value: unknown): Fields => (typeof value === 'object' ? { ...value } : {});
-
-function parseFields(json: unknown): Fields {
-  try {
-    return toFields(JSON.parse(String(json)));
-  } catch {
-    return {};
-  }
-}
-
-/** Finds a value in the tree of etcd's v2 store, which a Raft snapshot holds as JSON. */
-function findValue(root: unknown, path: readonly string[]): unknown {
-  return toFields(path.reduce((node, name) => toFields(toFields(node)['Children'])[name], root))['Value'];
+  return { index: metadata.index, members, v2Store: root };
 }

@@ -1,0 +1,81 @@
+import { resolve } from 'node:path';
+import { explainError } from '../../base/errors/explain-error.js';
+import { collectEvidence } from '../../triage/collect/evidence.js';
+import { addHostReport } from '../../triage/collect/host-report.js';
+import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
+import { formatList } from '../../triage/etcd/responding-members.js';
+import { type CommandFlags, noCommandFlags } from '../../triage/etcd/typed-command.js';
+import { exitCodes, type Severity } from '../../triage/severity.js';
+import { collectUpgradeEvidence, unread } from '../../triage/upgrade/collect.js';
+import { parseTarget, targetVersions } from '../../triage/upgrade/evidence.js';
+import { findUpgradeVerdict, judgeUpgrade } from '../../triage/upgrade/judge.js';
+import { type Invocation, UsageError } from '../shared/command.js';
+import { withClient } from '../shared/connection.js';
+import { openHost } from '../shared/host-knowledge.js';
+import { describeFindings } from '../shared/output/findings.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { withProgress } from '../shared/progress.js';
+
+/** `check upgrade VERSION` */
+export async function runCheckUpgrade(invocation: Invocation): Promise<number> {
+  const { flags, io, operands } = invocation;
+  const target = parseTarget(operands[1] ?? '');
+  if (target === undefined) {
+    throw new UsageError(
+      `name the new version, as in etcdscope check upgrade 3.6; it knows ${formatList(targetVersions)}`,
+    );
+  }
+  const [dataDirectory, walDirectory] = ['data-dir', 'wal-dir'].map((name) => {
+    const path = flags.get(name);
+    return typeof path === 'string' ? resolve(path) : undefined;
+  });
+  const startMs = io.now();
+  const { cluster, commandFlags } = await probeCluster(invocation);
+  const inputs = {
+    host: openHost(io),
+    target,
+    cluster,
+    directories: { dataDirectory, walDirectory },
+    nowMs: startMs,
+  };
+  const findings = judgeUpgrade(
+    await withProgress(io, (task) => collectUpgradeEvidence({ ...inputs, ...task })),
+  );
+  const verdict = findUpgradeVerdict(findings);
+  const heading = `${describeVerdict(verdict, target.text)}\n`;
+  const view = { verdict, durationMs: io.now() - startMs, commandFlags, heading };
+  await createPrinter(invocation).print(describeFindings(findings, view, invocation));
+  return exitCodes[verdict];
+}
+
+/** This host's files are checked also when no connection can be made. */
+async function probeCluster(
+  invocation: Invocation,
+): Promise<{ readonly cluster: ProbeResult<ClusterEvidence>; readonly commandFlags: CommandFlags }> {
+  const { now, signal } = invocation.io;
+  try {
+    return await withClient(invocation, async (client, { readHost, commandFlags }) => {
+      const value = await addHostReport(
+        await collectEvidence(client, undefined, now, signal),
+        undefined,
+        readHost,
+      );
+      return { cluster: { known: true, value }, commandFlags };
+    });
+  } catch (error) {
+    if (error instanceof UsageError || signal.aborted) {
+      throw error;
+    }
+    // The first line of a failed search introduces a list of all places.
+    const reason = explainError(error).replace(/ This was tried.*|\n.*/su, '');
+    return { cluster: unread(reason), commandFlags: noCommandFlags };
+  }
+}
+
+const describeVerdict = (verdict: Severity, version: string): string =>
+  ({
+    critical: `Do not upgrade to etcd ${version} yet.`,
+    unknown: `The upgrade to etcd ${version} could not be checked completely.`,
+    warning: `Nothing on this host stops etcd ${version}, but read the warnings first.`,
+    ok: `Nothing on this host stops etcd ${version}.`,
+  })[verdict];

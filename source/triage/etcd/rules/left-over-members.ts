@@ -1,0 +1,75 @@
+/** Judges members that etcd 3.6 lists although Raft does not have them. etcd's maintainers call them zombie members. */
+
+import { formatCount, hexId } from '../../../base/text/quantities.js';
+import { serviceControl } from '../../../etcd/distributions/service-control.js';
+import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
+import { type Verdict, wholeCluster } from '../finding.js';
+import { findMemberOnHost } from '../host.js';
+import { formatList, memberLabel } from '../responding-members.js';
+import { etcdscopeCommand, shellCommand, type TypedCommand } from '../typed-command.js';
+
+export function listLeftOverMembers({ host, members }: ClusterEvidence): readonly MemberEvidence[] {
+  return members.filter(
+    ({ id, status }) => id !== undefined && !status.known && host?.leftOver?.ids.includes(id),
+  );
+}
+
+/** The cluster as Raft has it. The other rules would take the left-over members for voters that are down. */
+export function omitLeftOverMembers(evidence: ClusterEvidence): ClusterEvidence {
+  const leftOver = listLeftOverMembers(evidence);
+  return leftOver.length === 0
+    ? evidence
+    : { ...evidence, members: evidence.members.filter((member) => !leftOver.includes(member)) };
+}
+
+/** etcd 3.6 panics when it removes a member that its v2 store lacks. Only this host's store is known. */
+export const isReadyForRemoval = ({ host }: ClusterEvidence): boolean => host?.leftOver?.inV2Store === 'now';
+
+export function judgeLeftOverMembers(evidence: ClusterEvidence): readonly Verdict[] {
+  const leftOver = listLeftOverMembers(evidence);
+  if (leftOver.length === 0) {
+    return [];
+  }
+  const listed = leftOver.map((member) => `${memberLabel(member)} (${hexId(member.id ?? 0n)})`);
+  return [
+    {
+      severity: 'warning',
+      subject: wholeCluster,
+      title: `${formatCount(leftOver.length, 'member is', 'members are')} left over from before a restore`,
+      why: 'they have no vote, but etcd adds no member while it lists them, and 3.7 would count them for the quorum',
+      evidence: `the database has ${formatList(listed)}, and Raft does not`,
+      ...describeRemoval(evidence, leftOver),
+    },
+  ];
+}
+
+function describeRemoval(
+  evidence: ClusterEvidence,
+  leftOver: readonly MemberEvidence[],
+): Pick<Verdict, 'next' | 'commands'> {
+  if (isReadyForRemoval(evidence)) {
+    const hasOthers = evidence.members.length - leftOver.length > 1;
+    return {
+      next: hasOthers
+        ? 'run triage on the host of each other member first: etcd 3.6 crashes at the removal unless triage shows these commands there too. Then remove them'
+        : 'remove them by id. No data is lost',
+      commands: leftOver.map(({ id = 0n }) => etcdscopeCommand('member', 'remove', hexId(id))),
+    };
+  }
+  const own = findMemberOnHost(evidence);
+  const name = own === undefined ? "this host's member" : memberLabel(own);
+  const danger = 'do not remove them yet: etcd 3.6 would crash';
+  return evidence.host?.leftOver?.inV2Store === 'after-restart'
+    ? {
+        next: `${danger}. Restart ${name}, then triage shows how to remove them`,
+        commands: listRestart(evidence),
+      }
+    : {
+        next: `${danger}, until it has started from a Raft snapshot of its own. Restart ${name} with --snapshot-count=1, and again without it. Then triage shows how to remove them`,
+      };
+}
+
+function listRestart({ host }: ClusterEvidence): readonly TypedCommand[] {
+  const control = host?.etcd && serviceControl(host.etcd);
+  return control === undefined ? [] : [shellCommand(control.stop), shellCommand(control.start)];
+}

@@ -1,0 +1,61 @@
+/** Finds listed members that Raft does not have. A restore by etcd 3.4 leaves them in the database. */
+
+import { readdir, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { LeftOverMembers } from '../etcd/evidence.js';
+import { compareMembers, findDataPaths, readMemberData } from './stored/member-data.js';
+import { type RaftSnapshot, readRaftSnapshot } from './stored/membership.js';
+import { findValue } from './stored/v2-store.js';
+import { waitAtMost } from './wait-at-most.js';
+
+const timeoutMs = 5_000;
+
+/**
+ * Never rejects.
+ * @param silentIds the listed members that do not respond
+ * @returns undefined when there are none, or the files cannot be read
+ */
+export function findLeftOverMembers(
+  host: HostFiles,
+  etcd: HostEtcd,
+  silentIds: readonly bigint[],
+): Promise<LeftOverMembers | undefined> {
+  return waitAtMost(search(host, etcd, silentIds), undefined, timeoutMs);
+}
+
+async function search(
+  host: HostFiles,
+  { dataDirectory, walDirectory }: HostEtcd,
+  silentIds: readonly bigint[],
+): Promise<LeftOverMembers | undefined> {
+  if (dataDirectory === undefined) {
+    return undefined;
+  }
+  const paths = await findDataPaths(host, dataDirectory, walDirectory);
+  const names = await readdir(paths.snap);
+  const newest = await readRaftSnapshot(paths.snap, names);
+  // A member that is merely down costs no reading of the log. A restore always writes a snapshot.
+  if (newest.index === 0 || silentIds.every((id) => newest.members.some((member) => member.id === id))) {
+    return undefined;
+  }
+  const signal = AbortSignal.timeout(timeoutMs);
+  const data = await readMemberData(paths, () => ({ signal }));
+  const ids = compareMembers(data).leftOver.map(({ id }) => id);
+  const hasAll = ({ v2Store }: RaftSnapshot): boolean =>
+    ids.every((id) => findValue(v2Store, ['0', 'members', id.toString(16), 'raftAttributes']) !== undefined);
+  const isLoaded = hasAll(await readStartSnapshot(paths.snap, names));
+  const inV2Store = isLoaded ? 'now' : hasAll(data.snapshot) ? 'after-restart' : 'after-snapshot';
+  return ids.length === 0 ? undefined : { ids, inV2Store };
+}
+
+/** Reads the snapshot that etcd loaded, unless it was purged. Each start creates and removes a file in `member/`. */
+async function readStartSnapshot(directory: string, names: readonly string[]): Promise<RaftSnapshot> {
+  const startedAtMs = (await stat(dirname(directory))).mtimeMs;
+  const times = await Promise.all(names.map((name) => stat(join(directory, name)).catch(() => undefined)));
+  return readRaftSnapshot(
+    directory,
+    names.filter((_, index) => (times[index]?.mtimeMs ?? Infinity) < startedAtMs),
+  );
+}

@@ -1,0 +1,79 @@
+/** Reads a member's files as the next start of etcd does: the newest Raft snapshot, the log after it, and the database. */
+
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import type { StoredMember } from '../../../etcd/distributions/known-members.js';
+import { applyChanges, type LogOptions, readLog, type StoredLog } from './log.js';
+import { type RaftSnapshot, readDatabase, readRaftSnapshot, type StoredDatabase } from './membership.js';
+
+/** As this process sees them. */
+export interface DataPaths {
+  readonly snap: string;
+  readonly wal: string;
+}
+
+export interface MemberData {
+  readonly snapshot: RaftSnapshot;
+  readonly log: StoredLog;
+  readonly database: StoredDatabase;
+  /** The members that Raft counts. etcd up to 3.5 lists these, and later versions those of the database. */
+  readonly raftMembers: readonly StoredMember[];
+}
+
+export async function findDataPaths(
+  host: HostFiles,
+  dataDirectory: string,
+  walDirectory: HostEtcd['walDirectory'],
+): Promise<DataPaths> {
+  return {
+    snap: await host.actualPath(`${dataDirectory}/member/snap`),
+    wal: await host.actualPath(walDirectory ?? `${dataDirectory}/member/wal`),
+  };
+}
+
+/** @throws unless all of it was read: ExpectedError, CorruptDatabaseError and the errors of the file system */
+export function readMemberData(paths: DataPaths, createOptions: () => LogOptions): Promise<MemberData> {
+  // A running etcd may write a snapshot meanwhile.
+  return readOnce(paths, createOptions()).catch(() => readOnce(paths, createOptions()));
+}
+
+async function readOnce({ snap, wal }: DataPaths, options: LogOptions): Promise<MemberData> {
+  // The database comes first, so that the log has every change that it has.
+  const database = await readDatabase(join(snap, 'db'));
+  const snapshot = await readRaftSnapshot(snap, await readdir(snap));
+  const log = await readLog(wal, findSegments(await readdir(wal)), snapshot.index, options);
+  options.signal?.throwIfAborted();
+  if (!log.isComplete || log.snapshotIndex !== snapshot.index) {
+    throw new ExpectedError('its WAL and its newest Raft snapshot are damaged, or do not belong together');
+  }
+  return { snapshot, log, database, raftMembers: applyChanges(snapshot, log, database) };
+}
+
+export interface MemberDifferences {
+  /** Members that only the database has. */
+  readonly leftOver: readonly StoredMember[];
+  /** Members that the database lacks. */
+  readonly missing: readonly StoredMember[];
+  /** Voters that the database has as learners. */
+  readonly unpromoted: readonly StoredMember[];
+}
+
+/** Compares the database with Raft. A member whose last change the database has yet to get is left out. */
+export function compareMembers({ database, log, raftMembers }: MemberData): MemberDifferences {
+  const isSettled = ({ id }: StoredMember): boolean =>
+    !log.changes.some(({ nodeId, index }) => nodeId === id && index > database.index);
+  const findIn = (members: readonly StoredMember[], { id }: StoredMember) =>
+    members.find((each) => each.id === id);
+  const stored = database.members.filter(isSettled);
+  return {
+    leftOver: stored.filter((member) => findIn(raftMembers, member) === undefined),
+    missing: raftMembers.filter((member) => isSettled(member) && findIn(stored, member) === undefined),
+    unpromoted: stored.filter(
+      (member) => member.isLearner && findIn(raftMembers, member)?.isLearner === false,
+    ),
+  };
+}

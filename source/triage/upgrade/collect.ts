@@ -1,0 +1,108 @@
+/** Reads the files of this host that decide whether another version of etcd starts. It takes no lock, and writes nothing. */
+
+import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { type Entry, EntryType } from '../../../proto/generated/raftpb.js';
+import { errorCode } from '../../base/files/error-code.js';
+import { formatCount } from '../../base/text/quantities.js';
+import { findMember } from '../../etcd/connect/discovery/discover.js';
+import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { ClusterEvidence, ProbeResult } from '../etcd/evidence.js';
+import { findHostEtcd } from '../etcd/host.js';
+import { findRespondingMembers } from '../etcd/responding-members.js';
+import { readMember } from '../host/start/configuration/member.js';
+import { findDataPaths, readMemberData } from '../host/stored/member-data.js';
+import { findRefusedV2Method } from '../host/stored/v2-store.js';
+import { waitAtMost } from '../host/wait-at-most.js';
+import type { Target, UpgradeData, UpgradeEvidence } from './evidence.js';
+
+export interface UpgradeInputs {
+  readonly host: HostFiles;
+  readonly target: Target;
+  readonly cluster: ProbeResult<ClusterEvidence>;
+  /** Directories that the operator named in place of those in this host's files. */
+  readonly directories: Pick<HostEtcd, 'dataDirectory' | 'walDirectory'>;
+  readonly nowMs: number;
+  readonly signal: AbortSignal;
+  readonly onProgress: (text: string) => void;
+}
+
+/** The log after a snapshot may have gigabytes. A disk that hangs must not hold the command for ever. */
+const readTimeoutMs = 10 * 60_000;
+
+export const unread = (message: string): ProbeResult<never> => ({
+  known: false,
+  why: { reason: 'failed', message },
+});
+
+export async function collectUpgradeEvidence(inputs: UpgradeInputs): Promise<UpgradeEvidence> {
+  const { host, target, cluster, directories, nowMs } = inputs;
+  const isElsewhere =
+    cluster.known &&
+    findRespondingMembers(cluster.value).length > 0 &&
+    findHostEtcd(cluster.value) === undefined;
+  const etcd = isElsewhere ? undefined : await findMember(host);
+  const absent = unread('no file that this user can read describes a member of this cluster on this host');
+  const setup = etcd === undefined ? absent : await attempt(readMember(host, etcd, nowMs), "etcd's settings");
+  const dataDirectory = directories.dataDirectory ?? etcd?.dataDirectory;
+  const walDirectory =
+    directories.walDirectory ?? (dataDirectory === etcd?.dataDirectory ? etcd?.walDirectory : undefined);
+  const data =
+    dataDirectory === undefined
+      ? absent
+      : await attempt(readData(inputs, dataDirectory, walDirectory), dataDirectory);
+  inputs.signal.throwIfAborted();
+  const installedVersion = setup.known
+    ? await waitAtMost(setup.value.readVersion(), undefined, 10_000)
+    : undefined;
+  return { target, cluster, setup, installedVersion, data: requireSameCluster(data, cluster) };
+}
+
+function attempt<T>(reading: Promise<T>, subject: string): Promise<ProbeResult<T>> {
+  const result = reading.then(
+    (value): ProbeResult<T> => ({ known: true, value }),
+    (error: unknown) =>
+      unread(
+        errorCode(error) === 'EACCES'
+          ? `${subject} cannot be read by this user: run etcdscope as root`
+          : `${subject}: ${errorMessage(error)}`,
+      ),
+  );
+  return waitAtMost(result, unread(`${subject} does not respond`), readTimeoutMs);
+}
+
+function requireSameCluster(
+  data: UpgradeEvidence['data'],
+  cluster: UpgradeEvidence['cluster'],
+): UpgradeEvidence['data'] {
+  const clusterId = cluster.known ? cluster.value.clusterId : undefined;
+  return data.known && clusterId !== undefined && clusterId !== data.value.log.clusterId
+    ? unread(`${data.value.directory} has the data of another cluster than the one that responds`)
+    : data;
+}
+
+async function readData(
+  { host, signal, onProgress }: UpgradeInputs,
+  directory: string,
+  walDirectory: string | undefined,
+): Promise<UpgradeData> {
+  let requests: { readonly index: number; readonly method: string }[] = [];
+  const onEntry = ({ type, index, data }: Entry): void => {
+    // An entry whose index exists already replaces that entry and all after it.
+    while ((requests.at(-1)?.index ?? -1) >= index) {
+      requests.pop();
+    }
+    const method = type === EntryType.EntryNormal ? findRefusedV2Method(data) : undefined;
+    if (method !== undefined) {
+      requests.push({ index, method });
+    }
+  };
+  const onSegment = (left: number) => onProgress(`reading the WAL: ${formatCount(left, 'file')} left`);
+  const data = await readMemberData(await findDataPaths(host, directory, walDirectory), () => {
+    requests = [];
+    return { segmentsMax: Infinity, signal, onEntry, onSegment };
+  });
+  const replayed = requests.filter(({ index }) => index > data.snapshot.index);
+  const byMethod = [...Map.groupBy(replayed, ({ method }) => method)];
+  return { ...data, directory, v2Requests: new Map(byMethod.map(([method, all]) => [method, all.length])) };
+}

@@ -1,0 +1,137 @@
+/** Judges whether the cluster can do without one member after the other. */
+
+import { safeText } from '../../../base/text/safe-text.js';
+import type { ClusterEvidence } from '../../etcd/evidence.js';
+import { type RuleId, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/finding.js';
+import { findMemberOnHost } from '../../etcd/host.js';
+import { judgeCluster } from '../../etcd/judge.js';
+import {
+  findRespondingMembers,
+  findVoters,
+  formatList,
+  isRunning,
+  memberLabel,
+  quorumSize,
+} from '../../etcd/responding-members.js';
+import { omitLeftOverMembers } from '../../etcd/rules/left-over-members.js';
+import { etcdscopeCommand } from '../../etcd/typed-command.js';
+import type { UpgradeEvidence } from '../evidence.js';
+import { findPresentMinor } from './versions.js';
+
+/** The rules of triage whose warnings matter when members restart. Any critical finding does. */
+const restartRules: readonly RuleId[] = [
+  'quorum',
+  'leader',
+  'leader-stability',
+  'member-answers',
+  'member-errors',
+  'peer-connections',
+  'raft-lag',
+  'apply-lag',
+  'disk-space',
+];
+
+export function judgeHealth({ cluster, data }: UpgradeEvidence): readonly Verdict[] {
+  if (!cluster.known || findRespondingMembers(cluster.value).length === 0) {
+    const reason = cluster.known ? 'no member responds' : safeText(cluster.why.message);
+    return data.known && data.value.raftMembers.length === 1
+      ? [
+          {
+            ...reportOk('the only member does not respond'),
+            why: 'its files were checked, but not its health',
+          },
+        ]
+      : [reportUnknown('the health of the cluster', reason, 'start the members, then check again')];
+  }
+  const problems = judgeCluster(cluster.value).filter(
+    ({ rule, severity }) =>
+      rule !== 'versions' &&
+      (severity === 'critical' || (severity === 'warning' && restartRules.includes(rule))),
+  );
+  if (problems.length === 0) {
+    return [reportOk('a healthy cluster')];
+  }
+  const isCritical = problems.some(({ severity }) => severity === 'critical') || dependsOnHost(cluster.value);
+  return [
+    {
+      severity: isCritical ? 'critical' : 'warning',
+      subject: wholeCluster,
+      title: 'the cluster is not healthy',
+      why: 'an upgrade stops each member in turn, and the others must keep the quorum',
+      evidence: problems.map(({ title }) => title).join('; '),
+      next: 'repair it first',
+      commands: [etcdscopeCommand('triage')],
+    },
+  ];
+}
+
+/** True when a voter is down, and the quorum ends if this host's member stops too. */
+function dependsOnHost(listed: ClusterEvidence): boolean {
+  const evidence = omitLeftOverMembers(listed);
+  const [voters, own] = [findVoters(evidence), findMemberOnHost(evidence)];
+  const running = voters.filter(isRunning);
+  return (
+    running.length < voters.length &&
+    running.length === quorumSize(voters.length) &&
+    (own === undefined || running.includes(own))
+  );
+}
+
+/** etcd 3.5 hashes a password before it enters the log, and 3.4 does not read that form. */
+export function judgeAuthentication(evidence: UpgradeEvidence): readonly Verdict[] {
+  const { data, target } = evidence;
+  if (target.minor !== 5 || findPresentMinor(evidence) !== 4) {
+    return [];
+  }
+  if (!data.known) {
+    return [reportUnknown('authentication', safeText(data.why.message))];
+  }
+  return data.value.database.isAuthEnabled && data.value.raftMembers.length > 1
+    ? [
+        {
+          severity: 'warning',
+          subject: wholeCluster,
+          title: 'a rolling upgrade to 3.5 is not supported with authentication',
+          why: '3.5 writes changes of users into the log in another format than 3.4',
+          evidence: 'authentication is enabled in the database',
+          next: 'stop all members, and start them all with 3.5',
+        },
+      ]
+    : [reportOk('authentication does not matter')];
+}
+
+export function judgeOtherHosts({ cluster, data, target }: UpgradeEvidence): readonly Verdict[] {
+  const listed =
+    cluster.known && cluster.value.membership.known ? omitLeftOverMembers(cluster.value) : undefined;
+  const ownId = data.known ? data.value.log.memberId : listed && findMemberOnHost(listed)?.id;
+  const stored = data.known ? data.value.raftMembers : [];
+  const names =
+    listed?.members.filter(({ id }) => id !== ownId).map(memberLabel) ??
+    stored.filter(({ id }) => id !== ownId).map(({ name, id }) => safeText(name) || id.toString(16));
+  return names.length === 0
+    ? []
+    : [
+        reportUnknown(
+          `the flags and the data of ${formatList(names)}`,
+          'only the files of this host can be read',
+          `run etcdscope check upgrade ${target.text} as root on ${names.length === 1 ? 'its host' : 'each of their hosts'}`,
+        ),
+      ];
+}
+
+export function remindOfBackup(evidence: UpgradeEvidence): readonly Verdict[] {
+  const { cluster, target } = evidence;
+  const isRunningOlder =
+    cluster.known &&
+    findRespondingMembers(cluster.value).length > 0 &&
+    (findPresentMinor(evidence) ?? 0) < target.minor;
+  return isRunningOlder
+    ? [
+        {
+          ...reportOk('save a snapshot just before the upgrade'),
+          why: `once all members run ${target.text}, the older etcd refuses their data`,
+          commands: [etcdscopeCommand('snapshot', 'save', `before-${target.text}.db`)],
+        },
+      ]
+    : [];
+}

@@ -1,0 +1,185 @@
+/** Judges the settings of this host's member. etcd refuses a flag that it lacks, and ignores such a variable or key. */
+
+import { formatCount } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { settingsFromVariables } from '../../../etcd/connect/discovery/settings.js';
+import { findFlagProblem } from '../../../etcd/distributions/etcd-flags.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/finding.js';
+import { formatList } from '../../etcd/responding-members.js';
+import { parseCommandLine } from '../../host/start/configuration/flags/command-line.js';
+import type { Member } from '../../host/start/configuration/member.js';
+import { describeSetting, locateWord, variableName } from '../../host/start/configuration/sources.js';
+import type { Target, UpgradeEvidence } from '../evidence.js';
+import { findPresentMinor } from './versions.js';
+
+interface Setting {
+  readonly name: string;
+  /** May be a secret. */
+  readonly value: string;
+  readonly form: 'flag' | 'variable' | 'key';
+}
+
+interface Objection {
+  readonly setting: Setting;
+  readonly correction: string;
+}
+
+/** Values that a version refuses from `minor` on, in these forms. */
+const refusedValues = [
+  { minor: 5, name: 'logger', value: 'capnslog', forms: ['flag', 'variable', 'key'] },
+  { minor: 6, name: 'v2-deprecation', value: 'not-yet', forms: ['flag', 'variable'] },
+  { minor: 6, name: 'discovery-fallback', value: 'proxy', forms: ['flag', 'variable'] },
+  { minor: 6, name: 'auto-compaction-mode', value: '', forms: ['flag', 'key'] },
+];
+
+export function judgeFlags(evidence: UpgradeEvidence): readonly Verdict[] {
+  const { setup, target } = evidence;
+  if (!setup.known) {
+    return [reportUnknown('flags', safeText(setup.why.message))];
+  }
+  const member = setup.value;
+  if (member.isManaged) {
+    const why = 'it writes those that its own etcd has. Flags that you pass through it were not checked';
+    return [{ ...reportOk(`${member.etcd.installation.kind} sets the flags of etcd`), why }];
+  }
+  const settings = listSettings(member);
+  const refused = settings.flatMap((setting) => findRefusal(setting, target, member) ?? []);
+  const present = `3.${findPresentMinor(evidence) ?? target.minor - 1}`;
+  const ignored = settings.flatMap((setting) => findLoss(setting, present, target) ?? []);
+  const verdicts = [
+    ...(refused.length === 0 ? [] : [reportRefused(member, target, refused)]),
+    ...(ignored.length === 0 ? [] : [reportIgnored(member, target, ignored)]),
+    ...(member.launch?.isLiteral && member.launch.missingFiles.length === 0
+      ? []
+      : [reportHiddenFlags(member)]),
+  ];
+  return verdicts.length > 0 ? verdicts : [reportOk(`etcd ${target.text} has all flags that this host sets`)];
+}
+
+/** With a configuration file, etcd still parses its command line, but reads no variables. */
+function listSettings({ launch, settings, sources }: Member): readonly Setting[] {
+  const flags = parseCommandLine(launch?.args ?? [])
+    .flags.filter(({ name }) => !/[$`]/u.test(name))
+    .map(({ name, value = '' }): Setting => ({ name, value, form: 'flag' }));
+  const form = sources.configFile === undefined ? 'variable' : 'key';
+  const others =
+    form === 'variable' && launch !== undefined ? settingsFromVariables(launch.variables) : settings;
+  return [...flags, ...[...others].map(([name, value]): Setting => ({ name, value, form }))];
+}
+
+function findRefusal(setting: Setting, target: Target, { sources }: Member): Objection | undefined {
+  const { name, value, form } = setting;
+  // The flag's own parser refuses not-yet. The other values are judged only where they count.
+  const counts = form !== 'flag' || sources.configFile === undefined || name === 'v2-deprecation';
+  const isValueRefused = refusedValues.some(
+    (each) =>
+      target.minor >= each.minor && each.name === name && each.value === value && each.forms.includes(form),
+  );
+  if (counts && isValueRefused) {
+    return { setting, correction: `remove ${spell(setting, name, value)}` };
+  }
+  return form === 'flag' ? findCorrection(setting, target) : undefined;
+}
+
+/** Finds a variable or key that has an effect now, and none afterwards. */
+function findLoss(setting: Setting, present: string, target: Target): Objection | undefined {
+  const { name, value, form } = setting;
+  const isDefault = name.endsWith('-shared-buffer')
+    ? isTrue(value)
+    : /^(?:|0s?|f|false|no|off)$/iu.test(value);
+  return form === 'flag' ||
+    isDefault ||
+    name.startsWith('proxy-') ||
+    findFlagProblem(name, present) !== undefined
+    ? undefined
+    : findCorrection(setting, target);
+}
+
+const isTrue = (value: string): boolean => /^(?:1|t|true|y|yes|on)$/iu.test(value);
+
+function findCorrection(setting: Setting, target: Target): Objection | undefined {
+  const problem = findFlagProblem(setting.name, target.text);
+  if (problem === undefined) {
+    return undefined;
+  }
+  const old = spell(setting, setting.name);
+  if (problem.kind === 'not-yet') {
+    return { setting, correction: `take etcd ${problem.since} or later for ${old}` };
+  }
+  const [, name, value] = /^--([^=]+)(?:=(.*))?$/u.exec(problem.replacement ?? '') ?? [];
+  if (name === 'feature-gates') {
+    const gate = value?.replace(/true$/u, String(isTrue(setting.value)));
+    return { setting, correction: `replace ${old} with ${spell(setting, name, gate)}` };
+  }
+  // --debug=false needs no successor, and the levels of packages have no counterpart.
+  const isKept = name !== undefined && (value === undefined ? name !== 'log-level' : isTrue(setting.value));
+  return {
+    setting,
+    correction: isKept ? `replace ${old} with ${spell(setting, name, value)}` : `remove ${old}`,
+  };
+}
+
+/** Writes a name in the form of the setting: `--name=value`, `ETCD_NAME=value` or `name: value`. */
+function spell({ form }: Setting, name: string, value?: string): string {
+  const word = { flag: `--${name.replace(/\s.*/su, '')}`, variable: variableName(name), key: name }[form];
+  return value === undefined || value === '' ? word : `${word}${form === 'key' ? ': ' : '='}${value}`;
+}
+
+function locate({ sources }: Member, { setting }: Objection): string {
+  if (setting.form === 'key') {
+    return describeSetting(sources, setting.name);
+  }
+  const word = spell(setting, setting.name);
+  // Go accepts a flag with one dash, too.
+  const written = sources.lines.some(({ text }) => text.includes(word)) ? word : word.replace(/^--/u, '-');
+  return `${written} in ${locateWord(sources, written)}`;
+}
+
+function describeObjections(
+  member: Member,
+  objections: readonly Objection[],
+): Pick<Verdict, 'subject' | 'evidence' | 'next'> {
+  const hasSuccessor = objections.some(({ correction }) => correction.startsWith('replace'));
+  const hints = [
+    hasSuccessor ? '. Rename in the same step as the upgrade, unless the present etcd has the new name' : '',
+    member.etcd.installation.kind === 'kubeadm'
+      ? '. kubeadm writes the manifest again at its upgrade, with etcd.local.extraArgs of its ClusterConfiguration: correct those too'
+      : '',
+  ];
+  return {
+    subject: safeText(member.etcd.name ?? wholeCluster),
+    evidence: safeText(objections.map((objection) => locate(member, objection)).join('; ')),
+    next: safeText(formatList(objections.map(({ correction }) => correction)) + hints.join('')),
+  };
+}
+
+function nameObjections([first, ...others]: readonly Objection[]): string {
+  return first !== undefined && others.length === 0
+    ? safeText(spell(first.setting, first.setting.name))
+    : formatCount(others.length + 1, 'setting');
+}
+
+const reportRefused = (member: Member, target: Target, refused: readonly Objection[]): Verdict => ({
+  severity: 'critical',
+  title: `etcd ${target.text} does not start with ${nameObjections(refused)}`,
+  why: '',
+  ...describeObjections(member, refused),
+});
+
+const reportIgnored = (member: Member, target: Target, ignored: readonly Objection[]): Verdict => ({
+  severity: 'warning',
+  title: `etcd ${target.text} ignores ${nameObjections(ignored)}`,
+  why: ignored.some(({ setting }) => setting.name === 'enable-v2')
+    ? 'clients of the v2 API stop working, and a v2 request to an older member crashes the upgraded ones. Turn it off on all members first'
+    : 'it starts, and continues with the default',
+  ...describeObjections(member, ignored),
+});
+
+const reportHiddenFlags = ({ launch }: Member): Verdict =>
+  reportUnknown(
+    'flags that no file shows',
+    launch === undefined
+      ? "no unit or manifest was found that has etcd's command line"
+      : 'a script, or a variable from elsewhere, may add flags',
+    "compare the command line of the running etcd with the new version's --help",
+  );

@@ -1,0 +1,71 @@
+/** Compares the two lists of members. etcd up to 3.5 uses that of the v2 store, and 3.6 that of the database. */
+
+import { formatCount, hexId } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { StoredMember } from '../../../etcd/distributions/known-members.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/finding.js';
+import { formatList } from '../../etcd/responding-members.js';
+import { etcdscopeCommand } from '../../etcd/typed-command.js';
+import { compareMembers } from '../../host/stored/member-data.js';
+import type { UpgradeData, UpgradeEvidence } from '../evidence.js';
+import { findPresentMinor } from './versions.js';
+
+const repair =
+  'run every member on 3.5.26 or later, which repairs its database at the start. Then check again';
+
+const describe = (members: readonly StoredMember[]): string =>
+  formatList(members.map(({ name, id }) => `${safeText(name) || 'a member'} (${hexId(id)})`));
+
+export function judgeStoredMembers(evidence: UpgradeEvidence): readonly Verdict[] {
+  const { data, target } = evidence;
+  if (target.minor < 6) {
+    return [];
+  }
+  if (!data.known) {
+    return [reportUnknown('the members in the database', safeText(data.why.message))];
+  }
+  const { leftOver, missing, unpromoted } = compareMembers(data.value);
+  const isUpgraded = (findPresentMinor(evidence) ?? 0) >= 6;
+  const remedy = isUpgraded
+    ? { next: 'triage shows what to do', commands: [etcdscopeCommand('triage')] }
+    : { next: repair };
+  const common = { severity: 'critical', subject: wholeCluster, ...remedy } as const;
+  const verdicts = [
+    leftOver.length > 0 && {
+      ...common,
+      title: `${formatCount(leftOver.length, 'removed member is', 'removed members are')} left over in the database`,
+      why:
+        target.minor === 6
+          ? 'etcd 3.6 lists them again. It then adds no member, and never finishes the upgrade'
+          : `etcd ${target.text} counts them as voters that are down, which can cost the quorum`,
+      evidence: `the database has ${describe(leftOver)}, and Raft does not`,
+    },
+    missing.length > 0 && {
+      ...common,
+      title: `the database lacks ${formatCount(missing.length, 'member')}`,
+      why: `etcd ${target.text} knows only the members in the database, and crashes when another one starts`,
+      evidence: `Raft has ${describe(missing)}, and the database does not`,
+    },
+    unpromoted.length > 0 && { ...common, ...judgePromotions(data.value, unpromoted) },
+  ].filter((verdict) => verdict !== false);
+  return verdicts.length > 0 ? verdicts : [reportOk('the database has the same members as Raft')];
+}
+
+/** etcd 3.6 corrects the promotions that the Raft snapshot has (etcd: SyncLearnerPromotionIfNeeded), and allows one learner. */
+function judgePromotions(
+  { database, snapshot }: UpgradeData,
+  unpromoted: readonly StoredMember[],
+): Pick<Verdict, 'severity' | 'title' | 'why' | 'evidence'> {
+  const learners = database.members.filter(
+    ({ id, isLearner }) => isLearner && !snapshot.members.some((each) => each.id === id && !each.isLearner),
+  );
+  return {
+    severity: learners.length > 1 ? 'critical' : 'warning',
+    title: `the database lacks the promotion of ${formatCount(unpromoted.length, 'learner')}`,
+    why:
+      learners.length > 1
+        ? 'etcd 3.6 ends with "too many learner members in cluster"'
+        : 'etcd 3.6 may take a voter for a learner, on this member or on one that gets its database',
+    evidence: `the database has ${describe(unpromoted)} as learner, and Raft as voter`,
+  };
+}

@@ -1,0 +1,76 @@
+/** Judges the v2 store, which etcd 3.5 is the last version to serve. */
+
+import { formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/finding.js';
+import { formatList } from '../../etcd/responding-members.js';
+import { parseVersion } from '../../etcd/version.js';
+import { listV2Content } from '../../host/stored/v2-store.js';
+import type { UpgradeData, UpgradeEvidence } from '../evidence.js';
+import { findPresentMinor } from './versions.js';
+
+const keysShown = 3;
+/** The first release of 3.6 with `--v2-deprecation=write-only-skip-check`. */
+const skipCheckPatch = 13;
+
+/** etcd 3.5 writes a snapshot only after `--snapshot-count` changes, and not when it stops. */
+const renewSnapshot =
+  'restart each member once with --snapshot-count=1 and without --enable-v2, so that it writes a new Raft snapshot. Take that count out again';
+
+export function judgeV2Data(evidence: UpgradeEvidence): readonly Verdict[] {
+  const { data, target } = evidence;
+  if (target.minor < 6 || (findPresentMinor(evidence) ?? target.minor - 1) >= 6) {
+    return [];
+  }
+  if (!data.known) {
+    return [reportUnknown('v2 data', safeText(data.why.message))];
+  }
+  const verdicts = [judgeSnapshot(evidence, data.value), judgeLog(data.value)].filter(
+    (each) => each !== undefined,
+  );
+  return verdicts.length > 0 ? verdicts : [reportOk('no v2 data in the Raft snapshot and the WAL')];
+}
+
+function judgeSnapshot(
+  { setup, target }: UpgradeEvidence,
+  { snapshot, directory }: UpgradeData,
+): Verdict | undefined {
+  const { keys, hasAuth } = listV2Content(snapshot.v2Store);
+  if (keys.length === 0 && !hasAuth) {
+    return undefined;
+  }
+  const content = [
+    ...keys.slice(0, keysShown).map((key) => safeText(key.slice(0, 40))),
+    ...(keys.length > keysShown ? [`${formatNumber(keys.length - keysShown)} more`] : []),
+    ...(hasAuth ? ['users or roles'] : []),
+  ];
+  const isSkipped =
+    setup.known &&
+    setup.value.settings.get('v2-deprecation') === 'write-only-skip-check' &&
+    (parseVersion(target.text)?.patch ?? Infinity) >= skipCheckPatch;
+  return {
+    severity: isSkipped ? 'warning' : 'critical',
+    subject: wholeCluster,
+    title: isSkipped ? 'etcd 3.6 drops the v2 data' : 'etcd 3.6 does not start on v2 data',
+    why: 'etcd 3.5 is the last version that serves it, and no v3 snapshot has it',
+    evidence: `the newest Raft snapshot in ${safeText(directory)} has ${formatList(content)}`,
+    next: `with --enable-v2, copy what you need and delete all of it (ETCDCTL_API=2 etcdctl rm -r KEY). Then ${renewSnapshot}. To give the data up instead, start 3.6.${skipCheckPatch} or later with --v2-deprecation=write-only-skip-check`,
+  };
+}
+
+function judgeLog({ v2Requests, directory }: UpgradeData): Verdict | undefined {
+  if (v2Requests.size === 0) {
+    return undefined;
+  }
+  const total = [...v2Requests.values()].reduce((sum, count) => sum + count);
+  const methods = [...v2Requests.keys()].slice(0, 5).map((method) => safeText(method.slice(0, 10)));
+  const isOnlyReads = methods.every((method) => method === 'QGET');
+  return {
+    severity: 'critical',
+    subject: wholeCluster,
+    title: 'etcd 3.6 crashes on the v2 requests in the WAL',
+    why: isOnlyReads ? 'each call of /health writes one on 3.4, and on 3.5 with --enable-v2' : '',
+    evidence: `${formatCount(total, 'request')} (${methods.join(', ')}) after the newest Raft snapshot in ${safeText(directory)}`,
+    next: `${isOnlyReads ? '' : 'stop the clients of the v2 API, and delete their keys. Then '}${renewSnapshot}`,
+  };
+}
