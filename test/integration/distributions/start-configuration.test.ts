@@ -85,7 +85,7 @@ const cases: Readonly<Record<string, Case>> = {
   'a retention in days': { cause: 'invalid-flag', flags: { 'auto-compaction-retention': '1d' } },
   'an unknown compaction mode': { cause: 'invalid-flag', flags: { 'auto-compaction-mode': 'hourly' } },
   'an unknown state': { cause: 'invalid-flag', flags: { 'initial-cluster-state': 'exist' }, hasData: true },
-  'an unknown log level': { cause: 'invalid-flag', flags: { 'log-level': 'warning' } },
+  'an unknown log level': { cause: 'invalid-flag', flags: { 'log-level': 'verbose' } },
   'the logger of 3.4': { cause: 'invalid-flag', flags: { logger: 'capnslog' }, on: ['3.4', '3.6'] },
   'a feature gate without a value': {
     cause: 'invalid-flag',

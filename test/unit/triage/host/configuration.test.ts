@@ -9,6 +9,7 @@ import { type HostTree, kubeadmManifest } from '../../../support/hosts/host-tree
 import { tree } from '../../../support/hosts/searching.js';
 import { examineHost, listCommandLines } from '../../../support/hosts/service-host.js';
 import { freePorts } from '../../../support/network/free-ports.js';
+import { seededRandom, testSeed } from '../../../support/seeded-random.js';
 
 const authority = await createAuthority();
 after(authority.remove);
@@ -289,4 +290,47 @@ test('no secret and no control character is shown, and a named pipe is not waite
   const examination = await examine(host);
   assert.deepEqual(listIds(examination), ['unknown-flag', 'invalid-flag', 'certificate-file']);
   assert.doesNotMatch(JSON.stringify(examination), /s3cret|\\u001b/u);
+});
+
+test('no check fails on damaged files', async (t) => {
+  const seed = testSeed();
+  const random = seededRandom(seed);
+  const files = [
+    [manifest, formatManifest('--enable-v2', '--listen-metrics-urls=http://[2001:db8::1]:2381')],
+    [`${pki}/peer.crt`, pair.certificate],
+    [`${pki}/peer.key`, pair.key],
+    ['/etc/fstab', 'UUID=7 /var/lib/etcd xfs\n'],
+  ] as const;
+  const pieces = [
+    '',
+    ' ',
+    ',',
+    '=',
+    '[',
+    '(',
+    '%',
+    '\\',
+    ':',
+    '::',
+    '/',
+    '..',
+    '-',
+    '*',
+    '"',
+    '\n',
+    '\u001b',
+    '\u202e',
+  ];
+  const damage = (text: string, at = random.below(text.length)) =>
+    `${text.slice(0, at)}${random.pick(pieces)}${text.slice(at + random.below(3))}`;
+  const host = await createMaster(t);
+  for (let round = 0; round < Number(process.env['ETCDSCOPE_SEEDS'] ?? 15); round += 1) {
+    await host.write(
+      Object.fromEntries(
+        files.map(([path, text]) => [path, random.chance(50) ? text : damage(damage(text))]),
+      ),
+    );
+    const text = JSON.stringify(await examine(host));
+    assert.doesNotMatch(text, /\\u001b|\u202e|undefined|NaN|Invalid|is not a function/u, `TEST_SEED=${seed}`);
+  }
 });

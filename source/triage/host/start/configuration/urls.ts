@@ -16,9 +16,12 @@ const tcpUrl = /^(https?):\/\/(?:[^/@]*@)?(?:\[([^\]]+)\]|([^\s:/?#[\]]*)):(\d*)
 export const isValidUrl = (text: string): boolean =>
   tcpUrl.test(text.trim()) || /^unixs?:/iu.test(text.trim());
 
+/** URLs are compared in pairs, and no real flag has nearly as many. */
+const urlsMax = 100;
+
 /** Leaves out Unix sockets and invalid URLs. */
 export function parseUrls(flag: string, list: string): readonly FlagUrl[] {
-  return list.split(',').flatMap((text) => {
+  return list.split(',', urlsMax).flatMap((text) => {
     const [, scheme, bracketed, plain = '', port] = tcpUrl.exec(text.trim()) ?? [];
     return scheme === undefined
       ? []

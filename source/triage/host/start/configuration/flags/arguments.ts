@@ -22,8 +22,13 @@ const spell = ({ word }: Argument): string => word.replace(/[=\s].*/su, '');
 const describeArgument = ({ sources }: Member, flag: Argument): string =>
   `${spell(flag)} in ${locateWord(sources, spell(flag))}`;
 
+/** Each one is searched in all files. */
+const flagsMax = 40;
+
 async function checkNames(member: Member, flags: readonly Argument[]): Promise<readonly Result[]> {
-  const doubtful = flags.filter(({ name }) => !isInEveryVersion(name) && !/[$`]/u.test(name));
+  const doubtful = flags
+    .filter(({ name }) => !isInEveryVersion(name) && !/[$`]/u.test(name))
+    .slice(0, flagsMax);
   if (doubtful.length === 0) {
     return [];
   }

@@ -68,7 +68,8 @@ const formats: readonly Format[] = [
   },
   {
     flags: /^log-level$/u,
-    isValid: (value) => /^(?:debug|info|warn|error|d?panic|fatal|)$/iu.test(value),
+    // Only the newest releases accept `warning`.
+    isValid: (value) => /^(?:debug|info|warn|warning|error|d?panic|fatal|)$/iu.test(value),
     expected: 'debug, info, warn or error',
   },
   { flags: /^logger$/u, isValid: (value) => value === 'zap', expected: 'zap', except: /^3\.4\b/u },
