@@ -1,4 +1,5 @@
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
 import { examineData } from '../../../source/triage/host/start/data/examine-data.js';
@@ -9,7 +10,7 @@ import { runProgram } from '../../support/program/run-program.js';
 import { seededRandom } from '../../support/seeded-random.js';
 import { apiServerFlags, copyFiles, type Fixture } from './fixtures.js';
 import { type Claim, countReturned, judge } from './judge.js';
-import { base64, memberName, RealEtcd, run } from './real-etcd.js';
+import { base64, memberName, RealEtcd } from './real-etcd.js';
 import { drawScenario, type Scenario } from './scenario.js';
 import { findTraces, type Traces } from './traces.js';
 
@@ -30,7 +31,7 @@ export interface Outcome {
 export interface Seed {
   readonly seed: number;
   readonly fixtures: readonly Fixture[];
-  /** An empty directory. It gets `damaged`, which stays as it is, and `rescued`. */
+  /** An empty directory. It gets the data directory, and the output of the rescue. */
   readonly directory: string;
   readonly runsApiServer: boolean;
 }
@@ -42,7 +43,7 @@ export async function playSeed({ seed, fixtures, directory, runsApiServer }: See
   const random = seededRandom(seed);
   const scenario = drawScenario(seed, fixtures, random);
   const { fixture, backup } = scenario;
-  const damaged = join(directory, 'damaged');
+  const damaged = join(directory, 'data');
   await copyFiles(fixture.dataDirectory, damaged);
   const target = { dataDirectory: damaged, earlierDatabases: fixture.earlierDatabases };
   const done = scenario.damages.map((kind) => damages[kind](target, random));
@@ -72,7 +73,7 @@ export async function examine(dataDirectory: string) {
 
 /** Where triage names no lasting cause, real etcd must start and accept a write. */
 async function checkDiagnosis(fixture: Fixture, directory: string): Promise<readonly string[]> {
-  const { causes, unchecked } = await examine(join(directory, 'damaged'));
+  const { causes, unchecked } = await examine(join(directory, 'data'));
   if (unchecked.length > 0) {
     return [`triage left something unchecked: ${unchecked.join('; ')}`];
   }
@@ -80,7 +81,7 @@ async function checkDiagnosis(fixture: Fixture, directory: string): Promise<read
     return [];
   }
   const trial = join(directory, 'trial');
-  await copyFiles(join(directory, 'damaged'), trial);
+  await copyFiles(join(directory, 'data'), trial);
   return RealEtcd.with(fixture, trial, (etcd) => etcd.call('kv/put', { key: base64('/trial') })).then(
     () => [],
     (error: unknown) => [`triage says ${causes[0]?.evidence ?? 'nothing'}, but ${firstLines(error)}`],
@@ -89,15 +90,11 @@ async function checkDiagnosis(fixture: Fixture, directory: string): Promise<read
 
 async function checkRescue(scenario: Scenario, traces: Traces, directory: string, runsApiServer: boolean) {
   const { fixture } = scenario;
-  const rescued = join(directory, 'rescued');
-  await copyFiles(join(directory, 'damaged'), rescued);
+  const rescued = join(directory, 'data');
+  const before = describeFiles(join(rescued, 'member'));
   const { code, stdout, stderr } = await runRescue(scenario, traces, directory);
   const kept = readdirSync(rescued).find((name) => name.startsWith('before-rescue-')) ?? '';
-  await run('diff', ['-rq', join(directory, 'damaged', 'member'), join(rescued, kept, 'member')]).catch(
-    (error: { stdout: string; stderr: string }) => {
-      throw new Error(`the original files have changed: ${error.stdout}${error.stderr}`);
-    },
-  );
+  assert.deepEqual(describeFiles(join(rescued, kept, 'member')), before);
   if (code !== 0) {
     return { failures: traces.isAllLost ? [] : [`rescue ended with ${code}: ${firstLines(stderr)}`] };
   }
@@ -117,11 +114,21 @@ async function checkRescue(scenario: Scenario, traces: Traces, directory: string
   });
 }
 
+/** The kernel sets a file's change time at each write, and no program can set it back. */
+function describeFiles(directory: string): readonly string[] {
+  return readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .sort()
+    .map((name) => {
+      const { ino, size, ctimeNs } = statSync(join(directory, name), { bigint: true });
+      return `original ${name}: inode ${ino}, ${size} bytes, changed at ${ctimeNs}`;
+    });
+}
+
 async function runRescue({ fixture, backup }: Scenario, traces: Traces, directory: string) {
   const home = join(directory, 'home');
   mkdirSync(home);
   const args = [
-    ...['rescue', '--yes', '-w', 'json', `--data-dir=${join(directory, 'rescued')}`, `--name=${memberName}`],
+    ...['rescue', '--yes', '-w', 'json', `--data-dir=${join(directory, 'data')}`, `--name=${memberName}`],
     `--initial-advertise-peer-urls=${fixture.peerUrl}`,
     `--endpoints=http://127.0.0.1:${(await freePorts(1))[0]}`,
     ...(backup === undefined ? [] : [`--backups=${backup}`]),
