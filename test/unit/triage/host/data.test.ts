@@ -176,14 +176,6 @@ const states: readonly (readonly [string, string, (member: Member) => unknown])[
     (member) => truncateSync(member.segment(2), member.findEntry(90)),
   ],
   [
-    'a cut last record of etcd 3.4',
-    'torn-wal data',
-    (member) => {
-      truncateSync(member.segment(2), member.findEntry(90));
-      return member.writeDatabase({ version: '3.4.0' });
-    },
-  ],
-  [
     'a log that ends before the database',
     'torn-wal data',
     (member) => truncateSync(member.segment(2), member.findEntry(80)),

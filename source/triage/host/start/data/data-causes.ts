@@ -216,21 +216,12 @@ function findTornEnd({ database }: DataScans, { tear, end }: LogOutline): StartC
   if (tear === undefined) {
     return undefined;
   }
-  const title = 'the end of its WAL is torn';
-  const record = `${end.path}, offset ${end.offset}: the last record is incomplete.`;
-  const minor = database?.state?.minorVersion;
-  if (tear === 'end-of-file' && minor === 4) {
-    return createCause(
-      'torn-wal',
-      title,
-      `${record} etcd 3.4 cannot repair a file that ends within a record.`,
-    );
-  }
-  const versions = tear === 'end-of-file' && minor === 5 ? ', from 3.5.7 on' : '';
+  const mayFail = tear === 'end-of-file' && database?.state?.minorVersion === 5;
   return createCause(
     'torn-wal',
-    title,
-    `${record} etcd drops it at its next start${versions}.`,
+    'the end of its WAL is torn',
+    `${end.path}, offset ${end.offset}: the last record is incomplete. ` +
+      `etcd drops it at its next start${mayFail ? ' (3.5.5 and 3.5.6 fail: use a later release)' : ''}.`,
     'self-repair',
   );
 }

@@ -12,7 +12,7 @@ export interface ReadOptions {
 }
 
 /** A database or log up to this size is read whole, also without `isThorough`. */
-export const quickBytesMax = 8 << 20;
+export const quickBytesMax = 4 << 20;
 
 const responseTimeoutMs = 5_000;
 

@@ -53,6 +53,10 @@ export async function scanLog(segments: readonly MemberFile[], options: ReadOpti
   let end = { path: '', offset: 0 };
   let tear: LogOutline['tear'];
   let budgetBytes = options.isThorough ? Number.POSITIVE_INFINITY : quickBytesMax;
+  // Only the newest segment has unused space.
+  if (segments.slice(0, -1).reduce((sum, { size }) => sum + size, 0) > budgetBytes) {
+    return { kind: 'unread' };
+  }
   const read = async (source: ReadAt, path: string, newest: boolean) => {
     const file = { size: async () => source.size, read: source.read };
     const last = await readSegment({ file, path, newest }, crc, (record, offset) => {
