@@ -25,6 +25,7 @@ const beginsWith =
 const isStart = beginsWith(
   'Running: ',
   'etcd Version: ',
+  'Starting k3s v',
   'error verifying flags, ',
   'conflicting environment variable',
   ...flagErrors,
