@@ -26,12 +26,21 @@ export async function readRecentPast(
   return {
     failedRuns: runs
       .filter((run) => (run !== last || run.fatal !== undefined) && hasFailed(run))
+      // A run without times ended before the next one that has them.
+      .map((run) =>
+        run.endMs === undefined && run.fatal !== undefined
+          ? { ...run, endMs: findNextStart(runs, run) }
+          : run,
+      )
       .filter(({ endMs = 0 }) => nowMs - endMs < failureWindowMs)
       .map(describeRun),
     restarts: areLogsRemoved && ofPod.every(hasFailed) ? last.restarts : undefined,
     slowRequests: sumUpSlowRequests(last.source, recent),
   };
 }
+
+const findNextStart = (runs: readonly Run[], run: Run): number | undefined =>
+  runs.slice(runs.indexOf(run)).find(({ startMs }) => startMs !== undefined)?.startMs;
 
 /** Without its lines of level info, a run that was stopped looks like one that was killed. */
 const hasCrashed = ({ fatal, isStopped, isQuiet }: Run): boolean =>

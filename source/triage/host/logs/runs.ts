@@ -1,7 +1,7 @@
 /** Divides a log into the runs of a program, and says how each ended. */
 
 import { type Entry, flagErrors, joinLongErrors, parseEntry } from './entry.js';
-import type { Log, LogPart } from './read/log.js';
+import { isTraceFrame, type Log, type LogPart } from './read/log.js';
 
 export interface Run extends Omit<LogPart, 'lines'> {
   readonly entries: readonly Entry[];
@@ -64,12 +64,12 @@ export function findRuns({ parts }: Log): readonly Run[] {
   );
 }
 
-/** In a plain file, a panic has only the time of the line before it. */
+/** In a plain file, a panic has only the time of the line before it, and an error in the flags has none. */
 function addTimes(entries: readonly Entry[]): readonly Entry[] {
   let lastMs: number | undefined;
   return entries.map((entry) => {
-    lastMs = entry.atMs ?? lastMs;
-    return entry.atMs === undefined && !isStart(entry) ? { ...entry, atMs: lastMs } : entry;
+    lastMs = entry.atMs ?? (isStart(entry) ? undefined : lastMs);
+    return entry.atMs === undefined ? { ...entry, atMs: lastMs } : entry;
   });
 }
 
@@ -112,11 +112,13 @@ function findFatal(entries: readonly Entry[]): Entry | undefined {
     kind === 'systemd' &&
     /: Main process exited, code=(?:exited, status=(?!0\/|137\/|143\/)|dumped)/u.test(message);
   const exit = entries.find(isExit);
+  const isInTrace = unlogged.some(({ message }) => isTraceFrame(message));
+  const lastWords = isInTrace ? undefined : unlogged.findLast(({ kind }) => kind === 'plain');
   return (
     entries.find(({ kind }) => kind === 'fatal') ??
     unlogged.find(({ kind, message }) => kind === 'plain' && /^(?:Error: |exec \S+: )/u.test(message)) ??
     // A shell, Docker, or systemd between fork and exec, has then said why.
-    (exit && (unlogged.findLast(({ kind }) => kind === 'plain') ?? exit))
+    (exit && (lastWords ?? exit))
   );
 }
 

@@ -45,7 +45,7 @@ async function readJournal(host: HostFiles, source: string, match: string, timeo
     isCut: isCut && index === 0,
   }));
   const nothing = `${source} has no lines${process.getuid?.() === 0 ? '' : ' for this user: run with sudo'}`;
-  return { parts, problem: parts.length === 0 ? (problem ?? nothing) : undefined };
+  return { parts, problem: problem ?? (parts.length === 0 ? nothing : undefined) };
 }
 
 /** Collects records, the newest first: the usual number, or as many as reach beyond the head of the last Go trace. */

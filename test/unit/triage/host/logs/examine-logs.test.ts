@@ -283,3 +283,16 @@ test('the etcd of MicroK8s is found with its unit', async (t) => {
   await installJournal(t, host, { 'snap.microk8s.daemon-etcd': [{ atMs: ago(5), lines: crc }] });
   assert.deepEqual(await idsOn(host, (await search(host)).etcd), ['damaged-wal']);
 });
+
+test('without a fatal line, the last words before an exit are quoted, but never a piece of a trace', async (t) => {
+  const host = await tree(t);
+  const exit = 'etcd.service: Main process exited, code=exited, status=2/INVALIDARGUMENT';
+  const endWith = (lines: readonly string[]) => [{ atMs: ago(5), lines: [...lines, `systemd: ${exit}`] }];
+  await installJournal(t, host, {
+    script: endWith(['start.sh: no such disk']),
+    trace: endWith(realLines('3.6', 'cut').slice(-8)),
+  });
+  const fatalOf = async (unit: string) =>
+    (await examine(host, etcdOf({ kind: 'service', unit }))).lastRun?.fatal?.text;
+  assert.deepEqual([await fatalOf('script'), await fatalOf('trace')], ['start.sh: no such disk', exit]);
+});
