@@ -27,6 +27,10 @@ export interface ReplayedLog {
 /** Lowest TTL of a lease that an etcd with the default election timeout grants. */
 const minLeaseTtlSeconds = 2;
 const noLimitBytes = -1;
+/** A downgrade has a version and the name of a user. Longer entries need not be decoded twice. */
+const downgradeBytesMax = 1_200;
+/** Requests of the first API begin with their id. Those of the present one have it in their header. */
+const idTag = 0x08;
 
 /**
  * Applies the entries of a stopped member's log that its database lacks, as that member will do at its next start.
@@ -82,14 +86,17 @@ export function isWithoutData(data: Uint8Array): boolean {
   if (data.length === 0 || isOfFirstApi(data)) {
     return true;
   }
+  if (data.length > downgradeBytesMax) {
+    return false;
+  }
   const { downgradeInfoSet, downgradeVersionTest } = InternalRaftRequest.decode(data);
   return downgradeInfoSet !== undefined || downgradeVersionTest !== undefined;
 }
 
 /** As in etcd, the entry itself does not say which API it belongs to. Only requests of the first have a method. */
-function isOfFirstApi(data: Uint8Array): boolean {
+export function isOfFirstApi(data: Uint8Array): boolean {
   try {
-    return Request.decode(data).method !== '';
+    return data[0] === idTag && Request.decode(data).method !== '';
   } catch {
     return false;
   }

@@ -11,7 +11,8 @@ export interface SalvageOptions {
 
 /**
  * - `proven`: the key has the value of the last write that this member's files received.
- * - `stale`: it had this value once, and may have been changed or deleted since.
+ * - `stale`: it may have been changed or deleted since it had this value. If only the log has the value, the files may
+ *   not show whether etcd accepted that write.
  * - `lost`: it is known to have existed, and its value is gone.
  * - `guessed`: only an unreachable page has it.
  */

@@ -19,7 +19,6 @@ import {
 import type { SourceFile, SourceFiles } from './files.js';
 import type { MemberLog } from './log/member-log.js';
 import type { Places } from './places.js';
-import { fingerprintAt } from './reconstruction/anchors.js';
 import { type Audit, Reconstruction } from './reconstruction/reconstruct.js';
 
 export interface BaseSources {
@@ -211,12 +210,13 @@ class BaseSearch {
       this.#rejected.push(`${file.path} does not match the SHA-256 at its end.`);
       return undefined;
     }
-    const { names, progress } = this.#examination.evidence;
-    const { bases, damage } = readDatabase(file, kind, names, progress);
+    const { names, progress, outline } = this.#examination.evidence;
+    const { census, bases, damage } = readDatabase(file, kind, names, progress);
     if (damage.length > 0) {
       this.#rejected.push(describeDamage(file.path, damage));
       return undefined;
     }
+    census.rows.addChecksums(file.read, outline.putKeys);
     return bases[0];
   }
 }
@@ -230,8 +230,11 @@ function sharesChange(one: StoredState, other: StoredState): boolean {
       at -= 1;
     }
     if (at >= 0 && order(column.main) === 0 && order(column.sub) === 0) {
-      return fingerprintAt(one, at) === fingerprintAt(other, change);
+      return Buffer.compare(readChange(one, at), readChange(other, change)) === 0;
     }
   }
   return false;
 }
+
+const readChange = (state: StoredState, position: number): Uint8Array =>
+  state.file.read(cellAt(state, position, column.offset), cellAt(state, position, column.length));

@@ -97,6 +97,7 @@ export async function examine(options: ExaminationOptions): Promise<Examination>
   const stored = bases[0]?.state;
   const { log, snapshots } = readLog(options, stored);
   const outline = await LogOutline.read(log, names, progress.begin());
+  database?.census.rows.addChecksums(database.census.read, outline.putKeys);
   let evidence: Evidence = {
     log,
     outline,

@@ -1,39 +1,35 @@
-import type { ByteString } from '../../formats/schema/byte-string.js';
+import { crc32 } from 'node:zlib';
+import { KeyNames } from './key-names.js';
 
-/** Numbers values in the order of their first use, so that tables of numbers can refer to them. */
-export class Numbering<Value> {
-  readonly values: Value[] = [];
-  readonly #ids = new Map<Value, number>();
-  readonly #none: Value;
+/** Numbers leases in the order of their first use. 0 stands for no lease. */
+class LeaseNames {
+  readonly #leases = [0n];
+  readonly #ids = new Map([[0n, 0]]);
 
-  /** @param none the value with the id 0 */
-  constructor(none: Value) {
-    this.#none = none;
-    this.idOf(none);
-  }
-
-  idOf(value: Value): number {
-    let id = this.#ids.get(value);
+  idOf(lease: bigint): number {
+    let id = this.#ids.get(lease);
     if (id === undefined) {
-      id = this.values.push(value) - 1;
-      this.#ids.set(value, id);
+      id = this.#leases.push(lease) - 1;
+      this.#ids.set(lease, id);
     }
     return id;
   }
 
-  at(id: number): Value {
-    return this.values[id] ?? this.#none;
+  at(id: number): bigint {
+    return this.#leases[id] ?? 0n;
   }
 }
 
-/** The keys and leases that any file of a salvage mentions. */
+/** The keys and leases that any file of a salvage mentions, with ids by which tables of numbers refer to them. */
 export interface Names {
-  readonly keys: Numbering<ByteString>;
-  readonly leases: Numbering<bigint>;
+  readonly keys: KeyNames;
+  readonly leases: LeaseNames;
 }
 
-export const createNames = (): Names => ({ keys: new Numbering(''), leases: new Numbering(0n) });
+export const createNames = (): Names => ({ keys: new KeyNames(), leases: new LeaseNames() });
 
-/** Identifies a put by its key, the CRC-32 of its value, and its lease. All three are ids or checksums. */
+export const checksumOf = (value: Uint8Array): number => (value.length === 0 ? 0 : crc32(value));
+
+/** Identifies a put by the ids of its key and its lease, and the checksum of its value. */
 export const fingerprint = (key: number, checksum: number, lease: number): number =>
   key * 2 ** 32 + ((checksum ^ Math.imul(lease, 0x9e37_79b1)) >>> 0);

@@ -112,7 +112,7 @@ async function salvage(
     const damage = found.length > 0 ? found : knownDamage;
     if (damage.length > 0 && hasData(examination, choice)) {
       files.requireUnchanged();
-      salvaged = { ...build(examination, choice, damage, files, options), writtenMs };
+      salvaged = { ...(await build(examination, choice, damage, files, options)), writtenMs };
     }
     return salvaged;
   } finally {
@@ -156,17 +156,17 @@ function describeAge(
     : [];
 }
 
-function build(
+async function build(
   examination: Examination,
   choice: Choice,
   damage: readonly string[],
   files: SourceFiles,
   options: SalvageStateOptions,
-): Omit<OfflineState, 'writtenMs'> {
+): Promise<Omit<OfflineState, 'writtenMs'>> {
   const { log } = examination.evidence;
   const endDoubts = [...examination.doubts, ...describeEnd(log)];
   const backend = new SalvagedBackend(options.temporaryDirectory);
-  const { state, tally, sources, doubts } = (choice.isComplete ? buildReplayed : buildReconstructed)({
+  const { state, tally, sources, doubts } = await (choice.isComplete ? buildReplayed : buildReconstructed)({
     examination,
     choice,
     backend,

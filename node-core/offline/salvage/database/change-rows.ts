@@ -1,6 +1,7 @@
 /** The changes in the leaves of the bucket `key`. bbolt has no checksums, so each must look exactly as etcd writes it. */
 
-import { crc32 } from 'node:zlib';
+import { KeyValue } from '../../../../proto/generated/mvccpb.js';
+import type { ReadNow } from '../../../formats/bbolt/file-order.js';
 import {
   elementBytes,
   pageFlag,
@@ -10,16 +11,15 @@ import {
 } from '../../../formats/bbolt/format.js';
 import { isTreePage } from '../../../formats/bbolt/tolerant-tree.js';
 import { NumberTable } from '../../../formats/number-table.js';
-import { fromBytes } from '../../../formats/schema/byte-string.js';
 import { decodeRevisionKey, isRevisionKey } from '../../../formats/schema/revision-key.js';
 import { sectorBytes } from '../../../formats/wal/record.js';
 import { decodeHead } from '../../../storage/mvcc/key-value-decoding.js';
 import { fieldTag } from '../../../storage/mvcc/key-value-encoding.js';
-import type { Names } from '../names.js';
+import { checksumOf, type Names } from '../names.js';
 
 /**
  * `offset` and `length` are those of the encoded KeyValue in the file. `length` is −1 if its value is damaged.
- * `version` is 0 for a deletion. `key` and `lease` are ids of `Names`, and `checksum` is the CRC-32 of the value.
+ * `version` is 0 for a deletion. `key` and `lease` are ids of `Names`, and `checksum` is 0 until `addChecksums` sets it.
  */
 export const column = {
   main: 0,
@@ -76,7 +76,8 @@ export class ChangeRows extends NumberTable {
         this.#addChange(start, valueStart, end, first);
       expected = end;
     }
-    if (isSound) {
+    // bbolt fills a page with zeros, so anything after its entries is from an earlier use.
+    if (isSound && isZero(bytes, expected, bytes.length)) {
       return this.zeroedRows.size > zeroed ? leafState.zeroed : leafState.sound;
     }
     if (this.length === first) {
@@ -85,6 +86,18 @@ export class ChangeRows extends NumberTable {
     // The damage may begin in the value before the first change that shows it.
     this.set(this.length - 1, column.length, -1);
     return leafState.damaged;
+  }
+
+  /** Stores the CRC-32 of the values of some keys. For all keys, that would take longer than reading the file. */
+  addChecksums(read: ReadNow, keys: ReadonlySet<number>): void {
+    const room = new Uint8Array(65_536);
+    for (let row = 0; keys.size > 0 && row < this.length; row += 1) {
+      const length = this.get(row, column.length);
+      if (length > 0 && keys.has(this.get(row, column.key))) {
+        const bytes = read(this.get(row, column.offset), length, length <= room.length ? room : undefined);
+        this.set(row, column.checksum, checksumOf(KeyValue.decode(bytes).value));
+      }
+    }
   }
 
   /** Compares the revision of a row with another. */
@@ -119,10 +132,9 @@ export class ChangeRows extends NumberTable {
     const valueStart = this.#at;
     const valueEnd = valueStart + valueBytes;
     const lease = valueEnd === end ? 0 : this.#readLease(valueEnd, end);
-    const key = this.#names.keys.idOf(fromBytes(bytes, nameEnd - nameBytes, nameEnd));
-    const checksum = valueBytes === 0 ? 0 : crc32(bytes.subarray(valueStart, valueEnd));
+    const key = this.#names.keys.idOf(bytes, nameEnd - nameBytes, nameEnd);
     const offset = this.#fileOffset + start;
-    this.push([main, sub, offset, end - start, key, checksum, createRevision, version, Math.max(0, lease)]);
+    this.push([main, sub, offset, end - start, key, 0, createRevision, version, Math.max(0, lease)]);
     return lease >= 0 && this.#isValueWhole(valueStart, valueEnd);
   }
 
@@ -196,11 +208,7 @@ const envelopeEnd = 0x0022_001a;
 /** Fewer zeros at the end of a value are usual in binary numbers. */
 const zerosMin = 16;
 
-function isZero(bytes: Uint8Array, start: number, end: number): boolean {
-  for (let at = start; at < end; at += 1) {
-    if (bytes[at] !== 0) {
-      return false;
-    }
-  }
-  return true;
-}
+const zeros = Buffer.alloc(65_536);
+
+const isZero = (bytes: Uint8Array, start: number, end: number): boolean =>
+  end - start <= zeros.length && zeros.compare(bytes, start, end, 0, end - start) === 0;

@@ -1,20 +1,16 @@
 /** What a salvage must know of the whole log before it follows the entries. */
 
-import { crc32 } from 'node:zlib';
 import type { PutRequest } from '../../../../proto/generated/etcdserverpb.js';
 import type { Entry } from '../../../../proto/generated/raftpb.js';
-import { fromBytes } from '../../../formats/schema/byte-string.js';
 import { realEntropy } from '../../../ports/real-entropy.js';
 import { Passwords } from '../../../storage/auth/passwords.js';
 import { hashLoggedPassword } from '../../open/logged-password.js';
-import { fingerprint, type Names } from '../names.js';
+import { checksumOf, fingerprint, type Names } from '../names.js';
 import type { MemberLog } from './member-log.js';
 import { decodeRequest, listWrites, type Request } from './requests.js';
 
 /** etcd's default. */
 const bcryptCost = 10;
-
-export const checksumOf = (value: Uint8Array): number => (value.length === 0 ? 0 : crc32(value));
 
 export class LogOutline {
   /** For each position, the number of entries before it that may raise the revision. */
@@ -22,6 +18,8 @@ export class LogOutline {
   /** The positions of the first and of the second entry with a put, by its fingerprint. */
   readonly firstPuts = new Map<number, number>();
   readonly secondPuts = new Map<number, number>();
+  /** The keys of all puts. */
+  readonly putKeys = new Set<number>();
   /** Keys with a put that keeps the value or the lease, so that no fingerprint is known. */
   readonly inheritingKeys = new Set<number>();
   /** By id, the position of a lease's last grant, and of its last grant or revocation. */
@@ -107,7 +105,8 @@ export class LogOutline {
     if (put === undefined) {
       return;
     }
-    const key = this.#names.keys.idOf(fromBytes(put.key));
+    const key = this.#names.keys.idOf(put.key);
+    this.putKeys.add(key);
     if (put.ignoreValue || put.ignoreLease) {
       this.inheritingKeys.add(key);
       return;

@@ -16,7 +16,7 @@ import { MalformedMessageError } from '../../../../proto/wire.js';
 import { ExpectedError } from '../../../ports/expected-error.js';
 import { decodeProposal, type LoggedRequest } from '../../../server/proposals/proposal-codec.js';
 import type { Caller } from '../../../storage/auth/types.js';
-import { isWithoutData } from '../../open/replay.js';
+import { isOfFirstApi } from '../../open/replay.js';
 
 export type Request =
   /** A put or deletion is a transaction without comparisons. */
@@ -28,16 +28,13 @@ export type Request =
   | { readonly kind: 'auth' | 'alarm' | 'cluster' | 'other' };
 
 const authChange = /^auth(?:Enable|Disable|(?:User|Role)(?:Add|Delete|Change|Grant|Revoke))/;
-/** Requests of etcd's first API begin with their id. Those of the present API have it in their header. */
-const idTag = 0x08;
 
 /** A request that cannot be decoded has changed nothing, for etcd could not apply it either. */
 export function decodeRequest({ type, data }: Entry): Request {
   if (type !== EntryType.EntryNormal || data.length === 0) {
     return { kind: type === EntryType.EntryConfChange ? 'cluster' : 'other' };
   }
-  const decode = (): Request =>
-    data[0] === idTag && isWithoutData(data) ? { kind: 'cluster' } : classify(decodeProposal(data));
+  const decode = (): Request => (isOfFirstApi(data) ? { kind: 'cluster' } : classify(decodeProposal(data)));
   return unlessMalformed(decode) ?? { kind: 'other' };
 }
 

@@ -46,20 +46,20 @@ export function findAnchors(state: StoredState, outline: LogOutline, runs: reado
 /** @returns one for each revision at most, in their order */
 function listUniquePuts(
   state: StoredState,
-  { firstPuts, secondPuts, inheritingKeys }: LogOutline,
+  { firstPuts, secondPuts, putKeys, inheritingKeys }: LogOutline,
   end: number,
 ): Anchor[] {
   const found: Anchor[] = [];
   const counts = new Map<number, number>();
   for (let change = 0; end > 0 && change < state.changes.length; change += 1) {
+    const key = cellAt(state, change, column.key);
+    if (!putKeys.has(key) || inheritingKeys.has(key)) {
+      continue;
+    }
     const print = fingerprintAt(state, change);
     const entry = firstPuts.get(print) ?? end;
     const isOnly = entry < end && (secondPuts.get(print) ?? end) >= end;
-    if (
-      isOnly &&
-      !inheritingKeys.has(cellAt(state, change, column.key)) &&
-      cellAt(state, change, column.version) > 0
-    ) {
+    if (isOnly && cellAt(state, change, column.version) > 0) {
       counts.set(print, (counts.get(print) ?? 0) + 1);
       found.push({ entry, change, revision: cellAt(state, change, column.main), fingerprint: print });
     }

@@ -1,12 +1,10 @@
 /** Carries out requests as etcd did, on a state of which only a part is known. */
 
 import type { PutRequest, RequestOp, TxnRequest } from '../../../../proto/generated/etcdserverpb.js';
-import { fromBytes } from '../../../formats/schema/byte-string.js';
 import { keyRange } from '../../../storage/mvcc/key-range.js';
 import type { LoggedEntry } from '../log/member-log.js';
-import { checksumOf } from '../log/outline.js';
 import { listWrites } from '../log/requests.js';
-import { fingerprint, type Names } from '../names.js';
+import { checksumOf, fingerprint, type Names } from '../names.js';
 import { evaluate, findReadRevision } from './comparisons.js';
 import { absentVersion, exists, type KeyVersion } from './key-version.js';
 import type { Leases } from './leases.js';
@@ -41,6 +39,9 @@ export class Interpreter {
   readonly #ledger: Ledger;
   readonly #leases: Leases;
   readonly #names: Names;
+  /** The store has probably reached this revision. Only guesses depend on it. */
+  #seenRevision = 1;
+  #lastNoted = 0;
 
   constructor(ledger: Ledger, leases: Leases, names: Names) {
     this.#ledger = ledger;
@@ -52,6 +53,11 @@ export class Interpreter {
   noteRevision(revision: number): void {
     if (!this.isRevisionExact && revision < revisionMax) {
       this.revision = Math.max(this.revision, revision);
+    }
+    if (revision > 0) {
+      // One number may be made up, so it takes two in a row.
+      this.#seenRevision = Math.max(this.#seenRevision, Math.min(revision, this.#lastNoted));
+      this.#lastNoted = revision;
     }
   }
 
@@ -154,8 +160,7 @@ export class Interpreter {
       put !== undefined &&
       !put.ignoreValue &&
       !put.ignoreLease &&
-      fingerprint(keys.idOf(fromBytes(put.key)), checksumOf(put.value), leases.idOf(put.lease)) ===
-        anchor.fingerprint
+      fingerprint(keys.idOf(put.key), checksumOf(put.value), leases.idOf(put.lease)) === anchor.fingerprint
     );
   }
 
@@ -168,7 +173,7 @@ export class Interpreter {
     if (!put.ignoreValue && !put.ignoreLease) {
       return hasLease.holds && hasLease.isCertain ? yes : hasLease;
     }
-    const before = this.#ledger.find(this.#names.keys.idOf(fromBytes(put.key)));
+    const before = this.#ledger.find(this.#names.keys.idOf(put.key));
     return both(hasLease, before.isCertain ? { holds: exists(before), isCertain: true } : probably);
   }
 
@@ -198,7 +203,7 @@ export class Interpreter {
     locate: LoggedEntry['locate'],
     changes: Changes,
   ): void {
-    const key = this.#names.keys.idOf(fromBytes(put.key));
+    const key = this.#names.keys.idOf(put.key);
     const before = changes.versions.get(key) ?? this.#ledger.find(key);
     const lease = put.ignoreLease ? before.lease : this.#names.leases.idOf(put.lease);
     this.#ledger.attach(key, lease);
@@ -244,7 +249,7 @@ export class Interpreter {
   #findLowest(before: KeyVersion, { isCertain }: Verdict, readRevision: number): number {
     return this.isRevisionExact && isCertain
       ? this.revision + 1
-      : Math.max(before.lowestRevision, readRevision) + 1;
+      : Math.max(before.lowestRevision, readRevision, this.#seenRevision) + 1;
   }
 
   #finish({ versions, isCertain, mayHaveMore }: Changes, hasWritten: boolean | undefined): void {

@@ -13,7 +13,7 @@ export interface KeyVersion {
   /** The same for `createRevision` and `version`. */
   readonly hasVersion: boolean;
   readonly modRevision: number;
-  /** `modRevision` is at least this, if the version is the right one. */
+  /** `modRevision` is probably at least this. */
   readonly lowestRevision: number;
   readonly createRevision: number;
   /** 0 if the key does not exist. */

@@ -7,7 +7,8 @@
  */
 
 import { findFirst } from '../../../formats/number-table.js';
-import { contains, type KeyRange } from '../../../storage/mvcc/key-range.js';
+import { toBytes } from '../../../formats/schema/byte-string.js';
+import type { KeyRange } from '../../../storage/mvcc/key-range.js';
 import { column } from '../database/change-rows.js';
 import { cellAt, findHoleEnd, type StoredState } from '../database/stored-state.js';
 import type { Names } from '../names.js';
@@ -33,9 +34,6 @@ export interface Contradiction {
   readonly stored: number;
 }
 
-/** Searching all keys so often takes about as long as sorting them. */
-const searchesBeforeSort = 16;
-
 export class Ledger {
   readonly contradictions: Contradiction[] = [];
   /** True if a hole may have keys that nothing names. */
@@ -51,8 +49,7 @@ export class Ledger {
   readonly #pending = new Set<number>();
   /** By lease, the keys that had it at some time. */
   readonly #leased = new Map<number, Set<number>>();
-  #sortedKeys: number[] | undefined;
-  #searches = 0;
+  #sortedKeys: Uint32Array | undefined;
   #position = 0;
   #nextHole = 0;
   #gaps = 0;
@@ -66,7 +63,7 @@ export class Ledger {
   constructor(state: StoredState, names: Names) {
     this.#state = state;
     this.#names = names;
-    this.#stored = new Uint32Array(names.keys.values.length);
+    this.#stored = new Uint32Array(names.keys.count);
   }
 
   /** True if all keys that exist are known to. */
@@ -82,26 +79,27 @@ export class Ledger {
     return claim.gaps === this.#gaps ? claim.version : { ...claim.version, isCertain: false };
   }
 
+  /** Returns true if the key's version comes from the log. */
+  mayHaveWritten(key: number): boolean {
+    return this.#claims.has(key);
+  }
+
   /** Lists the keys in a range that any file names. */
   listKeys(range: KeyRange): number[] {
     const { keys } = this.#names;
     if (range.single) {
-      return [keys.idOf(range.start)];
-    }
-    this.#searches += 1;
-    if (this.#searches <= searchesBeforeSort) {
-      return keys.values.flatMap((name, key) => (key > 0 && contains(range, name) ? key : []));
+      return [keys.idOf(toBytes(range.start))];
     }
     // A key that gets its id later is only compared or deleted by itself, so it does not exist.
-    this.#sortedKeys ??= [...keys.values.keys()]
-      .slice(1)
-      .sort((one, other) => (keys.at(one) < keys.at(other) ? -1 : 1));
+    this.#sortedKeys ??= keys.sort().subarray(1);
     const sorted = this.#sortedKeys;
     const countBefore = (bound: string) => findFirst(sorted.length, (at) => keys.at(sorted[at] ?? 0) < bound);
-    return sorted.slice(
-      countBefore(range.start),
-      range.end === undefined ? undefined : countBefore(range.end),
-    );
+    return [
+      ...sorted.subarray(
+        countBefore(range.start),
+        range.end === undefined ? undefined : countBefore(range.end),
+      ),
+    ];
   }
 
   /** Lists the leases that any key has or had. */

@@ -6,7 +6,7 @@ import { fromBytes, toBytes } from '../../../formats/schema/byte-string.js';
 import { encodeLease, leaseKey } from '../../../formats/schema/lease-record.js';
 import { encodeCompactRevision, metaKeys } from '../../../formats/schema/meta.js';
 import { encodeRevisionKey } from '../../../formats/schema/revision-key.js';
-import { ChangeTable } from '../../../storage/mvcc/change-table.js';
+import { KeyRecord } from '../../../storage/mvcc/key-record.js';
 import { encodeKeyValue } from '../../../storage/mvcc/key-value-encoding.js';
 import type { KeyState, SalvageSource } from '../../open/salvage.js';
 import { copyBuckets } from '../backend.js';
@@ -16,8 +16,9 @@ import { readStoredState, revisionOf, type StoredState } from '../database/store
 import { exists, type KeyVersion, readValue } from '../reconstruction/key-version.js';
 import { Reconstruction } from '../reconstruction/reconstruct.js';
 import { carryOverAccess } from './access.js';
+import { packIndex } from './key-index.js';
 import { Remnants } from './remnants.js';
-import { type Building, encodeHead, type Result } from './result.js';
+import type { Building, Result } from './result.js';
 import { Tally } from './tally.js';
 
 /** Each round sets aside the leaves that the one before found outdated. */
@@ -33,16 +34,21 @@ export function buildReconstructed(building: Building): Result {
   reconstruction.finish(isEndLost || isContradicted);
   const remnants = new Remnants(reconstruction, names);
   const sources = collectRemnants(building, reconstruction.state, remnants, wrongRows);
-  const { tally, served, revisions } = sortKeys(building, remnants);
-  const table = new ChangeTable();
-  const leases = appendKeys(building, served, remnants, table);
+  const { tally, served, revisions, doubtfulDeletions } = sortKeys(building, reconstruction, remnants);
+  const { leases, subs } = appendKeys(building, served, remnants);
   copyBuckets(
     new Map([...reconstruction.state.buckets].filter(([name]) => clusterBuckets.includes(name))),
     backend,
   );
-  markCompacted(building, findHighestRevision(building, reconstruction, revisions), table);
+  const revision = findHighestRevision(building, reconstruction, revisions) + 1;
+  markCompacted(building, revision);
   const doubts = [
     ...describeHoles(reconstruction),
+    ...(doubtfulDeletions > 0 && !isEndLost
+      ? [
+          `The files suggest that ${plural(doubtfulDeletions, 'more key')} no longer existed, but do not prove it.`,
+        ]
+      : []),
     ...carryOverLeases(building, reconstruction, leases),
     ...carryOverAccess(reconstruction, examination.evidence, backend),
   ];
@@ -51,18 +57,32 @@ export function buildReconstructed(building: Building): Result {
   const { index, term } =
     last !== undefined && last.lastIndex > state.index ? last.at(last.length - 1) : state;
   backend.setConsistent({ index, term });
-  return { state: building.openStores(table.pack()), tally, sources, doubts };
+  const packed = packIndex(names, (key) => {
+    const sub = subs[key] ?? -1;
+    if (sub < 0) {
+      return key === 0 ? { record: new KeyRecord(revision, 0, 0, 1), lease: 0 } : undefined;
+    }
+    const { modRevision, createRevision, version, lease } = remnants.find(key);
+    return { record: new KeyRecord(modRevision, sub, Math.min(createRevision, modRevision), version), lease };
+  });
+  return { state: building.openStores(packed), tally, sources, doubts };
 }
 
 /** Counts the keys by their state, and lists those to serve by ascending revision. */
-function sortKeys({ examination, includesGuesses }: Building, remnants: Remnants) {
+function sortKeys(
+  { examination, includesGuesses }: Building,
+  { ledger }: Reconstruction,
+  remnants: Remnants,
+) {
   const { keys } = examination.evidence.names;
   const tally = new Tally();
   const served: number[] = [];
-  const revisions = new Float64Array(keys.values.length);
+  let doubtfulDeletions = 0;
+  const revisions = new Float64Array(keys.count);
   for (let key = 1; key < revisions.length; key += 1) {
     const version = remnants.find(key);
     if (!exists(version)) {
+      doubtfulDeletions += Number(!version.isCertain && ledger.mayHaveWritten(key));
       continue;
     }
     const isGuess = remnants.isGuess(key);
@@ -73,7 +93,7 @@ function sortKeys({ examination, includesGuesses }: Building, remnants: Remnants
     }
   }
   served.sort((one, other) => (revisions[one] ?? 0) - (revisions[other] ?? 0));
-  return { tally, served, revisions };
+  return { tally, served, revisions, doubtfulDeletions };
 }
 
 function judge({ isCertain, value }: KeyVersion): KeyState {
@@ -82,6 +102,9 @@ function judge({ isCertain, value }: KeyVersion): KeyState {
   }
   return isCertain ? 'proven' : 'stale';
 }
+
+const plural = (count: number, one: string, many = `${one}s`): string =>
+  `${count} ${count === 1 ? one : many}`;
 
 function reconstruct({ examination, choice: { base, others } }: Building) {
   const { pages } = base;
@@ -166,7 +189,7 @@ function collectRemnants(
       true,
     );
     if (count > 0 && source !== state) {
-      sources.push({ kind, path, detail: `older values of ${count} keys` });
+      sources.push({ kind, path, detail: `older values of ${plural(count, 'key')}` });
     }
   }
   const count =
@@ -174,7 +197,11 @@ function collectRemnants(
       ? 0
       : remnants.offer(census, listRows(countUp(0, census.rows.length), census), false);
   if (census !== undefined && count > 0) {
-    sources.push({ kind: 'pages', path: census.file.path, detail: `${count} keys in unreachable pages` });
+    sources.push({
+      kind: 'pages',
+      path: census.file.path,
+      detail: `${plural(count, 'key')} in unreachable pages`,
+    });
   }
   return sources;
 }
@@ -185,15 +212,11 @@ function* countUp(first: number, end: number): Generator<number, void> {
   }
 }
 
-/** @param keys by ascending revision @returns the leases of the keys */
-function appendKeys(
-  { examination, backend }: Building,
-  keys: readonly number[],
-  remnants: Remnants,
-  table: ChangeTable,
-): Set<bigint> {
+/** @param keys by ascending revision @returns their leases, and by key the sub-revision that it got, or −1 */
+function appendKeys({ examination, backend }: Building, keys: readonly number[], remnants: Remnants) {
   const { names } = examination.evidence;
   const leases = new Set<bigint>();
+  const subs = new Int32Array(names.keys.count).fill(-1);
   let revision = { main: 0, sub: 0, tombstone: false };
   for (const key of keys) {
     const found = remnants.find(key);
@@ -215,11 +238,11 @@ function appendKeys(
         encodeKeyValue({ ...fields, value: readValue(found) }),
       );
     }
-    table.add(revision, encodeHead(names.keys.at(key), createRevision, version, lease));
+    subs[key] = revision.sub;
     leases.add(lease);
   }
   leases.delete(0n);
-  return leases;
+  return { leases, subs };
 }
 
 /** Clients may have seen any revision that a file shows, even in an unreachable page. */
@@ -234,11 +257,10 @@ function findHighestRevision(
 }
 
 /** Watchers must list the keys again, for the history is gone. An empty change sets the revision, as in a restore. */
-function markCompacted({ backend }: Building, revision: number, table: ChangeTable): void {
-  backend.put('meta', metaKeys.scheduledCompaction, encodeCompactRevision(revision));
-  backend.put('meta', metaKeys.finishedCompaction, encodeCompactRevision(revision));
-  backend.put('key', encodeRevisionKey(revision + 1, 0, false), emptyBytes);
-  table.add({ main: revision + 1, sub: 0, tombstone: false }, emptyBytes);
+function markCompacted({ backend }: Building, revision: number): void {
+  backend.put('meta', metaKeys.scheduledCompaction, encodeCompactRevision(revision - 1));
+  backend.put('meta', metaKeys.finishedCompaction, encodeCompactRevision(revision - 1));
+  backend.put('key', encodeRevisionKey(revision, 0, false), emptyBytes);
 }
 
 function describeHoles({ ledger, skippedEntries }: Reconstruction): string[] {
@@ -247,7 +269,9 @@ function describeHoles({ ledger, skippedEntries }: Reconstruction): string[] {
       ? ['More keys may be lost: no other file names those that only the damaged pages had.']
       : []),
     ...(skippedEntries > 0
-      ? [`${skippedEntries} entries of the log are lost, which may have changed any key, lease or user.`]
+      ? [
+          `The log lacks ${plural(skippedEntries, 'entry', 'entries')}, which may have changed any key, lease or user.`,
+        ]
       : []),
   ];
 }
@@ -271,7 +295,7 @@ function carryOverLeases(
       ? []
       : ['Leases were on damaged pages, so some may be missing.']),
     ...(assumed.length > 0
-      ? [`The records of ${assumed.length} leases with keys are lost. They now last an hour.`]
+      ? [`The TTL of ${plural(assumed.length, 'lease')} with keys is lost, and is now an hour.`]
       : []),
   ];
 }

@@ -1,46 +1,45 @@
 /** Builds the state from a sound base and all entries after it, with its whole history. */
 
 import { Event_EventType } from '../../../../proto/generated/mvccpb.js';
-import { fromBytes } from '../../../formats/schema/byte-string.js';
-import { ChangeTable } from '../../../storage/mvcc/change-table.js';
+import type { PackedIndex } from '../../../storage/mvcc/change-table.js';
+import { KeyRecord } from '../../../storage/mvcc/key-record.js';
 import { Replay } from '../../open/replay.js';
 import { copyBuckets } from '../backend.js';
 import { column } from '../database/change-rows.js';
-import { type Building, encodeHead, type Result } from './result.js';
+import { cellAt, type StoredState } from '../database/stored-state.js';
+import type { Names } from '../names.js';
+import { packIndex } from './key-index.js';
+import type { Building, Result } from './result.js';
 import { Tally } from './tally.js';
 
-export function buildReplayed({ examination, choice, backend, isEndLost, openStores }: Building): Result {
+export async function buildReplayed({
+  examination,
+  choice,
+  backend,
+  isEndLost,
+  openStores,
+}: Building): Promise<Result> {
   const { log, outline, names, progress } = examination.evidence;
   const { file, rows, changes, buckets, index, term } = choice.base.state;
-  const isAlive = new Uint8Array(names.keys.values.length);
-  const table = new ChangeTable();
+  const isAlive = new Uint8Array(names.keys.count);
   for (const row of changes) {
-    const cell = (at: number) => rows.get(row, at);
-    const key = cell(column.key);
-    const version = cell(column.version);
-    const revision = {
-      main: cell(column.main),
-      sub: cell(column.sub),
-      tombstone: version === 0 && key !== 0,
-    };
-    backend.append(revision, { file, offset: cell(column.offset), length: cell(column.length) });
-    table.add(
-      revision,
-      encodeHead(
-        names.keys.at(key),
-        cell(column.createRevision),
-        version,
-        names.leases.at(cell(column.lease)),
-      ),
+    const key = rows.get(row, column.key);
+    isAlive[key] = Number(rows.get(row, column.version) > 0);
+    backend.append(
+      {
+        main: rows.get(row, column.main),
+        sub: rows.get(row, column.sub),
+        tombstone: isAlive[key] === 0 && key !== 0,
+      },
+      { file, offset: rows.get(row, column.offset), length: rows.get(row, column.length) },
     );
-    isAlive[key] = Number(version > 0);
   }
   copyBuckets(buckets, backend);
   backend.setConsistent({ index, term });
-  const state = openStores(table.pack());
+  const state = openStores(indexHistory(choice.base.state, names));
   const stopListening = state.store.onRevision((_, events) => {
     for (const { type, kv } of events) {
-      isAlive[names.keys.idOf(fromBytes(kv.key))] = Number(type === Event_EventType.PUT);
+      isAlive[names.keys.idOf(kv.key)] = Number(type === Event_EventType.PUT);
     }
   });
   const replay = new Replay(state);
@@ -48,6 +47,8 @@ export function buildReplayed({ examination, choice, backend, isEndLost, openSto
   for (const { position, entry } of log?.read(log.entries.countUpTo(index)) ?? []) {
     onProgress(position / (log?.entries.length ?? 1));
     replay.apply(outline.authEntries.get(position) ?? entry);
+    // The watches keep the events, and so the entries' buffers, until they get a turn.
+    await undefined;
   }
   stopListening();
   const tally = new Tally();
@@ -57,4 +58,34 @@ export function buildReplayed({ examination, choice, backend, isEndLost, openSto
     }
   });
   return { state, tally, sources: [], doubts: [] };
+}
+
+function indexHistory(state: StoredState, names: Names): PackedIndex {
+  // The positions of each key's changes, as linked lists.
+  const firsts = new Int32Array(names.keys.count).fill(-1);
+  const nexts = new Int32Array(state.changes.length);
+  for (let position = nexts.length - 1; position >= 0; position -= 1) {
+    const key = cellAt(state, position, column.key);
+    nexts[position] = firsts[key] ?? -1;
+    firsts[key] = position;
+  }
+  return packIndex(names, (key) => {
+    let record: KeyRecord | undefined;
+    let lease = 0;
+    for (let position = firsts[key] ?? -1; position >= 0; position = nexts[position] ?? -1) {
+      const main = cellAt(state, position, column.main);
+      const sub = cellAt(state, position, column.sub);
+      // The empty change of a restore is no deletion.
+      const version = key === 0 ? 1 : cellAt(state, position, column.version);
+      if (record === undefined) {
+        record = new KeyRecord(main, sub, cellAt(state, position, column.createRevision), version);
+      } else if (version > 0) {
+        record.put(main, sub);
+      } else if (record.alive) {
+        record.delete(main, sub);
+      }
+      lease = cellAt(state, position, column.lease);
+    }
+    return record && { record, lease };
+  });
 }

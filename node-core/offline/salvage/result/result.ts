@@ -1,8 +1,5 @@
-import { emptyBytes } from '../../../../proto/wire.js';
-import { type ByteString, toBytes } from '../../../formats/schema/byte-string.js';
 import type { MemberState } from '../../../server/state.js';
 import type { PackedIndex } from '../../../storage/mvcc/change-table.js';
-import { encodeKeyValue } from '../../../storage/mvcc/key-value-encoding.js';
 import type { SalvageSource } from '../../open/salvage.js';
 import type { SalvagedBackend } from '../backend.js';
 import type { Choice } from '../bases.js';
@@ -28,12 +25,3 @@ export interface Result {
   readonly sources: readonly SalvageSource[];
   readonly doubts: readonly string[];
 }
-
-/** Encodes what the index needs of a change. That saves reading all of them again. */
-export const encodeHead = (
-  key: ByteString,
-  createRevision: number,
-  version: number,
-  lease: bigint,
-): Uint8Array =>
-  encodeKeyValue({ key: toBytes(key), createRevision, modRevision: 0, version, value: emptyBytes, lease });
