@@ -17,17 +17,17 @@ const client = `--endpoints=https://127.0.0.1:2379 --cacert=${pki}/ca.crt --cert
 const api = 'apiVersion: kubeadm.k8s.io/v1beta4';
 
 interface Finding {
-  readonly rule: string;
   readonly title: string;
   readonly evidence: string;
   readonly next: string;
   readonly commands: readonly string[];
 }
 
-async function findCause(host: NamespaceHost, title: RegExp): Promise<Finding> {
+/** Runs triage, and returns a function that finds a cause in its findings. */
+async function runTriage(host: NamespaceHost): Promise<(title: RegExp) => Finding> {
   const output = await host.run('etcdscope triage -w json 2>/dev/null || test $? = 2');
   const findings: readonly Finding[] = JSON.parse(output).findings;
-  return findings.find((finding) => title.test(finding.title)) ?? assert.fail(output);
+  return (title) => findings.find((finding) => title.test(finding.title)) ?? assert.fail(output);
 }
 
 /** Does the work of the kubelet. */
@@ -40,7 +40,7 @@ async function startPod(host: NamespaceHost): Promise<Typed> {
 
 /** The last command of a finding starts etcd, which the tests do themselves. */
 const typeCorrection = (host: NamespaceHost, { commands }: Finding) =>
-  host.run(['set -e', ...commands.filter((line) => !/crictl|etcdscope/u.test(line))].join('\n'));
+  host.run(['set -e', ...commands.filter((line) => !/crictl|^mv -n|^etcdscope/u.test(line))].join('\n'));
 
 test('a single master comes back after a lost disk, a new address and a lost certificate', async (t) => {
   if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
@@ -65,27 +65,29 @@ test('a single master comes back after a lost disk, a new address and a lost cer
   await first.kill();
 
   await host.run('umount /var/lib/etcd');
-  await typeCorrection(host, await findCause(host, /disk for \/var\/lib\/etcd is not mounted/u));
-  await host.run('mount -o remount,bind,ro /var/lib/etcd');
-  await findCause(host, /file system of its data is read-only/u);
-  await host.run('mount -o remount,bind,rw /var/lib/etcd');
+  await typeCorrection(host, (await runTriage(host))(/disk for \/var\/lib\/etcd is not mounted/u));
 
-  await host.run(`ip addr del ${host.address}/24 dev eth0 && ip addr add 10.9.0.77/24 dev eth0`);
-  const moved = await findCause(host, /no longer has the address 10\.9\.0\.1$/u);
+  // Without the route, each connection to the old address would wait for its timeout.
+  await host.run(`set -e; mount -o remount,bind,ro /var/lib/etcd
+    ip addr del ${host.address}/24 dev eth0; ip addr add 10.9.0.77/24 dev eth0; ip route add unreachable ${host.address}`);
+  const findOnHost = await runTriage(host);
+  findOnHost(/file system of its data is read-only/u);
+  const moved = findOnHost(/no longer has the address 10\.9\.0\.1$/u);
   const lines = /etcd\.yaml:([\d,]*\d)/u.exec(moved.evidence)?.[1]?.split(',') ?? [];
-  await host.run(
-    `sed -i '${lines.map((line) => `${line}s/${host.address}/10.9.0.77/`).join(';')}' ${manifest}`,
-  );
-  await host.run(`! grep ${host.address} ${manifest} && rm ${pki}/peer.crt`);
-  await typeCorrection(host, await findCause(host, /peer\.crt does not exist/u));
+  await host.run(`set -e; mount -o remount,bind,rw /var/lib/etcd
+    sed -i '${lines.map((line) => `${line}s/${host.address}/10.9.0.77/`).join(';')}' ${manifest}
+    ! grep ${host.address} ${manifest}`);
+
+  await host.run(`echo '[' >>${manifest}`);
+  (await runTriage(host))(/manifest is not valid YAML/u);
+  await host.run(`sed -i '$d' ${manifest}`);
+
+  await host.run(`rm ${pki}/peer.crt && cp ${pki}/peer.key ${pki}/server.key`);
+  const findInFiles = await runTriage(host);
+  await typeCorrection(host, findInFiles(/peer\.crt does not exist/u));
+  await typeCorrection(host, findInFiles(/server\.key is not the key/u));
   assert.ok(new X509Certificate(await readFile(join(host.root, pki, 'peer.crt'))).checkIP('10.9.0.77'));
 
-  await host.run(`cp ${manifest} /etc/good.yaml && echo '[' >>${manifest}`);
-  await findCause(host, /manifest is not valid YAML/u);
-  await host.run(`cp /etc/good.yaml ${manifest}`);
-
-  await host.run(`cp ${pki}/peer.key ${pki}/server.key`);
-  await typeCorrection(host, await findCause(host, /server\.key is not the key/u));
   await startPod(host);
   const update = /etcdscope member update \S+ \S+:2380/u.exec(moved.next)?.[0] ?? '';
   await host.run(`${update.replace('NEW_ADDRESS', '10.9.0.77')} --yes`);
