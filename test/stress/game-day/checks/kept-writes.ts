@@ -12,7 +12,7 @@ const keyAnnouncement = /\bkeys?\b[^.]* (?:is|are|may be) (?:missing|lost)\b/iu;
 export class KeptWrites {
   readonly #writer: Writer;
   readonly #transcript: Transcript;
-  /** The highest revision of the first cluster that each voter has shown. */
+  /** The highest revision of the first cluster that each member has shown. */
   readonly #revisions = new Map<Machine, number>();
   /** The members that have responded since the faults. The program could have known of their data. */
   readonly #reachable = new Set<Machine>();
@@ -28,7 +28,7 @@ export class KeptWrites {
     this.#transcript = transcript;
     writer.listeners.push(async (machine, header) => {
       const [first, second] = writer.ledger.histories;
-      if (second === undefined && first?.first.clusterId === header.cluster_id && !machine.isLearner) {
+      if (second === undefined && first?.first.clusterId === header.cluster_id) {
         this.#revisions.set(machine, Math.max(this.#revisions.get(machine) ?? 0, Number(header.revision)));
         this.#reachable.add(machine);
       }
@@ -58,7 +58,9 @@ export class KeptWrites {
     const text = plan.replaceAll(/\s+/gu, ' ');
     this.#isDestructionAnnounced ||= keyAnnouncement.test(text);
     if (announcement.test(text)) {
-      const survivors = [machine, ...this.#reachable].filter(({ host }) => host.link !== 'gone');
+      const survivors = [machine, ...[...this.#reachable].filter(({ isLearner }) => !isLearner)].filter(
+        ({ host }) => host.link !== 'gone',
+      );
       const revisions = survivors.map((each) => this.#revisions.get(each) ?? 0);
       this.#excusedAbove = Math.max(this.#excusedAbove ?? 0, ...revisions);
       this.#transcript.note(`the plan announces a loss; the survivors had revision ${this.#excusedAbove}`);

@@ -1,5 +1,6 @@
 /** Static pods whose manifests and certificates the real kubeadm writes. */
 
+import { execFileSync } from 'node:child_process';
 import { kubernetesBinary } from '../../../support/kubernetes/api-server.js';
 import type { Host } from '../hosts/host.js';
 import { Kubelet } from '../hosts/kubelet.js';
@@ -23,6 +24,7 @@ exit 1
 /** kubeadm chooses etcd's flags by the tag of the image. ECDSA keys take milliseconds, so nothing has to be cached. */
 function formatConfiguration(host: Host, setup: Setup): string {
   const apiVersion = 'kubeadm.k8s.io/v1beta4';
+  const release = /[\d.]+/u.exec(execFileSync(setup.etcd.etcd, ['--version'], { encoding: 'utf8' }))?.[0];
   const extraArgs = Object.entries(listClusterFlags('https', setup)).map(([name, value]) => ({
     name,
     value,
@@ -39,7 +41,7 @@ function formatConfiguration(host: Host, setup: Setup): string {
       kind: 'ClusterConfiguration',
       kubernetesVersion: 'v1.34.3',
       encryptionAlgorithm: 'ECDSA-P256',
-      etcd: { local: { imageTag: `${setup.etcd.version}.0-0`, extraArgs } },
+      etcd: { local: { imageTag: `${release}-0`, extraArgs } },
     },
   ]
     .map((document) => JSON.stringify(document, undefined, 1))
