@@ -16,6 +16,9 @@ const refusals: Readonly<Partial<Record<DataState, Pick<StartCause, 'id' | 'titl
   unlisted: { id: 'removed-member', title: 'it was removed from the cluster' },
 };
 
+/** These follow from a start on the directory below the mount point, and end with the mount. */
+const ofBareMountPoint = ['wrong-owner', 'member-list', 'initial-cluster', 'peers-unreachable'];
+
 const isRefusal = ({ id }: StartCause): boolean => Object.values(refusals).some((each) => each.id === id);
 
 /**
@@ -42,7 +45,7 @@ export function selectCauses(
   );
   // The directory is then not the member's, and says nothing about its data.
   if (corrections.some(({ id }) => id === 'unmounted-directory')) {
-    return corrections;
+    return corrections.filter(({ id }) => !ofBareMountPoint.includes(id));
   }
   const refusal = membership.known ? refusals[data] : undefined;
   if (refusal !== undefined) {

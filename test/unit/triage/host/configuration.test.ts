@@ -178,6 +178,16 @@ test('an empty directory is a cause when fstab or a unit should have mounted it'
   );
 });
 
+test('a disk that is not mounted is a cause also when the WAL is on another one', async (t) => {
+  const host = await createMaster(t, {
+    [manifest]: formatManifest('--wal-dir=/etc/kubernetes/pki/etcd/wal'),
+    [`${pki}/wal/0000000000000000-0000000000000000.wal`]: '',
+    '/etc/fstab': '/dev/b /var/lib/etcd xfs nofail\n',
+  });
+  await rm(`${host.root}/var/lib/etcd/member`, { recursive: true });
+  assert.match(await findCause(host, 'unmounted-directory'), /\/var\/lib\/etcd has no database/u);
+});
+
 test('a manifest that is broken, empty or there twice is a cause', async (t) => {
   assert.match(
     await findCause(await createMaster(t, { [manifest]: 'spec:\n  a: b\n\tc: d\n' }), 'invalid-manifest'),

@@ -1,6 +1,7 @@
 /** Finds data that is not mounted, or mounted read-only: on the host, or into the pod. */
 
 import { shellWord } from '../../../../../../node-core/ports/shell-word.js';
+import { errorCode } from '../../../../../base/files/error-code.js';
 import { maskUrls } from '../../../../../base/text/mask-secrets.js';
 import { hostCommand } from '../../../../etcd/typed-command.js';
 import type { Member } from '../member.js';
@@ -20,7 +21,7 @@ export async function checkMounts(member: Member): Promise<readonly Result[]> {
   const mounts = await listMounts(member);
   const absent = await findAbsentMounts(member, directories, mounts);
   return [
-    ...(absent.length > 0 ? reportAbsent(member, absent) : findReadOnly(directories, mounts)),
+    ...(absent.length > 0 ? await reportAbsent(member, absent) : findReadOnly(directories, mounts)),
     ...checkVolumes(member),
   ];
 }
@@ -46,21 +47,36 @@ async function findAbsentMounts(
   return [...absent].toSorted(([one], [other]) => one.length - other.length).map(([, planned]) => planned);
 }
 
-function reportAbsent({ hasWal, view, etcd }: Member, absent: readonly PlannedMount[]): readonly Result[] {
+/** A WAL on a disk of its own is still there when the disk of the database is not. */
+async function describeLack({ hasWal, host, etcd }: Member): Promise<string | undefined> {
+  if (hasWal === false) {
+    return `${etcd.walDirectory ?? etcd.dataDirectory} has no WAL`;
+  }
+  const names = await host
+    .list(etcd.dataDirectory ?? '')
+    .catch((error: unknown) => (errorCode(error) === 'ENOENT' ? [] : undefined));
+  return names?.some((name) => name === 'member') === false
+    ? `${etcd.dataDirectory} has no database`
+    : undefined;
+}
+
+async function reportAbsent(member: Member, absent: readonly PlannedMount[]): Promise<readonly Result[]> {
+  const { view, etcd } = member;
+  const lack = await describeLack(member);
   const evidence = absent
     .map(
       ({ place, device, point }) =>
         `${place} mounts ${maskUrls(device)} on ${point}, which is no mount point`,
     )
     .join('; ');
-  if (hasWal !== false || !view.hasAllFiles) {
+  if (lack === undefined || !view.hasAllFiles) {
     // The line may be obsolete, or etcd has begun a new member on the disk below.
     return [`whether ${etcd.dataDirectory} has the member's own data: ${evidence}`];
   }
   return [
     hostCause('unmounted-directory', {
       title: `the disk for ${absent[0]?.point} is not mounted`,
-      evidence: `${evidence}; ${etcd.dataDirectory} has no WAL`,
+      evidence: `${evidence}; ${lack}`,
       next: 'mount it; do not start etcd on the empty directory, and do not restore into it',
       commands: absent.map(({ point, unit }) =>
         unit === undefined
