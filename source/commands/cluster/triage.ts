@@ -4,25 +4,21 @@ import { auditPath } from '../../actions/plans/audit-file.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import { findLostOutput } from '../../process-io.js';
 import { collectEvidenceRepeatedly } from '../../triage/collect/collect-repeatedly.js';
 import { compareData } from '../../triage/collect/compare-data.js';
 import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/etcd/evidence.js';
-import type { Finding } from '../../triage/etcd/finding.js';
 import { judgeCluster, triageExitCode, worstSeverity } from '../../triage/etcd/judge.js';
 import { findRespondingMembers, memberLabel } from '../../triage/etcd/responding-members.js';
 import { comparisonCost } from '../../triage/etcd/rules/data.js';
-import { commandText, etcdscopeCommand, noCommandFlags } from '../../triage/etcd/typed-command.js';
+import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { LocalEvidence } from '../../triage/host/local-evidence.js';
 import type { ReportSubject } from '../../triage/report/report.js';
 import type { ReportFiles } from '../../triage/report/save-report.js';
-import { exitCodes } from '../../triage/severity.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
-import { openHost } from '../shared/host-knowledge.js';
 import { describeFindings } from '../shared/output/findings.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -103,25 +99,8 @@ async function runTriage(invocation: Invocation): Promise<number> {
     }
     const reason = explainError(error);
     await write(io.stderr, `etcdscope: could not check the cluster: ${reason}\n`);
-    const isUndiscovered = error instanceof ConnectionError && error.fault === 'no-etcd';
-    return isUndiscovered ? showSetupFindings(invocation) : uncheckedExitCode;
-  }
-}
-
-async function findSetupFindings(io: CommandIo): Promise<readonly Finding[]> {
-  return (await import('./setup-findings.js')).findSetupFindings(openHost(io), io.now());
-}
-
-async function showSetupFindings(invocation: Invocation): Promise<number> {
-  const startedMs = invocation.io.now();
-  const findings = await findSetupFindings(invocation.io);
-  if (findings.length === 0) {
     return uncheckedExitCode;
   }
-  const durationMs = invocation.io.now() - startedMs;
-  const view = { verdict: 'critical', durationMs, commandFlags: noCommandFlags } as const;
-  await createPrinter(invocation).print(describeFindings(findings, view, invocation));
-  return exitCodes.critical;
 }
 
 /** Loads the code of the report only when one is asked for. */
@@ -142,9 +121,7 @@ async function showTriage(
   const dataCheck = flags.has('data') ? await checkData(client, probed, flags.has('yes'), io) : undefined;
   const recalled = readHost === undefined ? probed : await recallCluster(client, probed, { flags, io });
   const evidence = { ...recalled, dataCheck };
-  // The API server's flags still lead to a member whose own manifest cannot be parsed.
-  const mayHideMember = target.source === 'API server' && findRespondingMembers(evidence).length === 0;
-  const findings = [...(mayHideMember ? await findSetupFindings(io) : []), ...judgeCluster(evidence)];
+  const findings = judgeCluster(evidence);
   const view = { verdict: worstSeverity(findings), durationMs: evidence.durationMs, commandFlags };
   await createPrinter(invocation).print({
     ...describeFindings(findings, view, invocation),

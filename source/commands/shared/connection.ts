@@ -166,7 +166,8 @@ function resolveInvocation({ flags, io, isDiagnosis }: Invocation): Promise<Reso
     readContexts: () => readContexts(contextsPath(io.env, userHome())),
     probeLoopback,
     acceptsConnections,
-    hasStartFault: isDiagnosis === true ? (etcd) => hasStartFault(etcd, io) : undefined,
+    hasStartFault:
+      isDiagnosis === true ? (etcd, isListening) => hasStartFault(etcd, isListening, io) : undefined,
   });
 }
 

@@ -7,6 +7,7 @@ import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import type { ProbeResult } from '../../triage/etcd/evidence.js';
+import { isOfCertificate } from '../../triage/etcd/start/cause.js';
 import { readDisks } from '../../triage/host/data-disk.js';
 import { waitAtMost } from '../../triage/host/wait-at-most.js';
 import type { CommandIo } from './command.js';
@@ -51,11 +52,17 @@ export function addHostKnowledge(
   };
 }
 
-export async function hasStartFault(etcd: HostEtcd | undefined, io: HostIo): Promise<boolean> {
+/** A member that listens has started, and only its certificates can keep every client out. */
+export async function hasStartFault(
+  etcd: HostEtcd | undefined,
+  isListening: boolean,
+  io: HostIo,
+): Promise<boolean> {
   const { examineConfiguration } = await import(
     '../../triage/host/start/configuration/examine-configuration.js'
   );
-  return (await examineConfiguration(openHost(io), etcd, { nowMs: io.now() })).causes.length > 0;
+  const { causes } = await examineConfiguration(openHost(io), etcd, { nowMs: io.now() });
+  return causes.some((cause) => !isListening || isOfCertificate(cause));
 }
 
 export const openHost = ({ env }: HostIo) => machineHostFiles(env['ETCDSCOPE_ROOT'] || '/');

@@ -1,8 +1,7 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 
 /** The reason that a file of a connection cannot be used. Discovery decides by it what to try next. */
-export type ConnectionFault =
-  'missing' | 'forbidden' | 'expired' | 'not-yet-valid' | 'mismatch' | 'no-etcd' | 'other';
+export type ConnectionFault = 'missing' | 'forbidden' | 'expired' | 'not-yet-valid' | 'mismatch' | 'other';
 
 /** A flag, variable or file of the connection cannot be used; `message` says which, why, and what to do instead. */
 export class ConnectionError extends ExpectedError {

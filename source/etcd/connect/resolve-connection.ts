@@ -39,7 +39,9 @@ export interface ResolveInputs {
    * Given by commands that diagnose: returns true if this host's files show why etcd does not start. The same fault
    * may leave no certificate or address to connect with, and is then no reason to refuse the command.
    */
-  readonly hasStartFault?: ((etcd: HostEtcd | undefined) => Promise<boolean>) | undefined;
+  readonly hasStartFault?:
+    | ((etcd: HostEtcd | undefined, isListening: boolean) => Promise<boolean>)
+    | undefined;
 }
 
 /** The facts in this host's files about its etcd. */
@@ -178,12 +180,12 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   }
   const wantsTls = isGiven('cacert', 'cert', 'insecure-skip-tls-verify', 'tls-server-name');
   const state = await inputs.probeLoopback();
-  const unusable = state === 'silence' ? await resolveUnusable(discovery, inputs) : undefined;
+  const unusable = state === 'plain' || wantsTls ? undefined : await resolveUnusable(discovery, inputs);
   if (unusable !== undefined) {
     return { ...found, ownMember: discovery.etcd, ...unusable };
   }
   if (state !== (wantsTls ? 'tls' : 'plain')) {
-    throw new ConnectionError(describeNothingFound(discovery, describeLoopbackProblem(state)), 'no-etcd');
+    throw new ConnectionError(describeNothingFound(discovery, describeLoopbackProblem(state)));
   }
   const endpoint = `${wantsTls ? 'https' : 'http'}://${loopback}`;
   const ground: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };
@@ -191,18 +193,14 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   return { ...found, ground, source: 'loopback', notes, otherMembers: [] };
 }
 
-/** Returns the endpoint of a member that is down, and whose files give no connection, without certificates. */
+/** Returns the endpoint of a member that does not serve, and whose files give no connection, without certificates. */
 async function resolveUnusable(
   discovery: Discovery,
   { acceptsConnections, hasStartFault }: ResolveInputs,
 ): Promise<Pick<Resolved, 'ground' | 'source' | 'notes'> | undefined> {
   const source = discovery.attempts.find(({ isThere }) => isThere)?.source;
   const endpoint = discovery.etcd?.clientUrls[0] ?? `https://${loopback}`;
-  if (
-    source === undefined ||
-    (await acceptsConnections(endpoint)) ||
-    !(await hasStartFault?.(discovery.etcd))
-  ) {
+  if (source === undefined || !(await hasStartFault?.(discovery.etcd, await acceptsConnections(endpoint)))) {
     return undefined;
   }
   const notes = [

@@ -118,7 +118,9 @@ export function worstSeverity(findings: readonly Finding[]): Severity {
  * looks the same. A cause on this host makes it 2.
  */
 export function triageExitCode(evidence: ClusterEvidence, findings: readonly Finding[]): TriageExitCode {
-  const isKnown =
-    findRespondingMembers(evidence).length > 0 || findings.some(({ cause }) => cause !== undefined);
+  const isCause = ({ cause, rule, severity }: Finding): boolean =>
+    cause !== undefined ||
+    (evidence.start !== undefined && rule === 'certificates' && severity === 'critical');
+  const isKnown = findRespondingMembers(evidence).length > 0 || findings.some(isCause);
   return exitCodes[isKnown ? worstSeverity(findings) : 'unknown'];
 }

@@ -8,7 +8,7 @@ import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.
 import { commandsOf, findMemberOnHost } from '../host.js';
 import { type DownMember, findDownMember, isAlone, isDamaged, listStartCommands } from '../host-member.js';
 import { memberLabel } from '../responding-members.js';
-import { needsOtherData, type StartCause, type StartEvidence } from '../start/cause.js';
+import { isOfCertificate, needsOtherData, type StartCause, type StartEvidence } from '../start/cause.js';
 import { etcdscopeCommand } from '../typed-command.js';
 import {
   type Advice,
@@ -21,6 +21,7 @@ import {
 } from './host-member.js';
 import { hasQuorum } from './quorum.js';
 import { replacementCommand } from './repair-commands.js';
+import { hasBadDates } from './silent-members.js';
 
 export function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict[] {
   const { start } = evidence;
@@ -66,29 +67,37 @@ export function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict[]
 }
 
 /**
- * Reports faults of the configuration where there is no member to start: it responds without a leader, or the fault
- * hides it from this host's files.
+ * Reports faults of the configuration where there is no member to start: it responds without a leader, its
+ * certificates keep clients out, or the fault hides it from this host's files.
  */
 function judgeConfiguration(evidence: ClusterEvidence, { causes }: StartEvidence): readonly Verdict[] {
   const member = findMemberOnHost(evidence);
-  const isLeaderless = member?.status.known === true && member.status.value.leader === undefined;
-  if (!isLeaderless && evidence.host?.etcd !== undefined) {
-    return [];
+  const report = (failure: string, found: readonly StartCause[], then: string): readonly Verdict[] =>
+    found
+      .flatMap((cause) => (cause.concerns === 'configuration' ? [cause] : []))
+      .map(({ id, title, evidence, next, commands = [] }) => ({
+        severity: 'critical',
+        subject: member === undefined ? wholeCluster : memberLabel(member),
+        cause: id,
+        title: `${failure}: ${title}`,
+        why: 'it serves no write and no linearizable read',
+        evidence,
+        next: `${next}. Then ${then}`,
+        commands,
+      }));
+  if (evidence.host?.etcd === undefined) {
+    return report('etcd does not start', causes, 'run etcdscope triage again');
   }
-  const name = isLeaderless ? memberLabel(member) : 'etcd';
-  const then = isLeaderless ? `restart etcd: ${commandsOf(evidence).restart}` : 'run etcdscope triage again';
-  return causes
-    .flatMap((cause) => (cause.concerns === 'configuration' ? [cause] : []))
-    .map(({ id, title, evidence, next, commands = [] }) => ({
-      severity: 'critical',
-      subject: isLeaderless ? name : wholeCluster,
-      cause: id,
-      title: `${name} ${isLeaderless ? 'has no leader' : 'does not start'}: ${title}`,
-      why: 'it serves no write and no linearizable read',
-      evidence,
-      next: `${next}. Then ${then}`,
-      commands,
-    }));
+  const restart = `restart etcd: ${commandsOf(evidence).restart}`;
+  if (member?.status.known === true) {
+    return member.status.value.leader === undefined
+      ? report(`${memberLabel(member)} has no leader`, causes, restart)
+      : [];
+  }
+  // The findings about certificates report an expiry, and renew all that have expired together.
+  return member?.status.why.reason === 'tls' && !hasBadDates(member, evidence.probedAtMs)
+    ? report(`${memberLabel(member)} does not serve`, causes.filter(isOfCertificate), restart)
+    : [];
 }
 
 function describeFailure({ isRunning }: DownMember, { concerns }: StartCause): string {

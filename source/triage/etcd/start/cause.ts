@@ -58,3 +58,6 @@ export interface StartEvidence extends Examination {
 /** True if the remedy is other data for the member. */
 export const needsOtherData = ({ concerns }: StartCause): boolean =>
   concerns === 'data' || concerns === 'membership';
+
+export const isOfCertificate = ({ id }: StartCause): boolean =>
+  id.startsWith('certificate-') || id === 'key-mismatch';

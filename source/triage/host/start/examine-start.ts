@@ -5,7 +5,13 @@ import { join } from 'node:path';
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { ExaminationTask, ExaminedStart } from '../../collect/host-report.js';
-import { type Examination, type LastRun, needsOtherData, type StartCause } from '../../etcd/start/cause.js';
+import {
+  type Examination,
+  isOfCertificate,
+  type LastRun,
+  needsOtherData,
+  type StartCause,
+} from '../../etcd/start/cause.js';
 import { examineLogs } from '../logs/examine-logs.js';
 import { waitAtMost } from '../wait-at-most.js';
 import { examineConfiguration } from './configuration/examine-configuration.js';
@@ -86,9 +92,6 @@ function noteUnconfirmed(line: StartCause): StartCause {
       }
     : line;
 }
-
-const isOfCertificate = ({ id }: StartCause): boolean =>
-  id.startsWith('certificate-') || id === 'key-mismatch';
 
 /** etcd's messages do not tell all damages apart, nor all bad certificates. A panic over a damaged page may have any text. */
 const mayExplain = (cause: StartCause, line: StartCause): boolean =>
