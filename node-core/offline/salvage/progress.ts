@@ -1,5 +1,5 @@
 /** Each step takes this share of what is left, because it is not known beforehand how many a salvage needs. */
-const stepShare = 0.35;
+const stepShare = 0.25;
 
 /** Joins the progress of steps into one that never goes back. */
 export class Progress {
@@ -15,6 +15,12 @@ export class Progress {
     const start = this.#done;
     const length = (1 - start) * stepShare;
     this.#done += length;
-    return (share) => this.#onProgress(start + length * share);
+    let told = -1;
+    return (share) => {
+      if (share >= told + 0.01) {
+        told = share;
+        this.#onProgress(start + length * share);
+      }
+    };
   }
 }

@@ -33,13 +33,13 @@ export const column = {
   lease: 8,
 } as const;
 
-/** `zeroed`: sound, but a value has zeros that begin exactly with a sector. */
+/** `zeroed`: sound, but a value has zeros as a lost sector leaves them. */
 export const leafState = { other: 0, sound: 1, zeroed: 2, damaged: 3 } as const;
 
 const kubernetesPrefix = 0x0073_386b;
 
 export class ChangeRows extends NumberTable {
-  /** Values with a sector of zeros that begin elsewhere. They show that the application stores such values. */
+  /** Values with many zeros where no lost sector would leave them. They show that the application stores such values. */
   zeroFilledValues = 0;
   /** The rows that make a leaf `zeroed`. */
   readonly zeroedRows = new Set<number>();
@@ -177,11 +177,15 @@ export class ChangeRows extends NumberTable {
         this.#noteZeros(at > start && bytes[at - 1] === 0, end - at);
       }
     }
+    // The end of a torn page can be what followed the entries of an older one.
+    if (!hasZeros && end - start > 4 && readUint32(bytes, end - 4) === 0 && isText(bytes, start)) {
+      this.#noteZeros(firstSector >= end || !isZero(bytes, end, bytes.length), sectorBytes);
+    }
     return readUint32(bytes, start) !== kubernetesPrefix || this.#isEnvelopeWhole(start + 4, end);
   }
 
-  #noteZeros(beginsEarlier: boolean, restBytes: number): void {
-    if (beginsEarlier) {
+  #noteZeros(isExplained: boolean, restBytes: number): void {
+    if (isExplained) {
       this.zeroFilledValues += Number(restBytes >= sectorBytes);
     } else if (restBytes >= zerosMin) {
       this.zeroedRows.add(this.length - 1);
@@ -207,6 +211,9 @@ const envelopeTags = [0x0a, 0x12];
 const envelopeEnd = 0x0022_001a;
 /** Fewer zeros at the end of a value are usual in binary numbers. */
 const zerosMin = 16;
+
+const isText = (bytes: Uint8Array, start: number): boolean =>
+  bytes.subarray(start, start + 4).every((byte) => byte >= 0x20 && byte < 0x7f);
 
 const zeros = Buffer.alloc(65_536);
 

@@ -14,6 +14,9 @@ import { absentVersion, exists, type KeyVersion, readValue } from './key-version
 import type { Ledger } from './ledger.js';
 import { both, type Verdict, yes } from './rules.js';
 
+/** The revision of a store's first write. */
+const firstWrite = 2;
+
 /** Returns the revision at which a client has read the key, if it compares as Kubernetes does. Otherwise 0. */
 export const findReadRevision = ({ target, result, rangeEnd, modRevision = 0 }: Compare): number =>
   target === CompareTarget.MOD && result === CompareResult.EQUAL && rangeEnd.length === 0 ? modRevision : 0;
@@ -33,7 +36,10 @@ function compareKey(compare: Compare, version: KeyVersion, names: Names): Verdic
   const readRevision = findReadRevision(compare);
   if (!isCertain && readRevision > 0) {
     // The client has seen that revision. It lost a race only if another write was based on the same.
-    return { holds: readRevision >= version.lowestRevision + Number(!exists(version)), isCertain };
+    return {
+      holds: readRevision >= Math.max(firstWrite, version.lowestRevision + Number(!exists(version))),
+      isCertain,
+    };
   }
   if (compare.target === CompareTarget.VALUE && !exists(version)) {
     return { holds: false, isCertain };

@@ -1,5 +1,7 @@
 /** Follows the whole log over a stored state. That checks the state, fills its holes, and adds the later writes. */
 
+import type { Entry } from '../../../../proto/generated/raftpb.js';
+import { decodeProposal } from '../../../server/proposals/proposal-codec.js';
 import type { MemberState } from '../../../server/state.js';
 import { column } from '../database/change-rows.js';
 import type { SmallBuckets } from '../database/small-buckets.js';
@@ -7,7 +9,7 @@ import { cellAt, revisionOf, type StoredState } from '../database/stored-state.j
 import type { LoggedEntry, MemberLog } from '../log/member-log.js';
 import type { LogOutline } from '../log/outline.js';
 import { decodeRequest } from '../log/requests.js';
-import type { Names } from '../names.js';
+import { fingerprint, type Names } from '../names.js';
 import type { Progress } from '../progress.js';
 import { type Anchor, findAnchors, fingerprintAt, type Run } from './anchors.js';
 import { Interpreter, type Witness } from './interpreter.js';
@@ -99,7 +101,9 @@ export class Reconstruction {
       wrongRows,
       doubtedRows: [...wrongRows, ...replaced, ...neighbours, ...withoutLease],
       isContradicted:
-        wrongRows.length + ledger.contradictions.length + withoutLease.length > 0 || hasWrongLeases,
+        wrongRows.length + ledger.contradictions.length + withoutLease.length > 0 ||
+        hasWrongLeases ||
+        (isEndWhole && this.#hasLostItsEnd()),
       predatesLog: this.#predatesLog,
     };
   }
@@ -152,11 +156,7 @@ export class Reconstruction {
     if (!isBeginning) {
       this.#skipEntries();
     }
-    const changes = [...outline.authEntries.keys(), ...outline.alarmEntries.keys()];
-    const lastChange = changes.reduce(
-      (last, position) => (position < run.to ? Math.max(last, position) : last),
-      -1,
-    );
+    const lastChange = this.#findLastRuleChange(run);
     this.leases.trustsStored = run.isLast && !isBeginning;
     const confirmed: Anchor[] = [];
     let next = 0;
@@ -179,6 +179,38 @@ export class Reconstruction {
     const from = isBeginning ? 0 : confirmed[0]?.change;
     const to = run.isLast ? this.state.changes.length : confirmed.at(-1)?.change;
     return from === undefined || to === undefined ? [] : this.#listUnexplained(from, to, run);
+  }
+
+  /** While authentication is off, users and roles decide nothing. */
+  #findLastRuleChange({ to }: Run): number {
+    const { authEntries, alarmEntries } = this.#evidence.outline;
+    const counts = ({ data }: Entry) =>
+      this.rules.state.auth.isEnabled || decodeProposal(data).kind === 'authDisable';
+    return [...[...authEntries].filter(([, entry]) => counts(entry)), ...alarmEntries].reduce(
+      (last, [position]) => (position < to ? Math.max(last, position) : last),
+      -1,
+    );
+  }
+
+  /** Returns true if an unreachable page has a later revision than the tree, from an entry that the tree should have. */
+  #hasLostItsEnd(): boolean {
+    const { rows } = this.state;
+    const { firstPuts, secondPuts, inheritingKeys } = this.#evidence.outline;
+    const revision = revisionOf(this.state);
+    for (let row = 0; this.#storedEnd > 0 && row < rows.length; row += 1) {
+      const key = rows.get(row, column.key);
+      if (
+        rows.get(row, column.main) > revision &&
+        rows.get(row, column.version) > 0 &&
+        !inheritingKeys.has(key)
+      ) {
+        const print = fingerprint(key, rows.get(row, column.checksum), rows.get(row, column.lease));
+        if ((firstPuts.get(print) ?? this.#storedEnd) < this.#storedEnd && !secondPuts.has(print)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** @returns the anchor, unless the entry has not made its put */

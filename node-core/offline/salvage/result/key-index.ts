@@ -13,10 +13,14 @@ export interface IndexedKey {
 export function packIndex(
   { keys, leases }: Names,
   find: (key: number) => IndexedKey | undefined,
+  onProgress: (share: number) => void,
 ): PackedIndex {
   const packer = new ChunkPacker();
   let newestRevision = 0;
+  let done = 0;
   for (const key of keys.sort()) {
+    done += 1;
+    onProgress(done / keys.count);
     const found = find(key);
     if (found !== undefined) {
       const { view, start, length } = keys.locate(key);

@@ -57,14 +57,21 @@ export function buildReconstructed(building: Building): Result {
   const { index, term } =
     last !== undefined && last.lastIndex > state.index ? last.at(last.length - 1) : state;
   backend.setConsistent({ index, term });
-  const packed = packIndex(names, (key) => {
-    const sub = subs[key] ?? -1;
-    if (sub < 0) {
-      return key === 0 ? { record: new KeyRecord(revision, 0, 0, 1), lease: 0 } : undefined;
-    }
-    const { modRevision, createRevision, version, lease } = remnants.find(key);
-    return { record: new KeyRecord(modRevision, sub, Math.min(createRevision, modRevision), version), lease };
-  });
+  const packed = packIndex(
+    names,
+    (key) => {
+      const sub = subs[key] ?? -1;
+      if (sub < 0) {
+        return key === 0 ? { record: new KeyRecord(revision, 0, 0, 1), lease: 0 } : undefined;
+      }
+      const { modRevision, createRevision, version, lease } = remnants.find(key);
+      return {
+        record: new KeyRecord(modRevision, sub, Math.min(createRevision, modRevision), version),
+        lease,
+      };
+    },
+    examination.evidence.progress.begin(),
+  );
   return { state: building.openStores(packed), tally, sources, doubts };
 }
 
@@ -76,10 +83,13 @@ function sortKeys(
 ) {
   const { keys } = examination.evidence.names;
   const tally = new Tally();
-  const served: number[] = [];
+  const onProgress = examination.evidence.progress.begin();
+  const served = new Uint32Array(keys.count);
+  let count = 0;
   let doubtfulDeletions = 0;
   const revisions = new Float64Array(keys.count);
   for (let key = 1; key < revisions.length; key += 1) {
+    onProgress(key / revisions.length);
     const version = remnants.find(key);
     if (!exists(version)) {
       doubtfulDeletions += Number(!version.isCertain && ledger.mayHaveWritten(key));
@@ -89,11 +99,12 @@ function sortKeys(
     tally.add(keys.at(key), isGuess ? 'guessed' : judge(version));
     revisions[key] = version.modRevision;
     if (version.value !== undefined && (!isGuess || includesGuesses)) {
-      served.push(key);
+      served[count] = key;
+      count += 1;
     }
   }
-  served.sort((one, other) => (revisions[one] ?? 0) - (revisions[other] ?? 0));
-  return { tally, served, revisions, doubtfulDeletions };
+  served.subarray(0, count).sort((one, other) => (revisions[one] ?? 0) - (revisions[other] ?? 0));
+  return { tally, served: served.subarray(0, count), revisions, doubtfulDeletions };
 }
 
 function judge({ isCertain, value }: KeyVersion): KeyState {
@@ -111,8 +122,7 @@ function reconstruct({ examination, choice: { base, others } }: Building) {
   const audit = base === examination.bases[0] ? examination.audit : undefined;
   const isDamaged = base.state.damage.length > 0 || audit?.isContradicted === true;
   const doubtsEnd =
-    isDamaged &&
-    (examination.evidence.log !== undefined || findNewestPut(base.state) > revisionOf(base.state));
+    isDamaged && ((audit?.anchors ?? 0) > 0 || findNewestPut(base.state) > revisionOf(base.state));
   let doubtedRows = audit?.doubtedRows ?? [];
   let wrongRows = audit?.wrongRows ?? [];
   for (let round = 1; ; round += 1) {
@@ -128,7 +138,7 @@ function reconstruct({ examination, choice: { base, others } }: Building) {
     const found = reconstruction.audit();
     const isContradicted = found.doubtedRows.length > 0;
     if (!isContradicted || round === roundsMax) {
-      return { reconstruction, wrongRows: new Set(wrongRows), isContradicted };
+      return { reconstruction, wrongRows, isContradicted };
     }
     doubtedRows = [...doubtedRows, ...found.doubtedRows];
     wrongRows = [...wrongRows, ...found.wrongRows];
@@ -146,8 +156,10 @@ function findNewestPut({ rows }: Pick<StoredState, 'rows'>): number {
 
 /** The last leaf changes most often. In a damaged file it may be an older one, and only the log would show that. */
 function doubtEnd(state: StoredState): StoredState {
-  const end = state.changes.length;
-  return state.holes.at(-1) === end ? state : { ...state, holes: [...state.holes, end] };
+  const { changes, rows, holes } = state;
+  // No parent vouches for the root. An older page in its place hides most of the tree, on both sides.
+  const start = 2 * changes.length < rows.length && holes.every((hole) => hole === changes.length) ? [0] : [];
+  return { ...state, holes: [...new Set([...start, ...holes, changes.length])] };
 }
 
 /** Adds to each damaged bucket the entries that another state has. It still counts as damaged. */
@@ -171,31 +183,32 @@ function collectRemnants(
   { examination: { census }, choice }: Building,
   state: StoredState,
   remnants: Remnants,
-  wrongRows: ReadonlySet<number>,
+  wrongRows: readonly number[],
 ): SalvageSource[] {
-  const listRows = function* (rows: Iterable<number>, { rows: table }: Pick<StoredState, 'rows'>) {
-    for (const row of rows) {
-      if (table !== census?.rows || !wrongRows.has(row)) {
-        yield row;
-      }
-    }
-  };
+  // The rows of the member's database that must not be offered: those that are in use, and those that are wrong.
+  const isTaken = new Uint8Array(census?.rows.length ?? 0);
+  for (const row of state.rows === census?.rows ? state.changes : []) {
+    isTaken[row] = 1;
+  }
+  for (const row of wrongRows) {
+    isTaken[row] = 1;
+  }
   const sources: SalvageSource[] = [];
   for (const { state: source, kind, path } of [{ ...choice.base, state }, ...choice.others]) {
-    const inLeaves = source.doubtedLeaves.flatMap(({ first, end }) => [...countUp(first, end)]);
-    const count = remnants.offer(
-      source,
-      listRows(source === state ? inLeaves : [...source.changes, ...inLeaves], source),
-      true,
+    const isFree = (row: number) => source.rows !== census?.rows || isTaken[row] === 0;
+    const inLeaves = source.doubtedLeaves.flatMap(({ first, end }) =>
+      Array.from({ length: end - first }, (_, at) => first + at),
     );
+    const inTree = source === state ? [] : source.changes.filter(isFree);
+    const count = remnants.offer(source, [...inTree, ...inLeaves.filter(isFree)], true);
     if (count > 0 && source !== state) {
       sources.push({ kind, path, detail: `older values of ${plural(count, 'key')}` });
     }
   }
-  const count =
-    census === undefined
-      ? 0
-      : remnants.offer(census, listRows(countUp(0, census.rows.length), census), false);
+  const unreachable = new Uint32Array(isTaken.length)
+    .map((_, row) => row)
+    .filter((row) => isTaken[row] === 0);
+  const count = census === undefined ? 0 : remnants.offer(census, unreachable, false);
   if (census !== undefined && count > 0) {
     sources.push({
       kind: 'pages',
@@ -206,14 +219,8 @@ function collectRemnants(
   return sources;
 }
 
-function* countUp(first: number, end: number): Generator<number, void> {
-  for (let number = first; number < end; number += 1) {
-    yield number;
-  }
-}
-
 /** @param keys by ascending revision @returns their leases, and by key the sub-revision that it got, or −1 */
-function appendKeys({ examination, backend }: Building, keys: readonly number[], remnants: Remnants) {
+function appendKeys({ examination, backend }: Building, keys: Uint32Array, remnants: Remnants) {
   const { names } = examination.evidence;
   const leases = new Set<bigint>();
   const subs = new Int32Array(names.keys.count).fill(-1);

@@ -36,7 +36,7 @@ export async function buildReplayed({
   }
   copyBuckets(buckets, backend);
   backend.setConsistent({ index, term });
-  const state = openStores(indexHistory(choice.base.state, names));
+  const state = openStores(indexHistory(choice.base.state, names, progress.begin()));
   const stopListening = state.store.onRevision((_, events) => {
     for (const { type, kv } of events) {
       isAlive[names.keys.idOf(kv.key)] = Number(type === Event_EventType.PUT);
@@ -60,7 +60,7 @@ export async function buildReplayed({
   return { state, tally, sources: [], doubts: [] };
 }
 
-function indexHistory(state: StoredState, names: Names): PackedIndex {
+function indexHistory(state: StoredState, names: Names, onProgress: (share: number) => void): PackedIndex {
   // The positions of each key's changes, as linked lists.
   const firsts = new Int32Array(names.keys.count).fill(-1);
   const nexts = new Int32Array(state.changes.length);
@@ -69,23 +69,27 @@ function indexHistory(state: StoredState, names: Names): PackedIndex {
     nexts[position] = firsts[key] ?? -1;
     firsts[key] = position;
   }
-  return packIndex(names, (key) => {
-    let record: KeyRecord | undefined;
-    let lease = 0;
-    for (let position = firsts[key] ?? -1; position >= 0; position = nexts[position] ?? -1) {
-      const main = cellAt(state, position, column.main);
-      const sub = cellAt(state, position, column.sub);
-      // The empty change of a restore is no deletion.
-      const version = key === 0 ? 1 : cellAt(state, position, column.version);
-      if (record === undefined) {
-        record = new KeyRecord(main, sub, cellAt(state, position, column.createRevision), version);
-      } else if (version > 0) {
-        record.put(main, sub);
-      } else if (record.alive) {
-        record.delete(main, sub);
+  return packIndex(
+    names,
+    (key) => {
+      let record: KeyRecord | undefined;
+      let lease = 0;
+      for (let position = firsts[key] ?? -1; position >= 0; position = nexts[position] ?? -1) {
+        const main = cellAt(state, position, column.main);
+        const sub = cellAt(state, position, column.sub);
+        // The empty change of a restore is no deletion.
+        const version = key === 0 ? 1 : cellAt(state, position, column.version);
+        if (record === undefined) {
+          record = new KeyRecord(main, sub, cellAt(state, position, column.createRevision), version);
+        } else if (version > 0) {
+          record.put(main, sub);
+        } else if (record.alive) {
+          record.delete(main, sub);
+        }
+        lease = cellAt(state, position, column.lease);
       }
-      lease = cellAt(state, position, column.lease);
-    }
-    return record && { record, lease };
-  });
+      return record && { record, lease };
+    },
+    onProgress,
+  );
 }

@@ -10,17 +10,20 @@ const noCounts = (): Record<KeyState, number> => ({ proven: 0, stale: 0, lost: 0
 export class Tally {
   readonly counts = noCounts();
   readonly #directories = new Map<ByteString, Record<KeyState, number>>();
-  readonly #keys: Record<Exclude<KeyState, 'proven'>, ByteString[]> = { stale: [], lost: [], guessed: [] };
+  readonly #keys = { stale: new FirstKeys(), lost: new FirstKeys(), guessed: new FirstKeys() };
 
   add(key: ByteString, state: KeyState): void {
     const own = key.slice(0, key.lastIndexOf('/') + 1);
-    const directory = this.#directories.size < directoriesMax || this.#directories.has(own) ? own : '';
-    const counts = this.#directories.get(directory) ?? noCounts();
-    this.#directories.set(directory, counts);
+    let counts = this.#directories.get(own);
+    if (counts === undefined) {
+      const directory = this.#directories.size < directoriesMax ? own : '';
+      counts = this.#directories.get(directory) ?? noCounts();
+      this.#directories.set(directory, counts);
+    }
     counts[state] += 1;
     this.counts[state] += 1;
-    if (state !== 'proven' && this.#keys[state].push(key) >= 4 * keysMax) {
-      this.#keys[state] = keepFirst(this.#keys[state]);
+    if (state !== 'proven') {
+      this.#keys[state].add(key);
     }
   }
 
@@ -31,9 +34,24 @@ export class Tally {
       directories: [...this.#directories]
         .map(([directory, counts]) => ({ directory, ...counts }))
         .sort((one, other) => (one.directory < other.directory ? -1 : 1)),
-      keys: { stale: keepFirst(stale), lost: keepFirst(lost), guessed: keepFirst(guessed) },
+      keys: { stale: stale.list(), lost: lost.list(), guessed: guessed.list() },
     };
   }
 }
 
-const keepFirst = (keys: ByteString[]): ByteString[] => keys.sort().slice(0, keysMax);
+/** Keeps the smallest keys. */
+class FirstKeys {
+  #keys: ByteString[] = [];
+  #bound: ByteString | undefined;
+
+  add(key: ByteString): void {
+    if ((this.#bound === undefined || key < this.#bound) && this.#keys.push(key) >= 2 * keysMax) {
+      this.#keys = this.list();
+      this.#bound = this.#keys.at(-1);
+    }
+  }
+
+  list(): ByteString[] {
+    return this.#keys.sort().slice(0, keysMax);
+  }
+}
