@@ -6,7 +6,7 @@ import { type ClusterMember, decodeMemberJson } from '../../storage/membership/m
 import type { SalvageSource } from '../open/salvage.js';
 import { PageCensus } from './database/page-census.js';
 import type { SmallBuckets } from './database/small-buckets.js';
-import { readStoredState, revisionOf, type StoredState } from './database/stored-state.js';
+import type { StoredState } from './database/stored-state.js';
 import { checkHash, findTransactions } from './database/transactions.js';
 import type { SourceFile, SourceFiles } from './files.js';
 import { MemberLog } from './log/member-log.js';
@@ -64,25 +64,13 @@ export function readDatabase(file: SourceFile, kind: Base['kind'], names: Names,
   const census = new PageCensus(file, names, progress.begin());
   const { readable, hasNewest, damage } = findTransactions(census);
   const bases = readable.map(
-    ({ rootPage }, at): Base => ({
+    ({ rootPage, state }, at): Base => ({
       kind: at > 0 && kind === 'database' ? 'previous-transaction' : kind,
       path: file.path,
-      state: readStoredState(census, rootPage),
+      state,
       pages: { census, rootPage },
     }),
   );
-  const [newest, previous] = bases;
-  const wentBack =
-    newest !== undefined && previous !== undefined && revisionOf(newest.state) < revisionOf(previous.state);
-  if (wentBack && newest.state.holes.at(-1) !== newest.state.changes.length) {
-    const { holes, changes, damage: found } = newest.state;
-    const state = {
-      ...newest.state,
-      holes: [...holes, changes.length],
-      damage: [...found, 'the last changes are missing'],
-    };
-    bases[0] = { ...newest, state };
-  }
   return { census, bases, hasNewest, damage: [...damage, ...(bases[0]?.state.damage ?? [])] };
 }
 

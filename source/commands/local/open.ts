@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { LogOptions } from '../../../node-core/offline/open/file-contents.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { type FileServerReport, logVariable, socketVariable } from '../../local/file-server.js';
@@ -74,6 +75,10 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
     };
   };
   try {
+    const log: LogOptions = JSON.parse(io.env[logVariable] ?? '{}');
+    if (log.salvage !== undefined && log.salvage.isFallback !== true) {
+      (await import('../../base/heap-bounds.js')).freezeYoungHeap();
+    }
     const data = await unpackInto(dirname(socket), path, stop.signal, createProgress('unpacking'));
     await serveOffline(
       {
@@ -81,7 +86,7 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
         name: path,
         socket,
         onProgress: createProgress('reading'),
-        log: JSON.parse(io.env[logVariable] ?? '{}'),
+        log,
         unpack: (directory, backup) => unpackInto(directory, backup, stop.signal, () => undefined),
         signal: stop.signal,
       },

@@ -4,12 +4,11 @@ import { createHash } from 'node:crypto';
 import { readMetas } from '../../../formats/bbolt/tolerant-tree.js';
 import type { SourceFile } from '../files.js';
 import type { PageCensus } from './page-census.js';
-import { readIndexAt } from './stored-state.js';
+import { readIndexAt, readStoredState, revisionOf, type StoredState } from './stored-state.js';
 
 export interface Transaction {
   readonly rootPage: number;
-  /** The last entry of the log that it has. */
-  readonly index: number;
+  readonly state: StoredState;
 }
 
 export interface Transactions {
@@ -21,31 +20,75 @@ export interface Transactions {
   readonly damage: readonly string[];
 }
 
-/** A file in use has a few pages that were the root once. */
+/** A file in use has a few pages that were the root once. So many are looked at, and so many are followed. */
 const rootsMax = 1_000;
+const treesMax = 8;
+/** A restore sets the index to the number of members. */
+const foundersMax = 16;
 
 export function findTransactions(census: PageCensus): Transactions {
   const metas = readMetas(census.read, census.pageBytes);
   const damage = metas.flatMap((meta, page) => (meta === undefined ? `meta page ${page} is damaged` : []));
-  const read = (rootPage: number): Transaction[] => {
-    const index = readIndexAt(census, rootPage);
-    return index === undefined ? [] : [{ rootPage, index }];
-  };
-  const [newest, previous] = metas
+  const roots = metas
     .flatMap((meta) => meta ?? [])
-    .sort((one, other) => Number(other.txid - one.txid));
-  const named = [...new Set([newest, previous].flatMap((meta) => meta?.rootPage ?? []))].flatMap(read);
-  const isRootSound =
-    named[0]?.rootPage === newest?.rootPage && named.every(({ index }) => index <= (named[0]?.index ?? 0));
-  if (newest !== undefined && !isRootSound) {
-    damage.push(`page ${newest.rootPage}, the root of all buckets, is damaged`);
+    .sort((one, other) => Number(other.txid - one.txid))
+    .map(({ rootPage }) => rootPage);
+  const named = readTransactions(census, [...new Set(roots)]);
+  const [newest, previous] = named;
+  const isOutdated = newest !== undefined && previous !== undefined && compareIndexes(newest, previous) < 0;
+  if (roots.length > 0 && (newest?.rootPage !== roots[0] || isOutdated)) {
+    damage.push(`page ${roots[0]}, the root of all buckets, is damaged`);
   }
-  const others =
-    damage.length === 0 ? [] : census.roots.filter((id) => !named.some(({ rootPage }) => rootPage === id));
-  const readable = [...named, ...others.slice(0, rootsMax).flatMap(read)].sort(
-    (one, other) => other.index - one.index,
-  );
-  return { readable: readable.slice(0, 2), hasNewest: damage.length === 0, damage };
+  if (damage.length === 0) {
+    return { readable: dropForeign(checkEnd(named)), hasNewest: true, damage };
+  }
+  const formerRoots = census.roots
+    .filter((id) => !roots.includes(id))
+    .slice(0, rootsMax)
+    .map((id) => ({ id, index: readIndexAt(census, id) ?? -1 }))
+    .sort((one, other) => other.index - one.index)
+    .slice(0, treesMax);
+  const all = [
+    ...named,
+    ...readTransactions(
+      census,
+      formerRoots.map(({ id }) => id),
+    ),
+  ];
+  // Free pages may be from before a restore, with higher indexes and lower revisions.
+  all.sort((one, other) => revisionOf(other.state) - revisionOf(one.state) || compareIndexes(other, one));
+  return { readable: dropForeign(all).slice(0, 2), hasNewest: false, damage };
+}
+
+const readTransactions = (census: PageCensus, roots: readonly number[]): Transaction[] =>
+  roots
+    .filter((rootPage) => readIndexAt(census, rootPage) !== undefined)
+    .map((rootPage) => ({ rootPage, state: readStoredState(census, rootPage) }));
+
+/** @returns a positive number if `one` is later. A restore lowers the index, and keeps the keys. */
+function compareIndexes({ state: one }: Transaction, { state: other }: Transaction): number {
+  const [earlier, later] = one.index < other.index ? [one, other] : [other, one];
+  const isRestore = earlier.index <= foundersMax && revisionOf(earlier) >= revisionOf(later);
+  return isRestore && earlier.changes.length > 0 ? other.index - one.index : one.index - other.index;
+}
+
+/** A transaction with a higher index than the newest is from before a restore, or has lost its last changes. */
+const dropForeign = (all: readonly Transaction[]): Transaction[] =>
+  all.filter(({ state }) => state.index <= (all[0]?.state.index ?? 0) || state.damage.length > 0);
+
+/** The revision never goes back, so a newest transaction with a lower one has an outdated page at its end. */
+function checkEnd([newest, ...older]: readonly Transaction[]): Transaction[] {
+  if (newest === undefined) {
+    return [];
+  }
+  const { holes, changes, damage } = newest.state;
+  const wentBack = older.some(({ state }) => revisionOf(state) > revisionOf(newest.state));
+  const state = {
+    ...newest.state,
+    holes: [...holes, changes.length],
+    damage: [...damage, 'the last changes are missing'],
+  };
+  return [wentBack && holes.at(-1) !== changes.length ? { ...newest, state } : newest, ...older];
 }
 
 const hashBytes = 32;
