@@ -1,78 +1,12 @@
 import assert from 'node:assert/strict';
-import { copyFile, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { copyFile, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
-import { type EtcdVersion, findEtcd, haveEtcd, skip } from '../../support/etcd/etcd-binaries.js';
-import { spawnEtcd } from '../../support/etcd/etcd-process.js';
-import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { test } from 'node:test';
+import { haveEtcd, skip } from '../../support/etcd/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
-import { createHostTree } from '../../support/hosts/host-tree.js';
-import { runProgram, startProgram } from '../../support/program/run-program.js';
+import { startProgram } from '../../support/program/run-program.js';
+import { everyKey, listKept, startHost } from './rescue-host.js';
 import { connect, writeLate } from './stopped-member.js';
-
-const everyKey = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-
-/** A cluster whose first member is this host's, as its `/etc/default/etcd` says. */
-async function startHost(
-  t: TestContext,
-  version: EtcdVersion,
-  members: number,
-  flags: readonly string[] = [],
-) {
-  const etcd = await startEtcd({ version, members, flags });
-  t.after(etcd.stop);
-  const host = await createHostTree();
-  t.after(host.remove);
-  const [endpoint = ''] = etcd.endpoints;
-  const client = connect(t, endpoint);
-  const [peerUrl = ''] =
-    (await client.cluster.memberList()).members.find(({ name }) => name === 'm1')?.peerURLs ?? [];
-  const data = join(host.root, 'var/lib/etcd');
-  const settings = {
-    name: 'm1',
-    'listen-client-urls': endpoint,
-    'advertise-client-urls': endpoint,
-    'listen-peer-urls': peerUrl,
-    'initial-advertise-peer-urls': peerUrl,
-  };
-  const env = { ETCDSCOPE_ROOT: host.root, XDG_STATE_HOME: host.root, XDG_CONFIG_HOME: host.root };
-  const configure = (unit: string, ...more: readonly string[]) => {
-    const words = [...Object.entries(settings).map(([name, value]) => `--${name}=${value}`), ...more];
-    return host.write({
-      '/etc/systemd/system/etcd.service': `[Service]\n${unit}\nExecStart=/usr/bin/etcd --data-dir=/var/lib/etcd ${words.join(' ')}\n`,
-    });
-  };
-  await configure('');
-  return {
-    etcd,
-    host,
-    client,
-    data,
-    peerUrl,
-    env,
-    configure,
-    run: (...words: readonly string[]) => runProgram(words, { env }),
-    /** Kills the first member, and moves its data to where the host's files name it. */
-    powerOff: async () => {
-      await etcd.kill(0);
-      await mkdir(join(host.root, 'var/lib'), { recursive: true });
-      await rename(join(etcd.directory, 'm1'), data);
-    },
-    start: async (...more: readonly string[]) => {
-      const words = Object.entries(settings).map(([name, value]) => `--${name}=${value}`);
-      const running = await spawnEtcd(findEtcd(version)?.etcd ?? '', [
-        ...words,
-        `--data-dir=${data}`,
-        ...more,
-      ]);
-      t.after(() => running.end('SIGKILL'));
-      return running;
-    },
-  };
-}
-
-const listKept = async (directory: string) =>
-  (await readdir(directory)).filter((name) => name.startsWith('before-'));
 
 for (const version of ['3.4', '3.5', '3.6', '3.7'] as const) {
   test(`etcd ${version}: a killed follower with --wal-dir keeps every acknowledged write, and the others join it`, async (t) => {

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
-import { mkdir, readFile, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
@@ -36,7 +36,6 @@ const rareFields: ReadonlySet<string> = new Set([
   'Plan: backup.command',
   'check perf: failure',
   'check perf: members[].roundTripP99Ms',
-  'open: damage',
   'Audit log: found_revision',
 ]);
 
@@ -180,6 +179,16 @@ async function readSnapshots({ run, file, client }: Stage): Promise<void> {
   await run('snapshot list', 'snapshot list ~/mixed');
 }
 
+async function rescueDamaged({ run, file }: Stage): Promise<void> {
+  const url = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  const member = `--data-dir ~/damaged --initial-advertise-peer-urls ${url}`;
+  await run('snapshot restore', `snapshot restore ~/a.db ${member} --initial-cluster default=${url}`);
+  await rm(file('damaged/member/wal'), { recursive: true });
+  await run('open', 'open ~/damaged');
+  await run('Plan', `rescue ${member} --dry-run`);
+  await run('Result', `rescue ${member} --yes`);
+}
+
 async function copyKeys({ start, finish }: Stage, target: Stage): Promise<void> {
   const copy = start(`copy /config/ --to http://${firstOf(target.members).address} --yes`);
   const key = bytes('/config/a');
@@ -298,6 +307,7 @@ test('the program prints the fields of docs/json.md, and no others', async (t) =
   await fill(single.client);
   await readKeys(single);
   await readSnapshots(single);
+  await rescueDamaged(single);
   await copyKeys(single, three);
   await changeKeys(single);
   await loseOnlyMember(single);
