@@ -42,6 +42,8 @@ export interface LastRun {
   readonly fatal: { readonly text: string; readonly atMs: number | undefined } | undefined;
   /** The number of runs in a row that have failed, and the wall time of the first one that the log still has. */
   readonly failures: { readonly count: number; readonly sinceMs: number | undefined };
+  /** True if a later run has begun, and has neither served nor failed yet. */
+  readonly isRetried?: boolean;
   /** The restarts that the kubelet or systemd has counted. The kubelet keeps only the logs of the last two runs. */
   readonly restarts?: number | undefined;
 }

@@ -20,6 +20,7 @@ export function describeLastRun(runs: readonly Run[]): LastRun | undefined {
     fatal: run.fatal && { text: quoteLine(run.fatal), atMs: run.fatal.atMs },
     failures: { count: failed.length, sinceMs: failed[0]?.fatal?.atMs },
     restarts: countRestarts(runs),
+    ...(run === runs.at(-1) ? {} : { isRetried: true }),
   };
 }
 

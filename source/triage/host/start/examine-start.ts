@@ -2,6 +2,7 @@
 
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { ExaminationTask, ExaminedStart } from '../../collect/host-report.js';
@@ -23,6 +24,29 @@ import { examineDisk } from './examine-disk.js';
  * @param etcd undefined if this host's files name no member
  */
 export async function examineStart(
+  host: HostFiles,
+  etcd: HostEtcd | undefined,
+  nowMs: number,
+  task: ExaminationTask,
+): Promise<ExaminedStart> {
+  let start = await examineOnce(host, etcd, nowMs, task);
+  // A start in a crash loop locks the database and changes its times, so neither files nor log decide until it ends.
+  for (let attempt = 1; attempt < retry.attempts && task.isThorough && isUndecided(start); attempt += 1) {
+    task.onProgress?.('etcd is starting again: waiting for the result');
+    if (!(await pause(retry.pauseMs, true, { signal: task.signal }).catch(() => false))) {
+      break;
+    }
+    start = await examineOnce(host, etcd, nowMs, task);
+  }
+  return start;
+}
+
+const retry = { attempts: 8, pauseMs: 400 };
+
+const isUndecided = ({ causes, lastRun }: ExaminedStart): boolean =>
+  causes.length === 0 && lastRun?.isRetried === true;
+
+async function examineOnce(
   host: HostFiles,
   etcd: HostEtcd | undefined,
   nowMs: number,

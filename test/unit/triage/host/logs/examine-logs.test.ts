@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { appendFile, mkdir, symlink, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { machineHostFiles } from '../../../../../source/etcd/connect/discovery/host-files.js';
 import { examineLogs } from '../../../../../source/triage/host/logs/examine-logs.js';
 import { readUnitJournal } from '../../../../../source/triage/host/logs/read/journal.js';
+import { examineStart } from '../../../../../source/triage/host/start/examine-start.js';
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
 import { search, tree } from '../../../../support/hosts/searching.js';
 import {
@@ -85,6 +87,25 @@ test('the fatal line comes with its file, its time and the failures in a row', a
   assert.equal(lastRun.fatal?.atMs, ago(120));
   assert.deepEqual([lastRun.failures, lastRun.restarts], [{ count: 2, sinceMs: ago(180) }, 4]);
   assert.match(causes[0]?.evidence ?? '', /crc mismatch.*3\.log, 2026-12-2\d \d\d:\d\d:00/u);
+});
+
+test('a start that runs in a crash loop is awaited, because it hides the state of the data', async (t) => {
+  const host = await tree(t, {
+    [`${podLogs}/0.log`]: criFile(crc, Date.now() - 60_000),
+    [`${podLogs}/1.log`]: criFile(crc.slice(0, 1), Date.now()),
+    // Like a database that etcd has locked, this data is not read.
+    '/var/lib/etcd/member/format': '1\n',
+    '/var/lib/etcd/member/backend/data.mdb': '',
+  });
+  const { causes } = await examineStart(machineHostFiles(host.root), etcdOf(), Date.now(), {
+    isThorough: true,
+    signal: t.signal,
+    onProgress: () => writeFileSync(`${host.root}${podLogs}/1.log`, criFile(crc, Date.now())),
+  });
+  assert.deepEqual(
+    causes.map(({ id }) => id),
+    ['damaged-wal'],
+  );
 });
 
 test('a member that was stopped or killed after serving has no cause', async (t) => {
