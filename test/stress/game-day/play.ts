@@ -19,6 +19,7 @@ import { Transcript } from './transcript.js';
 
 /** The operator gives up on a host whose member still does not work after this many careful rounds there. */
 const visitsPerHost = 2;
+const restartLimitMs = 10_000;
 const seedLimitMs = 480_000;
 const logLines = 12;
 
@@ -61,13 +62,16 @@ async function playRounds(
   const countVisits = (machine: Machine): number => visits.filter((each) => each === machine).length;
   // A start that fails is one more fault on its host, and may come after the last visit there.
   const countAllowed = ({ supervisor }: Machine): number =>
-    visitsPerHost + (hasFailingStart && !supervisor.willFailOnce ? 1 : 0);
+    visitsPerHost +
+    (diagnoses.trouble?.hasTwoStages ? 1 : 0) +
+    (hasFailingStart && !supervisor.willFailOnce ? 1 : 0);
   let machine: Machine | undefined = act.operatorMachine;
   for (let round = 0; machine !== undefined && transcript.violations.length === 0; round++) {
     const isCareless = round < carelessRounds;
     transcript.note(`round ${round + 1} on ${machine.host.name}${isCareless ? ', careless' : ''}`);
     visits.push(...(isCareless ? [] : [machine]));
     const suggested: Machine | undefined = await operator.playRound(machine, isCareless);
+    await waitUntil(restartLimitMs, () => machines.every(({ supervisor }) => !supervisor.isRestarting));
     if (!isCareless) {
       await act.letTimePass();
     }

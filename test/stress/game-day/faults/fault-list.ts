@@ -6,18 +6,18 @@ import { outageFaults } from './outages.js';
 
 /** The faults of seeds 1 to 12, which CI plays. */
 const firstNames: readonly string[] = [
-  'stale-database',
-  'majority-wiped',
-  'wrong-owner',
-  'uneven-survivors',
-  'peer-wrong-san',
-  'zeroed-page-on-survivor',
-  'own-host-cut-off',
-  'lone-survivor-restarted',
   'removed-member',
-  'wal-crc',
-  'wiped-member',
+  'stale-database',
+  'zeroed-page-on-survivor',
   'unmounted-disk',
+  'majority-gone',
+  'majority-wiped',
+  'zombie-members',
+  'lone-survivor-restarted',
+  'uneven-survivors',
+  'own-host-cut-off',
+  'wal-crc',
+  'peer-wrong-san',
 ];
 
 const rank = ({ name }: Fault): number =>

@@ -41,6 +41,8 @@ export interface Trouble {
   /** For a member that serves: the rule that must have a critical finding. */
   readonly criticalRule?: string;
   readonly handWork?: HandWork;
+  /** True if the remedy is a restart, and then what the next triage prints. */
+  readonly hasTwoStages?: boolean;
   /** For trouble that a write does not show. */
   isRepaired?(): Promise<boolean>;
 }

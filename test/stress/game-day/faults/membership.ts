@@ -133,7 +133,11 @@ export const membershipFaults: readonly Fault[] = [
     },
     async cause({ own, act }) {
       await insist('no member is left over', async () => (await listMembers(own)).length > 1);
-      act.expect({ machine: own, isRepaired: async () => (await listMembers(own)).length === 1 });
+      act.expect({
+        machine: own,
+        hasTwoStages: true,
+        isRepaired: async () => (await listMembers(own)).length === 1,
+      });
     },
   },
 ];

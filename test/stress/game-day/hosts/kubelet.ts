@@ -22,6 +22,7 @@ export class Kubelet implements Supervisor {
   willFailOnce = false;
   readonly #host: Host;
   #manifest: Manifest | undefined;
+  #launched: Manifest | undefined;
   #backOffMs = backOff.firstMs;
   #nextStartMs = Number.POSITIVE_INFINITY;
 
@@ -29,6 +30,10 @@ export class Kubelet implements Supervisor {
     this.#host = host;
     this.#manifest = findManifest(host);
     void this.#syncForever();
+  }
+
+  get isRestarting(): boolean {
+    return this.#isRunning() && findManifest(this.#host)?.changedMs !== this.#launched?.changedMs;
   }
 
   boot(): void {
@@ -69,6 +74,7 @@ export class Kubelet implements Supervisor {
   }
 
   #launch(manifest: Manifest): void {
+    this.#launched = manifest;
     const log = openPodLog(this.#host, manifest);
     this.process = new EtcdProcess(this.#host, {
       program: this.willFailOnce ? failingProgram : buildContainerCommand(manifest),

@@ -12,6 +12,8 @@ export interface Supervisor {
   readonly output: string;
   /** True if it starts a crashed etcd again by itself, after some minutes. */
   readonly retriesForever: boolean;
+  /** True until a restart that the operator has asked for has ended the old process. */
+  readonly isRestarting: boolean;
   /** Makes the next start fail. */
   willFailOnce: boolean;
   /** Starts etcd as after a boot, without waiting for it. */

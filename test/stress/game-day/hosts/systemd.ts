@@ -17,6 +17,7 @@ export class Systemd implements Supervisor {
   process: EtcdProcess | undefined;
   output = '';
   readonly retriesForever = false;
+  readonly isRestarting = false;
   willFailOnce = false;
   readonly #host: Host;
   readonly #journal: Journal;
