@@ -158,10 +158,13 @@ function resumeReplacement(facts: MembershipFacts, replacement: Replacement): Pl
   }
   const joining = planJoining(evidence, member, clientUrls);
   const add = joining.steps.find((step) => step.kind === 'add-member');
+  // A learner need not have replaced anyone.
+  const isLearnerItself = found !== undefined && replacement.old.id === 0n;
+  const removal = isLearnerItself ? '' : `${safeText(replacement.old.name)} is removed already. `;
   return buildPlan(facts, {
     action: 'replace-member',
     title: titleOf(replacement),
-    found: [`${safeText(replacement.old.name)} is removed already. ${describeProgress(found, name)}`],
+    found: [`${removal}${describeProgress(found, name)}`],
     happens: joining.happens,
     sameAs: [
       ...sameAsAddition(joining.steps, member),
