@@ -5,6 +5,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { findMemberOnHost } from '../host.js';
+import { findDownMember } from '../host-member.js';
 import { memberLabel } from '../responding-members.js';
 import { hostCommand } from '../typed-command.js';
 
@@ -40,7 +41,8 @@ export function measureDefragment({ status }: MemberEvidence, disk: DiskEvidence
 
 export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict[] {
   const [member, disks] = [findMemberOnHost(evidence), evidence.host?.disks];
-  if (member === undefined || disks === undefined) {
+  const isReported = findDownMember(evidence)?.causes.some(({ id }) => id === 'disk-full') === true;
+  if (member === undefined || disks === undefined || isReported) {
     return [];
   }
   const name = memberLabel(member);
