@@ -66,7 +66,7 @@ export const checkCommand: Command = {
       type: 'string',
       placeholder: 'DIR',
       actions: ['upgrade'],
-      description: 'its WAL, if that is elsewhere',
+      description: 'the WAL of --data-dir, if it is elsewhere',
     },
     ...gateFlags.map((flag) => (flag.type === 'boolean' ? { ...flag, actions: ['perf'] } : flag)),
   ],

@@ -29,6 +29,9 @@ export async function runCheckUpgrade(invocation: Invocation): Promise<number> {
     const path = flags.get(name);
     return typeof path === 'string' ? resolve(path) : undefined;
   });
+  if (walDirectory !== undefined && dataDirectory === undefined) {
+    throw new UsageError('--wal-dir needs --data-dir');
+  }
   const startMs = io.now();
   const { cluster, commandFlags } = await probeCluster(invocation);
   const inputs = {

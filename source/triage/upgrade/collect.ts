@@ -5,7 +5,7 @@ import { type Entry, EntryType } from '../../../proto/generated/raftpb.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
-import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
+import { type HostFiles, machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { ClusterEvidence, ProbeResult } from '../etcd/evidence.js';
 import { findHostEtcd } from '../etcd/host.js';
@@ -44,13 +44,14 @@ export async function collectUpgradeEvidence(inputs: UpgradeInputs): Promise<Upg
   const etcd = isElsewhere ? undefined : await findMember(host);
   const absent = unread('no file that this user can read describes a member of this cluster on this host');
   const setup = etcd === undefined ? absent : await attempt(readMember(host, etcd, nowMs), "etcd's settings");
-  const dataDirectory = directories.dataDirectory ?? etcd?.dataDirectory;
-  const walDirectory =
-    directories.walDirectory ?? (dataDirectory === etcd?.dataDirectory ? etcd?.walDirectory : undefined);
+  const { dataDirectory, walDirectory } =
+    directories.dataDirectory === undefined ? (etcd ?? {}) : directories;
+  // A path that the operator typed is not below ETCDSCOPE_ROOT.
+  const files = directories.dataDirectory === undefined ? host : machineHostFiles('/');
   const data =
     dataDirectory === undefined
       ? absent
-      : await attempt(readData(inputs, dataDirectory, walDirectory), dataDirectory);
+      : await attempt(readData({ ...inputs, host: files }, dataDirectory, walDirectory), dataDirectory);
   inputs.signal.throwIfAborted();
   const installedVersion = setup.known
     ? await waitAtMost(setup.value.readVersion(), undefined, 10_000)
