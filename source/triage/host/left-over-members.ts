@@ -10,7 +10,7 @@ import { type RaftSnapshot, readRaftSnapshot } from './stored/membership.js';
 import { findValue } from './stored/v2-store.js';
 import { waitAtMost } from './wait-at-most.js';
 
-const timeoutMs = 5_000;
+const timeoutMs = 10_000;
 
 /**
  * Never rejects.

@@ -2,12 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { rm } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { describe, type TestContext, test } from 'node:test';
 import { editDatabase } from '../../../node-core/formats/bbolt/edit.js';
+import { crc32c } from '../../../node-core/formats/checksum/crc32c.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
+import { Snapshot } from '../../../proto/generated/raftpb.js';
+import * as snappb from '../../../proto/generated/snappb.js';
 import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
-import { eventually } from '../../support/eventually.js';
 import { createUpgradedHost } from '../../support/hosts/upgraded-host.js';
 
 const haveAll = (t: TestContext): boolean =>
@@ -21,6 +23,18 @@ async function listStops(host: Host, version: string): Promise<readonly string[]
   return stops.map(({ rule }) => rule);
 }
 
+/** A crash between the file of a snapshot and its record in the WAL leaves such a file. */
+async function addOrphanSnapshot(directory: string): Promise<void> {
+  const name = (await readdir(directory)).find((each) => each.endsWith('.snap')) ?? '';
+  const { data: store, metadata } = Snapshot.decode(
+    snappb.Snapshot.decode(await readFile(`${directory}/${name}`)).data,
+  );
+  assert.ok(metadata);
+  const data = Snapshot.encode({ data: store, metadata: { ...metadata, index: 0xff } });
+  const orphan = `${directory}/00000000000000ff-00000000000000ff.snap`;
+  await writeFile(orphan, snappb.Snapshot.encode({ crc: crc32c(data), data }));
+}
+
 describe('check upgrade', { concurrency: 2 }, () => {
   test('flags and values that are gone stop etcd, and variables only lose their effect', async (t) => {
     if (!haveAll(t)) {
@@ -32,13 +46,12 @@ describe('check upgrade', { concurrency: 2 }, () => {
     assert.deepEqual(await listStops(host, '3.5'), ['flags']);
     assert.match(await host.tryVersion('3.5'), /capnslog is removed/u);
     await host.restart('3.5', ['--discovery-fallback=proxy']);
+    await host.finishUpgrade('3.5');
     assert.deepEqual(await listStops(host, '3.6'), ['flags']);
     assert.match(await host.tryVersion('3.6'), /v2 proxy is deprecated/u);
 
     await host.restart('3.6', ['--experimental-initial-corrupt-check=true']);
-    await eventually('the end of the upgrade', async () =>
-      (await host.etcdctl('3.6', 'endpoint', 'status')).includes('3.6.0'),
-    );
+    await host.finishUpgrade('3.6');
     const [flag] = (await host.judge('check', 'upgrade', '3.7')).stops;
     assert.equal(
       flag?.evidence,
@@ -99,6 +112,7 @@ describe('check upgrade', { concurrency: 2 }, () => {
     const restore = [`--data-dir=${host.dataDirectory}`, '--initial-cluster-token=again', ...host.identity];
     await host.etcdctl('3.4', 'snapshot', 'restore', `${host.root}/s.db`, ...restore);
     await host.restart('3.5');
+    await host.finishUpgrade('3.5');
     assert.deepEqual(await listStops(host, '3.6'), ['stored-members']);
 
     const readAdvice = async () =>
@@ -119,13 +133,15 @@ describe('check upgrade', { concurrency: 2 }, () => {
     assert.equal((await host.etcdctl('3.6', 'member', 'list')).trim().split('\n').length, 1);
   });
 
-  test('a voter that the database lacks stops 3.6', async (t) => {
+  test('a voter that the database lacks stops 3.6, also next to a snapshot that the WAL lacks', async (t) => {
     if (!haveAll(t)) {
       return;
     }
     const host = await createUpgradedHost(t);
     await host.restart('3.5', ['--snapshot-count=1']);
+    await host.finishUpgrade('3.5');
     await host.stop();
+    await addOrphanSnapshot(`${host.dataDirectory}/member/snap`);
     const file = await realDisk.open(`${host.dataDirectory}/member/snap/db`, 'read-write');
     await editDatabase(file, { replaced: new Map([['members', []]]) }).finally(() => file.close());
     assert.deepEqual(await listStops(host, '3.6'), ['stored-members']);

@@ -6,6 +6,7 @@ import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
 import { type EtcdProcess, spawnEtcd } from '../etcd/etcd-process.js';
+import { eventually } from '../eventually.js';
 import { freePorts } from '../network/free-ports.js';
 import { runProgram } from '../program/run-program.js';
 import { tree } from './searching.js';
@@ -68,6 +69,18 @@ export async function createUpgradedHost(t: TestContext) {
       await stop();
       await configure(flags);
       etcd = await spawn(version, dataDirectory);
+      // Until then SIGTERM kills etcd before it has written its files. 3.4 does not log it.
+      await eventually(
+        'the end of the start',
+        () => version === '3.4' || etcd?.log().includes('notifying init daemon'),
+      );
+    },
+    /** Waits until the database file has this cluster version. A hash makes etcd commit. */
+    finishUpgrade: async (version: EtcdVersion) => {
+      await eventually(`the cluster version ${version}`, async () =>
+        (await (await fetch(`${client}/version`)).text()).includes(`"etcdcluster":"${version}.0"`),
+      );
+      await fetch(`${client}/v3/maintenance/hash`, { method: 'POST', body: '{}' });
     },
     /** Stops the member, and starts this version on a copy of its data. @returns `starts`, or the end of its log */
     tryVersion: async (version: EtcdVersion): Promise<string> => {

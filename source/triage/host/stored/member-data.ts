@@ -35,22 +35,35 @@ export async function findDataPaths(
   };
 }
 
-/** @throws unless all of it was read: ExpectedError, CorruptDatabaseError and the errors of the file system */
-export function readMemberData(paths: DataPaths, createOptions: () => LogOptions): Promise<MemberData> {
-  // A running etcd may write a snapshot meanwhile.
-  return readOnce(paths, createOptions()).catch(() => readOnce(paths, createOptions()));
-}
+/** A running etcd may write a snapshot meanwhile, and a crash may leave one that the log lacks. etcd ignores that one. */
+const attemptsMax = 3;
 
-async function readOnce({ snap, wal }: DataPaths, options: LogOptions): Promise<MemberData> {
+/**
+ * @param createOptions is called for each reading of the log
+ * @throws unless all of it was read: ExpectedError, CorruptDatabaseError and the errors of the file system
+ */
+export async function readMemberData(
+  { snap, wal }: DataPaths,
+  createOptions: () => LogOptions,
+): Promise<MemberData> {
   // The database comes first, so that the log has every change that it has.
   const database = await readDatabase(join(snap, 'db'));
-  const snapshot = await readRaftSnapshot(snap, await readdir(snap));
-  const log = await readLog(wal, findSegments(await readdir(wal)), snapshot.index, options);
-  options.signal?.throwIfAborted();
-  if (!log.isComplete || log.snapshotIndex !== snapshot.index) {
-    throw new ExpectedError('its WAL and its newest Raft snapshot are damaged, or do not belong together');
+  let orphanIndex = Infinity;
+  for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
+    // A snapshot's name is TERM-INDEX.snap.
+    const names = (await readdir(snap)).filter(
+      (name) => Number.parseInt(name.slice(17, 33), 16) < orphanIndex,
+    );
+    const snapshot = await readRaftSnapshot(snap, names);
+    const options = createOptions();
+    const log = await readLog(wal, findSegments(await readdir(wal)), snapshot.index, options);
+    options.signal?.throwIfAborted();
+    if (log.isComplete && log.snapshotIndex === snapshot.index) {
+      return { snapshot, log, database, raftMembers: applyChanges(snapshot, log, database) };
+    }
+    orphanIndex = log.snapshotIndex < snapshot.index ? snapshot.index : Infinity;
   }
-  return { snapshot, log, database, raftMembers: applyChanges(snapshot, log, database) };
+  throw new ExpectedError('its WAL and its newest Raft snapshot are damaged, or do not belong together');
 }
 
 export interface MemberDifferences {
