@@ -97,7 +97,8 @@ test('a start that runs in a crash loop is awaited, because it hides the state o
     '/var/lib/etcd/member/format': '1\n',
     '/var/lib/etcd/member/backend/data.mdb': '',
   });
-  const { causes } = await examineStart(machineHostFiles(host.root), etcdOf(), Date.now(), {
+  const etcd = { ...etcdOf(), dataDirectory: '/var/lib/etcd' };
+  const { causes } = await examineStart(machineHostFiles(host.root), etcd, Date.now(), {
     isThorough: true,
     signal: t.signal,
     onProgress: () => writeFileSync(`${host.root}${podLogs}/1.log`, criFile(crc, Date.now())),
