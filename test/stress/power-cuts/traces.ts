@@ -8,7 +8,7 @@ import {
   readDatabaseLayout,
 } from '../../support/etcd/damage/database-layout.js';
 import { listSegments, readLogRecords } from '../../support/etcd/damage/log-layout.js';
-import { logDamages } from '../../support/etcd/damage.js';
+import { logDamages, sectorBytes } from '../../support/etcd/damage.js';
 import type { Scenario } from './scenario.js';
 
 export interface Traces {
@@ -104,8 +104,14 @@ function findRollback(fixture: Scenario['fixture'], damaged: string, knownIndex:
     ...records.filter(({ end }) => end <= cut),
   ];
   const lastIndex = kept.findLast(({ index }) => index !== undefined)?.index ?? 0;
-  const isZerosAfter = left.subarray(cut, records.at(-1)?.end).every((byte) => byte === 0);
-  if (cut < 0 || !isZerosAfter || knownIndex > lastIndex) {
+  // A power cut keeps any sectors of the last write. That write has entries, and a hard state only at its end.
+  const isLikeLastWrite =
+    left.subarray(cut, cut - (cut % sectorBytes) + sectorBytes).every((byte) => byte === 0) &&
+    !records.some(
+      ({ start, end, index }) =>
+        start > cut && index === undefined && left.subarray(start, end).equals(bytes.subarray(start, end)),
+    );
+  if (cut < 0 || !isLikeLastWrite || knownIndex > lastIndex) {
     return undefined;
   }
   const whole = bytes.subarray(0, records.findLast(({ end }) => end <= cut)?.end ?? 0);

@@ -29,7 +29,7 @@ interface Random {
 /** Damages sound files. @returns what it did */
 type Damage = (target: DamageTarget, random: Random) => string;
 
-const sectorBytes = 512;
+export const sectorBytes = 512;
 
 const snapOf = ({ dataDirectory }: DamageTarget) => join(dataDirectory, 'member', 'snap');
 const databaseOf = (target: DamageTarget) => join(snapOf(target), 'db');
