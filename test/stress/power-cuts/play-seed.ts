@@ -98,6 +98,7 @@ async function checkRescue(scenario: Scenario, traces: Traces, directory: string
   if (code !== 0) {
     return { failures: traces.isAllLost ? [] : [`rescue ended with ${code}: ${firstLines(stderr)}`] };
   }
+  assert.deepEqual(await examine(rescued), { causes: [], unchecked: [] });
   const claim = readClaim(stdout);
   return RealEtcd.with(fixture, rescued, async (etcd) => {
     const result = await etcd.readContents();

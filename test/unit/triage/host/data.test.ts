@@ -105,7 +105,11 @@ class Member {
     const file = await realDisk.open(this.database, 'create');
     await writeDatabase(file, [
       { name: 'cluster', entries: [text('clusterVersion', version)] },
-      { name: 'key', entries: changes },
+      // The last record is that of a restore with --bump-revision.
+      {
+        name: 'key',
+        entries: [...changes, { key: encodeRevisionKey(1e9, 0, false), value: Buffer.alloc(0) }],
+      },
       { name: 'members_removed', entries: [text(removed, 'removed')] },
       { name: 'meta', entries: [{ key: Buffer.from('consistent_index'), value: encodeCounter(index) }] },
     ]);

@@ -95,7 +95,8 @@ const recordChecks = new Map<string, (key: Uint8Array, value: Uint8Array) => boo
     'key',
     (key, value) => {
       const { main, tombstone } = decodeRevisionKey(key);
-      return KeyValue.decode(value).modRevision === main || tombstone;
+      // A restore with --bump-revision writes a record without bytes.
+      return KeyValue.decode(value).modRevision === main || tombstone || value.length === 0;
     },
   ],
   ['lease', (_, value) => decodeLease(value).id !== 0n],
