@@ -14,6 +14,7 @@ import {
   type Examination,
   hasTermOf,
   knowsMember,
+  listMembers,
   readDatabase,
 } from './examination.js';
 import type { SourceFile, SourceFiles } from './files.js';
@@ -151,7 +152,12 @@ class BaseSearch {
       return anchors > 0 || (own !== undefined && sharesChange(own, base.state));
     }
     // Nothing in it becomes proven, for entries are missing after it.
-    return log !== undefined && base.state.index < log.entries.indexAt(0) - 1 && knowsMember(base.state, log);
+    if (log !== undefined && log.entries.length > 0) {
+      return base.state.index < log.entries.indexAt(0) - 1 && knowsMember(base.state, log);
+    }
+    const members = this.#examination.snapshots.flatMap(({ contents }) => contents?.members ?? []);
+    const isShared = listMembers(base.state).some(({ id }) => members.some((member) => member.id === id));
+    return log !== undefined && (members.length === 0 || isShared);
   }
 
   async #findInCopies(): Promise<Base | undefined> {

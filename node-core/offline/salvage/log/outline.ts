@@ -25,6 +25,8 @@ export class LogOutline {
   /** By id, the position of a lease's last grant, and of its last grant or revocation. */
   readonly lastGrants = new Map<bigint, number>();
   readonly lastLeaseChanges = new Map<bigint, number>();
+  /** The revisions of all compactions that were asked for. */
+  readonly compactions = new Set<number>();
   /** By position, ascending. Passwords are hashed. */
   readonly authEntries = new Map<number, Entry>();
   readonly alarmEntries = new Map<number, Entry>();
@@ -87,6 +89,9 @@ export class LogOutline {
       case 'revoke':
         this.lastLeaseChanges.set(request.lease, position);
         return true;
+      case 'compaction':
+        this.compactions.add(request.revision);
+        return false;
       case 'auth':
         this.authEntries.set(position, copy());
         return false;

@@ -59,6 +59,7 @@ export class Reconstruction {
   readonly #onProgress: (share: number) => void;
   #anchors = 0;
   #predatesLog = false;
+  #hasWrongCompaction = false;
 
   constructor(state: StoredState, evidence: Evidence) {
     this.state = state;
@@ -103,6 +104,7 @@ export class Reconstruction {
       isContradicted:
         wrongRows.length + ledger.contradictions.length + withoutLease.length > 0 ||
         hasWrongLeases ||
+        this.#hasWrongCompaction ||
         (isEndWhole && this.#hasLostItsEnd()),
       predatesLog: this.#predatesLog,
     };
@@ -175,7 +177,20 @@ export class Reconstruction {
         this.#follow(logged, rules, { hasWritten: this.#countOut(position, anchor), anchor: undefined });
       }
     }
+    return this.#checkRun(run, confirmed, isBeginning);
+  }
+
+  /** @returns the rows that no entry explains */
+  #checkRun(run: Run, confirmed: readonly Anchor[], isBeginning: boolean): number[] {
+    const { outline } = this.#evidence;
     this.#anchors += confirmed.length;
+    const firstRevision = isBeginning ? 0 : (confirmed[0]?.revision ?? Number.POSITIVE_INFINITY);
+    // No revision can be compacted before it exists, so this run has asked for it.
+    this.#hasWrongCompaction =
+      run.isLast &&
+      [this.state.compactRevision, this.state.finishedCompaction].some(
+        (revision) => revision > firstRevision && !outline.compactions.has(revision),
+      );
     const from = isBeginning ? 0 : confirmed[0]?.change;
     const to = run.isLast ? this.state.changes.length : confirmed.at(-1)?.change;
     return from === undefined || to === undefined ? [] : this.#listUnexplained(from, to, run);
