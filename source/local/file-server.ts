@@ -3,8 +3,11 @@ import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { FileContents, LogOptions } from '../../node-core/offline/open/file-contents.js';
-import type { ChecksumRequest } from '../../node-core/offline/open/serve.js';
+import type {
+  ChecksumRequest,
+  FileContents,
+  LogOptions,
+} from '../../node-core/offline/open/file-contents.js';
 import { ExpectedError } from '../../node-core/ports/expected-error.js';
 import { findOwnProgram } from './own-program.js';
 import { makeTemporaryData, removeTemporaryData } from './temporary-data.js';

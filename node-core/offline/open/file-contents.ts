@@ -31,3 +31,9 @@ export interface FileContents {
   /** Set if the files are damaged, and `LogOptions.salvage` was given. */
   readonly salvage?: Salvage | undefined;
 }
+
+/** Asks the server of a file for the checksum of its data. */
+export interface ChecksumRequest {
+  /** A new database file that gets the data meanwhile. Without it, the served data must be such a file. */
+  readonly saveTo?: string;
+}

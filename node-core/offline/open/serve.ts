@@ -7,7 +7,7 @@ import { openListener } from '../../api/rpc/transport/listener.js';
 import { realClock } from '../../ports/real-clock.js';
 import { realDisk } from '../../ports/real-disk.js';
 import { Turns } from '../../ports/turns.js';
-import type { FileContents, LogOptions } from './file-contents.js';
+import type { ChecksumRequest, FileContents, LogOptions } from './file-contents.js';
 import { createOfflineMember } from './member.js';
 import { openOfflineState } from './open-state.js';
 import { readChecksum, saveDatabase } from './save-database.js';
@@ -27,11 +27,6 @@ export interface ServeOptions {
   readonly unpack?: (directory: string, path: string) => Promise<string>;
   /** Stops the server when it is aborted. */
   readonly signal: AbortSignal;
-}
-
-export interface ChecksumRequest {
-  /** A new database file that gets the data meanwhile. Without it, the served data must be such a file. */
-  readonly saveTo?: string;
 }
 
 /** Reads all served data, and returns its checksum. `onProgress` gets the bytes so far. */

@@ -2,10 +2,14 @@
 
 import { randomInt, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import type { SavedDatabase } from '../../../node-core/offline/restore/restore.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { byteSize, formatProgress } from '../../base/text/quantities.js';
-import { type Restored, restoreSnapshot, type Task } from '../../etcd/snapshots/restore-snapshot.js';
+import {
+  type Restored,
+  type RestoreTarget,
+  restoreSnapshot,
+  type Task,
+} from '../../etcd/snapshots/restore-snapshot.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { openUnpacked } from '../../etcd/snapshots/unpack.js';
 import {
@@ -85,7 +89,7 @@ function chooseClusterId(revision: number, oldId: bigint | undefined): bigint {
 }
 
 interface Source {
-  readonly saved?: SavedDatabase;
+  readonly saved?: RestoreTarget['saved'];
   readonly checksum?: number;
   readonly digest?: Digest | undefined;
 }

@@ -80,7 +80,9 @@ export async function findLocalMember(
     (cluster) => ({ stored: cluster, damage: undefined }),
     (error: unknown) => ({ stored: undefined, damage: safeText(errorMessage(error)) }),
   );
-  const own = stored?.members.find(({ id }) => id === stored.memberId);
+  // Only the log says which member this is, unless the cluster has no other.
+  const isAlone = stored?.memberId === undefined && stored?.members.length === 1;
+  const own = stored?.members.find(({ id }) => isAlone || id === stored.memberId);
   const peerUrls = [options.peerUrls, etcd?.peerUrls, own?.peerUrls, etcd && [defaultPeerUrl]].find(
     (urls) => urls !== undefined && urls.length > 0,
   );

@@ -223,7 +223,9 @@ test('a file that cannot be read is refused with one sentence', async (t) => {
   const xz = Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a, 0x00, 0x00, 0x04]);
   await refuse(await named('b.db.xz', xz), /compressed with xz: unpack it first with unxz -k/u);
   await refuse(await named('notes.txt', Buffer.from('notes')), /notes\.txt: .*this is not an etcd database/u);
-  await refuse(await named('cut.db', database.subarray(0, 40_960)), /cut\.db: .*the file is incomplete/u);
+  await refuse(await named('stub.db', database.subarray(0, 8_192)), /stub\.db: .*the file is incomplete/u);
+  const cut = await runProgram(['tree', '--file', await named('cut.db', database.subarray(0, 40_960))]);
+  assert.match(cut.stderr, /cut\.db is damaged, and was salvaged: 0 keys proven/u);
   const whole = await named('whole.db', database);
   await refuse(whole, /use only one of --file and --endpoints/u, '--endpoints', 'http://127.0.0.1:1');
 });
