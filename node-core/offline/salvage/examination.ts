@@ -31,7 +31,6 @@ export interface ExaminationOptions {
   /** The database, as messages name it. */
   readonly databaseName: string;
   readonly files: SourceFiles;
-  readonly includesUncertain: boolean;
   readonly progress: Progress;
   openStores(buckets: SmallBuckets): MemberState;
 }
@@ -139,7 +138,7 @@ function describeDatabase(path: string, file: SourceFile | undefined, phrases: r
 }
 
 function readLog(
-  { places: { member }, files, includesUncertain, progress }: ExaminationOptions,
+  { places: { member }, files, progress }: ExaminationOptions,
   stored: StoredState | undefined,
 ) {
   if (member === undefined) {
@@ -151,7 +150,6 @@ function readLog(
     files,
     snapshots,
     stored: { index: stored?.index ?? 0, members: stored === undefined ? [] : listMembers(stored) },
-    includesUncertain,
     onProgress: progress.begin(),
   });
   return { log, snapshots };

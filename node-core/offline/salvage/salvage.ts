@@ -97,7 +97,6 @@ async function salvage(
       places,
       databaseName: places.member === undefined ? options.name : places.database,
       files,
-      includesUncertain: options.log?.includesUncertain === true,
       progress,
       openStores: (buckets) => openInMemory(buckets, options),
     });
@@ -182,7 +181,7 @@ async function build(
   return {
     state,
     identity,
-    log: log && { identity, replayed, uncertain: log.uncertain },
+    log: log && { identity, replayed, uncertain: 0 },
     salvage: {
       damage,
       sources: [...describeSources(choice, log), ...sources],

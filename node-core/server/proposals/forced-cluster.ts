@@ -52,7 +52,7 @@ export function findAcceptedLog(
   return { entries, uncertain: all.length - entries.length, last: { index, term }, voters, learners };
 }
 
-export function changeMembers(
+function changeMembers(
   { type, nodeId }: ConfChange,
   voters: Set<bigint>,
   learners: Set<bigint>,

@@ -70,7 +70,7 @@ export class EntryPlaces {
       return;
     }
     if (index <= this.lastIndex) {
-      this.dropAfter(index - 1);
+      this.#dropAfter(index - 1);
     }
     if (this.#isAfterDamage || index > this.lastIndex + 1) {
       this.#dropUnsettled(term);
@@ -96,14 +96,14 @@ export class EntryPlaces {
     this.#isAfterDamage = true;
   }
 
-  dropAfter(index: number): void {
+  #dropAfter(index: number): void {
     this.#rows.truncate(this.countUpTo(index));
   }
 
   /** Entries that were not read may have replaced uncommitted ones, unless the same leader wrote the next entry. */
   #dropUnsettled(nextTerm: number): void {
     if (this.at(this.length - 1).term !== nextTerm) {
-      this.dropAfter(this.#settledIndex);
+      this.#dropAfter(this.#settledIndex);
     }
   }
 }

@@ -2,12 +2,11 @@
 
 import { join } from 'node:path';
 import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
-import { ConfChange, Entry, EntryType } from '../../../../proto/generated/raftpb.js';
+import { Entry } from '../../../../proto/generated/raftpb.js';
 import { findSegments } from '../../../formats/wal/segment-name.js';
 import type { EntryPlaces } from '../../../formats/wal/tolerant/entry-places.js';
 import { readSegmentMetadata, type ScannedLog, scanLog } from '../../../formats/wal/tolerant/scan.js';
 import type { MemberIdentity } from '../../../server/member.js';
-import { changeMembers } from '../../../server/proposals/forced-cluster.js';
 import type { ClusterMember } from '../../../storage/membership/member-json.js';
 import { OfflineError } from '../../open/errors.js';
 import type { Extent, SourceFile, SourceFiles } from '../files.js';
@@ -22,7 +21,6 @@ export interface LogSources {
   readonly snapshots: readonly RaftSnapshot[];
   /** The last entry that the member's database has, and its members. */
   readonly stored: { readonly index: number; readonly members: readonly ClusterMember[] };
-  readonly includesUncertain: boolean;
   readonly onProgress: (share: number) => void;
 }
 
@@ -39,7 +37,7 @@ const windowBytes = 256 << 10;
 
 export class MemberLog {
   readonly directory: string;
-  /** The entries that the cluster had accepted. */
+  /** All count, as in a rescue: the leader may have confirmed one whose commit this member has not stored. */
   readonly entries: EntryPlaces;
   readonly identity: MemberIdentity | undefined;
   /** Sentences. */
@@ -53,8 +51,6 @@ export class MemberLog {
   readonly hasBeginning: boolean;
   /** The newest snapshot from which etcd would start. */
   readonly snapshotIndex: number;
-  /** Number of entries at the end that were left out, because the cluster may not have accepted them. */
-  readonly uncertain: number;
   readonly #segments: readonly SourceFile[];
 
   constructor(sources: LogSources) {
@@ -74,18 +70,14 @@ export class MemberLog {
     this.isTorn = scanned.end === 'torn';
     this.isEndLost = this.#judgeEnd(sources, scanned, lastIndex, accepted);
     this.hasBeginning = scanned.hasBeginning && !snapshots.some(({ term }) => term <= 1);
-    const length = this.entries.length;
-    if (!sources.includesUncertain && !this.isEndLost) {
-      this.entries.dropAfter(this.#findAccepted(sources, scanned, accepted));
-    }
-    this.uncertain = length - this.entries.length;
     this.knownIndex = Math.max(this.entries.lastIndex, accepted);
     this.#checkSnapshot(snapshots);
   }
 
-  /** Reads the entries at the positions `[from, to)`. */
+  /** Reads the entries at the positions `[from, to)`. The data of each is valid until the next is read. */
   *read(from: number, to = this.entries.length): Generator<LoggedEntry, void> {
     let window: Uint8Array = new Uint8Array(0);
+    const room = Buffer.allocUnsafeSlow(windowBytes);
     let windowStart = 0;
     let windowFile: SourceFile | undefined;
     for (let position = from; position < to; position += 1) {
@@ -95,7 +87,7 @@ export class MemberLog {
         throw new OfflineError(`the log in ${this.directory} has no entry at position ${position}`);
       }
       if (file !== windowFile || offset < windowStart || offset + length > windowStart + window.length) {
-        window = file.read(offset, position + 1 < to ? Math.max(length, windowBytes) : length);
+        window = length > windowBytes ? file.read(offset, length) : file.read(offset, windowBytes, room);
         windowStart = offset;
         windowFile = file;
       }
@@ -161,34 +153,6 @@ export class MemberLog {
       return end === 'lost';
     }
     return true;
-  }
-
-  /** A member that is the only voter accepts each entry that it writes. So it counts if the voters are unknown. */
-  #findAccepted({ snapshots, stored }: LogSources, scanned: ScannedLog, accepted: number): number {
-    if (accepted >= this.entries.lastIndex) {
-      return accepted;
-    }
-    const known = [
-      ...scanned.snapshots.map(({ index, confState }) => ({ index, voters: confState?.voters })),
-      ...snapshots.map(({ index, contents }) => ({ index, voters: contents?.confState?.voters })),
-    ].filter(({ voters = [] }) => voters.length > 0);
-    const start = known.sort((one, other) => other.index - one.index)[0] ?? {
-      index: this.entries.indexAt(0) === 1 ? 0 : stored.index,
-      voters:
-        this.entries.indexAt(0) === 1
-          ? []
-          : stored.members.filter(({ isLearner }) => !isLearner).map(({ id }) => id),
-    };
-    const voters = new Set(start.voters);
-    for (const { entry } of this.read(this.entries.countUpTo(start.index))) {
-      if (entry.index > accepted && [...voters].some((id) => id !== this.identity?.memberId)) {
-        return entry.index - 1;
-      }
-      if (entry.type === EntryType.EntryConfChange) {
-        unlessMalformed(() => changeMembers(ConfChange.decode(entry.data), voters, new Set()));
-      }
-    }
-    return this.entries.lastIndex;
   }
 
   #checkSnapshot(snapshots: readonly RaftSnapshot[]): void {

@@ -57,6 +57,7 @@ export class Reconstruction {
   /** The position after the last entry that the state has. */
   readonly #storedEnd: number;
   readonly #onProgress: (share: number) => void;
+  #lastIndex = 0;
   #anchors = 0;
   #predatesLog = false;
   #hasWrongCompaction = false;
@@ -80,7 +81,7 @@ export class Reconstruction {
     const wrongRows = runs.flatMap((run, at) => this.#followRun(run, anchors[at] ?? []));
     const isNew = state.index === 0 && state.changes.length === 0 && state.holes.length === 0;
     if (runs.at(-1)?.isLast !== true && !isNew) {
-      this.#skipEntries();
+      this.#skipTo(state.index);
     }
     const isEndWhole = state.holes.at(-1) !== state.changes.length;
     ledger.settle(Number.POSITIVE_INFINITY);
@@ -114,22 +115,16 @@ export class Reconstruction {
   finish(isEndLost: boolean): void {
     const { log, outline } = this.#evidence;
     this.rules.areKnown = this.#hasRules;
-    let lastIndex = this.state.index;
-    const skipTo = (index: number) => {
-      this.#skipEntries();
-      this.skippedEntries += index - lastIndex;
-      this.interpreter.revision += index - lastIndex;
-    };
+    this.#lastIndex = this.state.index;
     for (const logged of log?.read(this.#storedEnd) ?? []) {
-      if (logged.entry.index !== lastIndex + 1) {
-        skipTo(logged.entry.index - 1);
+      if (logged.entry.index !== this.#lastIndex + 1) {
+        this.skippedEntries += this.#skipTo(logged.entry.index - 1);
       }
-      lastIndex = logged.entry.index;
       this.rules.apply(outline.authEntries.get(logged.position) ?? outline.alarmEntries.get(logged.position));
       this.#follow(logged, this.rules, noWitness);
     }
     if (isEndLost) {
-      skipTo(Math.max(lastIndex, log?.knownIndex ?? 0));
+      this.skippedEntries += this.#skipTo(log?.knownIndex ?? 0);
     }
   }
 
@@ -156,7 +151,7 @@ export class Reconstruction {
     const isBeginning = hasBeginning && run.from === 0;
     const rules = isBeginning ? new Rules(openStores(new Map())) : this.rules;
     if (!isBeginning) {
-      this.#skipEntries();
+      this.#skipTo((log?.entries.indexAt(run.from) ?? 1) - 1);
     }
     const lastChange = this.#findLastRuleChange(run);
     this.leases.trustsStored = run.isLast && !isBeginning;
@@ -254,6 +249,7 @@ export class Reconstruction {
   #follow(logged: LoggedEntry, rules: Rules, witness: Witness): boolean {
     const { interpreter, leases } = this;
     this.#onProgress(logged.position / this.#evidence.outline.writersBefore.length);
+    this.#lastIndex = logged.entry.index;
     const request = decodeRequest(logged.entry);
     if (request.kind === 'write') {
       return interpreter.write(request.txn, rules.allowsWrite(request.caller, request.txn), logged, witness);
@@ -268,11 +264,15 @@ export class Reconstruction {
     return false;
   }
 
-  #skipEntries(): void {
+  /** Passes the missing entries up to an index. Each may have raised the revision. @returns their number */
+  #skipTo(index: number): number {
+    const count = Math.max(0, index - this.#lastIndex);
+    this.interpreter.revision += count;
     this.ledger.skipEntries();
     this.leases.skipEntries();
     this.rules.areKnown = false;
     this.interpreter.isRevisionExact = false;
+    return count;
   }
 
   /** Lists the rows of the puts at the positions `[from, to)` that no entry up to the end of the run has. */

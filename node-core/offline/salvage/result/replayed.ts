@@ -47,7 +47,7 @@ export async function buildReplayed({
   for (const { position, entry } of log?.read(log.entries.countUpTo(index)) ?? []) {
     onProgress(position / (log?.entries.length ?? 1));
     replay.apply(outline.authEntries.get(position) ?? entry);
-    // The watches keep the events, and so the entries' buffers, until they get a turn.
+    // The watches keep the events until they get a turn.
     await undefined;
   }
   stopListening();

@@ -36,6 +36,8 @@ const revertFrom =
       return old.copy(zero(bytes, start, page + pageBytes - start), start);
     });
 
+export const stalePage = revertFrom(() => 0);
+
 /** Damage that the database itself shows. */
 export const visibleDamages: Readonly<Record<string, Damage>> = {
   zeroedPage: (files, random) =>
@@ -53,7 +55,7 @@ export const visibleDamages: Readonly<Record<string, Damage>> = {
 
 /** Damage that may leave a valid database, so that only a log which has those writes shows it. */
 export const silentDamages: Readonly<Record<string, Damage>> = {
-  stalePage: revertFrom(() => 0),
+  stalePage,
   tornPage: revertFrom((random) => 1 + random.below(7)),
   flippedBit: (files, random) =>
     edit(files, databasePath, (bytes) => flip(bytes, random.below(bytes.length), random)),

@@ -86,6 +86,7 @@ export async function runHistory(seed: number, options: HistoryOptions = {}): Pr
 
 export function writeFiles(directory: string, files: Files): void {
   rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory);
   for (const [name, bytes] of files) {
     mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(join(directory, name), bytes);

@@ -7,7 +7,7 @@ import { ExpectedError } from '../../../../../node-core/ports/expected-error.js'
 import type { KeyValue } from '../../../../../proto/generated/mvccpb.js';
 import { temporaryDirectory } from '../../../../support/node-core/temporary-backend.js';
 import { type SeededRandom, seededRandom } from '../../../../support/seeded-random.js';
-import { addNoise, type Damage, logDamages, silentDamages, visibleDamages } from './damages.js';
+import { addNoise, type Damage, logDamages, silentDamages, stalePage, visibleDamages } from './damages.js';
 import { type History, runHistory } from './member-files.js';
 import { text } from './model.js';
 import { openSalvage, readKeys } from './open-salvage.js';
@@ -124,6 +124,14 @@ test('no proven key differs from the truth when both the database and the log ar
 
 test('no proven key differs from the truth when only the log is damaged', (t) =>
   runTrials(temporaryDirectory(t), (random) => pickSome(random, logDamages, 3), requireHonest, 6));
+
+test('no proven key differs from the truth when pages are outdated and the log is damaged', (t) =>
+  runTrials(
+    temporaryDirectory(t),
+    (random) => [['stalePage', stalePage], ['stalePage', stalePage], ...pickSome(random, logDamages, 2)],
+    requireHonest,
+    8,
+  ));
 
 test('noise in any file ends in a result or in a sentence', async (t) => {
   const directory = temporaryDirectory(t);
