@@ -21,7 +21,7 @@ export interface Traces {
    * revision of a put that the log still has.
    */
   readonly rolledBackTo: number | undefined;
-  /** The revisions whose stored values were changed in place, and are in no sound log. bbolt has no checksums. */
+  /** The revisions whose records were changed in place, and are in no sound log. bbolt has no checksums. */
   readonly changedRevisions: ReadonlySet<number>;
   /** The same has happened to a user, a role or a lease. */
   readonly hasChangedAccount: boolean;
@@ -44,10 +44,13 @@ export function findTraces({ fixture, backup, damages }: Scenario, damaged: stri
     damages.includes('newest meta page') ||
     database.equals(original) ||
     (damages.includes('stale database') && index + 1 >= logStart);
+  const isSame = (from: number, to: number) =>
+    database.subarray(from, to).equals(original.subarray(from, to));
+  // A record's revision is repeated in its value. Its place within that revision is not.
   const changed = layout.records.filter(
-    ({ key, start, end }) =>
-      database.subarray(start - key.length, start).equals(key) &&
-      !database.subarray(start, end).equals(original.subarray(start, end)),
+    ({ bucket, key, start, end }) =>
+      isSame(start - key.length, bucket === 'key' ? start - key.length + 9 : start) &&
+      !isSame(start - key.length, end),
   );
   const revisions = changed
     .filter(({ bucket }) => bucket === 'key')
