@@ -207,18 +207,17 @@ function checkData(facts: RejoinFacts): readonly PlanCheck[] {
 
 function describeLoss(
   { clusterData, evidence, sharesKeys, situation }: RejoinFacts,
-  own: Amount,
+  data: Amount,
 ): string | undefined {
+  // A partial salvage has a revision above all that it may have had, and its first keys may be long out of date.
+  const isPartial = data.salvage?.isExact === false;
+  const own = isPartial ? { ...data, revision: situation.member.stored?.revision ?? 0 } : data;
   const isOther = situation.member.stored?.clusterId !== evidence.clusterId;
   const rescued = isOther ? findRescuedRevision(evidence.clusterId) : undefined;
   if (rescued !== undefined) {
     return own.revision > rescued
       ? `the cluster was rescued from data up to revision ${formatNumber(rescued)}, and this member has later writes, up to ${formatNumber(own.revision)}`
       : undefined;
-  }
-  // The first keys and the count of a partial salvage may be long out of date.
-  if (own.salvage?.isExact === false && !isOther && own.revision <= clusterData.revision) {
-    return undefined;
   }
   const accident = 'so that cluster may have been bootstrapped by accident';
   if (
@@ -227,7 +226,9 @@ function describeLoss(
   ) {
     return `this member has ${describeAmount(own)}, more than the cluster, ${accident}`;
   }
-  return sharesKeys === false ? `the cluster has none of this member's first keys, ${accident}` : undefined;
+  return sharesKeys === false && !isPartial
+    ? `the cluster has none of this member's first keys, ${accident}`
+    : undefined;
 }
 
 function describeNext(facts: RejoinFacts, isMember: boolean, failures: number): readonly ProcedureStep[] {

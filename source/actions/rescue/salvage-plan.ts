@@ -50,12 +50,21 @@ export function checkSalvage(facts: RescueFacts): readonly PlanCheck[] {
   ].map(cautionCheck);
 }
 
-function checkSnapshotAlone({ source, ownData, again, commandFlags }: RescueFacts): readonly PlanCheck[] {
+function checkSnapshotAlone({
+  snapshot,
+  source,
+  ownData,
+  again,
+  commandFlags,
+}: RescueFacts): readonly PlanCheck[] {
   const own = factsOf(ownData);
   if (source === undefined || own?.salvage === undefined || own.revision <= source.revision) {
     return [];
   }
   const { sources, isExact, counts } = own.salvage;
+  if (sources.every(({ path }) => path === snapshot)) {
+    return [];
+  }
   const base = sources.find(({ kind }) => kind === 'backup')?.path;
   const flags = again.filter((word) => /^--(?!backups=|skip-hash-check)/u.test(word));
   const command = etcdscopeCommand('rescue', ...flags, ...(base === undefined ? [] : [`--backups=${base}`]));

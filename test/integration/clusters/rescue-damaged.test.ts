@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { utimesSync } from 'node:fs';
-import { copyFile, mkdir, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
@@ -179,7 +179,9 @@ test('a damaged member is led to the others: to rejoin their quorum, or to the s
   const { etcd, client, data, run, powerOff, start } = await startHost(t, '3.6', 3, flags);
   await fill(client, 1, 30);
   await powerOff();
-  await truncate(databaseOf(data));
+  // The salvage is partial, and must not pass for data that is newer than that of the idle cluster.
+  await zeroPagesWith(databaseOf(data), '/app/k15');
+  await zeroPagesWith(logOf(data), '/app/k15');
   await eventually('the others have a leader', () =>
     connect(t, etcd.endpoints[1])
       .kv.range(everyKey)
