@@ -47,7 +47,8 @@ export function boundHeap(): void {
   setFlagsFromString(`--heap-growing-percent=${oldGrowthPercent}`);
 }
 
-/** Keeps the young generation at its size, for long work that gives no observer a turn. That saves 100 MB. */
-export function freezeYoungHeap(): void {
+/** As `boundHeap`, for long work that gives no observer a turn. A salvage of 2 GB takes 430 MB instead of 650. */
+export function boundBusyHeap(): void {
   setFlagsFromString('--semi-space-growth-factor=1');
+  setFlagsFromString(`--heap-growing-percent=${oldGrowthPercent}`);
 }

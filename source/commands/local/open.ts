@@ -77,7 +77,7 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
   try {
     const log: LogOptions = JSON.parse(io.env[logVariable] ?? '{}');
     if (log.salvage !== undefined && log.salvage.isFallback !== true) {
-      (await import('../../base/heap-bounds.js')).freezeYoungHeap();
+      (await import('../../base/heap-bounds.js')).boundBusyHeap();
     }
     const data = await unpackInto(dirname(socket), path, stop.signal, createProgress('unpacking'));
     await serveOffline(

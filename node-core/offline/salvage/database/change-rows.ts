@@ -36,6 +36,8 @@ export const column = {
 /** `zeroed`: sound, but a value has zeros as a lost sector leaves them. */
 export const leafState = { other: 0, sound: 1, zeroed: 2, damaged: 3 } as const;
 
+/** No database has so many keys for one transaction to change. */
+const subsMax = 2 ** 26;
 const kubernetesPrefix = 0x0073_386b;
 
 export class ChangeRows extends NumberTable {
@@ -125,7 +127,7 @@ export class ChangeRows extends NumberTable {
       tombstone || start === end
         ? nameEnd === end
         : nameBytes > 0 && modRevision === main && version > 0 && createRevision <= main;
-    if (!isInOrder || !isPlausible || !Number.isSafeInteger(main)) {
+    if (!isInOrder || !isPlausible || !Number.isSafeInteger(main) || sub >= subsMax) {
       return false;
     }
     const valueBytes = this.#readField(fieldTag.value, end);

@@ -66,6 +66,13 @@ export function storedVersion(
 
 export const exists = ({ version }: KeyVersion): boolean => version > 0;
 
+/** Returns false if the log and a stored change differ in a number that the log is certain of. */
+export const hasSameNumbers = (logged: KeyVersion, stored: KeyVersion): boolean =>
+  !exists(logged) ||
+  ((!logged.hasRevision || logged.modRevision === stored.modRevision) &&
+    (!logged.hasVersion ||
+      (logged.version === stored.version && logged.createRevision === stored.createRevision)));
+
 export const hasSameContents = (one: KeyVersion, other: KeyVersion): boolean =>
   exists(one) === exists(other) && one.checksum === other.checksum && one.lease === other.lease;
 

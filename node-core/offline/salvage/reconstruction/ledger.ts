@@ -12,7 +12,14 @@ import type { KeyRange } from '../../../storage/mvcc/key-range.js';
 import { column } from '../database/change-rows.js';
 import { cellAt, findHoleEnd, type StoredState } from '../database/stored-state.js';
 import type { Names } from '../names.js';
-import { absentVersion, exists, hasSameContents, type KeyVersion, storedVersion } from './key-version.js';
+import {
+  absentVersion,
+  exists,
+  hasSameContents,
+  hasSameNumbers,
+  type KeyVersion,
+  storedVersion,
+} from './key-version.js';
 
 interface Claim {
   version: KeyVersion;
@@ -205,7 +212,7 @@ export class Ledger {
     const isNew = position >= from;
     const stored = this.#findStored(key);
     const version = this.find(key);
-    const isSame = hasSameContents(version, stored);
+    const isSame = hasSameContents(version, stored) && hasSameNumbers(version, stored);
     const canHide =
       hole !== undefined &&
       position < hole &&
