@@ -195,7 +195,12 @@ function checkData(facts: RejoinFacts): readonly PlanCheck[] {
   }
   const loss = describeLoss(facts, ownData);
   if (loss === undefined) {
-    return [...forced, passCheck('nothing shows writes that only this member has')];
+    return [
+      ...forced,
+      passCheck(
+        'revision and number of keys show no writes that only this member has; the keys were not compared',
+      ),
+    ];
   }
   const advice =
     'To keep this data, stop that cluster, then start or rescue this member. To give it up, add --accept-loss';

@@ -178,7 +178,11 @@ export class LocalEvidence {
 
   /** undefined when no member responds, or when peer URLs are loopback ones, which many clusters have. */
   #describe(evidence: ClusterEvidence): KnownCluster | undefined {
-    const { clusterId, isUndecided, membership, members, probedAtMs, durationMs } = evidence;
+    const { clusterId, isUndecided, membership, members, probedAtMs, durationMs, host } = evidence;
+    // Of a split brain, it is not known which side continues.
+    if (host?.formerMembers?.some((member) => member.clusterId !== clusterId) === true) {
+      return undefined;
+    }
     // A restored member may be listed with localhost. The peer URL in its host's files still identifies it.
     const own = findMemberOnHost(evidence);
     const urls = members.flatMap((member) =>
