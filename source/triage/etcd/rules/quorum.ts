@@ -11,6 +11,7 @@ import {
   formatList,
   isLoopback,
   isRunning,
+  isUnstarted,
   mayBeHealthy,
   memberLabel,
   quorumSize,
@@ -102,7 +103,13 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
   const isLost = margin.spare < 0 && silent.length > 0;
   const { status, log } = commandsOf(evidence);
   const own = findDownMember(evidence)?.member;
-  const others = silent.filter((member) => member !== own).map(memberLabel);
+  const others = silent.filter((member) => member !== own && !isUnstarted(member)).map(memberLabel);
+  const added = silent
+    .filter(isUnstarted)
+    .map(
+      (member) =>
+        `${memberLabel(member)} was added and has never started: if you can, start it with --initial-cluster-state=existing`,
+    );
   const start = `start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}, but only on the old data. On the host, check etcd: ${status}; read its log: ${log}. Do not remove a member while the quorum is lost`;
   return {
     severity: 'critical',
@@ -113,7 +120,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
     why: 'every write and every linearizable read needs a quorum, and fails',
     evidence: `${describeResponding(margin)}; ${message}`,
     ...(isLost
-      ? suggestWithoutQuorum(evidence, others.length === 0 ? '' : start)
+      ? suggestWithoutQuorum(evidence, [...(others.length === 0 ? [] : [start]), ...added].join('. '))
       : { next: `find out why the members do not agree on a leader. Read the log on their hosts: ${log}` }),
   };
 }

@@ -36,7 +36,10 @@ export function judgeSilentMembers(
     ...(hidden.length === 0 ? [] : [judgeHiddenVoters(evidence, hidden)]),
     ...(downLearners.length === 0 ? [] : [judgeDownLearners(downLearners, commandsOf(evidence))]),
     ...untrusted.filter((member) => !hasBadDates(member, evidence.probedAtMs)).map(judgeUntrusted),
-    ...unstarted.map((member) => judgeUnstarted(member, measureMargin(evidence).spare === 0)),
+    // Without a quorum no member can be removed, and the finding about it leads to `recover`.
+    ...unstarted
+      .filter(({ isLearner }) => isLearner || !isQuorumLost(evidence))
+      .map((member) => judgeUnstarted(member, measureMargin(evidence).spare === 0)),
     ...[...Map.groupBy(unprobed, reasonOf).values()].map(judgeUnprobed),
   ];
 }
