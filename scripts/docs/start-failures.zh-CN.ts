@@ -29,7 +29,7 @@ export const chineseTexts = {
   'cluster-version': ['版本与集群不兼容。', '使用与其他成员相同的次版本。'],
   'v2-data': [
     '存在此版本不接受的 v2 数据。',
-    '重新启动 etcd 3.5，删除 v2 的键，`etcdutl check v2store` 通过后再升级。',
+    '退回 etcd 3.5 并加上 --enable-v2，再按 `etcdscope check upgrade 3.6` 的提示清除 v2 数据。',
   ],
   'leftover-learners': [
     '数据库中的 learner 数量超过上限。',
@@ -103,7 +103,7 @@ export const chineseTexts = {
   ],
   'kubelet-certificate': [
     'kubelet 的客户端证书已过期。',
-    '用 `kubeadm kubeconfig user` 生成新的 kubelet.conf，`kubeadm certs renew` 不会更新它。步骤见 Kubernetes 文档 “Troubleshooting kubeadm” 中的 “Kubelet client certificate rotation fails”。',
+    '生成新的 kubelet.conf，`kubeadm certs renew` 不会更新它。`etcdscope kube triage` 会给出命令。',
   ],
   'kubelet-kubeconfig': [
     'kubelet 的 kubeconfig 不可用。',

@@ -127,7 +127,7 @@ const versionMessages = {
     ],
     title: 'it has v2 data, which this version refuses',
     concerns: 'configuration',
-    next: 'start etcd 3.5 again, remove the v2 keys, and upgrade when "etcdutl check v2store" passes',
+    next: 'go back to etcd 3.5, with --enable-v2. "etcdscope check upgrade 3.6" then shows how to remove the v2 data',
   },
   'leftover-learners': {
     texts: ['too many learner members in cluster'],

@@ -88,15 +88,13 @@ async function reportData(
   ];
   const isCertain =
     singles.length === 0 || (member.hasWal === true && singles.every((path) => path.includes('etcd')));
-  const what = tops.includes(first.path)
-    ? 'its data directory'
-    : posix.relative(affected[0] ?? '/', first.path);
+  const what = tops.includes(first.path) ? 'its data directory' : first.path;
   return hostCause('wrong-owner', {
     title: isForeign(first)
       ? `${what} belongs to ${await nameOwner(member, first.stats)}, and etcd runs as ${user.name}`
       : `the mode of ${what} keeps etcd out`,
     evidence: `${await describeDenial(member, first)}; ${describeUser(member, user)}`,
-    next: `let ${user.name} own, read and write the data`,
+    next: `give the data to the user ${user.name}`,
     ...(isCertain && {
       commands: [
         ...(denials.some(isForeign) ? fix('chown', user.name) : []),
