@@ -32,6 +32,8 @@ export function addHostKnowledge(
           silentIds,
         ),
       readIds: async (etcd) => (await import('../../triage/host/stored/ids.js')).readIds(openHost(io), etcd),
+      readAppliedIndex: async (directory) =>
+        (await import('../../triage/host/stored/applied-index.js')).readAppliedIndex(openHost(io), directory),
       readLog: async (etcd) =>
         (await import('../../triage/host/logs/recent-past.js')).readRecentPast(openHost(io), etcd, io.now()),
       findFormerMembers: async (etcd, listedUrls) =>

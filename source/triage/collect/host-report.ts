@@ -37,6 +37,8 @@ export interface HostReport {
   readonly findLeftOver?: (etcd: HostEtcd, silentIds: readonly bigint[]) => Promise<HostEvidence['leftOver']>;
   /** Reads the ids at the head of the member's log. Never rejects. */
   readonly readIds?: (etcd: HostEtcd) => Promise<Pick<MemberStatus, 'clusterId' | 'memberId'> | undefined>;
+  /** Reads the index of the last entry in the database of the running member. Never rejects. */
+  readonly readAppliedIndex?: (dataDirectory: string) => Promise<number | undefined>;
   /** Reads the crashes and the slow requests in the log of a member that serves. */
   readonly readLog?: (etcd: HostEtcd) => Promise<LogEvidence | undefined>;
 }
@@ -76,6 +78,7 @@ export async function addHostReport(
     isTroubled ||
     isDiskLow ||
     before?.leftOver !== undefined ||
+    before?.indexAheadOfLog !== undefined ||
     before?.stored !== undefined ||
     (before?.formerMembers ?? []).length > 0
       ? troubledAgeMaxMs
@@ -94,6 +97,7 @@ export async function addHostReport(
       examine,
       readDisks,
       readIds,
+      readAppliedIndex,
       findLeftOver,
       findFormerMembers,
       readMembersBeforeRescue,
@@ -111,13 +115,16 @@ export async function addHostReport(
     const leftOver =
       etcd !== undefined && silentIds.length > 0 ? await findLeftOver?.(etcd, silentIds) : undefined;
     const listedUrls = evidence.members.flatMap(({ peerUrls }) => peerUrls);
-    const mayHaveFormer = etcd !== undefined && examined === undefined && namesOtherMembers(etcd, listedUrls);
+    const indexAheadOfLog = await findIndexAheadOfLog({ ...evidence, host }, readAppliedIndex);
+    const isListed = findMemberOnHost({ ...evidence, host }) !== undefined;
+    const mayHaveFormer =
+      etcd !== undefined && examined === undefined && isListed && namesOtherMembers(etcd, listedUrls);
     const formerMembers = mayHaveFormer ? await findFormerMembers?.(etcd, listedUrls) : undefined;
     const isRescued = etcd !== undefined && findRescuedRevision(evidence.clusterId) !== undefined;
     const membersBeforeRescue = isRescued ? await readMembersBeforeRescue?.(etcd) : undefined;
     return complete({
       ...evidence,
-      host: { ...host, ...examined, disks, leftOver, formerMembers, membersBeforeRescue },
+      host: { ...host, ...examined, disks, leftOver, indexAheadOfLog, formerMembers, membersBeforeRescue },
       certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
     });
   } catch {
@@ -157,11 +164,25 @@ function listDoubtfulIds(evidence: ClusterEvidence): readonly bigint[] {
     : [];
 }
 
-/** True when this host's member is listed, and its `--initial-cluster` has a peer URL that is not. */
-function namesOtherMembers({ peerUrls, settings }: HostEtcd, listedUrls: readonly string[]): boolean {
+/** A follower's database is ahead of its log while it catches up. A leader's never is. */
+async function findIndexAheadOfLog(
+  evidence: ClusterEvidence,
+  read: HostReport['readAppliedIndex'],
+): Promise<number | undefined> {
+  const status = findMemberOnHost(evidence)?.status;
+  const directory = evidence.host?.etcd?.dataDirectory;
+  if (status?.known !== true || status.value.leader !== status.value.memberId || directory === undefined) {
+    return undefined;
+  }
+  const index = (await read?.(directory)) ?? 0;
+  return index > status.value.raftIndex ? index : undefined;
+}
+
+/** True when `--initial-cluster` has a peer URL that is not listed. */
+function namesOtherMembers({ settings }: HostEtcd, listedUrls: readonly string[]): boolean {
   const isListed = (url: string): boolean => listedUrls.map(plainUrl).includes(plainUrl(url));
   const configured = settings?.get('initial-cluster')?.match(/https?:[^,\s]+/gu) ?? [];
-  return peerUrls.some(isListed) && !configured.every(isListed);
+  return !configured.every(isListed);
 }
 
 const complete = (evidence: ClusterEvidence): ClusterEvidence => addOwnFailure(addHostQuota(evidence));

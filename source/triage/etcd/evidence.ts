@@ -130,6 +130,11 @@ export interface HostEvidence {
   readonly stored?: ProbeResult<StoredCluster | undefined> | undefined;
   /** True when the member's client port accepts connections. Checked when `stored` is read. */
   readonly isListening?: boolean | undefined;
+  /**
+   * The last entry in the database of a leader whose log, in the probe before, ended earlier. Only a later probe shows
+   * whether the log has grown meanwhile.
+   */
+  readonly indexAheadOfLog?: number | undefined;
   /** Members of this host's `--initial-cluster` that the member list lacks, and that run. */
   readonly formerMembers?: readonly FormerMember[] | undefined;
   /** The members before the rescue on this host, as long as their data is kept here. */

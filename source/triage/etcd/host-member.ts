@@ -121,6 +121,12 @@ export function listStartCommands({ etcd, data, causes, isRunning }: DownMember)
   return [...(needsStop ? [control.stop] : []), control.start].map((line) => shellCommand(line));
 }
 
+/** Empty when the member is stopped by its manifest already, or by a distribution. */
+export function listStopCommands(etcd: HostEtcd): readonly TypedCommand[] {
+  const control = etcd.parkedManifest === undefined ? serviceControl(etcd) : undefined;
+  return control === undefined ? [] : [shellCommand(control.stop)];
+}
+
 /** True when this host has the data of another cluster than the one that responds, and no rescue explains that. */
 export function mayBeAccident({ host, clusterId }: ClusterEvidence): boolean {
   const storedId = host?.stored?.known === true ? host.stored.value?.clusterId : undefined;

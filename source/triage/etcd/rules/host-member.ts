@@ -145,7 +145,7 @@ export function describeStart(evidence: ClusterEvidence, down: DownMember): stri
     return `start ${name} on this host: its manifest was moved to ${safeText(etcd.parkedManifest)}`;
   }
   if (isRunning) {
-    return `${name} runs on this host, but does not serve; ${check}. Unless it is starting or defragmenting, stop it, wait until its process has ended, and start it`;
+    return `${name} runs on this host, but does not serve; ${check}. Unless it is starting or defragmenting, stop it, wait until its process has ended, and start it. If that does not help, stop it and run triage again, which then examines its files`;
   }
   const how =
     'manifest' in etcd.installation ? ': the kubelet does so when the manifest is moved away and back' : '';

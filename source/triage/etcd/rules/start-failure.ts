@@ -1,12 +1,19 @@
 /** Reports why this host's member does not start or serve, with one remedy. */
 
-import { formatCount } from '../../../base/text/quantities.js';
+import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import { isManagedByDistribution } from '../../../etcd/distributions/procedures/procedure.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf, findMemberOnHost } from '../host.js';
-import { type DownMember, findDownMember, isAlone, isDamaged, listStartCommands } from '../host-member.js';
+import {
+  type DownMember,
+  findDownMember,
+  isAlone,
+  isDamaged,
+  listStartCommands,
+  listStopCommands,
+} from '../host-member.js';
 import { memberLabel } from '../responding-members.js';
 import { isOfCertificate, needsOtherData, type StartCause, type StartEvidence } from '../start/cause.js';
 import { etcdscopeCommand } from '../typed-command.js';
@@ -26,7 +33,7 @@ import { hasBadDates } from './silent-members.js';
 export function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict[] {
   const { start } = evidence;
   if (start === undefined) {
-    return [];
+    return judgeShortLog(evidence);
   }
   const down = findDownMember(evidence);
   if (down === undefined) {
@@ -48,7 +55,12 @@ export function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict[]
   }
   return causes.map((cause, index): Verdict => {
     const isLast = index === causes.length - 1;
-    const steps = [findCorrection(cause), isLast ? suggestRemedy(evidence, down) : undefined].filter(
+    // Otherwise the correction lets etcd start on the damaged files.
+    const stop =
+      index === 0 && !isLast && 'next' in cause && isDamaged(down)
+        ? { next: 'stop etcd first', commands: listStopCommands(down.etcd) }
+        : undefined;
+    const steps = [stop, findCorrection(cause), isLast ? suggestRemedy(evidence, down) : undefined].filter(
       (step) => step !== undefined,
     );
     return {
@@ -100,6 +112,31 @@ function judgeConfiguration(evidence: ClusterEvidence, { causes }: StartEvidence
     : [];
 }
 
+/** etcd starts on a log that has lost its end, and takes new entries for ones that its database has already. */
+function judgeShortLog(evidence: ClusterEvidence): readonly Verdict[] {
+  const { host, probedAtMs } = evidence;
+  const member = findMemberOnHost(evidence);
+  if (host?.etcd === undefined || host.readAtMs >= probedAtMs || member?.status.known !== true) {
+    return [];
+  }
+  const [stored, logged] = [host.indexAheadOfLog ?? 0, member.status.value.raftIndex];
+  const name = memberLabel(member);
+  return stored <= logged
+    ? []
+    : [
+        {
+          severity: 'critical',
+          subject: name,
+          cause: 'torn-wal',
+          title: `${name} drops writes: its WAL ends before its database`,
+          why: `etcd takes its next ${formatCount(stored - logged, 'entry', 'entries')} for applied: those writes time out, and are not stored here`,
+          evidence: `its database has entry ${formatNumber(stored)}, and its WAL ends at entry ${formatNumber(logged)}`,
+          next: 'stop etcd on this host. Triage then shows how to repair its data',
+          commands: [...listStopCommands(host.etcd), etcdscopeCommand('triage')],
+        },
+      ];
+}
+
 function describeFailure({ isRunning }: DownMember, { concerns }: StartCause): string {
   if (concerns === 'self-repair') {
     return 'is down';
@@ -132,6 +169,12 @@ function suggestRemedy(evidence: ClusterEvidence, down: DownMember): Advice {
   }
   if (down.causes.some(needsOtherData) || down.data === 'ahead') {
     return hasQuorum(evidence) ? suggestReplacement(evidence, down) : suggestRescue(evidence, down);
+  }
+  if (
+    down.etcd.parkedManifest === undefined &&
+    down.causes.some(({ id }) => /^(?:kubelet|runtime)-/u.test(id))
+  ) {
+    return { next: `then restart the kubelet, which starts ${nameOf(down)}` };
   }
   const commands = listStartCommands({ ...down, causes: [] });
   if (commands.length === 0) {

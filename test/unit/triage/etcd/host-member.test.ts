@@ -155,7 +155,11 @@ test('whatever this host shows, a member gets one remedy, and none that the quor
       assert.ok(!isRejoined, about);
     }
     if (causes.includes(wrongOwner)) {
-      assert.equal(lines[0], 'chown -R etcd: /var/lib/etcd', about);
+      const isStoppedFirst =
+        causes.includes(staleDatabase) &&
+        host !== 'parked' &&
+        findings.some(({ cause }) => cause === 'stale-database');
+      assert.equal(lines[Number(isStoppedFirst)], 'chown -R etcd: /var/lib/etcd', about);
       assert.equal(triageExitCode(evidence, findings), 2, about);
     }
   }
@@ -171,6 +175,16 @@ test('the only member is rescued if its data is damaged, and started if it is no
   ]);
   const unexplained = withStartCause(aloneAndDown);
   assert.equal(triageExitCode(unexplained, judgeCluster(unexplained)), 3);
+});
+
+test('a leader whose database is ahead of its log is reported, but not for a write between probe and reading', () => {
+  const judge = (raftIndex: number, readAtMs: number) =>
+    listCommands(
+      clusterOf([withStatus(1, { raftIndex })], { host: { ...hostOf(), indexAheadOfLog: 155, readAtMs } }),
+    );
+  assert.deepEqual(judge(131, probedAtMs - 200), ['systemctl stop etcd', 'etcdscope triage']);
+  assert.deepEqual(judge(155, probedAtMs - 200), []);
+  assert.deepEqual(judge(131, probedAtMs), []);
 });
 
 test('members that only the configuration names are reported as not known', () => {

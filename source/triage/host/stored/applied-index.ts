@@ -1,0 +1,13 @@
+import { findLockHolder } from '../../../../node-core/ports/file-lock.js';
+import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
+import { waitAtMost } from '../wait-at-most.js';
+import { readDatabase } from './membership.js';
+
+/** Reads the index of the last entry in the database of a running etcd. Undefined if none uses it, or that fails. */
+export function readAppliedIndex(host: HostFiles, dataDirectory: string): Promise<number | undefined> {
+  const read = async (): Promise<number | undefined> => {
+    const path = await host.actualPath(`${dataDirectory}/member/snap/db`);
+    return findLockHolder(path) === undefined ? undefined : (await readDatabase(path)).index;
+  };
+  return waitAtMost(read(), undefined);
+}
