@@ -24,6 +24,8 @@ interface Round {
   readonly isCareless: boolean;
   /** Each typed command with its host. */
   readonly typed: string[];
+  /** The number of them that have failed. */
+  failures: number;
   /** True when the operator has dropped all printouts, and begins again with triage. */
   isOver: boolean;
   /** The host on which a check has found a working quorum. */
@@ -52,7 +54,7 @@ export class Operator {
     const { typist, diagnoses, transcript } = this.#game;
     const line = 'etcdscope triage';
     const label = labelCommand(machine, line);
-    const round: Round = { isCareless, typed: [label], isOver: false };
+    const round: Round = { isCareless, typed: [label], failures: 0, isOver: false };
     const { code, output } = await typist.type(machine, `${line} --report ${reportPath}`);
     await this.#judgeTriage(machine, line, code);
     const handWork = diagnoses.judge(machine, code, output);
@@ -75,6 +77,7 @@ export class Operator {
     const follow = (output: string) => this.#follow(round, machine, output, [...path, label]);
     const { code, output } = await this.#game.typist.type(machine, line, { interruption, meanwhile: follow });
     await this.#judgeTriage(machine, line, code);
+    round.failures += code === undefined || code === 0 ? 0 : 1;
     round.isOver ||= round.typed.length >= commandsPerRound || transcript.violations.length > 0;
     await follow(output);
     round.isOver ||= interruption !== undefined && dice.isOneIn(2);
@@ -86,9 +89,10 @@ export class Operator {
     }
   }
 
-  /** Returns true if the output has a step for a host that exists. */
+  /** Returns true if the output has a step for a host that exists, unless all that was typed has failed. */
   async #follow(round: Round, here: Machine, output: string, path: readonly string[]): Promise<boolean> {
     const tasks = round.isOver ? [] : this.#listTasks(here, output);
+    const before = { typed: round.typed.length, failures: round.failures };
     // A newer printout may repeat steps of this one. They are typed once, unless that is a mistake.
     // A command may print itself once, after the steps that it needs first.
     const done = new Set(path.filter((label, at) => at < path.length - 1 || path.indexOf(label) < at));
@@ -105,7 +109,8 @@ export class Operator {
         }
       }
     }
-    return tasks.length > 0;
+    const failures = round.failures - before.failures;
+    return tasks.length > 0 && (failures === 0 || failures < round.typed.length - before.typed);
   }
 
   #listTasks(here: Machine, output: string): readonly Task[] {

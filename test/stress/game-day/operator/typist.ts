@@ -23,7 +23,7 @@ export interface Interruption {
 
 export interface Typing {
   readonly interruption?: Interruption | undefined;
-  /** Follows the output of a command that waits for a member. Returns true if anything was typed. */
+  /** Follows the output of a command that waits for a member. Returns true if that may have started the member. */
   readonly meanwhile?: (output: string) => Promise<boolean>;
 }
 
