@@ -206,10 +206,12 @@ function suggestRescue(evidence: ClusterEvidence, down: DownMember): Advice {
       commands: [etcdscopeCommand('recover')],
     };
   }
+  // The kubelet starts etcd again and again, and a start during the rescue makes it swap nothing.
+  const isRetried = 'manifest' in down.etcd.installation && !down.causes.some((cause) => 'next' in cause);
   return isAlone(evidence, down) && !isManagedByDistribution(down.etcd.installation)
     ? {
         next: 'delete no file. Rescue the data: this shows what comes back, asks first, and keeps the damaged files',
-        commands: [etcdscopeCommand('rescue')],
+        commands: [...(isRetried ? listStopCommands(down.etcd) : []), etcdscopeCommand('rescue')],
       }
     : {
         next: `delete no file. If other members can form a quorum, start them, and ${name} gets their data. This shows the way, and the rescue if they cannot`,
