@@ -1,4 +1,4 @@
-import { mkdtemp, open, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, open, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findEtcd } from '../support/etcd/etcd-binaries.js';
@@ -33,6 +33,13 @@ export const rescue: Bench = {
           better: 'less',
         }) as const;
       report({ what: 'time', unit: 's', ...compare((usage) => usage.seconds), goal: { must: 3, aim: 2 } });
+      report({
+        what: 'time until triage names the cause',
+        unit: 's',
+        ...compare((usage) => usage.seconds),
+        ours: median(used.triage.map((usage) => usage.seconds)),
+        limit: 1,
+      });
       report({ what: 'CPU time', unit: 's', ...compare((usage) => usage.cpuSeconds) });
       const memory = compare((usage) => usage.residentMegabytes);
       report({ what: 'memory of all processes at its highest', unit: 'MB', ...memory, limit: 600 });
@@ -50,14 +57,43 @@ async function measureRounds(etcdutl: string, directory: string) {
   const rescuing = [bundle, 'rescue', ...member, `--endpoints=${clientUrl}`, '--yes'];
   const env = { PATH: process.env['PATH'], HOME: directory, ETCDSCOPE_ROOT: directory };
   await writeLargeSnapshot(snapshot);
-  const used = { ours: [] as Usage[], peer: [] as Usage[] };
+  const used = { ours: [] as Usage[], peer: [] as Usage[], triage: [] as Usage[] };
   for (let round = 0; round < rounds; round += 1) {
     used.peer.push(await measureRun({ command: etcdutl, args: restoring }));
     await zeroMiddleLeaf(join(data, 'member/snap/db'));
+    used.triage.push(await measureTriage(directory, `${clientUrl}`));
     used.ours.push(await measureRun({ command: process.execPath, args: rescuing, env, hasChildren: true }));
     await rm(data, { recursive: true });
   }
   return used;
+}
+
+/** Makes `root` the host of a static pod whose log names the damage. */
+async function measureTriage(root: string, clientUrl: string): Promise<Usage> {
+  const [manifests, logs] = [
+    join(root, 'etc/kubernetes/manifests'),
+    join(root, 'var/log/pods/kube-system_etcd-m1_1/etcd'),
+  ];
+  await Promise.all([manifests, logs].map((path) => mkdir(path, { recursive: true })));
+  const command = [
+    'etcd',
+    '--data-dir=/data',
+    `--listen-client-urls=${clientUrl}`,
+    `--advertise-client-urls=${clientUrl}`,
+  ];
+  await writeFile(
+    join(manifests, 'etcd.yaml'),
+    JSON.stringify({ kind: 'Pod', spec: { containers: [{ name: 'etcd', command }] } }),
+  );
+  const panic = 'panic: assertion failed: Page expected to be: 5, but self identifies as 0';
+  await writeFile(join(logs, '0.log'), `${new Date().toISOString()} stderr F ${panic}\n`);
+  const usage = await measureRun({
+    command: 'sh',
+    args: ['-c', '"$0" "$1" triage | grep -c "database is damaged"', process.execPath, bundle],
+    env: { PATH: process.env['PATH'], HOME: root, ETCDSCOPE_ROOT: root },
+  });
+  await rm(join(root, 'etc'), { recursive: true });
+  return usage;
 }
 
 async function zeroMiddleLeaf(path: string): Promise<void> {
