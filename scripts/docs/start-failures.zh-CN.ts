@@ -103,7 +103,7 @@ export const chineseTexts = {
   ],
   'kubelet-certificate': [
     'kubelet 的客户端证书已过期。',
-    '生成新的 kubelet.conf，`kubeadm certs renew` 不会更新它。`etcdscope kube triage` 会给出命令。',
+    '生成新的 kubelet.conf，`kubeadm certs renew` 不会更新它。在 kubeadm 的节点上，`etcdscope triage` 会给出命令。',
   ],
   'kubelet-kubeconfig': [
     'kubelet 的 kubeconfig 不可用。',

@@ -5,7 +5,7 @@ import type { ConnectOptions } from '../../etcd/connect/options.js';
 import type { Resolved } from '../../etcd/connect/resolve-connection.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
-import type { ReadHost } from '../../triage/collect/host-report.js';
+import type { ExaminationTask, ExaminedStart, ReadHost } from '../../triage/collect/host-report.js';
 import type { ProbeResult } from '../../triage/etcd/evidence.js';
 import { isOfCertificate } from '../../triage/etcd/start/cause.js';
 import { readDisks } from '../../triage/host/data-disk.js';
@@ -40,10 +40,7 @@ export function addHostKnowledge(
         (await loadFormerMembers()).findFormerMembers(openHost(io), etcd, listedUrls),
       readMembersBeforeRescue: async (etcd) =>
         (await loadFormerMembers()).readMembersBeforeRescue(openHost(io), etcd),
-      examineStart: async (etcd, task) => {
-        const { examineStart } = await import('../../triage/host/start/examine-start.js');
-        return examineStart(openHost(io), etcd, io.now(), task);
-      },
+      examineStart: (etcd, task) => examineHost(etcd, task, io),
       examine: async (etcd) => ({
         stored:
           (await findInterruptedSwap(io, etcd)) ??
@@ -52,6 +49,22 @@ export function addHostKnowledge(
       }),
     }),
   };
+}
+
+async function examineHost(
+  etcd: HostEtcd | undefined,
+  task: ExaminationTask,
+  io: HostIo,
+): Promise<ExaminedStart> {
+  const host = openHost(io);
+  const { examineStart } = await import('../../triage/host/start/examine-start.js');
+  const examined = await examineStart(host, etcd, io.now(), task);
+  const causes = examined.causes.map(async (cause) =>
+    cause.id === 'kubelet-certificate'
+      ? (await import('../../triage/kubernetes/host/kubelet-renewal.js')).addKubeletRenewal(host, cause)
+      : cause,
+  );
+  return { ...examined, causes: await Promise.all(causes) };
 }
 
 /** A member that listens has started, and only its certificates can keep every client out. */

@@ -14,7 +14,7 @@ export const kubeletMessages = {
     texts: ['part of the existing bootstrap client certificate…expired'],
     title: 'the kubelet is down: its client certificate has expired',
     concerns: 'host',
-    next: 'make a new kubelet.conf, which "kubeadm certs renew" does not do. "etcdscope kube triage" prints the commands',
+    next: 'make a new kubelet.conf with "kubeadm kubeconfig user": "kubeadm certs renew" does not renew it. "Kubelet client certificate rotation fails" in Kubernetes’ page "Troubleshooting kubeadm" has the steps',
   },
   'kubelet-kubeconfig': {
     texts: ['unable to load bootstrap kubeconfig', 'invalid kubeconfig'],
