@@ -52,11 +52,7 @@ export function findAcceptedLog(
   return { entries, uncertain: all.length - entries.length, last: { index, term }, voters, learners };
 }
 
-function changeMembers(
-  { type, nodeId }: ConfChange,
-  voters: Set<bigint>,
-  learners: Set<bigint>,
-): void {
+function changeMembers({ type, nodeId }: ConfChange, voters: Set<bigint>, learners: Set<bigint>): void {
   switch (type) {
     case ConfChangeType.ConfChangeAddNode:
       voters.add(nodeId);
