@@ -8,7 +8,7 @@ const ownCodes: Readonly<Record<string, readonly string[]>> = {
   triage: ['2', '3'],
   kube: ['2', '3'],
   snapshot: ['2', '3'],
-  check: ['3'],
+  check: ['2', '3'],
   copy: ['3'],
   diff: ['2'],
   search: ['2'],

@@ -60,6 +60,8 @@ test('a salvage is marked, corrects the revision that was shown, and has its det
     assert.match(screen.frame, /see Triage \(key 5\)/u);
     await screen.press('5');
     assertGolden(screen, 'file-salvaged-80x24');
+    await screen.resize(120, 40);
+    assertGolden(screen, 'file-salvaged-120x40');
   });
 });
 
