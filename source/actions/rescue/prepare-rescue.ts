@@ -60,28 +60,28 @@ export interface RescueRequest extends MemberOptions {
 
 /**
  * Reads all of the data, and changes nothing. Rejects only with the reason of the signal.
- * @param resources keeps the data served until the caller disposes it. Without it, the step reads the data again
+ * @param readers gets the reader that keeps the data served, for the caller to close. Without it, the step reads the data again
  */
 export async function prepareRescue(
   request: RescueRequest,
   ports: RescuePorts,
-  resources?: AsyncDisposableStack,
+  readers?: OwnDataReader[],
 ): Promise<PlanResult> {
-  const temporary = new AsyncDisposableStack();
+  const temporary: OwnDataReader[] = [];
   try {
-    return await collectAndPlan(request, ports, resources ?? temporary);
+    return await collectAndPlan(request, ports, readers ?? temporary);
   } catch (error) {
     ports.signal.throwIfAborted();
     return refusePlan(safeText(explainError(error)));
   } finally {
-    await temporary.disposeAsync();
+    await Promise.all(temporary.map((reader) => reader.close()));
   }
 }
 
 async function collectAndPlan(
   request: RescueRequest,
   ports: RescuePorts,
-  resources: AsyncDisposableStack,
+  readers: OwnDataReader[],
 ): Promise<PlanResult> {
   const member = await locateStoppedMember(ports, request);
   if (await isSwapInterrupted(member.directories)) {
@@ -94,7 +94,7 @@ async function collectAndPlan(
     backups: [...new Set([...(snapshot === undefined ? [] : [snapshot.path]), ...backups.paths])],
     includesGuesses: request.includesGuesses === true,
   });
-  resources.defer(() => reader.close());
+  readers.push(reader);
   const own = await reader.read(ports);
   const source = snapshot?.facts ?? factsOf(own);
   if (snapshot !== undefined) {

@@ -1,3 +1,4 @@
+import type { OwnDataReader } from '../../actions/rescue/own-data.js';
 import { prepareRescue } from '../../actions/rescue/prepare-rescue.js';
 import { findEtcdProgram } from '../../local/trial-restore.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
@@ -84,14 +85,14 @@ async function runRescue(invocation: Invocation): Promise<number> {
     again: repeatArguments('rescue', ownFlags, invocation),
   };
   return withMemberClient(invocation, async (client, connection) => {
-    const resources = new AsyncDisposableStack();
+    const readers: OwnDataReader[] = [];
     try {
       const planned = await withProgress(io, (task) =>
-        prepareRescue(request, createRescuePorts(client, connection, invocation, task), resources),
+        prepareRescue(request, createRescuePorts(client, connection, invocation, task), readers),
       );
       return await confirmAndRunPlan(client, planned, connection, invocation);
     } finally {
-      await resources.disposeAsync();
+      await Promise.all(readers.map((reader) => reader.close()));
     }
   });
 }
