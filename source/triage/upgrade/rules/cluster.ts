@@ -38,7 +38,7 @@ export function judgeHealth({ cluster, data }: UpgradeEvidence): readonly Verdic
       ? [
           {
             ...reportOk('the only member does not respond'),
-            why: 'its files were checked, but not its health',
+            why: 'its files were checked for the upgrade, but not for damage or other faults: etcdscope triage does that',
           },
         ]
       : [reportUnknown('the health of the cluster', reason, 'start the members, then check again')];
