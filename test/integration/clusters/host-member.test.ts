@@ -21,7 +21,7 @@ async function createHost(
   flags = '',
   files: Readonly<Record<string, string>> = {},
 ) {
-  const unit = `[Service]\nExecStart=/usr/bin/etcd --name=m1 --data-dir=/data --listen-client-urls=${url} ${flags}\n`;
+  const unit = `[Service]\nExecStart=/usr/bin/etcd --name=m1 --data-dir=/data --listen-client-urls=${url} --advertise-client-urls=${url} ${flags}\n`;
   const { root } = await tree(t, { '/etc/systemd/system/etcd.service': unit, ...files });
   const env = { ETCDSCOPE_ROOT: root, HOME: root, ETCDCTL_DIAL_TIMEOUT: '2s', ETCDCTL_COMMAND_TIMEOUT: '8s' };
   const run = (...words: readonly string[]) => runProgram(words, { env });
@@ -33,7 +33,9 @@ async function createHost(
     async triage() {
       const { code, stdout } = await run('triage', '-w', 'json');
       const findings: readonly { rule: string; commands: readonly string[] }[] = JSON.parse(stdout).findings;
-      const wanted = findings.filter(({ rule }) => ['quorum', 'member-answers', 'endpoints'].includes(rule));
+      const wanted = findings.filter(({ rule }) =>
+        ['quorum', 'member-answers', 'endpoints', 'start-failure'].includes(rule),
+      );
       return { code, commands: wanted.flatMap(({ commands }) => commands) };
     },
   };
