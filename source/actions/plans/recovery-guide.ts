@@ -225,15 +225,22 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly string[] {
     (member) => !member.status.known && !isUnstarted(member) && member !== explained,
   );
   const names = formatList(silent.map(memberLabel));
+  const startAdded = findVoters(evidence).some(isUnstarted)
+    ? [
+        'If the member that was added can be started, with --initial-cluster-state=existing, do that: nothing is lost then.',
+      ]
+    : [];
   const start =
     silent.length === 0
-      ? 'If the member that was added can be started, with --initial-cluster-state=existing, do that: nothing is lost then.'
-      : `If ${names} can be started on the old data, do that: nothing is lost then. To see why one is down: ${commandsOf(evidence).log}`;
+      ? startAdded
+      : [
+          `If ${names} can be started on the old data, do that: nothing is lost then. To see why one is down: ${commandsOf(evidence).log}`,
+        ];
   return evidence.members.length === 1
-    ? [start]
+    ? start
     : [
         'This host may be partitioned from the others. Run etcdscope triage on the other hosts before you make a new cluster.',
-        start,
+        ...start,
         'A new cluster is for members whose hosts or disks are lost permanently. Make it on the host with the highest revision. Writes of the last moment before the failure may be missing.',
       ];
 }

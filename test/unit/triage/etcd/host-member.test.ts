@@ -217,3 +217,11 @@ test('a linearizable read shows the loss of one revision, unless that was seen a
   assert.equal(findReplacement(evidence, { clusterId, revision: 61, seenAtMs: probedAtMs - 1 }), undefined);
   assert.equal(findReplacement(evidence, { clusterId, revision: 62, seenAtMs: probedAtMs + 1 }), undefined);
 });
+
+test('the guide names no added member when the only one that is down is this host’s, with a known cause', () => {
+  const host = { ...hostOf(), stored: directories['intact'], isListening: false };
+  const evidence = clusterOf([silentMember(1), leaderless], { quorumRead: failed, host });
+  const first = describeRecovery(withStartCause(evidence, wrongOwner), noCommandFlags).first.join('\n');
+  assert.match(first, /^This host’s member is down: /u);
+  assert.doesNotMatch(first, /was added/u);
+});
