@@ -30,6 +30,10 @@ const ageOfFindingMaxMs = 6_000;
 /** A cluster that has run without its earlier data for a week was rebuilt on purpose. */
 const ageOfDataMaxMs = 7 * 86_400_000;
 
+/** It is not known which side of a split brain continues, so neither is remembered unless the operator accepts it. */
+const isSplit = ({ host, clusterId }: ClusterEvidence): boolean =>
+  host?.formerMembers?.some((member) => member.clusterId !== clusterId) === true;
+
 /** Adds to the evidence what this user and this host know about the cluster from earlier. */
 export class LocalEvidence {
   readonly #clusters: KnownClusters;
@@ -73,7 +77,10 @@ export class LocalEvidence {
   async rememberBackups(evidence: ClusterEvidence, directory: string): Promise<void> {
     const now = this.#describe(evidence);
     if (now !== undefined) {
-      await this.#clusters.remember({ ...((await this.#clusters.find(now)) ?? now), backups: directory });
+      const known = (await this.#clusters.find(now)) ?? (isSplit(evidence) ? undefined : now);
+      if (known !== undefined) {
+        await this.#clusters.remember({ ...known, backups: directory });
+      }
     }
   }
 
@@ -125,7 +132,7 @@ export class LocalEvidence {
     const earlier = await (before === undefined
       ? this.#findInData(evidence, now)
       : this.#findInMemory(evidence, now, before));
-    if (earlier === undefined) {
+    if (earlier === undefined && !isSplit(evidence)) {
       const isOlder = before !== undefined && before.revision > now.revision;
       await this.#clusters.remember(
         isOlder ? { ...now, revision: before.revision, seenAtMs: before.seenAtMs } : now,
@@ -178,11 +185,7 @@ export class LocalEvidence {
 
   /** undefined when no member responds, or when peer URLs are loopback ones, which many clusters have. */
   #describe(evidence: ClusterEvidence): KnownCluster | undefined {
-    const { clusterId, isUndecided, membership, members, probedAtMs, durationMs, host } = evidence;
-    // Of a split brain, it is not known which side continues.
-    if (host?.formerMembers?.some((member) => member.clusterId !== clusterId) === true) {
-      return undefined;
-    }
+    const { clusterId, isUndecided, membership, members, probedAtMs, durationMs } = evidence;
     // A restored member may be listed with localhost. The peer URL in its host's files still identifies it.
     const own = findMemberOnHost(evidence);
     const urls = members.flatMap((member) =>

@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { LocalEvidence } from '../../../../source/triage/host/local-evidence.js';
+import { clusterId, clusterOf, hostOf, memberOf } from '../../../support/triage/cluster-evidence.js';
+
+const strayId = clusterId + 1n;
+const whole = clusterOf([memberOf(1), memberOf(2), memberOf(3)]);
+const stray = clusterOf([memberOf(1)], {
+  clusterId: strayId,
+  host: { ...hostOf(), formerMembers: [{ name: 'm2', clusterId, voters: 3 }] },
+});
+
+/** Returns a function that gives what a new run of the program has, with one home for all runs. */
+async function prepareRuns(t: TestContext) {
+  const home = await mkdtemp(join(tmpdir(), 'etcdscope-local-'));
+  t.after(() => rm(home, { recursive: true, force: true }));
+  const environment = { XDG_STATE_HOME: home, ETCDSCOPE_ROOT: home };
+  return { home, run: () => new LocalEvidence({ environment, endpoints: ['https://127.0.0.1:2379'] }) };
+}
+
+test('a side of a split brain is remembered only when the operator accepts it', async (t) => {
+  const { home, run } = await prepareRuns(t);
+  await run().add(stray);
+  await run().rememberBackups(stray, home);
+  assert.equal((await run().add(whole)).seenBefore, undefined);
+  await run().accept(stray);
+  assert.equal((await run().add(whole)).seenBefore?.clusterId, strayId);
+});
+
+test('in a split brain, the earlier cluster and its backups are still known', async (t) => {
+  const { home, run } = await prepareRuns(t);
+  await run().rememberBackups(whole, home);
+  const { seenBefore, backups = [] } = await run().add(stray);
+  assert.equal(seenBefore?.clusterId, clusterId);
+  assert.deepEqual(
+    backups.map(({ path }) => path),
+    [home],
+  );
+});
