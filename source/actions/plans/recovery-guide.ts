@@ -7,7 +7,13 @@ import {
 } from '../../etcd/distributions/procedures/procedure.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { commandsOf, findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
-import { accidentAdvice, findDownMember, isDamaged, mayBeAccident } from '../../triage/etcd/host-member.js';
+import {
+  accidentAdvice,
+  findDownMember,
+  isDamaged,
+  isListComplete,
+  mayBeAccident,
+} from '../../triage/etcd/host-member.js';
 import {
   describeMissingResponse,
   findRespondingMembers,
@@ -150,12 +156,9 @@ function findDoubt(
       ],
     };
   }
-  return areMembersKnown(evidence) ? undefined : describeUnknownMembers(evidence);
+  const areMembersKnown = isListComplete(evidence) || evidence.members.some(({ status }) => status.known);
+  return areMembersKnown ? undefined : describeUnknownMembers(evidence);
 }
-
-/** The configuration of kubeadm's first master names no other member, so only a list or the data is complete. */
-const areMembersKnown = ({ knownFrom, members }: ClusterEvidence): boolean =>
-  knownFrom.includes('cluster') || knownFrom.includes('data') || members.some(({ status }) => status.known);
 
 function describeUnknownMembers(evidence: ClusterEvidence): Pick<RecoveryGuide, 'title' | 'first'> {
   const installation = findHostEtcd(evidence)?.installation;

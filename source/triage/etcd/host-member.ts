@@ -47,10 +47,13 @@ export function findDownMember(evidence: ClusterEvidence): DownMember | undefine
 export const isDamaged = (down: DownMember | undefined): boolean =>
   down?.causes.some(({ concerns }) => concerns === 'data') === true;
 
+/** The configuration of kubeadm's first master names no other member, so only a list or the data is complete. */
+export const isListComplete = ({ knownFrom }: ClusterEvidence): boolean =>
+  knownFrom.includes('cluster') || knownFrom.includes('data');
+
 /** True when it is certain that the cluster has no other voting member. */
 export function isAlone(evidence: ClusterEvidence, { member }: DownMember): boolean {
-  const isListComplete = evidence.knownFrom.includes('cluster') || evidence.knownFrom.includes('data');
-  return isListComplete && findVoters(evidence).every((voter) => voter === member);
+  return isListComplete(evidence) && findVoters(evidence).every((voter) => voter === member);
 }
 
 /** True for a member that was not probed, because its advertised URL is outdated, and whose own port is closed. */

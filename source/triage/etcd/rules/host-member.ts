@@ -9,6 +9,7 @@ import {
   type DownMember,
   describeData,
   findDownMember,
+  isListComplete,
   listStartCommands,
   mayBeAccident,
 } from '../host-member.js';
@@ -206,13 +207,8 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: strin
 
 /** Reports that no source on this host is sure to name all members, so that the others may run unseen. */
 export function judgeUnknownMembers(evidence: ClusterEvidence): readonly Verdict[] {
-  const { knownFrom, members, host } = evidence;
-  if (
-    host?.isSource !== true ||
-    findHostEtcd(evidence) === undefined ||
-    knownFrom.includes('cluster') ||
-    knownFrom.includes('data')
-  ) {
+  const { members, host } = evidence;
+  if (host?.isSource !== true || findHostEtcd(evidence) === undefined || isListComplete(evidence)) {
     return [];
   }
   const why = (host.stored && describeMissingResponse(host.stored)) ?? 'the data directory lists no members';
