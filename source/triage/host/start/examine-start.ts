@@ -3,6 +3,7 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { dropPeriod } from '../../../base/text/sentence.js';
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { ExaminationTask, ExaminedStart } from '../../collect/host-report.js';
@@ -92,7 +93,7 @@ function joinCauses(found: readonly StartCause[], logged: readonly StartCause[])
     if (line === undefined) {
       return cause;
     }
-    const evidence = `${cause.evidence.replace(/\.$/u, '')}. Its log: ${line.evidence}`;
+    const evidence = `${dropPeriod(cause.evidence)}. Its log: ${line.evidence}`;
     // etcd has tried to repair it, and has failed.
     return cause.concerns === 'self-repair' && line.concerns === 'data'
       ? { ...line, evidence }

@@ -7,6 +7,7 @@ import { sameOnHost } from '../../../../etcd/connect/discovery/host-path.js';
 import type { MemberSetup } from '../../../../etcd/connect/discovery/launch.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import type { StoredCluster, StoredMember } from '../../../../etcd/distributions/known-members.js';
+import { isManagedByDistribution } from '../../../../etcd/distributions/procedures/procedure.js';
 import { readHostData } from '../../known-members.js';
 import { readVersion } from './flags/version.js';
 import { type HostView, readHostView } from './host-view.js';
@@ -47,7 +48,7 @@ export async function readMember(host: HostFiles, etcd: HostEtcd, nowMs: number)
     settingsFile: undefined,
   };
   const sources = await readSources(host, setup);
-  const isManaged = !['kubeadm', 'static-pod', 'service'].includes(installation.kind);
+  const isManaged = isManagedByDistribution(installation);
   const isLiteral =
     !isManaged &&
     found !== undefined &&
