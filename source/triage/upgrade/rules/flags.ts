@@ -7,7 +7,7 @@ import { findFlagProblem } from '../../../etcd/distributions/etcd-flags.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/finding.js';
 import { formatList } from '../../etcd/responding-members.js';
 import { parseCommandLine } from '../../host/start/configuration/flags/command-line.js';
-import type { Member } from '../../host/start/configuration/member.js';
+import { isTrue, type Member } from '../../host/start/configuration/member.js';
 import { describeSetting, locateWord, variableName } from '../../host/start/configuration/sources.js';
 import type { Target, UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';
@@ -94,8 +94,6 @@ function findLoss(setting: Setting, present: string, target: Target): Objection 
     ? undefined
     : findCorrection(setting, target);
 }
-
-const isTrue = (value: string): boolean => /^(?:1|t|true|y|yes|on)$/iu.test(value);
 
 function findCorrection(setting: Setting, target: Target): Objection | undefined {
   const problem = findFlagProblem(setting.name, target.text);

@@ -104,5 +104,6 @@ export async function hasPeers({ readStored, settings }: Member): Promise<boolea
 }
 
 /** Reads a boolean in the spellings of Go's flags and of YAML 1.1. */
-export const isEnabled = ({ settings }: Member, flag: string): boolean =>
-  /^(?:1|t|true|y|yes|on)$/iu.test(settings.get(flag) ?? '');
+export const isEnabled = ({ settings }: Member, flag: string): boolean => isTrue(settings.get(flag) ?? '');
+
+export const isTrue = (value: string): boolean => /^(?:1|t|true|y|yes|on)$/iu.test(value);
