@@ -2,7 +2,6 @@
 
 import { Role, User } from '../../../../proto/generated/authpb.js';
 import { AlarmMember } from '../../../../proto/generated/etcdserverpb.js';
-import { MalformedMessageError } from '../../../../proto/wire.js';
 import type { DatabaseEntry } from '../../../formats/bbolt/entry.js';
 import { bucketHeaderBytes, readUint64 } from '../../../formats/bbolt/format.js';
 import { Page } from '../../../formats/bbolt/page.js';
@@ -12,7 +11,7 @@ import { fromBytes } from '../../../formats/schema/byte-string.js';
 import { decodeLease, leaseKey } from '../../../formats/schema/lease-record.js';
 import { metaKeys } from '../../../formats/schema/meta.js';
 import { isRevisionKey } from '../../../formats/schema/revision-key.js';
-import { ExpectedError } from '../../../ports/expected-error.js';
+import { unlessMalformed } from '../../../formats/unless-malformed.js';
 import { decodeConfStateJson } from '../../../storage/membership/conf-state-json.js';
 import { formatId } from '../../../storage/membership/member-id.js';
 import { decodeMemberJson } from '../../../storage/membership/member-json.js';
@@ -102,14 +101,7 @@ const isSame = (one: Uint8Array, other: Uint8Array): boolean => Buffer.compare(o
 
 /** Returns false for an entry that etcd does not write there, and that might stop it. */
 function isEntryOf(name: BucketName, entry: DatabaseEntry): boolean {
-  try {
-    return validators[name](entry);
-  } catch (error) {
-    if (error instanceof ExpectedError || error instanceof MalformedMessageError) {
-      return false;
-    }
-    throw error;
-  }
+  return unlessMalformed(() => validators[name](entry)) === true;
 }
 
 const validators: Readonly<Record<BucketName, (entry: DatabaseEntry) => boolean>> = {

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
 import { Entry } from '../../../../proto/generated/raftpb.js';
+import { unlessMalformed } from '../../../formats/unless-malformed.js';
 import { findSegments } from '../../../formats/wal/segment-name.js';
 import type { EntryPlaces } from '../../../formats/wal/tolerant/entry-places.js';
 import { readSegmentMetadata, type ScannedLog, scanLog } from '../../../formats/wal/tolerant/scan.js';
@@ -11,7 +12,6 @@ import type { ClusterMember } from '../../../storage/membership/member-json.js';
 import { OfflineError } from '../../open/errors.js';
 import type { Extent, SourceFile, SourceFiles } from '../files.js';
 import type { RaftSnapshot } from './raft-snapshots.js';
-import { unlessMalformed } from './requests.js';
 
 export interface LogSources {
   readonly files: SourceFiles;

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { type ConfState, Snapshot } from '../../../../proto/generated/raftpb.js';
 import * as snappb from '../../../../proto/generated/snappb.js';
 import { crc32c } from '../../../formats/checksum/crc32c.js';
+import { unlessMalformed } from '../../../formats/unless-malformed.js';
 import type { ClusterMember } from '../../../storage/membership/member-json.js';
 import { decodeMemberStore } from '../../../storage/membership/member-store.js';
 import type { SourceFiles } from '../files.js';
-import { unlessMalformed } from './requests.js';
 
 export interface RaftSnapshot {
   readonly path: string;

@@ -12,8 +12,7 @@ import {
   TxnRequest,
 } from '../../../../proto/generated/etcdserverpb.js';
 import { type Entry, EntryType } from '../../../../proto/generated/raftpb.js';
-import { MalformedMessageError } from '../../../../proto/wire.js';
-import { ExpectedError } from '../../../ports/expected-error.js';
+import { unlessMalformed } from '../../../formats/unless-malformed.js';
 import { decodeProposal, type LoggedRequest } from '../../../server/proposals/proposal-codec.js';
 import type { Caller } from '../../../storage/auth/types.js';
 import { isOfFirstApi } from '../../open/replay.js';
@@ -36,17 +35,6 @@ export function decodeRequest({ type, data }: Entry): Request {
   }
   const decode = (): Request => (isOfFirstApi(data) ? { kind: 'cluster' } : classify(decodeProposal(data)));
   return unlessMalformed(decode) ?? { kind: 'other' };
-}
-
-export function unlessMalformed<T>(decode: () => T): T | undefined {
-  try {
-    return decode();
-  } catch (error) {
-    if (error instanceof MalformedMessageError || error instanceof ExpectedError) {
-      return undefined;
-    }
-    throw error;
-  }
 }
 
 function classify({ kind, body, caller }: LoggedRequest): Request {

@@ -2,13 +2,13 @@
 
 import { AlarmType, type TxnRequest } from '../../../../proto/generated/etcdserverpb.js';
 import type { Entry } from '../../../../proto/generated/raftpb.js';
+import { unlessMalformed } from '../../../formats/unless-malformed.js';
 import { Permissions } from '../../../server/apply/permissions.js';
 import { txnCostBytes } from '../../../server/apply/quota.js';
 import { isRequestFailure } from '../../../server/apply/request-failure.js';
 import type { MemberState } from '../../../server/state.js';
 import type { Caller } from '../../../storage/auth/types.js';
 import { Replay } from '../../open/replay.js';
-import { unlessMalformed } from '../log/requests.js';
 
 /** An answer that may be a guess. */
 export interface Verdict {

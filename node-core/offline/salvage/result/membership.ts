@@ -5,11 +5,11 @@ import {
   ClusterVersionSetRequest,
 } from '../../../../proto/generated/membershippb.js';
 import { ConfChange, ConfState, type Entry, EntryType } from '../../../../proto/generated/raftpb.js';
+import { unlessMalformed } from '../../../formats/unless-malformed.js';
 import { decodeProposal } from '../../../server/proposals/proposal-codec.js';
 import type { Cluster } from '../../../storage/membership/cluster.js';
 import type { StoredState } from '../database/stored-state.js';
 import type { Examination } from '../examination.js';
-import { unlessMalformed } from '../log/requests.js';
 
 /** @param cluster has what the stored state has */
 export function updateMembership(

@@ -6,10 +6,9 @@ import { findNested } from '../../../../../node-core/formats/bbolt/tree.js';
 import { decodeLease } from '../../../../../node-core/formats/schema/lease-record.js';
 import { decodeCounter, metaKeys } from '../../../../../node-core/formats/schema/meta.js';
 import { decodeRevisionKey } from '../../../../../node-core/formats/schema/revision-key.js';
-import { ExpectedError } from '../../../../../node-core/ports/expected-error.js';
+import { unlessMalformed } from '../../../../../node-core/formats/unless-malformed.js';
 import { decodeMemberJson } from '../../../../../node-core/storage/membership/member-json.js';
 import { KeyValue } from '../../../../../proto/generated/mvccpb.js';
-import { MalformedMessageError } from '../../../../../proto/wire.js';
 import { errorCode } from '../../../../base/files/error-code.js';
 import { quickBytesMax, type ReadOptions, readMemberFile } from './file-access.js';
 import type { MemberFile } from './member-files.js';
@@ -118,18 +117,9 @@ async function listBuckets(database: Database): Promise<readonly WalkedBucket[]>
 
 function checkRecordsOf(bucket: string): WalkedBucket['checkEntries'] {
   const check = recordChecks.get(bucket) ?? (() => true);
-  const isSound = (key: Uint8Array, value: Uint8Array): boolean => {
-    try {
-      return check(key, value);
-    } catch (error) {
-      if (error instanceof ExpectedError || error instanceof MalformedMessageError) {
-        return false;
-      }
-      throw error;
-    }
-  };
   return (id) => (bytes, start, valueStart, end) => {
-    if (!isSound(bytes.subarray(start, valueStart), bytes.subarray(valueStart, end))) {
+    const [key, value] = [bytes.subarray(start, valueStart), bytes.subarray(valueStart, end)];
+    if (unlessMalformed(() => check(key, value)) !== true) {
       throw new CorruptDatabaseError(id, `a record of the bucket "${bucket}" is damaged`);
     }
   };
