@@ -10,10 +10,8 @@ import { hasWal, type ReadLog, readLog } from './read.js';
 import { RecordEncoder } from './record-encoder.js';
 import { ReservedSegment } from './reserved-segment.js';
 import { segmentName } from './segment-name.js';
+import { walSegmentBytes } from './segment-size.js';
 import type { Wal, WalContents, WalOptions } from './types.js';
-
-/** etcd's SegmentSizeBytes: 64 MB, not MiB. */
-const defaultSegmentBytes = 64_000_000;
 
 const zeros = new Uint8Array(1 << 20);
 
@@ -32,7 +30,7 @@ export async function createWal(
   if (await hasWal(disk, directory)) {
     throw new WalExistsError(directory);
   }
-  const segmentBytes = options.segmentBytes ?? defaultSegmentBytes;
+  const segmentBytes = options.segmentBytes ?? walSegmentBytes;
   const encoder = new RecordEncoder();
   encoder.start(0);
   encoder.segmentHead(metadata, undefined);
@@ -67,7 +65,7 @@ export async function openWal(
   options: WalOptions = {},
 ): Promise<{ readonly wal: Wal; readonly contents: WalContents }> {
   const log = await readLog(disk, directory, after);
-  const segmentBytes = options.segmentBytes ?? defaultSegmentBytes;
+  const segmentBytes = options.segmentBytes ?? walSegmentBytes;
   const path = join(directory, log.newest.file);
   const file = await disk.open(path, 'read-write');
   try {

@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { walSegmentBytes } from '../../../node-core/formats/wal/segment-size.js';
 import { readFreeSpace } from '../../base/files/free-space.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -26,9 +27,6 @@ export function checkStopped({ own, isInUse, member }: Situation, isDryRun: bool
     : passCheck(`${own.label} is stopped`);
 }
 
-/** etcd reserves this much for each segment of its log. */
-const segmentBytes = 64_000_000;
-
 /** @param dataBytes the space that the new data needs while it is built, without its log */
 export async function checkDisk(
   { directories: { data, wal }, ownership }: LocalMember,
@@ -36,10 +34,10 @@ export async function checkDisk(
 ): Promise<readonly PlanCheck[]> {
   const needs =
     wal === undefined
-      ? [[data, dataBytes + segmentBytes] as const]
+      ? [[data, dataBytes + walSegmentBytes] as const]
       : ([
           [data, dataBytes],
-          [wal, segmentBytes],
+          [wal, walSegmentBytes],
         ] as const);
   const room = await Promise.all(needs.map(([directory, bytes]) => checkRoom(directory, bytes)));
   return canGiveOwnership(ownership)

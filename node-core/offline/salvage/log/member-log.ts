@@ -5,6 +5,7 @@ import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
 import { Entry } from '../../../../proto/generated/raftpb.js';
 import { unlessMalformed } from '../../../formats/unless-malformed.js';
 import { findSegments } from '../../../formats/wal/segment-name.js';
+import { walSegmentBytes } from '../../../formats/wal/segment-size.js';
 import type { EntryPlaces } from '../../../formats/wal/tolerant/entry-places.js';
 import { readSegmentMetadata, type ScannedLog, scanLog } from '../../../formats/wal/tolerant/scan.js';
 import type { MemberIdentity } from '../../../server/member.js';
@@ -31,8 +32,6 @@ export interface LoggedEntry {
   locate(part: Uint8Array): Extent;
 }
 
-/** etcd reserves this size for each segment. */
-const reservedBytes = 64_000_000;
 const windowBytes = 256 << 10;
 
 export class MemberLog {
@@ -140,7 +139,7 @@ export class MemberLog {
     }
     // A repair shortens the file, and leaves a copy of the torn one.
     const isRepaired = names.some((name) => join(directory, name) === `${newest.path}.broken`);
-    const isShort = newest.sizeBytes < reservedBytes;
+    const isShort = newest.sizeBytes < walSegmentBytes;
     if (lastIndex < accepted) {
       this.damage.push(
         `The log in ${directory} ends at entry ${lastIndex}, but entry ${accepted} was committed.`,

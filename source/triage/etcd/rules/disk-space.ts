@@ -1,5 +1,6 @@
 /** Judges the free space under this host's member. etcd does not report it, so it is not known for other members. */
 
+import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.js';
 import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../evidence.js';
@@ -9,8 +10,6 @@ import { findDownMember } from '../host-member.js';
 import { memberLabel } from '../responding-members.js';
 import { hostCommand } from '../typed-command.js';
 
-/** etcd allocates each WAL segment whole (etcd: wal.SegmentSizeBytes), and exits when it cannot. */
-export const walSegmentBytes = 64_000_000;
 /** The step by which a large database file grows (bbolt: AllocSize). */
 export const databaseStepBytes = 16 * 1024 ** 2;
 /** etcd creates WAL segments, Raft snapshots and a copy of its database before it removes older ones. */

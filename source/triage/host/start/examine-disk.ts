@@ -2,12 +2,13 @@
 
 import { stat } from 'node:fs/promises';
 import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
+import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.js';
 import { errorCode } from '../../../base/files/error-code.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { DiskEvidence } from '../../etcd/evidence.js';
-import { describeShortage, usableBytes, walSegmentBytes } from '../../etcd/rules/disk-space.js';
+import { describeShortage, usableBytes } from '../../etcd/rules/disk-space.js';
 import type { Examination, StartCause } from '../../etcd/start/cause.js';
 import { readDisks } from '../data-disk.js';
 import { waitAtMost } from '../wait-at-most.js';
