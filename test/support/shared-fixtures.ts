@@ -26,3 +26,6 @@ export function findFixture(test: TestContext, name: string): string | undefined
   }
   return undefined;
 }
+
+/** Returns the folder of the script `outage` and its states, which is beside the fixtures. Skips as `findFixture` does. */
+export const findOutages = (test: TestContext): string | undefined => findFixture(test, '../cases/outages');
