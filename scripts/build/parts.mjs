@@ -57,6 +57,8 @@ function assign(outputs) {
   return new Map(Object.keys(outputs).map((chunk) => [chunk, partOf(chunk)]));
 }
 
+export const isFirstFramePart = (part) => part === 'cli' || part.startsWith('first-');
+
 /** Replaces imports from other parts by the name of the part and the chunk. */
 const linkParts = (part, chunks, partOfChunk) => ({
   name: 'link-parts',

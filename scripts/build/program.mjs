@@ -10,10 +10,11 @@ import { fileURLToPath } from 'node:url';
 import { cachedDataVersionTag, setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 import { build } from 'esbuild';
+import { writeFirstFrameCode } from './first-frame-code.mjs';
 import { nativeModules } from './native-modules.mjs';
 import { thirdPartyNotices } from './notices.mjs';
 import { editPackages, packageEdits } from './package-edits.mjs';
-import { makeParts } from './parts.mjs';
+import { isFirstFramePart, makeParts } from './parts.mjs';
 import { writeShellFiles } from './shell-files.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -117,6 +118,7 @@ async function buildParts() {
       __ETCDSCOPE_INDEX_WORKER__: JSON.stringify(indexWorker.outputFiles[0].text),
       __ETCDSCOPE_VALUE_WORKER__: JSON.stringify(valueWorker.outputFiles[0].text),
     },
+    alias: { ...settings.alias, 'node:process': './scripts/build/process.mjs' },
     entryPoints: { cli: 'source/cli.ts' },
     plugins: [editPackages(packageEdits)],
     outdir: root,
@@ -153,7 +155,9 @@ export async function buildProgram() {
   for (const [name, text] of parts) {
     const file = path.join(folder, 'parts', `${name}-${id}`);
     writeFileSync(`${file}.cjs`, text);
-    writeFileSync(`${file}-${machine}.code`, compile(text));
+    if (!isFirstFramePart(name)) {
+      writeFileSync(`${file}-${machine}.code`, compile(text));
+    }
   }
   mkdirSync(path.join(folder, 'native'));
   for (const { name, file } of nativeModules()) {
@@ -162,6 +166,7 @@ export async function buildProgram() {
   const outfile = path.join(folder, 'etcdscope.mjs');
   const { metafile } = await buildEntry(id, { outfile, banner });
   chmodSync(outfile, 0o755);
+  await writeFirstFrameCode(outfile, path.join(folder, 'parts'));
   await writeShellFiles(outfile, path.join(folder, 'share'));
   writeFileSync(path.join(folder, 'THIRD-PARTY-NOTICES'), thirdPartyNotices([...metafiles, metafile]));
   return id;
