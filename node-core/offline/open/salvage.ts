@@ -10,13 +10,14 @@ export interface SalvageOptions {
 }
 
 /**
- * - `proven`: the key has the value of the last write that this member's files received.
+ * - `proven`: the key has the value of its last write up to `lastEntry`, and a checksum covers that value.
+ * - `unverified`: no file shows a later write, but only a record without a checksum has the value.
  * - `stale`: it may have been changed or deleted since it had this value. If only the log has the value, the files may
  *   not show whether etcd accepted that write.
  * - `lost`: it is known to have existed, and its value is gone.
  * - `guessed`: only an unreachable page has it.
  */
-export type KeyState = 'proven' | 'stale' | 'lost' | 'guessed';
+export type KeyState = 'proven' | 'unverified' | 'stale' | 'lost' | 'guessed';
 
 export type KeyCounts = Readonly<Record<KeyState, number>>;
 
@@ -35,8 +36,10 @@ export interface Salvage {
   readonly sources: readonly SalvageSource[];
   /** Sentences that say why a better source could not be used. */
   readonly rejected: readonly string[];
-  /** True if a sound base and the log gave every key, revision, lease and user. All keys are then proven. */
-  readonly isExact: boolean;
+  /** True if the base shows no damage, and the log has every entry after it. Each key is then proven or unverified. */
+  readonly isComplete: boolean;
+  /** The index of the last entry that the result has. No file can show that there was no later one. */
+  readonly lastEntry: number;
   /** Sentences about losses that no key names: unknown keys of a lost page, writes after the log's end, users, leases. */
   readonly doubts: readonly string[];
   readonly counts: KeyCounts;

@@ -80,6 +80,7 @@ class BaseSearch {
       kind: 'pages',
       path: this.#sources.places.database,
       state: createEmptyState('lost'),
+      hasChecksum: false,
       pages: undefined,
     };
     const isBetter = furthest !== undefined && this.#reach(furthest) >= (newest?.state.index ?? 0);
@@ -101,7 +102,13 @@ class BaseSearch {
       this.#rejected.push(`The log in ${log.directory} does not reach back to a cluster without keys.`);
       return undefined;
     }
-    const base: Base = { kind: 'log', path: log.directory, state: createEmptyState('new'), pages: undefined };
+    const base: Base = {
+      kind: 'log',
+      path: log.directory,
+      state: createEmptyState('new'),
+      hasChecksum: true,
+      pages: undefined,
+    };
     return this.#isComplete(base) ? base : undefined;
   }
 
@@ -212,7 +219,8 @@ class BaseSearch {
   }
 
   #readCopy(file: SourceFile, kind: Base['kind']): Base | undefined {
-    if (checkHash(file) === 'wrong') {
+    const hash = checkHash(file);
+    if (hash === 'wrong') {
       this.#rejected.push(`${file.path} does not match the SHA-256 at its end.`);
       return undefined;
     }
@@ -223,7 +231,7 @@ class BaseSearch {
       return undefined;
     }
     census.rows.addChecksums(file.read, outline.putKeys);
-    return bases[0];
+    return bases[0] && { ...bases[0], hasChecksum: hash === 'right' };
   }
 }
 

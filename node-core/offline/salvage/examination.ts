@@ -22,6 +22,8 @@ export interface Base {
   readonly kind: SalvageSource['kind'];
   readonly path: string;
   readonly state: StoredState;
+  /** True for a snapshot that matches its SHA-256, and for the empty state of a new cluster. */
+  readonly hasChecksum: boolean;
   /** Undefined for the empty state. */
   readonly pages: { readonly census: PageCensus; readonly rootPage: number } | undefined;
 }
@@ -67,6 +69,7 @@ export function readDatabase(file: SourceFile, kind: Base['kind'], names: Names,
       kind: at > 0 && kind === 'database' ? 'previous-transaction' : kind,
       path: file.path,
       state,
+      hasChecksum: false,
       pages: { census, rootPage },
     }),
   );

@@ -3,6 +3,12 @@ import { arrayOf, oneOf, type Shape } from './shape.js';
 const ifMeasured = 'the metrics have samples';
 const auditLog = ['auditLog', 'string', 'path of the audit log'] as const;
 const salvage = ['salvage', { shape: 'Salvage' }, 'what comes back', '`rescue` of damaged data'] as const;
+const noDamage = [
+  'noDamage',
+  'prose',
+  'says that no damage was found, and what files cannot show; no key is proven by that',
+  "`rescue` of this member's data, without `salvage`",
+] as const;
 
 export const actionShapes: readonly Shape[] = [
   {
@@ -31,6 +37,7 @@ export const actionShapes: readonly Shape[] = [
       ['title', 'prose', 'the same in a line'],
       ['found', 'prose[]', 'the state that makes the action useful', 'the plan has it'],
       salvage,
+      noDamage,
       ['happens', 'prose[]', 'the effects, in order'],
       ['sameAs', 'prose[]', 'equivalent etcdctl commands; may be empty'],
       ['checks', arrayOf('Check'), 'the safety checks'],
@@ -64,6 +71,7 @@ export const actionShapes: readonly Shape[] = [
       ['message', 'prose', 'the same in a sentence'],
       [...auditLog, 'not `needless`'],
       salvage,
+      noDamage,
       ['start', 'prose', 'commands that start the new member', 'a member has to be started'],
       ['next', 'prose', 'what to do afterwards', '`done`, and anything is left to do'],
       ['steps', 'object[]', 'the steps that ran', 'not `needless`'],
@@ -83,7 +91,10 @@ export const actionShapes: readonly Shape[] = [
     title: 'Salvage',
     about: 'The result of reading damaged files, in `rescue` and `open`.',
     fields: [
-      ['exact', 'boolean', 'whether a sound base and the WAL gave every key, revision, lease and user'],
+      ['exact', 'boolean', 'whether it is `complete`, and every key is proven'],
+      ['complete', 'boolean', 'whether the base shows no damage, and the WAL has every entry after it'],
+      ['lastEntry', 'number', 'index of the last Raft entry in the result; each claim holds up to it'],
+      ['limits', 'prose[]', 'what the files cannot show'],
       ['damage', 'prose[]', 'each damage, with its file'],
       ['sources', 'object[]', 'what was used, the base first'],
       [
@@ -103,14 +114,23 @@ export const actionShapes: readonly Shape[] = [
       ['directories[].counts', { shape: 'Key counts' }, 'its keys'],
       ['keys', 'object[]', 'the keys that are not proven; at most 10,000 of each state'],
       ['keys[].key', 'bytes', 'the key'],
-      ['keys[].state', oneOf('stale', 'lost', 'guessed'), 'its state'],
+      ['keys[].state', oneOf('unverified', 'stale', 'lost', 'guessed'), 'its state'],
     ],
   },
   {
     title: 'Key counts',
     about: 'The keys of a salvage, by state.',
     fields: [
-      ['proven', 'number', "keys with the value of the last write that this member's files received"],
+      [
+        'proven',
+        'number',
+        'keys with the value of their last write up to `lastEntry`, covered by a checksum',
+      ],
+      [
+        'unverified',
+        'number',
+        'keys that show no damage, but whose value only a record without a checksum has',
+      ],
       ['stale', 'number', 'keys that had this value once, and may have been changed or deleted since'],
       ['lost', 'number', 'keys that existed, and whose value is gone'],
       ['guessed', 'number', 'keys that only unreachable pages have; left out without `--include-guessed`'],

@@ -31,6 +31,8 @@ export interface MaintenancePlan {
   readonly found?: readonly string[];
   /** The damage of the data that is rescued, and what comes back. Missing for sound data. */
   readonly salvage?: { readonly sections: readonly SalvageSection[]; readonly json: Json };
+  /** The sentence of `found` that takes the place of a salvage. The result repeats it in JSON. */
+  readonly noDamage?: string;
   /** The effects, one sentence each: the order, the pause, the cost. */
   readonly happens: readonly string[];
   /** Commands that do the same by hand. Empty when there are none. */

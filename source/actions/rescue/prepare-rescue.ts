@@ -144,7 +144,7 @@ const describeSource = (isSnapshot: boolean, source: DataFacts | undefined, own:
   isSnapshot,
   revision: source?.revision,
   cannotStart: own.kind === 'none' || isDamaged(own),
-  isPartial: source?.salvage?.isExact === false,
+  isPartial: source?.salvage?.isComplete === false,
 });
 
 function explainNoSource(

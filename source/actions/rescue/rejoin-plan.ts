@@ -206,7 +206,7 @@ function checkData(facts: RejoinFacts): readonly PlanCheck[] {
     'To keep this data, stop that cluster, then start or rescue this member. To give it up, add --accept-loss';
   // A rescue prefers a sound member to a partial salvage, so that choice has been made.
   const isChosen =
-    ownData.salvage?.isExact === false && findRescuedRevision(facts.evidence.clusterId) !== undefined;
+    ownData.salvage?.isComplete === false && findRescuedRevision(facts.evidence.clusterId) !== undefined;
   return [...forced, acceptsLoss || isChosen ? cautionCheck(loss) : failCheck(`${loss}. ${advice}`)];
 }
 
@@ -215,7 +215,7 @@ function describeLoss(
   data: Amount,
 ): string | undefined {
   // A partial salvage has a revision above all that it may have had, and its first keys may be long out of date.
-  const isPartial = data.salvage?.isExact === false;
+  const isPartial = data.salvage?.isComplete === false;
   const own = isPartial ? { ...data, revision: situation.member.stored?.revision ?? 0 } : data;
   const isOther = situation.member.stored?.clusterId !== evidence.clusterId;
   const rescued = isOther ? findRescuedRevision(evidence.clusterId) : undefined;

@@ -14,7 +14,7 @@ export interface RescueSource {
   readonly revision: number | undefined;
   /** True if this member's data is damaged or gone, so that it counts for no quorum. */
   readonly cannotStart?: boolean;
-  /** True for a salvage that is not exact. */
+  /** True for a salvage that is not complete. */
   readonly isPartial?: boolean;
 }
 
@@ -132,7 +132,7 @@ function findNewerMember(
     : undefined;
 }
 
-/** Sound data is better than a salvage, unless that is exact and newer. A member at revision 1 has no data. */
+/** Sound data is better than a salvage, unless that is complete and newer. A member at revision 1 has no data. */
 function findSoundMember(
   running: readonly ProbedMember[],
   { revision, isPartial }: RescueSource,

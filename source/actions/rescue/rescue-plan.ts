@@ -24,12 +24,15 @@ import type { Situation } from './situation.js';
 import { type DataFacts, describeData } from './source-data.js';
 import { keptDirectories, listDirectories } from './swap.js';
 
+const noDamage =
+  'No damage was found, but files cannot show writes that never reached the disk, or a changed byte in a record older than the WAL, which has no checksum.';
+
 /** Each write is on a quorum, so only a member that is in every quorum has all of them. */
 export function mayLackWrites(situation: Situation, isSnapshot: boolean, source?: DataFacts): boolean {
   const voters = countVoters(situation);
   return (
     isSnapshot ||
-    source?.salvage?.isExact === false ||
+    source?.salvage?.isComplete === false ||
     situation.own.member.isLearner ||
     quorumSize(voters) < voters
   );
@@ -39,6 +42,11 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
   const { situation, obstacle, keptName } = facts;
   const { member, own } = situation;
   const salvage = obstacle === undefined ? facts.source?.salvage : undefined;
+  const hasNoDamage =
+    obstacle === undefined &&
+    facts.snapshot === undefined &&
+    facts.source !== undefined &&
+    salvage === undefined;
   const checks =
     obstacle === undefined
       ? [
@@ -52,8 +60,9 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
   return {
     action: 'rescue',
     title: `Rescue ${own.label} as a new cluster of one`,
-    found: [...describeSources(facts), ...describeOthers(situation)],
+    found: [...describeSources(facts), ...(hasNoDamage ? [noDamage] : []), ...describeOthers(situation)],
     ...(salvage && { salvage: planSalvage(salvage, facts) }),
+    ...(hasNoDamage && { noDamage }),
     happens: describeEffects(facts),
     sameAs: [],
     checks,

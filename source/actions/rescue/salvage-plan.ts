@@ -1,9 +1,8 @@
 /** The parts of a rescue's plan that concern damaged data. */
 
 import type { Salvage } from '../../../node-core/offline/open/salvage.js';
-import { formatCount } from '../../base/text/quantities.js';
 import { salvageJson } from '../../local/salvage/json.js';
-import { listSalvage, outlineSalvage } from '../../local/salvage/text.js';
+import { listSalvage, outlineSalvage, summarizeSalvage } from '../../local/salvage/text.js';
 import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import type { MaintenancePlan, PlanCheck } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
@@ -16,13 +15,15 @@ export function planSalvage(
   salvage: Salvage,
   { listsKeys, includesGuesses }: RescueFacts,
 ): NonNullable<MaintenancePlan['salvage']> {
-  const { guessed, stale, lost } = salvage.counts;
+  const { guessed, stale, lost, unverified } = salvage.counts;
   const guesses = includesGuesses
     ? 'Guessed keys are included, although they may have been deleted long ago.'
     : 'Guessed keys stay out, because they may have been deleted long ago; --include-guessed keeps them.';
   const notes = [
     ...(guessed > 0 ? [guesses] : []),
-    ...(guessed + stale + lost > 0 && !listsKeys ? ['--dry-run --list-keys names all of them.'] : []),
+    ...(guessed + stale + lost + unverified > 0 && !listsKeys
+      ? ['--dry-run --list-keys names all of them.']
+      : []),
   ];
   return { sections: (listsKeys ? listSalvage : outlineSalvage)(salvage, notes), json: salvageJson(salvage) };
 }
@@ -33,7 +34,7 @@ export function checkSalvage(facts: RescueFacts): readonly PlanCheck[] {
   if (snapshot !== undefined) {
     return checkSnapshotAlone(facts);
   }
-  if (source?.salvage?.isExact !== false) {
+  if (source?.salvage?.isComplete !== false) {
     return [];
   }
   const { others } = situation;
@@ -61,7 +62,7 @@ function checkSnapshotAlone({
   if (source === undefined || own?.salvage === undefined || own.revision <= source.revision) {
     return [];
   }
-  const { sources, isExact, counts } = own.salvage;
+  const { sources, isComplete } = own.salvage;
   if (sources.every(({ path }) => path === snapshot)) {
     return [];
   }
@@ -69,7 +70,7 @@ function checkSnapshotAlone({
   const flags = again.filter((word) => /^--(?!backups=|skip-hash-check)/u.test(word));
   const command = etcdscopeCommand('rescue', ...flags, ...(base === undefined ? [] : [`--backups=${base}`]));
   const from = base === undefined ? "this host's damaged files give" : "a backup with this host's WAL gives";
-  const quality = isExact ? '' : ` (${formatCount(counts.proven, 'key')} proven)`;
+  const quality = isComplete ? '' : ` (${summarizeSalvage(own.salvage)})`;
   return [
     cautionCheck(
       `the snapshot alone has ${describeData(source)}, but ${from} ${describeData(own)}${quality}. For that, run: ${commandText(command, commandFlags)}`,

@@ -238,6 +238,7 @@ function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
     title,
     ...(found === undefined ? {} : { found }),
     salvage: plan.salvage?.json,
+    noDamage: plan.noDamage,
     happens,
     sameAs: sameAs.map((command) => commandText(command, flags)),
     checks: checks.map((check) => ({ ...check })),
@@ -252,13 +253,14 @@ function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
 
 function resultJson(
   { outcome, message, steps, auditPath: path }: RunResult,
-  { start, next, salvage }: MaintenancePlan,
+  { start, next, salvage, noDamage }: MaintenancePlan,
 ): Json {
   return {
     outcome,
     message,
     auditLog: path,
     salvage: salvage?.json,
+    noDamage,
     ...(start === undefined ? {} : { start: start.join('\n') }),
     ...(next === undefined || outcome !== 'done' ? {} : { next: next.join('\n') }),
     steps: steps.map((step) => ({

@@ -1,10 +1,12 @@
-import type { KeyState, Salvage } from '../../../node-core/offline/open/salvage.js';
+import type { Salvage } from '../../../node-core/offline/open/salvage.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { Finding } from '../../triage/etcd/finding.js';
 import { listGroups, nameGroup, stateNames } from './groups.js';
 import { describeSalvage, showKey, summarizeSalvage, uncertainStates } from './text.js';
 
-const meanings: Readonly<Record<Exclude<KeyState, 'proven'>, string>> = {
+type UncertainState = (typeof uncertainStates)[number];
+
+const meanings: Readonly<Record<UncertainState, string>> = {
   lost: 'they existed, and their values are gone, so they are not shown',
   stale: 'they had these values once, and may have been changed or deleted since',
   guessed:
@@ -30,7 +32,7 @@ export function judgeSalvage(salvage: Salvage): readonly Finding<'salvage'>[] {
   return [whole, ...states.map((state) => judgeState(salvage, state))];
 }
 
-function judgeState(salvage: Salvage, state: Exclude<KeyState, 'proven'>): Finding<'salvage'> {
+function judgeState(salvage: Salvage, state: UncertainState): Finding<'salvage'> {
   const groups = listGroups(salvage).filter((group) => group[state] > 0);
   const list = (names: readonly string[], count: number): string =>
     `${names.join(', ')}${count > names.length ? `, and ${formatNumber(count - names.length)} more` : ''}`;

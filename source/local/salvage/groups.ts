@@ -3,14 +3,18 @@ import { toBytes } from '../../base/bytes/byte-string.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
 
-export const keyStates: readonly KeyState[] = ['proven', 'stale', 'lost', 'guessed'];
+export const keyStates: readonly KeyState[] = ['proven', 'unverified', 'stale', 'lost', 'guessed'];
 
 export const stateNames: Readonly<Record<KeyState, string>> = {
   proven: 'proven',
+  unverified: 'unverified',
   stale: 'possibly stale',
   lost: 'lost',
   guessed: 'guessed',
 };
+
+/** Returns true if no entry is missing, and every key is proven. */
+export const isExact = ({ isComplete, counts }: Salvage): boolean => isComplete && counts.unverified === 0;
 
 /** The keys of one directory. For Kubernetes, those are the objects of one kind in one namespace. */
 export interface KeyGroup extends KeyCounts {

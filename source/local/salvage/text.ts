@@ -6,7 +6,7 @@ import { toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { capitalize, dropPeriod } from '../../base/text/sentence.js';
-import { type KeyGroup, keyStates, listGroups, nameGroup, stateNames } from './groups.js';
+import { isExact, type KeyGroup, keyStates, listGroups, nameGroup, stateNames } from './groups.js';
 
 export interface SalvageSection {
   readonly label: string;
@@ -16,13 +16,29 @@ export interface SalvageSection {
 export const uncertainStates = ['lost', 'stale', 'guessed'] as const;
 
 /** Returns a clause such as `60 keys proven, 3 possibly stale, 2 lost`. */
-export function summarizeSalvage({ isExact, counts }: Salvage): string {
+export function summarizeSalvage(salvage: Salvage): string {
+  const { counts, isComplete } = salvage;
   const others = keyStates.filter((state) => state !== 'proven' && counts[state] > 0);
   return [
     `${formatCount(counts.proven, 'key')} proven`,
     ...others.map((state) => `${formatNumber(counts[state])} ${stateNames[state]}`),
-    ...(others.length > 0 ? [] : [isExact ? 'the result is exact' : 'but the result is not exact']),
+    ...(others.length > 0 ? [] : [isExact(salvage) ? 'the result is exact' : 'but the result is not exact']),
+    ...(others.length > 0 && isComplete ? ['no entry is missing'] : []),
   ].join(', ');
+}
+
+/** Returns sentences that say what the result is relative to, and what the files cannot show. */
+export function describeLimits({ counts, isComplete, lastEntry }: Salvage): readonly string[] {
+  return [
+    ...(counts.proven > 0 || isComplete
+      ? [`The result holds up to entry ${lastEntry}: files cannot show writes that never reached the disk.`]
+      : []),
+    ...(counts.unverified > 0
+      ? [
+          'Unverified keys show no damage, but only the database has their values, and its records have no checksum.',
+        ]
+      : []),
+  ];
 }
 
 /** Returns the lines that a command prints before it shows salvaged data. */
@@ -52,7 +68,7 @@ export function listSalvage(salvage: Salvage, notes: readonly string[] = []): re
   };
   return [
     ...describeSections(salvage, notes, Number.POSITIVE_INFINITY),
-    ...uncertainStates.map((state) => ({
+    ...[...uncertainStates, 'unverified' as const].map((state) => ({
       label: `${capitalize(stateNames[state])} keys`,
       texts: [...keys[state].map(showKey), ...describeRest(counts[state] - keys[state].length)],
     })),
@@ -65,7 +81,8 @@ export const formatSections = (sections: readonly SalvageSection[]): readonly st
   sections.flatMap(({ label, texts }) => [label, ...texts.map((text) => `  ${text}`)]);
 
 /** @param most the number of sentences of a kind after which the rest is counted */
-export function describeSalvage({ damage, sources, rejected, doubts }: Salvage, most: number) {
+export function describeSalvage(salvage: Salvage, most: number) {
+  const { damage, sources, rejected, doubts } = salvage;
   const sentences = (texts: readonly string[]): readonly string[] => [
     ...texts.slice(0, most).map((text) => `${dropPeriod(safeText(text))}.`),
     ...describeRest(texts.length - most),
@@ -73,7 +90,7 @@ export function describeSalvage({ damage, sources, rejected, doubts }: Salvage, 
   return {
     damage: sentences(damage),
     sources: [...sources.map(describeSource), ...sentences(rejected.map((text) => `Not used: ${text}`))],
-    doubts: sentences(doubts),
+    doubts: [...describeLimits(salvage), ...sentences(doubts)],
   };
 }
 

@@ -19,6 +19,8 @@ export interface Outcome {
   readonly description: string;
   readonly failures: readonly string[];
   readonly hasSoundBase: boolean;
+  readonly hasSalvage: boolean;
+  readonly isComplete: boolean;
   readonly isExact: boolean;
   readonly isTraceless: boolean;
   readonly hasRunApiServer: boolean;
@@ -57,6 +59,8 @@ export async function playSeed({ seed, fixtures, directory, runsApiServer }: See
     description: `etcd ${fixture.version}, ${fixture.name}, ${basename(backup ?? 'no backup')}: ${done.join('; ')}`,
     hasSoundBase: traces.hasSoundBase,
     keys: fixture.truth.kvs.length,
+    hasSalvage: true,
+    isComplete: false,
     isExact: false,
     isTraceless: false,
     hasRunApiServer: false,
@@ -109,6 +113,8 @@ async function checkRescue(scenario: Scenario, traces: Traces, directory: string
     return {
       ...judge(fixture, traces, claim, result),
       ...countReturned(fixture.truth, result, claim),
+      hasSalvage: claim.hasSalvage,
+      isComplete: claim.isComplete,
       isExact: claim.isExact,
       hasRunApiServer: runsApiServer,
     };
@@ -145,14 +151,21 @@ async function runRescue({ fixture, backup }: Scenario, traces: Traces, director
 
 interface SalvageJson {
   readonly exact: boolean;
+  readonly complete: boolean;
   readonly doubts: readonly string[];
   readonly keys: readonly { readonly key?: string; readonly keyBase64?: string; readonly state: string }[];
 }
 
-/** A rescue that reports no salvage has taken the data for sound, and so for exact. */
 function readClaim(stdout: string): Claim {
-  const salvage: SalvageJson = JSON.parse(stdout).salvage ?? { exact: true, doubts: [], keys: [] };
+  const { salvage, noDamage }: { salvage?: SalvageJson; noDamage?: string } = JSON.parse(stdout);
+  if (salvage === undefined) {
+    assert.match(noDamage ?? '', /No damage was found/u);
+    assert.doesNotMatch(stdout, /proven|exact/u);
+    return { hasSalvage: false, isComplete: true, isExact: false, doubts: [], states: new Map() };
+  }
   return {
+    hasSalvage: true,
+    isComplete: salvage.complete,
     isExact: salvage.exact,
     doubts: salvage.doubts,
     states: new Map(salvage.keys.map(({ key = '', keyBase64 = base64(key), state }) => [keyBase64, state])),

@@ -60,8 +60,8 @@ async function requireNoCause(fixtures: readonly Fixture[]): Promise<readonly Fi
 }
 
 function describeOutcome(seed: number, outcome: Outcome): string {
-  const { kind, description, failures, isExact, isTraceless, keys, returned, proven } = outcome;
-  const notes = `${isExact ? ', called exact' : ''}${isTraceless ? ', a loss without a trace' : ''}`;
+  const { kind, description, failures, hasSalvage, isExact, isTraceless, keys, returned, proven } = outcome;
+  const notes = `${hasSalvage ? '' : ', no damage found'}${isExact ? ', called exact' : ''}${isTraceless ? ', a loss without a trace' : ''}`;
   return [
     `${failures.length === 0 ? 'ok' : 'FAILED'} ${seed} ${kind} (${description}): ${returned} of ${keys} keys, ${proven} proven${notes}`,
     ...failures.slice(0, failuresShown).map((failure) => `  ${failure}`),

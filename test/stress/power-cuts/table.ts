@@ -9,7 +9,9 @@ function formatRow(name: string, outcomes: readonly Outcome[]): string {
   const cells = [
     name,
     outcomes.length,
-    sum(({ isExact, isTraceless, failures }) => Number(isExact && !isTraceless && failures.length === 0)),
+    sum(({ hasSalvage }) => Number(!hasSalvage)),
+    sum(({ hasSalvage, isComplete }) => Number(hasSalvage && isComplete)),
+    sum(({ isExact }) => Number(isExact)),
     percent(sum(({ returned }) => returned) / sum(({ keys }) => keys)),
     percent(Math.min(...outcomes.map(({ returned, keys }) => returned / keys))),
     percent(sum(({ proven }) => proven) / sum(({ keys }) => keys)),
@@ -26,8 +28,8 @@ export function formatTable(outcomes: readonly Outcome[]): string {
     ['**all others**', outcomes.filter(({ hasSoundBase }) => !hasSoundBase)],
   ];
   return [
-    '| damage | seeds | exact | keys back | at worst | proven | loss without a trace |',
-    '| --- | ---: | ---: | ---: | ---: | ---: | ---: |',
+    '| damage | seeds | no damage found | complete | exact | keys back | at worst | proven | loss without a trace |',
+    '| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |',
     ...rows.filter(([, some]) => some.length > 0).map(([name, some]) => formatRow(name, some)),
   ].join('\n');
 }

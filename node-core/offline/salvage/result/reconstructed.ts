@@ -17,6 +17,7 @@ import { exists, type KeyVersion, readValue } from '../reconstruction/key-versio
 import { Reconstruction } from '../reconstruction/reconstruct.js';
 import { carryOverAccess } from './access.js';
 import { packIndex } from './key-index.js';
+import { Proof } from './proof.js';
 import { Remnants } from './remnants.js';
 import type { Building, Result } from './result.js';
 import { Tally } from './tally.js';
@@ -77,12 +78,13 @@ export function buildReconstructed(building: Building): Result {
 
 /** Counts the keys by their state, and lists those to serve by ascending revision. */
 function sortKeys(
-  { examination, includesGuesses }: Building,
+  { examination, choice, includesGuesses }: Building,
   { ledger }: Reconstruction,
   remnants: Remnants,
 ) {
   const { keys } = examination.evidence.names;
   const tally = new Tally();
+  const proof = new Proof(choice.base, examination.evidence);
   const onProgress = examination.evidence.progress.begin();
   const served = new Uint32Array(keys.count);
   let count = 0;
@@ -96,7 +98,7 @@ function sortKeys(
       continue;
     }
     const isGuess = remnants.isGuess(key);
-    tally.add(keys.at(key), isGuess ? 'guessed' : judge(version));
+    tally.add(keys.at(key), isGuess ? 'guessed' : judge(key, version, proof));
     revisions[key] = version.modRevision;
     if (version.value !== undefined && (!isGuess || includesGuesses)) {
       served[count] = key;
@@ -107,11 +109,15 @@ function sortKeys(
   return { tally, served: served.subarray(0, count), revisions, doubtfulDeletions };
 }
 
-function judge({ isCertain, value }: KeyVersion): KeyState {
-  if (value === undefined) {
+function judge(key: number, version: KeyVersion, proof: Proof): KeyState {
+  if (version.value === undefined) {
     return 'lost';
   }
-  return isCertain ? 'proven' : 'stale';
+  if (!version.isCertain) {
+    return 'stale';
+  }
+  const isCovered = version.row === undefined ? proof.coversLogged(key) : proof.coversStored(key, version);
+  return isCovered ? 'proven' : 'unverified';
 }
 
 const plural = (count: number, one: string, many = `${one}s`): string =>

@@ -9,6 +9,7 @@ import { column } from '../database/change-rows.js';
 import { cellAt, type StoredState } from '../database/stored-state.js';
 import type { Names } from '../names.js';
 import { packIndex } from './key-index.js';
+import { Proof } from './proof.js';
 import type { Building, Result } from './result.js';
 import { Tally } from './tally.js';
 
@@ -22,9 +23,17 @@ export async function buildReplayed({
   const { log, outline, names, progress } = examination.evidence;
   const { file, rows, changes, buckets, index, term } = choice.base.state;
   const isAlive = new Uint8Array(names.keys.count);
+  const isCovered = new Uint8Array(names.keys.count);
+  const proof = new Proof(choice.base, examination.evidence);
   for (const row of changes) {
     const key = rows.get(row, column.key);
     isAlive[key] = Number(rows.get(row, column.version) > 0);
+    isCovered[key] = Number(
+      proof.coversStored(key, {
+        checksum: rows.get(row, column.checksum),
+        lease: rows.get(row, column.lease),
+      }),
+    );
     backend.append(
       {
         main: rows.get(row, column.main),
@@ -39,7 +48,9 @@ export async function buildReplayed({
   const state = openStores(indexHistory(choice.base.state, names, progress.begin()));
   const stopListening = state.store.onRevision((_, events) => {
     for (const { type, kv } of events) {
-      isAlive[names.keys.idOf(kv.key)] = Number(type === Event_EventType.PUT);
+      const key = names.keys.idOf(kv.key);
+      isAlive[key] = Number(type === Event_EventType.PUT);
+      isCovered[key] = Number(proof.coversLogged(key));
     }
   });
   const replay = new Replay(state);
@@ -54,7 +65,8 @@ export async function buildReplayed({
   const tally = new Tally();
   isAlive.forEach((alive, key) => {
     if (alive === 1) {
-      tally.add(names.keys.at(key), isEndLost ? 'stale' : 'proven');
+      const current = isCovered[key] === 1 ? 'proven' : 'unverified';
+      tally.add(names.keys.at(key), isEndLost ? 'stale' : current);
     }
   });
   return { state, tally, sources: [], doubts: [] };

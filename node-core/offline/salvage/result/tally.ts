@@ -4,13 +4,24 @@ import type { KeyState, Salvage } from '../../open/salvage.js';
 const directoriesMax = 10_000;
 const keysMax = 10_000;
 
-const noCounts = (): Record<KeyState, number> => ({ proven: 0, stale: 0, lost: 0, guessed: 0 });
+const noCounts = (): Record<KeyState, number> => ({
+  proven: 0,
+  unverified: 0,
+  stale: 0,
+  lost: 0,
+  guessed: 0,
+});
 
 /** Counts the keys of a salvage by their state. */
 export class Tally {
   readonly counts = noCounts();
   readonly #directories = new Map<ByteString, Record<KeyState, number>>();
-  readonly #keys = { stale: new FirstKeys(), lost: new FirstKeys(), guessed: new FirstKeys() };
+  readonly #keys = {
+    unverified: new FirstKeys(),
+    stale: new FirstKeys(),
+    lost: new FirstKeys(),
+    guessed: new FirstKeys(),
+  };
 
   add(key: ByteString, state: KeyState): void {
     const own = key.slice(0, key.lastIndexOf('/') + 1);
@@ -28,13 +39,18 @@ export class Tally {
   }
 
   finish(): Pick<Salvage, 'counts' | 'directories' | 'keys'> {
-    const { stale, lost, guessed } = this.#keys;
+    const { unverified, stale, lost, guessed } = this.#keys;
     return {
       counts: this.counts,
       directories: [...this.#directories]
         .map(([directory, counts]) => ({ directory, ...counts }))
         .sort((one, other) => (one.directory < other.directory ? -1 : 1)),
-      keys: { stale: stale.list(), lost: lost.list(), guessed: guessed.list() },
+      keys: {
+        unverified: unverified.list(),
+        stale: stale.list(),
+        lost: lost.list(),
+        guessed: guessed.list(),
+      },
     };
   }
 }

@@ -71,7 +71,7 @@ function describeEnding(plan: MaintenancePlan, current: PlanStep | undefined, is
       : 'The keys are removed at the end, also when you stop.';
   }
   if (plan.action === 'rescue') {
-    return 'The old data stays in its place until the new data is proven.';
+    return 'The old data stays in its place until the new data is verified.';
   }
   if (isStopping) {
     return current !== undefined && stopsAtOnce(current) ? 'Stopping.' : 'Stopping after the current step.';

@@ -105,12 +105,13 @@ test('a damaged file is salvaged, if that is asked for', async (t) => {
   assert.match(damage.join(), /page/u);
   assert.ok(contents.revision >= 701, 'the changes after the damage are there');
   const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-  const isProven = ({ key }: { readonly key: Uint8Array }) =>
+  const isCurrent = ({ key }: { readonly key: Uint8Array }) =>
     !keys?.stale.includes(Buffer.from(key).toString('latin1'));
   const truth = (await sound.kv.range(all)).kvs;
-  const proven = (await client.kv.range(all)).kvs.filter(isProven);
-  assert.ok(proven.length > 0);
-  for (const each of proven) {
+  const current = (await client.kv.range(all)).kvs.filter(isCurrent);
+  assert.ok(current.length > 0);
+  assert.equal(contents.salvage?.counts.proven, 0, 'no checksum covers a record');
+  for (const each of current) {
     assert.deepEqual(
       each,
       truth.find(({ key }) => Buffer.compare(key, each.key) === 0),

@@ -8,7 +8,7 @@ import type { KeyValue } from '../../../../../proto/generated/mvccpb.js';
 import { temporaryDirectory } from '../../../../support/node-core/temporary-backend.js';
 import { type SeededRandom, seededRandom } from '../../../../support/seeded-random.js';
 import { addNoise, type Damage, logDamages, silentDamages, stalePage, visibleDamages } from './damages.js';
-import { type History, runHistory } from './member-files.js';
+import { databasePath, type History, runHistory } from './member-files.js';
 import { text } from './model.js';
 import { openSalvage, readKeys } from './open-salvage.js';
 
@@ -61,6 +61,7 @@ function requireHonest({ opened, history: { model }, label }: Trial): void {
   const { salvage, state } = opened;
   const keys = readKeys(opened);
   const { stale = [], lost = [], guessed = [] } = salvage?.keys ?? {};
+  // These damages all leave a trace, so the unverified keys must be right, too.
   const proven = [...keys.keys()].filter((key) => !stale.includes(key) && !guessed.includes(key));
   for (const key of proven) {
     assert.equal(
@@ -69,7 +70,11 @@ function requireHonest({ opened, history: { model }, label }: Trial): void {
       `${label}: ${key} is not proven`,
     );
   }
-  assert.equal(proven.length, salvage?.counts.proven ?? keys.size, label);
+  assert.equal(
+    proven.length,
+    salvage === undefined ? keys.size : salvage.counts.proven + salvage.counts.unverified,
+    label,
+  );
   if (salvage === undefined || salvage.doubts.length === 0) {
     const unnamed = [...model.keys.keys()].filter(
       (key) => !keys.has(key) && ![...lost, ...guessed].includes(key),
@@ -89,7 +94,7 @@ function requireExact({ opened, history: { model }, label }: Trial): void {
     [...keys]
       .map(([key, kv]) => `${key} ${kv.createRevision} ${kv.modRevision} ${kv.version} ${contentsOf(kv)}`)
       .sort();
-  assert.equal(opened.salvage?.isExact ?? true, true, `${label}: not exact`);
+  assert.equal(opened.salvage?.isComplete ?? true, true, `${label}: not complete`);
   assert.deepEqual(describe(readKeys(opened)), describe(model.keys), label);
   assert.equal(opened.state.store.revision, model.revision, label);
   assert.deepEqual(new Set(opened.state.lessor.list()), model.leases, label);
@@ -132,6 +137,40 @@ test('no proven key differs from the truth when pages are outdated and the log i
     requireHonest,
     8,
   ));
+
+/** Changes a byte in each of many values, which no structure of the database shows. */
+const changeValues: Damage = (files, random, { model }) => {
+  const bytes = Buffer.from(files.get(databasePath) ?? []);
+  for (const { value } of [...model.keys.values()].filter((kv) => kv.value.length > 8 && random.chance(50))) {
+    for (let at = bytes.indexOf(value); at >= 0; at = bytes.indexOf(value, at + 1)) {
+      bytes.writeUInt8((bytes[at + 5] ?? 0) ^ 1, at + 5);
+    }
+  }
+  files.set(databasePath, bytes);
+};
+
+test('a changed value that the log no longer has is not proven, next to damage that shows', async (t) => {
+  let hidden = 0;
+  await runTrials(
+    temporaryDirectory(t),
+    (random) => [
+      ['changeValues', changeValues],
+      ...pickSome(random, visibleDamages, 1),
+      ...Object.entries(logDamages).filter(([name]) => name === 'purgedSegments'),
+    ],
+    ({ opened, history: { model }, label }) => {
+      const { keys } = opened.salvage ?? {};
+      for (const [key, kv] of readKeys(opened)) {
+        if (keys !== undefined && contentsOf(kv) !== contentsOf(model.keys.get(key))) {
+          assert.ok(Object.values(keys).flat().includes(key), `${label}: ${key} is not proven`);
+          hidden += Number(keys.unverified.includes(key));
+        }
+      }
+    },
+    8,
+  );
+  assert.ok(hidden > 0, 'no trial has hidden a change');
+});
 
 test('noise in any file ends in a result or in a sentence', async (t) => {
   const directory = temporaryDirectory(t);

@@ -48,7 +48,7 @@ async function setIndex(t: TestContext, database: Buffer | undefined, index: num
 test('the log of a restored cluster proves nothing alone', async (t) => {
   const { files } = await restored;
   const { salvage } = await open(t, withFiles(files, { [databasePath]: none }));
-  assert.equal(salvage?.isExact, false);
+  assert.equal(salvage?.isComplete, false);
   assert.equal(salvage.counts.proven, 0);
   assert.ok(salvage.counts.stale > 0);
   assert.match(salvage.rejected.join(), /does not reach back/);
@@ -67,7 +67,7 @@ test('a backup of this cluster and the log give the hash of the lost member; oth
   const { salvage, state } = await open(t, withFiles(files, { [databasePath]: none, ...backups }), {
     backups: ['absent', ...Object.keys(backups)],
   });
-  assert.equal(salvage?.isExact, true);
+  assert.equal(salvage?.isComplete, true);
   assert.deepEqual(
     salvage.sources.map(({ kind }) => kind),
     ['backup', 'log'],
@@ -81,7 +81,7 @@ test('a snapshot from the leader is a base', async (t) => {
   const { files, earlier } = await restored;
   const changed = { [databasePath]: none, 'member/snap/0000000000000066.snap.db': earlier[0] ?? none };
   const { salvage } = await open(t, withFiles(files, changed));
-  assert.deepEqual([salvage?.isExact, salvage?.sources[0]?.kind], [true, 'received-snapshot']);
+  assert.deepEqual([salvage?.isComplete, salvage?.sources[0]?.kind], [true, 'received-snapshot']);
 });
 
 test('the transaction before is a base when the last root is lost', async (t) => {
@@ -91,7 +91,7 @@ test('the transaction before is a base when the last root is lost', async (t) =>
     t,
     withFiles(files, { [databasePath]: database.fill(0, database.length - pageBytes) }),
   );
-  assert.equal(opened.salvage?.isExact, true);
+  assert.equal(opened.salvage?.isComplete, true);
   assert.equal(readKeys(opened).size, model.keys.size);
 });
 
@@ -104,7 +104,13 @@ test('a restore lowers the index, and that is no damage', async (t) => {
 test('without its log, a database has no proven key', async (t) => {
   const { files } = await restored;
   const opened = await open(t, new Map([...files].filter(([name]) => name === databasePath)));
-  assert.deepEqual(opened.salvage?.counts, { proven: 0, stale: readKeys(opened).size, lost: 0, guessed: 0 });
+  assert.deepEqual(opened.salvage?.counts, {
+    proven: 0,
+    unverified: 0,
+    stale: readKeys(opened).size,
+    lost: 0,
+    guessed: 0,
+  });
   assert.match(opened.salvage.doubts.join(), /later writes cannot be ruled out/);
 });
 
@@ -180,6 +186,12 @@ test('when database and log are lost, a backup gives stale keys', async (t) => {
   const opened = await open(t, withFiles(new Map(), { [databasePath]: none, backup }), {
     backups: ['backup'],
   });
-  assert.deepEqual(opened.salvage?.counts, { proven: 0, stale: readKeys(opened).size, lost: 0, guessed: 0 });
+  assert.deepEqual(opened.salvage?.counts, {
+    proven: 0,
+    unverified: 0,
+    stale: readKeys(opened).size,
+    lost: 0,
+    guessed: 0,
+  });
   assert.equal(opened.salvage.sources[0]?.kind, 'backup');
 });
