@@ -8,17 +8,16 @@ import { type CopyStep, type PlanCheck, type PlanResult, refusePlan } from '../p
 import { cautionCheck, checkWrite, failCheck, passCheck } from '../plans/plan-checks.js';
 import { checkQuotaRoom } from '../plans/quota-room.js';
 import { markName } from './copy-mark.js';
+import { describeWayBack, type LostSource } from './lost-source.js';
 import type { TargetState } from './target-state.js';
 
-export interface CopyFacts {
+export interface CopyFacts extends LostSource {
   /** One probe of the target. */
   readonly evidence: ClusterEvidence;
   /** The operator's names for both clusters. */
   readonly targetName: string;
   readonly sourceName: string;
   readonly sourceClusterId: bigint;
-  readonly sourcePrefix: ByteString;
-  readonly targetPrefix: ByteString;
   readonly keys: number;
   /** Keys and values, estimated from a sample. */
   readonly bytes: number;
@@ -62,6 +61,8 @@ export function planCopy(facts: CopyFacts, copy: CopyStep['copy']): PlanResult {
         ...(facts.isKubernetes ? kubernetesCautions : []),
       ],
       undo: `${describeUndo(facts, confirmation)} The source is only read.`,
+      ...(facts.target.earlier?.isOfSource === true &&
+        findAccident(facts) !== undefined && { next: describeWayBack(facts, evidence.clusterId) }),
       confirmation,
       clusterId: evidence.clusterId,
       steps: [

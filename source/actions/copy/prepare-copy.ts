@@ -14,6 +14,7 @@ import { planCopy } from './copy-plan.js';
 import { type CopySide, rangeOf, readRevision } from './copy-side.js';
 import { describeCopyResult } from './describe-result.js';
 import { type CopyPorts, type CopyResult, KeyCopy } from './key-copy.js';
+import type { CopyCommands } from './lost-source.js';
 import { readPosition } from './source-position.js';
 import { readTargetState } from './target-state.js';
 import { CopyFailure } from './target-writer.js';
@@ -24,6 +25,7 @@ export type NamedSide = CopySide & { readonly name: string };
 export interface CopyRequest {
   readonly source: NamedSide;
   readonly target: NamedSide;
+  readonly commands: CopyCommands;
   readonly isOnce: boolean;
   /** True to replace and delete keys that the target has below its prefix. */
   readonly replaces: boolean;
@@ -71,6 +73,10 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     bytes: keys === 0 ? 0 : await estimateBytes(source, signal),
     revision: header?.revision ?? 0,
     isKubernetes: await hasObjects(source, request.registryRoots, signal),
+    hasTargetObjects:
+      state.earlier !== undefined && (await hasObjects(target, request.registryRoots, signal)),
+    commands: request.commands,
+    targetRevision,
     target: state,
     writeLimit: await findWriteLimit(target),
     isOnce,

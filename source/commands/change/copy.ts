@@ -19,6 +19,7 @@ import { createPrinter } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
+import { repeatArguments } from '../shared/repeat-arguments.js';
 import { confirmAndRunPlan, gateFlags, type RunFrame } from './run-maintenance.js';
 
 const allEqual = 0;
@@ -129,6 +130,11 @@ export const copyCommand: Command = {
   run: runCopy,
 };
 
+/** A printed copy asks first, and replaces nothing. */
+const repeatedFlags = copyCommand.flags.filter(
+  (flag) => flag.name !== 'replace' && !gateFlags.includes(flag),
+);
+
 async function runCopy(invocation: Invocation): Promise<number> {
   const { operands, flags, io } = invocation;
   const isHex = flags.has('hex');
@@ -192,6 +198,11 @@ async function copy(
   };
   const request = {
     ...sides,
+    commands: {
+      source: source.commandFlags,
+      target: target.commandFlags,
+      again: repeatArguments('copy', repeatedFlags, invocation),
+    },
     operationsMax,
     isOnce: flags.has('once'),
     replaces: flags.has('replace'),

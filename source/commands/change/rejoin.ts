@@ -2,15 +2,10 @@ import { findClusterToJoin, prepareRejoin } from '../../actions/rescue/prepare-r
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { openClient } from '../shared/connection.js';
 import { withProgress } from '../shared/progress.js';
+import { repeatArguments } from '../shared/repeat-arguments.js';
 import { readPeerUrl } from './member.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
-import {
-  createRescuePorts,
-  memberFlags,
-  parseMemberFlags,
-  repeatArguments,
-  withMemberClient,
-} from './stopped-member.js';
+import { createRescuePorts, memberFlags, parseMemberFlags, withMemberClient } from './stopped-member.js';
 
 const ownFlags: readonly FlagSpec[] = [
   ...memberFlags,

@@ -4,16 +4,11 @@ import { findEtcdProgram } from '../../local/trial-restore.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { withProgress } from '../shared/progress.js';
+import { repeatArguments } from '../shared/repeat-arguments.js';
 import { backupsFlag, guessesFlag } from '../shared/salvage-flags.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
-import {
-  createRescuePorts,
-  memberFlags,
-  parseMemberFlags,
-  repeatArguments,
-  withMemberClient,
-} from './stopped-member.js';
+import { createRescuePorts, memberFlags, parseMemberFlags, withMemberClient } from './stopped-member.js';
 
 const ownFlags: readonly FlagSpec[] = [
   ...memberFlags,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type CopyFacts, planCopy } from '../../../../source/actions/copy/copy-plan.js';
 import { failedChecks } from '../../../../source/actions/plans/plan.js';
+import { noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
 import { clusterOf, memberId, membersOf, withStatus } from '../../../support/triage/cluster-evidence.js';
 
 const empty = { equal: 0, otherValue: 0, onlyOnTarget: 0, lost: 0, example: undefined, earlier: undefined };
@@ -19,6 +20,13 @@ const facts: CopyFacts = {
   revision: 5_000,
   isKubernetes: false,
   target: empty,
+  targetRevision: 7,
+  hasTargetObjects: false,
+  commands: {
+    source: { ...noCommandFlags, exported: { ETCDCTL_PASSWORD: 'secret' } },
+    target: { ...noCommandFlags, etcdscope: ['--context=new'] },
+    again: ['copy', '/a/', '--to=new'],
+  },
   writeLimit: undefined,
   isOnce: false,
   replaces: false,
@@ -75,6 +83,19 @@ test('--replace does not let a source that lost its data empty the target', () =
   assert.equal(refusalsOf({ target: most, replaces: true }), '');
   const interrupted = { ...most, earlier: { ...earlier, wasComplete: false } };
   assert.equal(refusalsOf({ target: interrupted, replaces: true }), '');
+});
+
+test('the way back from a lost source keeps its password from the target, and writes no key to a wrong place', () => {
+  const wentBack = { revision: 4, target: { ...empty, equal: 3, earlier } };
+  const stepsOf = (change: Partial<CopyFacts>) => plan({ ...wentBack, ...change }).next?.join('\n') ?? '';
+  assert.match(stepsOf({}), /^env -u ETCDCTL_PASSWORD etcdscope snapshot save \S+ --context=new$/mu);
+  assert.match(stepsOf({}), /^etcdscope undelete --prefix \/a\/ --file=/mu);
+  assert.match(stepsOf({ sourcePrefix: '\xff', targetPrefix: '\xff' }), /undelete --prefix --hex ff /u);
+  assert.doesNotMatch(stepsOf({}), /secret|--replace/u);
+  for (const change of [{ targetPrefix: '/b/' }, { hasTargetObjects: true }]) {
+    assert.match(stepsOf(change), /snapshot save/u);
+    assert.doesNotMatch(stepsOf(change), /undelete| del /u);
+  }
 });
 
 test('deletions that the source made since an earlier copy are counted, and need no flag', () => {

@@ -1,0 +1,65 @@
+/** The way out of a copy whose source has lost data, so that the target may have the only copy. */
+
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { hexId } from '../../base/text/quantities.js';
+import { chain } from '../../etcd/distributions/procedures/script.js';
+import {
+  type CommandFlags,
+  commandText,
+  etcdscopeCommand,
+  hostCommand,
+} from '../../triage/etcd/typed-command.js';
+import { formatSteps } from '../plans/recovery-steps.js';
+import { markName } from './copy-mark.js';
+
+/** What the operator has to type to reach each side, and to repeat the copy. */
+export interface CopyCommands {
+  readonly source: CommandFlags;
+  readonly target: CommandFlags;
+  /** The arguments of this copy, without `--replace` and the source's connection. */
+  readonly again: readonly string[];
+}
+
+export interface LostSource {
+  readonly commands: CopyCommands;
+  readonly sourcePrefix: ByteString;
+  readonly targetPrefix: ByteString;
+  readonly targetRevision: number;
+  /** True if the target has objects of Kubernetes, which must go through an API server. */
+  readonly hasTargetObjects: boolean;
+}
+
+/** No step replaces or deletes a key of the operator. The mark guards the target until the source has its keys again. */
+export function describeWayBack(facts: LostSource, targetClusterId: bigint): readonly string[] {
+  const { commands, sourcePrefix, targetPrefix, targetRevision } = facts;
+  const onSource = (...words: readonly string[]) => commandText(etcdscopeCommand(...words), commands.source);
+  const file = `copy-target-${hexId(targetClusterId)}-${targetRevision}.db`;
+  const save = { text: 'Here: save the target', lines: [formatOnTarget(commands, 'snapshot', 'save', file)] };
+  // `undelete` cannot rename keys.
+  if (sourcePrefix !== targetPrefix || facts.hasTargetObjects) {
+    return formatSteps([save]);
+  }
+  const mark = formatKey(targetPrefix + markName);
+  return formatSteps([
+    save,
+    {
+      text: 'Here: unless the source was set back on purpose, give it the keys that it lacks, and copy again',
+      lines: chain(
+        onSource('undelete', '--prefix', ...formatKey(sourcePrefix), `--file=${file}`),
+        onSource('del', ...mark),
+        formatOnTarget(commands, 'del', ...mark),
+        onSource(...commands.again),
+      ),
+    },
+  ]);
+}
+
+/** The shell's ETCDCTL_* variables belong to the source, and may hold its password. */
+function formatOnTarget({ source, target }: CopyCommands, ...words: readonly string[]): string {
+  const unset = Object.keys(source.exported).flatMap((name) => ['-u', name]);
+  const start = unset.length === 0 ? [] : ['env', ...unset];
+  return commandText(hostCommand(...start, 'etcdscope', ...words, ...target.etcdscope), target);
+}
+
+const formatKey = (key: ByteString): readonly string[] =>
+  /^(?!-)[ -[\]-~]*$/u.test(key) ? [key] : ['--hex', Buffer.from(toBytes(key)).toString('hex')];
