@@ -22,6 +22,8 @@ export class KeptWrites {
   /** The writes of which a fault has left no copy. */
   #destroyed: readonly Write[] = [];
   #isDestructionAnnounced = false;
+  /** The number of writes, from the first on, that a fault has erased without a trace. */
+  #forgotten = 0;
 
   constructor(writer: Writer, transcript: Transcript) {
     this.#writer = writer;
@@ -43,6 +45,10 @@ export class KeptWrites {
     const { writes } = this.#writer.ledger;
     this.#destroyed = writes.filter(({ key }) => isDestroyed(Buffer.from(key, 'base64').toString()));
     this.#transcript.note(`the fault has destroyed ${this.#destroyed.length} of ${writes.length} writes`);
+  }
+
+  forgetWrites(): void {
+    this.#forgotten = this.#writer.ledger.writes.length;
   }
 
   noteEndOfFaults(): void {
@@ -70,7 +76,7 @@ export class KeptWrites {
   /** Returns false if the member could not be read with a quorum. */
   async check({ host, gateway }: Machine): Promise<boolean> {
     const { prefix, ledger } = this.#writer;
-    const required = ledger.writes.filter((write) => !this.#isExcused(write));
+    const required = ledger.writes.slice(this.#forgotten).filter((write) => !this.#isExcused(write));
     const response = await gateway.call('kv/range', { key: encode(prefix), range_end: encode(`${prefix}~`) });
     if (response === undefined) {
       return false;

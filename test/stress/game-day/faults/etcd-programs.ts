@@ -1,6 +1,6 @@
 /** Runs etcd's own programs on the files of a host. They run outside of it, so the host needs none of them. */
 
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { promisify } from 'node:util';
 import { type EtcdBinaries, type EtcdVersion, findEtcd } from '../../../support/etcd/etcd-binaries.js';
 import type { Host } from '../hosts/host.js';
@@ -62,6 +62,12 @@ export function runEtcd(
       }
     });
   });
+}
+
+/** Starts a cluster of one next to the hosts. It ends with the seed's pid namespace. */
+export function startOtherCluster(version: EtcdVersion, directory: string, address: string): void {
+  const urls = ['listen', 'advertise'].map((kind) => `--${kind}-client-urls=http://${address}:2379`);
+  spawn(findPrograms(version).etcd, [`--data-dir=${directory}`, ...urls], { stdio: 'ignore' });
 }
 
 /** Moves a data directory to where the host's etcd has its own, with the right owner. */

@@ -1,3 +1,4 @@
+import { copyFaults } from './copy.js';
 import { damageFaults } from './damage.js';
 import type { Fault } from './fault.js';
 import { hostFaults } from './host.js';
@@ -28,4 +29,5 @@ export const faults: readonly Fault[] = [
   ...damageFaults,
   ...membershipFaults,
   ...hostFaults,
+  ...copyFaults,
 ].toSorted((one, other) => rank(one) - rank(other));

@@ -19,7 +19,7 @@ export interface Stage {
   readonly dice: Dice;
 }
 
-/** After a fault, some voter that still exists has data. */
+/** After a fault, some voter that still exists has data, or another cluster has a copy. */
 export interface Fault {
   readonly name: string;
   /** The numbers of voters to choose from. */
@@ -41,6 +41,8 @@ export interface Trouble {
   /** For a member that serves: the rule that must have a critical finding. */
   readonly criticalRule?: string;
   readonly handWork?: HandWork;
+  /** A command that the fault has interrupted. The operator types it after each triage, until the trouble is repaired. */
+  readonly job?: string;
   /** True if the remedy is a restart, and then what the next triage prints. */
   readonly hasTwoStages?: boolean;
   /** For trouble that a write does not show. */

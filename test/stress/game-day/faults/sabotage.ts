@@ -152,6 +152,15 @@ export class Sabotage {
     });
   }
 
+  /** The only voter loses its disk, and begins again without keys. No file is left that could tell of its writes. */
+  startEmpty(machine: Machine): Promise<void> {
+    return this.#game.writer.hold(async () => {
+      await this.wipe(machine);
+      this.#game.keptWrites.forgetWrites();
+      this.boot(machine);
+    });
+  }
+
   /** Ends no back-off: the member stays down until somebody starts it. */
   powerOff(machine: Machine): Promise<void> {
     return this.#apply('loses power', [machine], ({ supervisor }) => supervisor.crash());

@@ -64,6 +64,10 @@ export class Operator {
     }
     round.isOver = transcript.violations.length > 0;
     await this.#follow(round, machine, output, [label]);
+    const job = diagnoses.trouble?.job;
+    if (job !== undefined && !round.isOver && (await diagnoses.findUnrepaired()) === machine) {
+      await this.#type(round, machine, job, [label]);
+    }
     return round.quorumMachine;
   }
 
