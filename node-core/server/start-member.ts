@@ -451,6 +451,7 @@ class MemberAssembly {
   #fail(error: MemberFailure): void {
     this.#failed.reject(error);
     this.#proposals.failAll('stopped');
+    this.#driver.failReads();
     this.#options.onFailure(error);
   }
 }

@@ -31,6 +31,14 @@ async function start(t: TestContext, size: number, options: NodeClusterOptions =
   return cluster;
 }
 
+/** Returns the message of the first linearizable read that fails. */
+function readUntilFailure(client: WireClient): Promise<string> {
+  return eventually('a read fails', async () => {
+    const answer = await client.call(KVService.range, { key: bytes('a') });
+    return 'code' in answer && answer.message;
+  });
+}
+
 /** Writes through one member until it is told to stop, and records what was acknowledged. */
 class Writer {
   readonly acknowledged = new Map<string, string>();
@@ -188,7 +196,10 @@ for (const version of ['3.4', '3.6', '3.7'] as const) {
       return new RegExp(`${id}, started, m4, .*, false`).test(await etcdctl('member', 'list'));
     });
     await checkData(t, cluster, new Map([['a', '1']]));
-    await etcdctl('member', 'remove', id);
+    const client = new WireClient(joined.address);
+    t.after(() => client.close());
+    const [failure] = await Promise.all([readUntilFailure(client), etcdctl('member', 'remove', id)]);
+    assert.equal(failure, 'etcdserver: server stopped', 'a read that waits is answered as in etcd');
     await eventually('the removed member stops', () => joined.log().includes('was removed from its cluster'));
     await joined.end('SIGTERM');
     await assert.rejects(joined.start(), /was removed from its cluster/);

@@ -145,10 +145,15 @@ export class RaftDriver {
   linearizableRead(): Promise<void> {
     const read = this.#reads.request();
     if (this.#state === 'stopped') {
-      this.#reads.failAll('stopped');
+      this.failReads();
     }
     this.#schedule();
     return read;
+  }
+
+  /** Fails the reads that wait for a leader's confirmation. */
+  failReads(): void {
+    this.#reads.failAll('stopped');
   }
 
   /**
@@ -389,7 +394,7 @@ export class RaftDriver {
     this.#state = 'stopped';
     this.#ticker?.cancel();
     this.#commitTimer?.cancel();
-    this.#reads.failAll('stopped');
+    this.failReads();
   }
 
   #fail(error: unknown): void {
