@@ -83,11 +83,11 @@ async function runAll(
   const directory = temporaryDirectory(t);
   await waitUntilHealthy(client);
   const outputs: string[][] = [];
-  for (const line of commands) {
+  for (const [position, line] of commands.entries()) {
     const ids = await findIds(client);
     const args = line.split(' ').map((word) => ids.get(word)?.toString(16) ?? word);
-    // A member that removes itself may stop before it responds.
-    const asked = line === 'member remove FOLLOWER' ? endpoints.slice(0, 1) : endpoints;
+    // A removed member accepts requests until it stops, and etcdctl would then warn of its retry.
+    const asked = position < commands.indexOf('member remove FOLLOWER') ? endpoints : endpoints.slice(0, 1);
     outputs.push(listParts(await runEtcdctl(version, asked, directory, { args })));
   }
   return outputs;
