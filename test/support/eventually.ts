@@ -1,19 +1,31 @@
+import { subscribe } from 'node:diagnostics_channel';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterTimeout } from './timeouts.js';
 
 const pollMs = 10;
+const backoffMaxMs = 1_000;
 
-/** Waits until `condition` returns something other than undefined or false, and returns that. */
+let startedProcesses = 0;
+subscribe('child_process', () => {
+  startedProcesses += 1;
+});
+
+/**
+ * Waits until `condition` returns something other than undefined or false, and returns that. A condition that starts a
+ * process is polled with a backoff, because it would otherwise take a whole core from the servers that it waits for.
+ */
 export async function eventually<T>(
   what: string,
   condition: () => T | undefined | false | Promise<T | undefined | false>,
 ): Promise<T> {
+  const startMs = performance.now();
   let waited: string | undefined;
   const done = afterTimeout((seconds) => {
     waited = seconds;
   });
   try {
     for (;;) {
+      const processesBefore = startedProcesses;
       const value = await condition();
       if (value !== undefined && value !== false) {
         return value;
@@ -21,7 +33,8 @@ export async function eventually<T>(
       if (waited !== undefined) {
         throw new Error(`still not so after ${waited}: ${what}`);
       }
-      await pause(pollMs);
+      const backoffMs = Math.min(backoffMaxMs, (performance.now() - startMs) / 2);
+      await pause(startedProcesses > processesBefore ? backoffMs : pollMs);
     }
   } finally {
     done();
