@@ -1,18 +1,14 @@
 import assert from 'node:assert/strict';
-import { open, readFile } from 'node:fs/promises';
+import { execFile } from 'node:child_process';
+import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { PassThrough } from 'node:stream';
 import { type TestContext, test } from 'node:test';
-import { readFromMemory } from '../../node-core/formats/bbolt/read-at.js';
-import type { Invocation } from '../../source/commands/shared/command.js';
-import { verifySnapshot } from '../../source/commands/snapshot/verify.js';
-import { openSnapshotFile } from '../../source/etcd/snapshots/snapshot-file.js';
-import { type SnapshotSurvey, surveySnapshot } from '../../source/etcd/snapshots/survey-snapshot.js';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../support/etcd/start-etcd.js';
 import { temporaryDirectory } from '../support/node-core/temporary-backend.js';
-
-const { signal } = new AbortController();
+import { sourceFlags } from '../support/program/source-flags.js';
 
 /** Saves a snapshot with a few changes, deletions and a lease. */
 async function saveSnapshot(t: TestContext, version: EtcdVersion): Promise<string> {
@@ -28,16 +24,11 @@ async function saveSnapshot(t: TestContext, version: EtcdVersion): Promise<strin
   return path;
 }
 
-function invocation(): Invocation {
-  const io = {
-    stdin: new PassThrough(),
-    stdout: new PassThrough().resume(),
-    stderr: new PassThrough().resume(),
-    env: {},
-    signal,
-    now: () => 0,
-  };
-  return { operands: [], flags: new Map(), rest: [], io };
+/** @returns the number of changes that the check has found */
+async function changeEachByte(check: 'verify' | 'survey', path: string): Promise<number> {
+  const program = fileURLToPath(new URL('change-each-byte.ts', import.meta.url));
+  const { stdout } = await promisify(execFile)(process.execPath, [...sourceFlags, program, check, path]);
+  return Number(stdout);
 }
 
 test('verify finds a change of any byte of a snapshot', async (t) => {
@@ -45,22 +36,7 @@ test('verify finds a change of any byte of a snapshot', async (t) => {
     return;
   }
   const path = await saveSnapshot(t, '3.6');
-  const sound = await readFile(path);
-  const snapshot = await openSnapshotFile(path);
-  const writer = await open(path, 'r+');
-  const verified = invocation();
-  try {
-    await verifySnapshot(snapshot, verified);
-    for (const [at, byte] of sound.entries()) {
-      await writer.write(Uint8Array.of(byte ^ (1 << (at % 8))), 0, 1, at);
-      await assert.rejects(verifySnapshot(snapshot, verified), /does not match the SHA-256/u, `byte ${at}`);
-      await writer.write(Uint8Array.of(byte), 0, 1, at);
-    }
-    await verifySnapshot(snapshot, verified);
-  } finally {
-    await writer.close();
-    await snapshot.close();
-  }
+  assert.equal(await changeEachByte('verify', path), (await stat(path)).size);
 });
 
 for (const version of ['3.4', '3.6', '3.7'] as const) {
@@ -68,24 +44,7 @@ for (const version of ['3.4', '3.6', '3.7'] as const) {
     if (!haveEtcd(t, version)) {
       return;
     }
-    const database = (await readFile(await saveSnapshot(t, version))).subarray(0, -32);
-    const survey = () => surveySnapshot({ database: readFromMemory(database) }, signal);
-    const sound = await survey();
-    const counted = ({ revision, entries, totalSize }: SnapshotSurvey) => ({ revision, entries, totalSize });
-    let found = 0;
-    let unnoticed = 0;
-    for (const [at, byte] of Buffer.from(database).entries()) {
-      database[at] = byte ^ (1 << (at % 8));
-      const changed = await survey().catch(() => undefined);
-      if (changed === undefined) {
-        found += 1;
-      } else {
-        assert.deepEqual(counted(changed), counted(sound), `byte ${at}`);
-        unnoticed += changed.hash === sound.hash ? 0 : 1;
-      }
-      database[at] = byte;
-    }
-    t.diagnostic(`${found} found, ${unnoticed} changes of names and values not`);
+    const found = await changeEachByte('survey', await saveSnapshot(t, version));
     assert.ok(found > 500, `only ${found} changes were found`);
   });
 }

@@ -100,7 +100,7 @@ async function sha256(
   onProgress: (bytes: number) => void = () => undefined,
 ): Promise<Buffer> {
   const hash = createHash('sha256');
-  const room = Buffer.allocUnsafeSlow(readBytes);
+  const room = Buffer.allocUnsafeSlow(Math.min(readBytes, source.size));
   for (let offset = 0; offset < source.size; offset += readBytes) {
     signal.throwIfAborted();
     hash.update(await source.read(offset, readBytes, room));
