@@ -34,9 +34,10 @@ GO
     go get "go.etcd.io/etcd/$module/v3@$version"
   done
   go mod tidy
-  go build -o bin/etcd go.etcd.io/etcd/server/v3
-  go build -o bin/etcdctl go.etcd.io/etcd/etcdctl/v3
-  go build -o bin/etcdutl go.etcd.io/etcd/etcdutl/v3
+  # Debug information would take a third of the linker's time.
+  go build -ldflags=-w -o bin/etcd go.etcd.io/etcd/server/v3
+  go build -ldflags=-w -o bin/etcdctl go.etcd.io/etcd/etcdctl/v3
+  go build -ldflags=-w -o bin/etcdutl go.etcd.io/etcd/etcdutl/v3
   echo "$version" > version
 }
 
