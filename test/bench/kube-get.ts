@@ -5,6 +5,7 @@ import type { EtcdClient } from '../../source/etcd/client/api.js';
 import { createEtcdClient } from '../../source/etcd/client/client.js';
 import { systemEnvironment } from '../../source/etcd/client/environment.js';
 import { localConnection } from '../../source/etcd/connect/options.js';
+import { UnreadableTally } from '../../source/kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../source/kubernetes/objects/catalog.js';
 import { EtcdObjects } from '../../source/kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../source/kubernetes/objects/kind.js';
@@ -124,7 +125,14 @@ async function measureRows(source: EtcdObjects, kind: ObjectKind) {
   const signal = new AbortController().signal;
   let first: number | undefined;
   let rows = 0;
-  for await (const { objects } of readPages(source, { kind }, table.narrowSelection, [], signal)) {
+  for await (const { objects } of readPages(
+    source,
+    { kind },
+    table.narrowSelection,
+    [],
+    new UnreadableTally(),
+    signal,
+  )) {
     for (const { object } of objects) {
       rows += object === undefined ? 0 : Math.min(1, table.cells(object.tree, Date.now()).length);
     }

@@ -90,7 +90,18 @@ export const keyShapes: readonly Shape[] = [
       ['matches', 'number', 'all matches, also those beyond `--limit`', 'the summary'],
       ['searched', 'number', 'keys that were searched', 'the summary'],
       ['of', 'number', 'keys below the prefix', 'the summary'],
-      ['complete', 'boolean', 'whether the search reached the end', 'the summary'],
+      [
+        'complete',
+        'boolean',
+        'whether the search reached the end, and could read every value',
+        'the summary',
+      ],
+      [
+        'unreadable',
+        'number',
+        'values that `--value` could not read: encrypted or damaged',
+        'there are some',
+      ],
       ['revision', 'number', 'revision that was read', 'the summary, if anything was read'],
       [
         'compactedRevisions',
@@ -100,7 +111,7 @@ export const keyShapes: readonly Shape[] = [
       ],
       ['compactedRevisions[].revision', 'number', 'the revision'],
       ['compactedRevisions[].upTo', 'bytes', 'the key up to which it was read'],
-      ['stoppedAt', 'bytes', 'the key at which the search stopped', '`complete` is false'],
+      ['stoppedAt', 'bytes', 'the key at which the search stopped', 'it did not reach the end'],
       ['error', 'prose', 'why it stopped', 'a request failed'],
     ],
   },

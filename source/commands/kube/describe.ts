@@ -3,6 +3,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { removeManagedFields } from '../../kubernetes/codec/managed-fields.js';
 import { maskSecrets } from '../../kubernetes/codec/mask.js';
 import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
+import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import { type DescribedPart, describeObject } from '../../kubernetes/objects/describe-object.js';
 import type { ObjectRange, ObjectSource } from '../../kubernetes/objects/object-source.js';
@@ -21,7 +22,7 @@ import { describeMissing, findRanges, rootOf } from './get.js';
 import { parseNamespace } from './get-request.js';
 import { withObjects } from './open-objects.js';
 import { fullName } from './printers.js';
-import { type ReadObject, readObject, readPages } from './read-objects.js';
+import { type ReadObject, readObject, readPages, unreadableExitCode } from './read-objects.js';
 import { parseTargets } from './targets.js';
 
 /** `kube describe`: a summary of each object, with its events. */
@@ -34,10 +35,12 @@ export async function runDescribe(invocation: Invocation, operands: readonly str
     async ({ source }) => {
       const missing: ObjectRange[] = [];
       let printed = 0;
+      let isComplete = true;
       for (const range of await findRanges(targets, namespace, source, invocation)) {
         const found = await describeAll(range, source, invocation, printed === 0 ? '' : '\n\n');
-        printed += found;
-        if (found === 0 && range.name !== undefined) {
+        printed += found.count;
+        isComplete &&= found.isComplete;
+        if (found.count === 0 && range.name !== undefined) {
           missing.push(range);
         }
       }
@@ -45,39 +48,52 @@ export async function runDescribe(invocation: Invocation, operands: readonly str
         throw new ExpectedError(missing.map(describeMissing).join('; '));
       }
       await write(io.stderr, printed === 0 ? 'No resources found\n' : '');
-      return 0;
+      return isComplete ? 0 : unreadableExitCode;
     },
     rootOf(targets),
   );
 }
 
-/** @returns how many there are */
+interface Description {
+  readonly text: string;
+  /** False when the object, or an event that may be about it, could not be read. */
+  readonly isComplete: boolean;
+}
+
 async function describeAll(
   range: ObjectRange,
   source: ObjectSource,
   invocation: Invocation,
   before: string,
-): Promise<number> {
+): Promise<{ readonly count: number; readonly isComplete: boolean }> {
   const { signal, stdout } = invocation.io;
-  let printed = 0;
+  let count = 0;
+  let isComplete = true;
   for await (const { objects } of source.readPages(range, { signal })) {
     for (const stored of objects) {
-      const text = await describe(readObject(range.kind, stored, undefined), source, invocation);
-      await write(stdout, (printed === 0 ? before : '\n\n') + text);
-      printed += 1;
+      const description = await describe(readObject(range.kind, stored, undefined), source, invocation);
+      await write(stdout, (count === 0 ? before : '\n\n') + description.text);
+      count += 1;
+      isComplete &&= description.isComplete;
     }
   }
-  return printed;
+  return { count, isComplete };
 }
 
-async function describe(read: ReadObject, source: ObjectSource, { flags, io }: Invocation): Promise<string> {
+async function describe(
+  read: ReadObject,
+  source: ObjectSource,
+  { flags, io }: Invocation,
+): Promise<Description> {
   const { kind, object, problem = '' } = read;
   if (object === undefined) {
-    return `${safeText(fullName(read))}: ${safeText(problem)}\n`;
+    return { text: `${safeText(fullName(read))}: ${safeText(problem)}\n`, isComplete: false };
   }
   const shown = flags.has('show-secrets') ? object : maskSecrets(object);
   const parts = describeObject(kind, removeManagedFields(shown.tree), io.now());
-  return parts.map(formatPart).join('') + (await describeEvents(read, source, io));
+  const unchecked = new UnreadableTally();
+  const events = await describeEvents(read, source, unchecked, io);
+  return { text: parts.map(formatPart).join('') + events, isComplete: unchecked.count === 0 };
 }
 
 function formatPart({ title, rows }: DescribedPart): string {
@@ -96,6 +112,7 @@ function formatPart({ title, rows }: DescribedPart): string {
 async function describeEvents(
   { kind, stored, object }: ReadObject,
   source: ObjectSource,
+  unchecked: UnreadableTally,
   { now, signal }: Invocation['io'],
 ): Promise<string> {
   const events = new KindCatalog().findServed('', 'events');
@@ -108,7 +125,7 @@ async function describeEvents(
   const isAbout = { selection, matches: (event: KubeMap) => isEventAbout(event, subject) };
   const range = { kind: events, namespace: stored.namespace || 'default' };
   const found = [];
-  for await (const { objects } of readPages(source, range, selection, [isAbout], signal)) {
+  for await (const { objects } of readPages(source, range, selection, [isAbout], unchecked, signal)) {
     found.push(...objects.flatMap((each) => (each.object === undefined ? [] : [each.object.tree])));
   }
   const rows = found
@@ -133,5 +150,8 @@ async function describeEvents(
     { columns, rows: rows.map((row) => row.map((cell) => safeText(cell))) },
     kubectlStyle,
   );
-  return rows.length === 0 ? '\nEvents: none\n' : `\nEvents:\n${text}`;
+  const rest = unchecked.count === 0 ? '' : `  ${safeText(unchecked.describe('event'))}\n`;
+  return rows.length === 0 && rest === ''
+    ? '\nEvents: none\n'
+    : `\nEvents:\n${rows.length === 0 ? '' : text}${rest}`;
 }

@@ -17,7 +17,6 @@ import { showsManagedFields } from '../shared/output/stored-value.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 import { parseOutputForm, parsePath } from './output-form.js';
 import type { ObjectPrinter, PrintOptions } from './printers.js';
-import type { ReadSelector } from './read-objects.js';
 import { parseTargets, type Targets } from './targets.js';
 
 /** Rows that are aligned together in a pipe or a file, where nobody waits for the first one. */
@@ -93,14 +92,14 @@ function parseSortKey(text: string): SortKey {
 /** The way to read the objects of one kind: the fields to decode, and the objects to leave out. */
 export interface KindReading {
   readonly selection: FieldSelection | undefined;
-  readonly selectors: readonly ReadSelector[];
+  readonly selectors: readonly Selector[];
 }
 
 /** @throws UsageError for a field that objects of the kind are not selected by */
 export function planReading(request: GetRequest, kind: ObjectKind, printer: ObjectPrinter): KindReading {
   const { labels, fields, sortBy, isOnlyUnhealthy, print } = request;
   const table = tableOf(kind);
-  const selectors: readonly ReadSelector[] = [
+  const selectors: readonly Selector[] = [
     ...(labels === undefined ? [] : [labels]),
     ...(fields === undefined ? [] : [checkSelector(() => parseFieldSelector(fields, kind))]),
     ...(isOnlyUnhealthy
@@ -108,8 +107,8 @@ export function planReading(request: GetRequest, kind: ObjectKind, printer: Obje
           {
             selection: table.selection,
             matches: (object) => !table.isHealthy(object, print.nowMs()),
-            takesUnreadable: true,
-          } satisfies ReadSelector,
+            matchesPlace: () => true,
+          } satisfies Selector,
         ]
       : []),
   ];

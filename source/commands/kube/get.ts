@@ -2,6 +2,7 @@ import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isSecretKind } from '../../kubernetes/codec/mask.js';
+import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import type { ObjectRange, ObjectSource } from '../../kubernetes/objects/object-source.js';
 import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
@@ -13,7 +14,13 @@ import { confirmCost } from '../shared/read-cost.js';
 import { type GetRequest, parseGetRequest, planReading } from './get-request.js';
 import { withObjects } from './open-objects.js';
 import { createPrinter, type ObjectPrinter } from './printers.js';
-import { type ReadObject, type ReadPage, readPages } from './read-objects.js';
+import {
+  describeUnchecked,
+  type ReadObject,
+  type ReadPage,
+  readPages,
+  unreadableExitCode,
+} from './read-objects.js';
 import { sortObjects } from './sort-objects.js';
 import { areBuiltIn, areOfNetworkPlugins, resolveTargets, type Targets } from './targets.js';
 import { watchObjects } from './watch-objects.js';
@@ -76,6 +83,7 @@ class Listing {
   readonly #request: GetRequest;
   readonly #source: ObjectSource;
   readonly #problems = new Map<string, number>();
+  readonly #unchecked = new UnreadableTally();
   readonly #unsorted: ReadObject[] = [];
   #printed = 0;
   #hasSecrets = false;
@@ -107,13 +115,20 @@ class Listing {
     if (missing.length > 0) {
       throw new ExpectedError(missing.map(({ range }) => describeMissing(range)).join('; '));
     }
-    return 0;
+    // A row says `<unreadable>`. A document only lacks its fields, and a script would take it for the object.
+    const lacksFields = this.#problems.size > 0 && !this.#isSummary;
+    return this.#unchecked.count > 0 || lacksFields ? unreadableExitCode : 0;
+  }
+
+  get #isSummary(): boolean {
+    const { kind } = this.#request.print.output;
+    return kind === 'table' || kind === 'name';
   }
 
   async #open(range: ObjectRange, printer: ObjectPrinter): Promise<Reading> {
     const { selection, selectors } = planReading(this.#request, range.kind, printer);
     const { signal } = this.#invocation.io;
-    const rest = readPages(this.#source, range, selection, selectors, signal);
+    const rest = readPages(this.#source, range, selection, selectors, this.#unchecked, signal);
     const first = await rest.next();
     return { range, first: first.done === true ? undefined : first.value, rest };
   }
@@ -159,18 +174,18 @@ class Listing {
   }
 
   #endOf(printer: ObjectPrinter): string {
-    const { output } = this.#request.print;
-    return this.#printed === 0 && (output.kind === 'table' || output.kind === 'name') ? '' : printer.end();
+    return this.#printed === 0 && this.#isSummary ? '' : printer.end();
   }
 
   /** Prints remarks for the operator, apart from the output. */
   async #report(ranges: readonly ObjectRange[], missing: readonly Reading[]): Promise<void> {
     const { output, showsSecrets } = this.#request.print;
-    const isSummary = output.kind === 'table' || output.kind === 'name';
-    const isEmpty = this.#printed === 0 && missing.length === 0;
+    const isPartial = this.#unchecked.count > 0;
+    const isEmpty = this.#printed === 0 && missing.length === 0 && !isPartial;
     const lines = [
+      ...(isPartial ? [describeUnchecked(this.#unchecked)] : []),
       ...[...this.#problems].map(([what, count]) => `${safeText(what)} (${formatCount(count, 'object')})`),
-      ...(this.#hasSecrets && !isSummary && !showsSecrets ? [maskedHint] : []),
+      ...(this.#hasSecrets && !this.#isSummary && !showsSecrets ? [maskedHint] : []),
       ...(isEmpty && output.kind === 'table' ? [describeNothing(ranges)] : []),
     ];
     await write(this.#invocation.io.stderr, linesText(lines));

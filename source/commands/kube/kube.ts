@@ -117,7 +117,11 @@ export const kubeCommand: Command = {
     ...momentFlags,
     registryFlag,
   ],
-  exitCodes: [...triageExitCodes.map((each) => ({ ...each, action: 'triage' }))],
+  exitCodes: [
+    ...triageExitCodes.map((each) => ({ ...each, action: 'triage' })),
+    { code: 2, action: 'get', meaning: 'a selector or the output needs values that cannot be read' },
+    { code: 2, action: 'describe', meaning: 'an object or an event cannot be read' },
+  ],
   examples: [
     { line: 'etcdscope kube get pods -A -o wide', does: 'all pods, with their nodes' },
     { line: 'etcdscope kube get pods -A --unhealthy', does: 'the pods with problems' },

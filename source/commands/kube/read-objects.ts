@@ -1,10 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
+import { safeText } from '../../base/text/safe-text.js';
 import type { KubeObject } from '../../kubernetes/codec/describe.js';
 import type { FieldSelection } from '../../kubernetes/codec/field-selection.js';
+import type { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
 import type { ObjectRange, ObjectSource, StoredObject } from '../../kubernetes/objects/object-source.js';
 import { readStoredObject } from '../../kubernetes/objects/read-stored-object.js';
-import type { Selector } from '../../kubernetes/objects/selectors.js';
+import { matchUnreadable, type Selector } from '../../kubernetes/objects/selectors.js';
 
 /** An object that was read, or the key of one whose value cannot be decoded. */
 export interface ReadObject {
@@ -44,7 +46,8 @@ export async function* readPages(
   source: ObjectSource,
   range: ObjectRange,
   selection: FieldSelection | undefined,
-  selectors: readonly ReadSelector[],
+  selectors: readonly Selector[],
+  unchecked: UnreadableTally,
   signal: AbortSignal,
 ): AsyncGenerator<ReadPage, void> {
   for await (const { objects, revision, total } of source.readPages(range, { signal })) {
@@ -56,7 +59,7 @@ export async function* readPages(
       const part = objects.slice(at, at + objectsAtOnce);
       const decoded = part.map((stored) => readObject(range.kind, stored, selection));
       yield {
-        objects: decoded.filter((read) => isSelected(read, selectors)),
+        objects: decoded.filter((read) => isSelected(read, selectors, unchecked)),
         revision,
         total,
         bytes: part.reduce((sum, { value }) => sum + value.length, 0),
@@ -66,12 +69,30 @@ export async function* readPages(
   }
 }
 
-/** A selector that may also choose objects that cannot be decoded. */
-export interface ReadSelector extends Selector {
-  readonly takesUnreadable?: true;
+/** True when all selectors match. Counts the object in `unchecked` when its value does not tell. */
+export function isSelected(
+  { stored, object, problem = '' }: ReadObject,
+  selectors: readonly Selector[],
+  unchecked: UnreadableTally,
+): boolean {
+  if (
+    selectors.length === 0 ||
+    (object !== undefined && selectors.every(({ matches }) => matches(object.tree)))
+  ) {
+    return true;
+  }
+  if (object?.problems.length === 0) {
+    return false;
+  }
+  const verdict = matchUnreadable(selectors, stored);
+  if (verdict === undefined) {
+    unchecked.add(object === undefined ? problem : `damaged: ${object.problems[0]}`);
+  }
+  return verdict === true;
 }
 
-export const isSelected = ({ object }: ReadObject, selectors: readonly ReadSelector[]): boolean =>
-  selectors.every(({ matches, takesUnreadable = false }) =>
-    object === undefined ? takesUnreadable : matches(object.tree),
-  );
+/** As in `search`: the output lacks what could not be read. */
+export const unreadableExitCode = 2;
+
+export const describeUnchecked = (unchecked: UnreadableTally): string =>
+  `More may match, because ${safeText(unchecked.describe('object'))}`;

@@ -1,4 +1,5 @@
 import { safeText } from '../../base/text/safe-text.js';
+import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import type {
   ObjectChange,
   ObjectRange,
@@ -10,7 +11,7 @@ import { queueMessages } from '../shared/message-queue.js';
 import { write } from '../shared/output/write.js';
 import { type GetRequest, type KindReading, planReading } from './get-request.js';
 import { createPrinter, type ObjectPrinter } from './printers.js';
-import { isSelected, type ReadObject, readObject, readPages } from './read-objects.js';
+import { describeUnchecked, isSelected, type ReadObject, readObject, readPages } from './read-objects.js';
 
 /** `kube get -w`: the objects, then each one again when it changes, until the operator stops it. */
 export async function watchObjects(
@@ -38,8 +39,10 @@ export async function watchObjects(
         await write(io.stderr, `interrupted: ${safeText(message.error.message)} Retrying …\n`);
       }
       if (message.kind === 'changes') {
-        const changed = message.changes.flatMap((change) => readChange(change, range, reading));
+        const unchecked = new UnreadableTally();
+        const changed = message.changes.flatMap((change) => readChange(change, range, reading, unchecked));
         await write(io.stdout, printer.print(changed));
+        await write(io.stderr, uncheckedText(unchecked));
       }
     }
   }
@@ -51,26 +54,33 @@ async function printAll(
   range: ObjectRange,
   { selection, selectors }: KindReading,
   printer: ObjectPrinter,
-  { stdout, signal }: Invocation['io'],
+  { stdout, stderr, signal }: Invocation['io'],
 ): Promise<number> {
   let revision = 0;
-  for await (const page of readPages(source, range, selection, selectors, signal)) {
+  const unchecked = new UnreadableTally();
+  for await (const page of readPages(source, range, selection, selectors, unchecked, signal)) {
     ({ revision } = page);
     await write(stdout, printer.print(page.objects));
   }
+  await write(stderr, uncheckedText(unchecked));
   return revision;
 }
+
+const uncheckedText = (unchecked: UnreadableTally): string =>
+  unchecked.count === 0 ? '' : `${describeUnchecked(unchecked)}\n`;
 
 /** An object that changed and fits, and the last state of one that was deleted or no longer fits. */
 function readChange(
   change: ObjectChange,
   { kind }: ObjectRange,
   { selection, selectors }: KindReading,
+  unchecked: UnreadableTally,
 ): readonly ReadObject[] {
   const stored = [change.kind === 'written' ? change.object : undefined, change.previous];
   const fitting = stored
     .flatMap((each) => (each === undefined ? [] : [readObject(kind, each, selection)]))
-    .find((each) => isSelected(each, selectors));
+    // Both values are of one object, which counts once.
+    .find((each, at) => isSelected(each, selectors, at === 0 ? unchecked : new UnreadableTally()));
   return fitting === undefined ? [] : [fitting];
 }
 

@@ -79,7 +79,10 @@ export const searchCommand: Command = {
   exitCodes: [
     { code: 0, meaning: 'a key matches' },
     { code: notFoundExitCode, meaning: 'no key matches, or the search could not start' },
-    { code: unfinishedExitCode, meaning: 'not all keys were searched' },
+    {
+      code: unfinishedExitCode,
+      meaning: 'not all keys were searched, or --value met values that cannot be read',
+    },
   ],
   examples: [
     { line: 'etcdscope search coredns', does: 'list the best matches first' },
@@ -146,7 +149,7 @@ async function searchKeys(
   if (io.signal.aborted) {
     throw failure;
   }
-  if (failure !== undefined) {
+  if (failure !== undefined || job.report.unreadable !== undefined) {
     return unfinishedExitCode;
   }
   return job.report.matchCount > 0 ? 0 : notFoundExitCode;
@@ -211,6 +214,9 @@ class SearchOutput {
     if (this.#options.value !== undefined) {
       lines.push('Values were searched in the form that is stored.');
     }
+    if (report.unreadable !== undefined) {
+      lines.push(`More may match, because ${safeText(report.unreadable.text)}`);
+    }
     if (!isDone && failure !== undefined) {
       const reason = this.#io.signal.aborted ? '' : `: ${failureText(failure)}`;
       lines.push(`${describeNotSearched(report)}${reason}`);
@@ -222,12 +228,13 @@ class SearchOutput {
 const failureText = (failure: unknown): string => safeText(explainError(failure));
 
 function summaryJson(report: SearchReport, failure: unknown): Json {
-  const { searched, of, matchCount, revision, shifts, position, isDone } = report;
+  const { searched, of, matchCount, revision, shifts, position, isDone, unreadable } = report;
   return {
     matches: matchCount,
     searched,
     of,
-    complete: isDone,
+    complete: isDone && unreadable === undefined,
+    ...(unreadable === undefined ? {} : { unreadable: unreadable.count }),
     ...(revision === undefined ? {} : { revision }),
     compactedRevisions: shifts.map(({ key, fromRevision }) => ({
       revision: fromRevision,

@@ -7,7 +7,10 @@ import type { SearchReport } from './key-search.js';
  * `searched 4,200 of 951,400`, `searched all 951,400 keys`. The total gets a `~` when the revision has
  * changed.
  */
-export function describeSearched({ searched, of, isDone, shifts }: SearchReport): string {
+export function describeSearched({ searched, of, isDone, shifts, unreadable }: SearchReport): string {
+  if (isDone && unreadable !== undefined) {
+    return `searched ${formatNumber(searched - unreadable.count)} of ${formatCount(searched, 'key')}`;
+  }
   if (isDone) {
     return `searched all ${formatCount(searched, 'key')}`;
   }

@@ -1,8 +1,12 @@
 /** Runs a search in names or values, and measures its cost before. */
 
+import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { DamageFinder } from '../../kubernetes/codec/damage.js';
+import { isKubernetesProtobuf, readEncryption, readEnvelope } from '../../kubernetes/codec/envelope.js';
+import { explainEncryption } from '../../kubernetes/codec/explain-unreadable.js';
+import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { type ListingPorts, UnreadableRangeError } from '../tree/listing.js';
 import { defaultSeparator } from '../tree/separator.js';
 import { BestMatches, type RankedKey } from './best-matches.js';
@@ -53,6 +57,8 @@ export interface SearchReport {
   /** Number of keys below the prefix, at the first revision. */
   readonly of: number;
   readonly matchCount: number;
+  /** Values that may hide the wanted text: their number, and a clause with the reasons. */
+  readonly unreadable?: { readonly count: number; readonly text: string } | undefined;
   readonly cost: ScanCost;
   /** undefined before the first response, and after a compaction before the next one. */
   readonly revision: number | undefined;
@@ -137,6 +143,7 @@ export class KeySearch {
   readonly #scan: KeyScan;
   readonly #best: BestMatches<KeyMatch>;
   readonly #damage: DamageFinder | undefined;
+  readonly #unreadable = new UnreadableTally();
   readonly #of: number;
   readonly #ports: ListingPorts;
 
@@ -157,7 +164,9 @@ export class KeySearch {
   get report(): SearchReport {
     const { scanned, cost, revision, shifts, position, done } = this.#scan;
     const isDone = done && !this.#isShort;
+    const { count } = this.#unreadable;
     return {
+      ...(count === 0 ? {} : { unreadable: { count, text: this.#unreadable.describe('value') } }),
       searched: scanned,
       of: this.#of,
       matchCount: this.#best.count,
@@ -215,10 +224,8 @@ export class KeySearch {
 
   #fits({ key, value, modRevision }: ScannedKey): KeyMatch | undefined {
     const wanted = this.#options.value;
-    if (
-      wanted !== undefined &&
-      (value === undefined || !Buffer.from(value.buffer, value.byteOffset, value.byteLength).includes(wanted))
-    ) {
+    if (wanted !== undefined && (value === undefined || !bufferOf(value).includes(wanted))) {
+      this.#countIfUnreadable(key, value);
       return undefined;
     }
     const score = this.#matches(key);
@@ -231,4 +238,20 @@ export class KeySearch {
     const damage = this.#damage.find(key, value ?? new Uint8Array());
     return damage === undefined ? undefined : { path: key, score, damage, modRevision };
   }
+
+  #countIfUnreadable(key: ByteString, value: Uint8Array | undefined): void {
+    const reason = value === undefined ? undefined : explainHiddenText(bufferOf(value));
+    if (reason !== undefined && this.#matches(key) !== undefined) {
+      this.#unreadable.add(reason);
+    }
+  }
+}
+
+/** Says why the stored bytes prove nothing about the text of an object. It decodes no field. */
+function explainHiddenText(value: Buffer): string | undefined {
+  if (isKubernetesProtobuf(value)) {
+    return typeof readEnvelope(value) === 'string' ? 'damaged protobuf' : undefined;
+  }
+  const encryption = value[0] === 0x6b ? readEncryption(value) : undefined;
+  return encryption && explainEncryption(encryption);
 }

@@ -3,6 +3,7 @@ import { type FieldSelection, selectFields } from '../codec/field-selection.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
 import { parseJsonPath } from './json-path.js';
 import type { ObjectKind } from './kind.js';
+import type { StoredObject } from './object-source.js';
 
 /** An invalid selector; `message` is a sentence. */
 export class SelectorError extends ExpectedError {
@@ -14,13 +15,38 @@ export interface Selector {
   /** The fields that `matches` reads; undefined: the whole object. */
   readonly selection: FieldSelection | undefined;
   matches(object: KubeMap): boolean;
+  /** Decides by the key alone, for a value that cannot be read. Undefined when the value decides. */
+  matchesPlace?(place: Place): boolean | undefined;
+}
+
+type Place = Pick<StoredObject, 'namespace' | 'name'>;
+
+/** Whether all selectors match an object whose value cannot be read. Undefined when that is unknown. */
+export function matchUnreadable(selectors: readonly Selector[], place: Place): boolean | undefined {
+  const verdicts = selectors.map((selector) => selector.matchesPlace?.(place));
+  if (verdicts.includes(false)) {
+    return false;
+  }
+  return verdicts.includes(undefined) ? undefined : true;
 }
 
 type Test = (object: KubeMap) => boolean;
 
-const toSelector = (paths: readonly string[], tests: readonly Test[]): Selector => ({
+/** @param placeTests those of `tests` that read only the name or the namespace */
+const toSelector = (
+  paths: readonly string[],
+  tests: readonly Test[],
+  placeTests: readonly Test[] = [],
+): Selector => ({
   selection: selectFields(paths),
   matches: (object) => tests.every((test) => test(object)),
+  matchesPlace: ({ namespace, name }) => {
+    const object = new Map([['metadata', new Map(Object.entries({ namespace, name }))]]);
+    if (!placeTests.every((test) => test(object))) {
+      return false;
+    }
+    return placeTests.length === tests.length ? true : undefined;
+  },
 });
 
 const name = String.raw`[\w./-]+`;
@@ -137,6 +163,7 @@ const defaultValues: Readonly<Record<string, string>> = {
  */
 export function parseFieldSelector(text: string, kind: ObjectKind): Selector {
   const paths: string[] = [];
+  const placeTests: Test[] = [];
   const tests = text
     .split(/(?<!\\),/u)
     .filter((part) => part.trim() !== '')
@@ -150,9 +177,13 @@ export function parseFieldSelector(text: string, kind: ObjectKind): Selector {
       const read = findField(field, kind);
       paths.push(...read.paths);
       const value = wanted.replace(/\\([\\,=])/gu, '$1');
-      return (object) => read.values(object).includes(value) === (operator !== '!=');
+      const test: Test = (object) => read.values(object).includes(value) === (operator !== '!=');
+      if (field === 'metadata.name' || field === 'metadata.namespace') {
+        placeTests.push(test);
+      }
+      return test;
     });
-  return toSelector(paths, tests);
+  return toSelector(paths, tests, placeTests);
 }
 
 interface Field {

@@ -109,6 +109,9 @@ function noMatchText({ text, wide, isDone, isTyping }: KeysSearch): string {
     case 'running':
       return '';
     case 'done':
+      if (wide.phase.report?.unreadable !== undefined) {
+        return 'No match among the values that could be read.';
+      }
       return wide.search.findsDamage ? 'No value is damaged.' : 'No key matches.';
     case 'stopped':
     case 'failed':
@@ -131,6 +134,7 @@ function remarkLines(
     ...(report !== undefined && !report.isDone && phase.kind !== 'running'
       ? [`${describeNotSearched(report)}. Press a or A to search again from the start.`]
       : []),
+    ...(report?.unreadable === undefined ? [] : [`▲ ${safeText(report.unreadable.text)}.`]),
     ...(report !== undefined && report.shifts.length > 0 ? [`Searched ${describeRevision(report)}.`] : []),
     ...(matchCount > matches.length
       ? [`Only the best ${formatNumber(matches.length)} matches are listed.`]
