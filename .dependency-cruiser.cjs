@@ -4,7 +4,7 @@
 const orders = {
   source: ['base', 'etcd', 'kubernetes', 'keyspace', 'triage', 'local', 'actions', 'inspector', 'commands'],
   'source/etcd': ['distributions', 'metrics', 'snapshots', 'connect', 'client'],
-  'source/kubernetes': ['codec', 'objects', 'serve'],
+  'source/kubernetes': ['codec', 'objects', 'encryption', 'serve'],
   'source/keyspace': ['tree', 'search', 'history', 'values', 'watch'],
   'source/triage': ['etcd', 'collect', 'host', 'upgrade', 'kubernetes', 'report'],
   'source/actions': ['plans', 'prepare', 'edit', 'copy', 'undelete', 'rescue'],

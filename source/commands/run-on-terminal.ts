@@ -32,6 +32,7 @@ export async function runOnTerminal(
     notes: target.notes,
     readHost: target.readHost,
     registryRoot: target.registryRoot,
+    openKeyring: target.openKeyring,
     ownMembers: target.ownMembers,
     file: target.file,
     clusters: createClusters(target, flags, io),

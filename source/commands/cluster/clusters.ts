@@ -18,6 +18,7 @@ import { parseConnection } from '../../etcd/connect/parse-connection.js';
 import { ofCluster, type Resolved, resolveConnection } from '../../etcd/connect/resolve-connection.js';
 import type { Clusters, OpenedCluster } from '../../inspector/contexts/effects/clusters.js';
 import type { ClusterChoice, ClusterChoices } from '../../inspector/contexts/reduce.js';
+import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
@@ -26,6 +27,7 @@ import type { CommandIo } from '../shared/command.js';
 import { fullCommandFlags } from '../shared/command-flags.js';
 import { openClient } from '../shared/connection.js';
 import { addHostKnowledge, openHost } from '../shared/host-knowledge.js';
+import { createKeyringOpener } from '../shared/keyring.js';
 import { acceptsConnections, probeLoopback } from '../shared/reachability.js';
 
 /** The cluster that a session started with, and everything needed to return to it. */
@@ -36,6 +38,7 @@ export interface StartedCluster {
   readonly commandFlags: CommandFlags;
   readonly readHost?: ReadHost;
   readonly registryRoot?: Resolved['registryRoot'];
+  readonly openKeyring: OpenKeyring;
   readonly ownMembers?: OwnMembers;
   readonly file?: OpenedCluster['file'];
 }
@@ -88,7 +91,8 @@ export function createClusters(started: StartedCluster, flags: GivenFlags, io: C
       const contextName = resolved.contextName ?? clusterName(options.endpoints[0] ?? '');
       const { env, ground } = resolved;
       const commandFlags = fullCommandFlags({ flags: keptFlags, shell: io.env, env, ground });
-      const target = { contextName, source, commandFlags, notes, readHost, registryRoot };
+      const openKeyring = createKeyringOpener({ flags: keptFlags, io });
+      const target = { contextName, source, commandFlags, notes, readHost, registryRoot, openKeyring };
       return openCluster(options, target, signal);
     },
   };

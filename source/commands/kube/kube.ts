@@ -1,6 +1,7 @@
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { findAction } from '../shared/find-action.js';
+import { keyringFlags } from '../shared/keyring-flags.js';
 import { momentFlags } from '../shared/moment-flags.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
 import { triageExitCodes } from '../shared/triage-exit-codes.js';
@@ -114,6 +115,7 @@ export const kubeCommand: Command = {
       actions: ['triage'],
     },
     fileFlag,
+    ...keyringFlags,
     ...momentFlags,
     registryFlag,
   ],

@@ -2,6 +2,7 @@
 
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { createLazyClient } from '../../etcd/client/lazy-client.js';
+import type { ConnectOptions } from '../../etcd/connect/options.js';
 import { openSnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { toFoundKey } from '../../keyspace/tree/discovery.js';
 import { loadInspector, runOnTerminal } from '../run-on-terminal.js';
@@ -27,8 +28,8 @@ export async function inspectFile(path: string, invocation: Invocation): Promise
     file.setProgress(step, share);
     begun.resolve();
   });
-  const target = fileTarget(served);
-  const opened = connectWhenRead(served, file, io);
+  const target = fileTarget(served, invocation);
+  const opened = connectWhenRead(served, target.options, file, io);
   opened.catch((error: unknown) => file.fail(error));
   const client = createLazyClient(target.options, () => opened, io.now);
   const line = new ProgressLine(io);
@@ -47,13 +48,18 @@ export async function inspectFile(path: string, invocation: Invocation): Promise
   }
 }
 
-async function connectWhenRead(served: ServedFile, file: FileReading, io: CommandIo): Promise<EtcdClient> {
+async function connectWhenRead(
+  served: ServedFile,
+  options: ConnectOptions,
+  file: FileReading,
+  io: CommandIo,
+): Promise<EtcdClient> {
   const [contents, { readNewestMoment }] = await Promise.all([
     served.contents,
     import('../../keyspace/history/newest-moment.js'),
     import('../../etcd/client/client.js'),
   ]);
-  const client = await openClient(fileTarget(served).options);
+  const client = await openClient(options);
   try {
     const { salvage } = contents;
     const salvaged = salvage && (await import('../../local/salvage/findings.js')).judgeSalvage(salvage);

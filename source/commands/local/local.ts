@@ -12,6 +12,7 @@ import { startLocalCluster } from '../../local/cluster/start.js';
 import { fillDemo, hasRoomForDemo, runDemo } from '../../local/demo/run.js';
 import { inspectCluster } from '../inspect.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { createKeyringOpener } from '../shared/keyring.js';
 
 export const localCommand: Command = {
   name: 'local',
@@ -117,6 +118,7 @@ async function inspectLocal(cluster: LocalCluster, invocation: Invocation): Prom
         etcdctl: { endpoints },
         exported: {},
       },
+      openKeyring: createKeyringOpener(invocation),
       notes: writable && cluster.members.length > 1 ? [drillNote] : [],
       ...(writable ? { ownMembers: controlCluster(cluster, ownClient) } : {}),
     };

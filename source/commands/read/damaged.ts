@@ -25,6 +25,7 @@ import type { Command, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
+import { keyringFlags } from '../shared/keyring-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -55,6 +56,7 @@ export const damagedCommand: Command = {
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
     formatFlag,
     fileFlag,
+    ...keyringFlags,
   ],
   exitCodes: [
     { code: 0, meaning: 'no value is damaged' },

@@ -25,6 +25,7 @@ import {
 import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { fromKeyRange, type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range.js';
+import { keyringFlags } from '../shared/keyring-flags.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
@@ -93,6 +94,7 @@ export const getCommand: Command = {
       description: `${formatFlag.description}; yaml: Kubernetes objects as kubectl prints them, which simple also does on a terminal`,
     },
     fileFlag,
+    ...keyringFlags,
   ],
   examples: [
     { line: 'etcdscope get /registry/pods/default/web-1', does: 'read one key' },

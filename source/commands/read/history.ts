@@ -18,6 +18,7 @@ import { type Command, type Invocation, UsageError } from '../shared/command.js'
 import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
+import { keyringFlags } from '../shared/keyring-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -57,6 +58,7 @@ export const historyCommand: Command = {
     { name: 'hex', type: 'boolean', description: 'KEY is hexadecimal' },
     formatFlag,
     fileFlag,
+    ...keyringFlags,
   ],
   examples: [
     {

@@ -25,6 +25,7 @@ import {
 import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
+import { keyringFlags } from '../shared/keyring-flags.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
@@ -75,6 +76,7 @@ export const searchCommand: Command = {
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
     formatFlag,
     fileFlag,
+    ...keyringFlags,
   ],
   exitCodes: [
     { code: 0, meaning: 'a key matches' },

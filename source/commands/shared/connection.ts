@@ -12,6 +12,7 @@ import { contextsPath, readContexts } from '../../etcd/connect/contexts/contexts
 import { type ConnectOptions, localConnection } from '../../etcd/connect/options.js';
 import { checkConnectionFlags, parseConnection } from '../../etcd/connect/parse-connection.js';
 import { type Resolved, resolveConnection } from '../../etcd/connect/resolve-connection.js';
+import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
@@ -20,6 +21,7 @@ import { type CommandIo, type Invocation, UsageError } from './command.js';
 import { commandFlagsOf } from './command-flags.js';
 import { fileFlag } from './file-flag.js';
 import { addHostKnowledge, hasStartFault, openHost } from './host-knowledge.js';
+import { createKeyringOpener } from './keyring.js';
 import { createPrinter } from './output/printer.js';
 import { linesText, write } from './output/write.js';
 import { acceptsConnections, probeLoopback } from './reachability.js';
@@ -40,6 +42,8 @@ export interface ConnectionTarget {
   readonly readHost?: ReadHost;
   /** The `--etcd-prefix` of this host's API server, when it is set. */
   readonly registryRoot?: Resolved['registryRoot'];
+  /** Opens the keys of values that Kubernetes has encrypted. */
+  readonly openKeyring: OpenKeyring;
   /** Set for a file that is shown in place of a cluster. */
   readonly file?: FileContents;
   /** Set if this program has started the members. */
@@ -111,15 +115,19 @@ export async function openFile(file: string, invocation: Invocation): Promise<Co
     await write(invocation.io.stderr, linesText(warnOfSalvage(contents.salvage, served.path)));
   }
   await printNotes({ notes }, invocation);
-  return { ...fileTarget(served), notes, file: contents, close: served.stop };
+  return { ...fileTarget(served, invocation), notes, file: contents, close: served.stop };
 }
 
-export const fileTarget = ({ path, name, socketPath }: ServedFile): ConnectionTarget => ({
+export const fileTarget = (
+  { path, name, socketPath }: ServedFile,
+  invocation: Invocation,
+): ConnectionTarget => ({
   contextName: name,
   source: 'file',
   options: { ...localConnection(path), commandTimeoutMs: fileTimeoutMs, socketPath },
   commandFlags: { etcdscope: [`--file=${path}`], withoutEndpoints: [], etcdctl: {}, exported: {} },
   notes: [],
+  openKeyring: createKeyringOpener(invocation),
 });
 
 /** Opens a client. Its code is loaded only here, because loading takes a good part of the start. */
@@ -151,6 +159,7 @@ async function resolveTarget(invocation: Invocation): Promise<ConnectionTarget> 
     commandFlags,
     notes,
     registryRoot,
+    openKeyring: createKeyringOpener(invocation),
     ...addHostKnowledge(resolved, options, io),
   };
 }

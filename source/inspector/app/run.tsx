@@ -5,6 +5,7 @@ import { type Instance, render } from 'ink';
 import type { ReactNode } from 'react';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
@@ -61,6 +62,8 @@ export interface InspectorOptions {
   readonly readHost?: ReadHost | undefined;
   /** The prefix under which this host's API server keeps its objects, if it is configured. */
   readonly registryRoot?: string | undefined;
+  /** Opens the keys of values that Kubernetes has encrypted. */
+  readonly openKeyring?: OpenKeyring | undefined;
   /** Control over the members, if this program has started them. */
   readonly ownMembers?: OwnMembers | undefined;
   /** Set if this is a file, and no running cluster. */
@@ -97,12 +100,15 @@ const machineClock: Clock = {
   },
 };
 
-type OpenedParts = Pick<OpenedCluster, 'client' | 'readHost' | 'registryRoot' | 'ownMembers' | 'file'>;
+type OpenedParts = Pick<
+  OpenedCluster,
+  'client' | 'readHost' | 'registryRoot' | 'openKeyring' | 'ownMembers' | 'file'
+>;
 
 /** Creates the services of one session. Its timers end when `signal` aborts. */
 function makeServices(
   { environment, clock = machineClock }: InspectorOptions,
-  { client, readHost, registryRoot, ownMembers, file }: OpenedParts,
+  { client, readHost, registryRoot, openKeyring, ownMembers, file }: OpenedParts,
   signal: AbortSignal,
   switching: Switching | undefined,
   lender: TerminalLender,
@@ -111,6 +117,7 @@ function makeServices(
     client,
     readHost,
     registryRoot,
+    openKeyring,
     ownMembers,
     isFile: file !== undefined,
     dataTimeMs: () => (file?.current.kind === 'read' ? file.current.newest.time?.atMs : undefined),

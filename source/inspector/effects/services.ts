@@ -1,4 +1,5 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
+import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import type { Switching } from '../contexts/effects/clusters.js';
@@ -14,6 +15,8 @@ export interface Services {
   readonly readHost?: ReadHost | undefined;
   /** The `--etcd-prefix` of this host's API server, such as `/k8s/`, if it has one. */
   readonly registryRoot?: string | undefined;
+  /** Opens the keys of values that Kubernetes has encrypted. */
+  readonly openKeyring?: OpenKeyring | undefined;
   /** Control over the members; undefined unless this program has started them. */
   readonly ownMembers?: OwnMembers | undefined;
   /** True if a file is shown, and no running cluster. */

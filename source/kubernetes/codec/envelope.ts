@@ -1,5 +1,6 @@
 import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { plainText } from '../../base/text/plain-text.js';
+import { findFailure } from './decryption-record.js';
 import { textOf } from './text.js';
 import { FieldScanner, type Range, scanFields } from './wire.js';
 
@@ -157,6 +158,8 @@ export interface EncryptedValue {
   readonly keyName: string;
   /** The id of the key inside the KMS, if the value has it. */
   readonly keyId: string | undefined;
+  /** Why it stays encrypted, if decryption was tried. */
+  readonly failure?: string;
 }
 
 const prefixMax = 512;
@@ -169,17 +172,53 @@ function kmsKeyId(value: Uint8Array, start: number): string | undefined {
   return keyId === undefined ? undefined : plainText(bytes.subarray(keyId.start, keyId.end));
 }
 
+const encryptionMark = [...Buffer.from('k8s:enc:')];
+
+/** True for the values that an API server's `identity` provider refuses. */
+export const isEncrypted = (value: Uint8Array): boolean =>
+  value[3] === encryptionMark[3] && encryptionMark.every((byte, index) => value[index] === byte);
+
+/** The name that k3s and RKE2 give a key at a rotation: `aescbckey-2025-03-09T09:46:54Z`. */
+const nameWithTime = /^[^:]*T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)(?=:)/;
+/** Random bytes look like so many characters of a name, and a colon, once in ten million times. */
+const nameWithLongRest = /^[^:]+:[\w.+:-]{8,}(?=:)/;
+
+/**
+ * Finds the end of a key's name, which may have colons. Only the configuration knows it for sure.
+ * @param text the beginning of what follows the provider, and `bytes` the length of all of that
+ */
+function guessKeyName(provider: string, text: string, bytes: number): string {
+  const first = text.slice(0, text.indexOf(':'));
+  if (provider === 'kms v2') {
+    return first;
+  }
+  const printable = /^[ -~]*(?=:)/.exec(text)?.[0] ?? first;
+  if (provider === 'kms v1') {
+    // A length follows, whose first byte is not printable.
+    return printable;
+  }
+  const ends = provider === 'aescbc' ? [...`${printable}:`.matchAll(/:/g)].map(({ index }) => index) : [];
+  const beforeBlocks = ends.find((end) => (bytes - end - 1) % 16 === 0);
+  return (
+    nameWithTime.exec(text)?.[0] ??
+    (beforeBlocks === undefined ? (nameWithLongRest.exec(text)?.[0] ?? first) : text.slice(0, beforeBlocks))
+  );
+}
+
 /**
  * Reads the prefix `k8s:enc:<provider>:v1:<key>:…` or `k8s:enc:kms:v2:<name>:…`. Undefined for other values.
  */
 export function readEncryption(value: Uint8Array): EncryptedValue | undefined {
-  const head = bufferOf(value).toString('latin1', 0, prefixMax);
-  const match = /^k8s:enc:([^:]+):(v\d+):([^:]+):/.exec(head);
-  const [prefix = '', provider, version, keyName] = match ?? [];
-  if (provider === undefined || version === undefined || keyName === undefined) {
+  const head = isEncrypted(value) ? bufferOf(value).toString('latin1', 0, prefixMax) : '';
+  const [prefix = '', kind, version] = /^k8s:enc:([^:]+):(v\d+):(?=[^:]+:)/.exec(head) ?? [];
+  if (kind === undefined) {
     return undefined;
   }
-  const isKms = provider === 'kms';
-  const keyId = isKms && version === 'v2' ? kmsKeyId(value, prefix.length) : undefined;
-  return { provider: isKms ? `kms ${version}` : provider, keyName, keyId };
+  const provider = kind === 'kms' ? `kms ${version}` : kind;
+  const name = guessKeyName(provider, head.slice(prefix.length), value.length - prefix.length);
+  const keyId = provider === 'kms v2' ? kmsKeyId(value, prefix.length + name.length + 1) : undefined;
+  const failure = findFailure(value);
+  return failure === undefined
+    ? { provider, keyName: Buffer.from(name, 'latin1').toString(), keyId }
+    : { provider, keyName: failure.keyName, keyId, failure: failure.explanation };
 }

@@ -1,0 +1,80 @@
+import { createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto';
+import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
+import { bufferOf } from '../../base/bytes/buffer-of.js';
+import { isCbor } from '../codec/cbor.js';
+import { isKubernetesProtobuf } from '../codec/envelope.js';
+import type { LocalKey } from './configuration.js';
+
+/** Decrypts the bytes after a value's prefix. Undefined for another key, and for damage that the cipher detects. */
+export type Decipher = (data: Uint8Array, etcdKey: Uint8Array) => Uint8Array | undefined;
+
+export function createDecipher({ provider, secret }: Omit<LocalKey, 'name'>): Decipher {
+  if (provider === 'aescbc') {
+    return createCbcDecipher(secret);
+  }
+  if (provider === 'secretbox') {
+    return (data) => openSecretbox(secret, data);
+  }
+  const key = createSecretKey(secret);
+  return (data, etcdKey) => decryptGcm(key, data, etcdKey);
+}
+
+const blockBytes = 16;
+
+/**
+ * One stream serves all values, because setting one up costs more than a value. In CBC a block depends only on the block
+ * before it, so a value's IV restarts the chain, and yields one block to drop.
+ */
+function createCbcDecipher(secret: Uint8Array): Decipher {
+  const stream = createDecipheriv(`aes-${secret.length * 8}-cbc`, secret, Buffer.alloc(blockBytes));
+  stream.setAutoPadding(false);
+  return (data) => {
+    if (data.length < 2 * blockBytes || data.length % blockBytes !== 0) {
+      return undefined;
+    }
+    const padded = stream.update(data);
+    const count = padded[padded.length - 1] ?? 0;
+    let isPadded = count >= 1 && count <= blockBytes;
+    for (let back = 2; isPadded && back <= count; back += 1) {
+      isPadded = padded[padded.length - back] === count;
+    }
+    const plaintext = padded.subarray(blockBytes, padded.length - count);
+    return isPadded && beginsAsObject(plaintext) ? plaintext : undefined;
+  };
+}
+
+/** CBC is not authenticated, and a wrong key gives a valid padding once in 256 times. */
+const beginsAsObject = (bytes: Uint8Array): boolean =>
+  isKubernetesProtobuf(bytes) || isCbor(bytes) || (bytes[0] === 0x7b && bytes[1] === 0x22);
+
+const gcmNonceBytes = 12;
+const tagBytes = 16;
+
+/** Decrypts nonce, ciphertext and tag. The key must have 16, 24 or 32 bytes. */
+export function decryptGcm(key: KeyObject | Buffer, data: Uint8Array, aad: Uint8Array): Buffer | undefined {
+  if (data.length < gcmNonceBytes + tagBytes) {
+    return undefined;
+  }
+  const bytes = Buffer.isBuffer(key) ? key.length : key.symmetricKeySize;
+  const cipher = bytes === 32 ? 'aes-256-gcm' : bytes === 24 ? 'aes-192-gcm' : 'aes-128-gcm';
+  const decipher = createDecipheriv(cipher, key, data.subarray(0, gcmNonceBytes));
+  decipher.setAAD(aad).setAuthTag(data.subarray(-tagBytes));
+  const plaintext = decipher.update(data.subarray(gcmNonceBytes, -tagBytes));
+  try {
+    decipher.final();
+    return plaintext;
+  } catch {
+    return undefined;
+  }
+}
+
+const secretboxNonceBytes = 24;
+
+function openSecretbox(secret: Uint8Array, data: Uint8Array): Uint8Array | undefined {
+  try {
+    const box = xsalsa20poly1305(secret, data.subarray(0, secretboxNonceBytes));
+    return bufferOf(box.decrypt(data.subarray(secretboxNonceBytes)));
+  } catch {
+    return undefined;
+  }
+}

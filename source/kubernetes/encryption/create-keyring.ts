@@ -1,0 +1,170 @@
+import { bufferOf } from '../../base/bytes/buffer-of.js';
+import { isEncrypted, readEncryption } from '../codec/envelope.js';
+import { createDecipher } from './ciphers.js';
+import type { ConfigurationEntry, KmsProvider, ProviderKey } from './configuration.js';
+import type { ConfiguredKey, Decryption, FailureReason, Keyring, KeyringOrigin } from './keyring.js';
+import { findResource, listCoveringNames, normalizeResource } from './resource-names.js';
+
+/** Plaintext; undefined for a wrong key; a text if a plugin failed. */
+export type Attempt = Uint8Array | undefined | string;
+export type KeyDecipher = (data: Uint8Array, etcdKey: Uint8Array) => Attempt | Promise<Attempt>;
+
+interface Key extends ConfiguredKey {
+  readonly prefix: Buffer;
+  readonly decipher: KeyDecipher;
+}
+
+/** The keys of a resource, if it is known, and all keys in the order in which they are tried. */
+interface KeyOrder {
+  readonly own: readonly Key[] | undefined;
+  readonly all: readonly Key[];
+}
+
+const plain: Decryption = { kind: 'plain' };
+const identity: Key = { provider: 'identity', name: '', prefix: Buffer.alloc(0), decipher: () => undefined };
+const directoriesMax = 10_000;
+
+const withoutSecret = ({ provider, name }: ConfiguredKey): ConfiguredKey => ({ provider, name });
+
+export function createKeyring(
+  origin: KeyringOrigin,
+  entries: readonly ConfigurationEntry[] = [],
+  connect: (provider: KmsProvider) => KeyDecipher = () => () => 'no KMS plugin can be reached',
+): Keyring {
+  const isKnown = origin.kind !== 'none' && origin.kind !== 'unreadable';
+  const findOrder = indexKeys(entries, connect);
+  const findOwnKeys = (etcdKey: Uint8Array) => {
+    if (!isKnown) {
+      return undefined;
+    }
+    return entries.length === 0 ? [identity] : findOrder(etcdKey).own;
+  };
+  return {
+    origin,
+    entries: entries.map(({ resources, keys }) => ({ resources, keys: keys.map(withoutSecret) })),
+    keysFor: (etcdKey) => findOwnKeys(etcdKey)?.map(withoutSecret),
+    decrypt: (etcdKey, value) =>
+      isEncrypted(value) ? tryKeys({ origin, etcdKey, value, order: findOrder(etcdKey) }, 0) : plain,
+    wouldRead(etcdKey, decryption) {
+      const own = findOwnKeys(etcdKey);
+      if (own === undefined || (decryption.kind === 'failed' && decryption.reason === 'plugin-failed')) {
+        return undefined;
+      }
+      return decryption.kind === 'plain'
+        ? own.includes(identity)
+        : decryption.kind === 'decrypted' && decryption.isOfResource;
+    },
+  };
+}
+
+/** An API server joins the providers of all entries that name the same resource. */
+function indexKeys(
+  entries: readonly ConfigurationEntry[],
+  connect: (provider: KmsProvider) => KeyDecipher,
+): (etcdKey: Uint8Array) => KeyOrder {
+  const byResource = new Map<string, readonly Key[]>();
+  const all = entries.flatMap((entry) => {
+    const keys = entry.keys.map((key) => prepareKey(key, connect));
+    for (const name of entry.resources.map(normalizeResource)) {
+      byResource.set(name, [...(byResource.get(name) ?? []), ...keys]);
+    }
+    return keys;
+  });
+  const orderKeys = (resource: string | undefined): KeyOrder => {
+    const names = resource === undefined ? undefined : listCoveringNames(resource);
+    const own = names && (names.map((name) => byResource.get(name)).find(Boolean) ?? [identity]);
+    return { own, all: [...new Set([...(own ?? []), ...all])].filter((key) => key !== identity) };
+  };
+  const byDirectory = new Map<string, KeyOrder>();
+  return (etcdKey) => {
+    const key = bufferOf(etcdKey).toString('latin1');
+    const directory = key.slice(0, key.lastIndexOf('/') + 1);
+    let order = byDirectory.get(directory);
+    if (order === undefined) {
+      if (byDirectory.size === directoriesMax) {
+        byDirectory.clear();
+      }
+      order = orderKeys(findResource(`${directory}name`));
+      byDirectory.set(directory, order);
+    }
+    return order;
+  };
+}
+
+function prepareKey(key: ProviderKey, connect: (provider: KmsProvider) => KeyDecipher): Key {
+  if (key.provider === 'identity') {
+    return identity;
+  }
+  const { provider, name } = key;
+  const [kind, version = 'v1'] = provider.split(' ');
+  const prefix = Buffer.from(`k8s:enc:${kind}:${version}:${name}:`);
+  return { provider, name, prefix, decipher: 'secret' in key ? createDecipher(key) : connect(key) };
+}
+
+interface Task {
+  readonly origin: KeyringOrigin;
+  readonly etcdKey: Uint8Array;
+  readonly value: Uint8Array;
+  readonly order: KeyOrder;
+}
+
+interface FailedAttempt {
+  readonly key: Key;
+  readonly pluginProblem: string | undefined;
+}
+
+/** Tries each key whose prefix fits, as an API server does: a name may have colons, and may stand for several keys. */
+function tryKeys(task: Task, from: number, failed?: FailedAttempt): Decryption | Promise<Decryption> {
+  const { etcdKey, value, order } = task;
+  const at = order.all.findIndex(({ prefix }, index) => index >= from && beginsWith(value, prefix));
+  const key = order.all[at];
+  if (key === undefined) {
+    return explainFailure(task, failed);
+  }
+  const conclude = (attempt: Attempt): Decryption | Promise<Decryption> => {
+    if (typeof attempt !== 'object') {
+      return tryKeys(task, at + 1, failed?.pluginProblem ? failed : { key, pluginProblem: attempt });
+    }
+    const isOfResource = order.own?.includes(key) ?? true;
+    return { kind: 'decrypted', plaintext: attempt, provider: key.provider, keyName: key.name, isOfResource };
+  };
+  const attempt = key.decipher(value.subarray(key.prefix.length), etcdKey);
+  return attempt instanceof Promise ? attempt.then(conclude) : conclude(attempt);
+}
+
+function beginsWith(value: Uint8Array, prefix: Uint8Array): boolean {
+  let at = prefix.length - 1;
+  while (at >= 0 && value[at] === prefix[at]) {
+    at -= 1;
+  }
+  return at < 0;
+}
+
+function explainFailure({ origin, value }: Task, failed: FailedAttempt | undefined): Decryption {
+  const read = readEncryption(value) ?? { provider: 'an unknown provider', keyName: '' };
+  // A value of the key `a:b` has the prefix of the key `a`, too.
+  const key = failed !== undefined && failed.key.name.length >= read.keyName.length ? failed.key : undefined;
+  const fail = (reason: FailureReason, explanation: string): Decryption => ({
+    kind: 'failed',
+    provider: read.provider,
+    keyName: key?.name ?? read.keyName,
+    reason,
+    explanation,
+  });
+  const remedy = 'give --encryption-provider-config FILE';
+  switch (origin.kind) {
+    case 'none':
+      return fail('no-configuration', `${remedy}, or --token-file FILE for k3s and RKE2`);
+    case 'no-flag':
+      return fail('no-configuration', `this host's API server has no EncryptionConfiguration: ${remedy}`);
+    case 'unreadable':
+      return fail('no-configuration', origin.problem);
+  }
+  const file = origin.kind === 'token' ? "the cluster's bootstrap data" : origin.path;
+  if (failed?.pluginProblem !== undefined) {
+    return fail('plugin-failed', failed.pluginProblem);
+  }
+  return key === undefined
+    ? fail('no-such-key', `${file} has no key of this name`)
+    : fail('wrong-key', `the key of this name in ${file} is a different one, or the value is damaged`);
+}
