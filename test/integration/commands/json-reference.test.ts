@@ -298,6 +298,7 @@ async function loseMembers(t: TestContext, { run, start, finish, members, file }
   await first.end('SIGKILL');
   await run('open with several directories', `open ${first.dataDirectory} ${second.dataDirectory}`);
   await run('Plan', `rescue --data-dir ${first.dataDirectory} --dry-run`);
+  await run('Result', `rescue --data-dir ${second.dataDirectory} --yes`);
   await run('Result', `rescue ~/a.db --data-dir ${first.dataDirectory} --yes`);
 }
 
