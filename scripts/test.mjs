@@ -11,6 +11,7 @@ import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { sourceFlags } from '../test/support/program/source-flags.ts';
+import { runOnIdleCores } from './idle-cores.mjs';
 import { TestSummary } from './test-summary.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -68,15 +69,21 @@ function runTests(summary, { flags, files, env }) {
  */
 async function runGroups(...groups) {
   const summary = new TestSummary(root, groups.flatMap(({ files }) => files).length);
-  const outcomes = await Promise.all(groups.map((group) => runTests(summary, group)));
+  const outcomes = await Promise.all(groups.map(({ runner = runTests, ...group }) => runner(summary, group)));
   summary.end();
   if (outcomes.includes(false)) {
     process.exit(1);
   }
 }
 
-/** Long tests run four at a time, each file in its own process. */
-const inProcessesOfTheirOwn = (files) => ({ flags: ['--test-concurrency=4'], files });
+/**
+ * Runs each file in its own process. Some long tests keep a core busy and others wait for elections, so any fixed number
+ * at a time would starve them in one minute and leave the cores idle in the next.
+ */
+async function runEachAlone(summary, { files }) {
+  const jobs = files.map((file) => () => runTests(summary, { flags: [], files: [file] }));
+  return !(await runOnIdleCores(jobs, { least: 3, most: 7 })).includes(false);
+}
 
 /**
  * Starting a process and loading the program takes longer than most tests. So each process runs many files, one after
@@ -98,7 +105,7 @@ const has = (file, pattern) => pattern.test(readFileSync(path.join(root, file), 
 if (args[0] === '--long') {
   const withTwoVersions = usual.filter((file) => has(file, /oldestAndNewest/u));
   await runGroups(
-    inProcessesOfTheirOwn(all.filter(isLong)),
+    { runner: runEachAlone, files: all.filter(isLong) },
     ...inSharedProcesses(1, withTwoVersions, { env: { ETCDSCOPE_TEST_ETCD: '3.7' } }),
   );
   process.exit(0);
