@@ -19,6 +19,7 @@ import type { ReportSubject } from '../../triage/report/report.js';
 import type { ReportFiles } from '../../triage/report/save-report.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
+import { keyringFlags } from '../shared/keyring-flags.js';
 import { describeFindings } from '../shared/output/findings.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -67,6 +68,7 @@ export const triageCommand: Command = {
       type: 'boolean',
       description: 'do not ask: accept the cost of --data, and replace an existing report',
     },
+    ...keyringFlags,
     formatFlag,
   ],
   exitCodes: triageExitCodes,

@@ -8,6 +8,7 @@ import { toFoundKey } from '../../keyspace/tree/discovery.js';
 import { loadInspector, runOnTerminal } from '../run-on-terminal.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { fileTarget, openClient } from '../shared/connection.js';
+import { readKeyringFlags } from '../shared/keyring.js';
 import { ProgressLine } from '../shared/progress.js';
 import { type ServedFile, serveFile } from '../shared/served-file.js';
 import { FileReading } from './file-reading.js';
@@ -22,6 +23,7 @@ const earlyKeysBytesMin = 50e6;
  */
 export async function inspectFile(path: string, invocation: Invocation): Promise<number> {
   const { io } = invocation;
+  await readKeyringFlags(invocation);
   const file = new FileReading(io.now);
   const begun = Promise.withResolvers<void>();
   const served = await serveFile(path, invocation, (step, share) => {

@@ -7,6 +7,7 @@ import { type FileServerReport, logVariable, socketVariable } from '../../local/
 import { removeTemporaryData } from '../../local/temporary-data.js';
 import { inspectPath } from '../inspect.js';
 import type { Command, CommandIo, Invocation } from '../shared/command.js';
+import { keyringFlags } from '../shared/keyring-flags.js';
 import { formatFlag } from '../shared/output/format.js';
 import { write } from '../shared/output/write.js';
 import { backupsFlag, guessesFlag } from '../shared/salvage-flags.js';
@@ -21,6 +22,7 @@ export const openCommand: Command = {
   flags: [
     { ...formatFlag, description: `with several directories: ${formatFlag.description}` },
     backupsFlag,
+    ...keyringFlags,
     guessesFlag,
   ],
   examples: [

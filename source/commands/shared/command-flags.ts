@@ -10,6 +10,7 @@ import {
   removeOverruled,
 } from '../../etcd/connect/flags.js';
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
+import { formatKeyringFlags } from './keyring-flags.js';
 
 /** The settings that a connection was made from. */
 export interface ConnectionOrigin {
@@ -46,6 +47,7 @@ export function commandFlagsOf(origin: ConnectionOrigin): CommandFlags {
       ...ofEtcdscope.flatMap((name) => formatFlag(name, flags.get(name))),
     ],
     withoutEndpoints: formatFlags(origin).filter((word) => !word.startsWith('--endpoints=')),
+    ...formatKeyringFlags(flags),
     etcdctl: Object.fromEntries(
       ofEtcdctl.flatMap((name) => {
         // The empty value stops etcdctl from using an exported variable that this connection ignores.

@@ -21,7 +21,8 @@ import { type CommandIo, type Invocation, UsageError } from './command.js';
 import { commandFlagsOf } from './command-flags.js';
 import { fileFlag } from './file-flag.js';
 import { addHostKnowledge, hasStartFault, openHost } from './host-knowledge.js';
-import { createKeyringOpener } from './keyring.js';
+import { checkToken, createKeyringOpener, readKeyringFlags } from './keyring.js';
+import { formatKeyringFlags } from './keyring-flags.js';
 import { createPrinter } from './output/printer.js';
 import { linesText, write } from './output/write.js';
 import { acceptsConnections, probeLoopback } from './reachability.js';
@@ -61,6 +62,7 @@ export async function withClient<T>(
   try {
     const client = await openClient(target.options);
     try {
+      await checkToken(client, target.openKeyring, invocation);
       return await use(client, target);
     } finally {
       client.close();
@@ -79,6 +81,7 @@ export async function findCluster(invocation: Invocation): Promise<ConnectionTar
   if (file !== undefined) {
     return openFile(file, invocation);
   }
+  await readKeyringFlags(invocation);
   const target = await resolveTarget(invocation).catch(rethrowSafely);
   checkOptions(target.options);
   return target;
@@ -105,6 +108,7 @@ const fileTimeoutMs = 60_000;
  * @throws Error with a sentence that says why the file cannot be read
  */
 export async function openFile(file: string, invocation: Invocation): Promise<ConnectionTarget> {
+  await readKeyringFlags(invocation);
   const { describeContents, serveWholeFile } = await import('./served-file.js');
   const served = await serveWholeFile(file, invocation);
   const contents = await served.contents;
@@ -125,7 +129,13 @@ export const fileTarget = (
   contextName: name,
   source: 'file',
   options: { ...localConnection(path), commandTimeoutMs: fileTimeoutMs, socketPath },
-  commandFlags: { etcdscope: [`--file=${path}`], withoutEndpoints: [], etcdctl: {}, exported: {} },
+  commandFlags: {
+    etcdscope: [`--file=${path}`],
+    withoutEndpoints: [],
+    ...formatKeyringFlags(invocation.flags),
+    etcdctl: {},
+    exported: {},
+  },
   notes: [],
   openKeyring: createKeyringOpener(invocation),
 });

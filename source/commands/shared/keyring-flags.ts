@@ -1,3 +1,5 @@
+import type { GivenFlags } from '../../etcd/connect/flags.js';
+import type { CommandFlags } from '../../triage/etcd/typed-command.js';
 import type { FlagSpec } from './command.js';
 
 export const configurationFlag: FlagSpec = {
@@ -16,3 +18,14 @@ export const tokenFlag: FlagSpec = {
 
 /** The flags of the commands that read values. */
 export const keyringFlags: readonly FlagSpec[] = [configurationFlag, tokenFlag];
+
+/** Returns those that were given, for suggested commands. A pipe cannot be read again. */
+export function formatKeyringFlags(flags: GivenFlags): Pick<CommandFlags, 'keyring'> {
+  const keyring = keyringFlags.flatMap(({ name }) => {
+    const path = flags.get(name);
+    return typeof path === 'string' && !/^\/(?:dev\/(?:fd\/|stdin)|proc\/self\/)/u.test(path)
+      ? `--${name}=${path}`
+      : [];
+  });
+  return keyring.length === 0 ? {} : { keyring };
+}

@@ -1,6 +1,7 @@
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { findAction } from '../shared/find-action.js';
+import { keyringFlags } from '../shared/keyring-flags.js';
 import { formatFlag } from '../shared/output/format.js';
 
 export const snapshotCommand: Command = {
@@ -108,6 +109,7 @@ export const snapshotCommand: Command = {
       description:
         'save the data of a stopped member from its data directory, including entries that only its WAL has',
     },
+    ...keyringFlags.map((flag) => ({ ...flag, actions: ['drill'] })),
     formatFlag,
   ],
   exitCodes: [

@@ -6,7 +6,13 @@ import { isKubernetesProtobuf } from '../codec/envelope.js';
 import type { LocalKey } from './configuration.js';
 
 /** Decrypts the bytes after a value's prefix. Undefined for another key, and for damage that the cipher detects. */
-export type Decipher = (data: Uint8Array, etcdKey: Uint8Array) => Uint8Array | undefined;
+type Decipher = (data: Uint8Array, etcdKey: Uint8Array) => Uint8Array | undefined;
+
+/** Plaintext; undefined for a wrong key; a text if a plugin failed. */
+export type Attempt = Uint8Array | undefined | string;
+export type KeyDecipher = (data: Uint8Array, etcdKey: Uint8Array) => Attempt | Promise<Attempt>;
+
+export const aesKeyLengths: readonly number[] = [16, 24, 32];
 
 export function createDecipher({ provider, secret }: Omit<LocalKey, 'name'>): Decipher {
   if (provider === 'aescbc') {

@@ -1,13 +1,9 @@
 import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { isEncrypted, readEncryption } from '../codec/envelope.js';
-import { createDecipher } from './ciphers.js';
+import { type Attempt, createDecipher, type KeyDecipher } from './ciphers.js';
 import type { ConfigurationEntry, KmsProvider, ProviderKey } from './configuration.js';
 import type { ConfiguredKey, Decryption, FailureReason, Keyring, KeyringOrigin } from './keyring.js';
 import { findResource, listCoveringNames, normalizeResource } from './resource-names.js';
-
-/** Plaintext; undefined for a wrong key; a text if a plugin failed. */
-export type Attempt = Uint8Array | undefined | string;
-export type KeyDecipher = (data: Uint8Array, etcdKey: Uint8Array) => Attempt | Promise<Attempt>;
 
 interface Key extends ConfiguredKey {
   readonly prefix: Buffer;
@@ -156,7 +152,7 @@ function explainFailure({ origin, value }: Task, failed: FailedAttempt | undefin
     case 'none':
       return fail('no-configuration', `${remedy}, or --token-file FILE for k3s and RKE2`);
     case 'no-flag':
-      return fail('no-configuration', `this host's API server has no EncryptionConfiguration: ${remedy}`);
+      return fail('no-configuration', `${origin.evidence} names no EncryptionConfiguration: ${remedy}`);
     case 'unreadable':
       return fail('no-configuration', origin.problem);
   }
@@ -164,7 +160,9 @@ function explainFailure({ origin, value }: Task, failed: FailedAttempt | undefin
   if (failed?.pluginProblem !== undefined) {
     return fail('plugin-failed', failed.pluginProblem);
   }
+  const rancher = /^(.*\/server)\/cred\/encryption-config\.json$/u.exec(file)?.[1];
+  const hint = rancher === undefined ? '' : `; a backup has its own keys: add --token-file ${rancher}/token`;
   return key === undefined
-    ? fail('no-such-key', `${file} has no key of this name`)
+    ? fail('no-such-key', `${file} has no key of this name${hint}`)
     : fail('wrong-key', `the key of this name in ${file} is a different one, or the value is damaged`);
 }

@@ -34,6 +34,8 @@ export interface CommandFlags {
   readonly etcdscope: readonly string[];
   /** The same flags without `--endpoints`, for a command that has endpoints of its own. */
   readonly withoutEndpoints: readonly string[];
+  /** `--encryption-provider-config` or `--token-file`, for the commands that decrypt. */
+  readonly keyring?: readonly string[];
   /** Flags for etcdctl by name. They are complete, because etcdctl finds no cluster by itself. */
   readonly etcdctl: Readonly<Record<string, string>>;
   /**
@@ -62,7 +64,12 @@ export const hostCommand = (...words: readonly string[]): TypedCommand => ({ pro
 export function commandText(command: TypedCommand, flags: CommandFlags): string {
   switch (command.program) {
     case 'etcdscope':
-      return formatCommandLine(['etcdscope', ...command.words, ...etcdscopeFlags(command.endpoints, flags)]);
+      return formatCommandLine([
+        'etcdscope',
+        ...command.words,
+        ...etcdscopeFlags(command.endpoints, flags),
+        ...(isDecrypting(command.words) ? (flags.keyring ?? []) : []),
+      ]);
     case 'host':
       return formatCommandLine(command.words);
     case 'shell':
@@ -71,6 +78,25 @@ export function commandText(command: TypedCommand, flags: CommandFlags): string 
       return etcdctlText(command, flags);
   }
 }
+
+/** The commands that take the flags of the keyring. The first is the inspector. */
+const decryptingCommands = [
+  '',
+  'damaged',
+  'diff',
+  'get',
+  'history',
+  'kube',
+  'open',
+  'search',
+  'top',
+  'triage',
+  'undelete',
+  'watch',
+];
+
+const isDecrypting = ([name = '', action]: readonly string[]): boolean =>
+  name.startsWith('-') || decryptingCommands.includes(name) || (name === 'snapshot' && action === 'drill');
 
 function etcdscopeFlags(
   endpoints: readonly string[] | undefined,

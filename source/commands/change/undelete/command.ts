@@ -14,6 +14,7 @@ import { type Command, type FlagSpec, type Invocation, UsageError } from '../../
 import { type ConnectionTarget, withClient } from '../../shared/connection.js';
 import { fileFlag } from '../../shared/file-flag.js';
 import { parseKeyOperand } from '../../shared/key-range.js';
+import { keyringFlags } from '../../shared/keyring-flags.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../../shared/moment-flags.js';
 import { parseCountFlag } from '../../shared/numbers.js';
 import { formatFlag } from '../../shared/output/format.js';
@@ -47,6 +48,7 @@ const undeleteFlags: readonly FlagSpec[] = [
     ...fileFlag,
     description: 'what this snapshot, or data directory of a stopped member, has and the cluster lacks',
   },
+  ...keyringFlags,
   ...momentFlags.map((flag) => ({ ...flag, description: momentTexts[flag.name] ?? flag.description })),
   {
     name: 'save',

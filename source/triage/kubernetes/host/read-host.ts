@@ -50,7 +50,7 @@ export async function readKubernetesHost(files: HostFiles): Promise<ReadHost | u
   const isMaster = (await Promise.all(masterTraces[kind].map((path) => files.exists(path)))).some(Boolean);
   const { pods, apiServer } = await readStaticPods(host, kind);
   const { certificates, authorities, nodeName } = await readHostCertificates(host, kind, apiServer);
-  const encryption = await readEncryptionKeys(host, apiServer);
+  const encryption = await readEncryptionKeys(host);
   const node = kind === 'kubeadm' ? await readKubeadmNode(host, apiServer, nodeName) : undefined;
   return {
     evidence: {

@@ -1,5 +1,6 @@
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
+import type { ApiServer } from '../api-server.js';
 import type { Candidate, Place } from '../candidate.js';
 import { createCandidate, createRemoteCandidate, listPairsNextTo, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
@@ -16,7 +17,7 @@ const defaultDirectory = '/var/lib/k0s';
 /** An etcd that the k0s controller starts as a process. */
 export const k0s: Place = { source, searchedPaths: `${defaultDirectory} and k0scontroller.service`, detect };
 
-async function detect(host: HostFiles): Promise<Candidate | undefined> {
+async function findController(host: HostFiles) {
   const service = await findService(host, 'k0s', (args) => args[0] === 'controller');
   const directory = service?.settings.get('data-dir') ?? defaultDirectory;
   if (service === undefined && !(await host.exists(`${directory}/pki/etcd`))) {
@@ -24,6 +25,24 @@ async function detect(host: HostFiles): Promise<Candidate | undefined> {
   }
   const path = service?.settings.get('config') ?? service?.settings.get('c') ?? '/etc/k0s/k0s.yaml';
   const configuration = await ignoreMissing(readYamlFile(host, { value: path, source }));
+  return { service, directory, path, configuration };
+}
+
+/** Reads the flags that k0s is configured to add to its API server. @throws ConnectionError */
+export async function readK0sApiServer(host: HostFiles): Promise<ApiServer | undefined> {
+  const controller = await findController(host);
+  const settings = new Map(
+    flattenScalars(findYamlValue(controller?.configuration, 'spec', 'api', 'extraArgs'), ''),
+  );
+  return controller && { evidence: `k0s configuration ${controller.path}`, settings, hostPath: sameOnHost };
+}
+
+async function detect(host: HostFiles): Promise<Candidate | undefined> {
+  const controller = await findController(host);
+  if (controller === undefined) {
+    return undefined;
+  }
+  const { service, directory, path, configuration } = controller;
   const storage = findYamlValue(configuration, 'spec', 'storage');
   const external = findYamlValue(storage, 'etcd', 'externalCluster');
   if (external instanceof Map) {

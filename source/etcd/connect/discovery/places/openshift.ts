@@ -57,7 +57,7 @@ async function findApiServerClients(host: HostFiles): Promise<readonly ClientPai
 }
 
 /** Lists the directories of a pod's revisions, such as `NAME-7`, the newest first. */
-async function listRevisions(host: HostFiles, name: string): Promise<readonly string[]> {
+export async function listRevisions(host: HostFiles, name: string): Promise<readonly string[]> {
   const parseRevision = (directory: string): number =>
     directory.startsWith(`${name}-`) ? Number(directory.slice(name.length + 1)) : Number.NaN;
   return (await listNames(host, resources))

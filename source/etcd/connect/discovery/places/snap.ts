@@ -1,32 +1,57 @@
 import type { HostEtcd } from '../../../distributions/installation.js';
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
+import type { ApiServer } from '../api-server.js';
 import type { Candidate, Place } from '../candidate.js';
 import { createRemoteCandidate, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
+import { sameOnHost } from '../host-path.js';
 import { ignoreMissing } from '../optional-files.js';
-import { settingsFromArguments } from '../settings.js';
+import { type Settings, settingsFromArguments } from '../settings.js';
 import { splitWords } from '../shell-words.js';
 
+const directories = { microk8s: '/var/snap/microk8s/current', canonical: '/var/snap/k8s/common' };
+const argumentsPath = (directory: string): string => `${directory}/args/kube-apiserver`;
+
 /** MicroK8s and Canonical Kubernetes. They usually keep their data in dqlite, not in etcd. */
-export const microk8s: Place = createPlace(
-  'MicroK8s',
-  '/var/snap/microk8s/current',
-  'snap.microk8s.daemon-etcd',
-);
-export const canonical: Place = createPlace('Canonical K8s', '/var/snap/k8s/common');
+export const microk8s: Place = createPlace('MicroK8s', directories.microk8s, 'snap.microk8s.daemon-etcd');
+export const canonical: Place = createPlace('Canonical K8s', directories.canonical);
+
+/** Reads the flags of a snap's API server. @throws ConnectionError */
+export async function readSnapApiServer(host: HostFiles): Promise<ApiServer | undefined> {
+  for (const directory of Object.values(directories)) {
+    const settings = await readSettings(host, directory, 'API server');
+    if (settings !== undefined) {
+      return { evidence: `API server settings ${argumentsPath(directory)}`, settings, hostPath: sameOnHost };
+    }
+  }
+  return undefined;
+}
+
+async function readSettings(
+  host: HostFiles,
+  directory: string,
+  source: string,
+): Promise<Settings | undefined> {
+  const text = await ignoreMissing(
+    readNamedText({ value: argumentsPath(directory), source }, 'file', host.read),
+  );
+  const variables = new Map([
+    ['SNAP_DATA', directory],
+    ['SNAP_COMMON', directory.replace(/current$/u, 'common')],
+  ]);
+  return text === undefined ? undefined : settingsFromArguments(splitWords(text, variables));
+}
 
 function createPlace(source: string, directory: string, unit?: string): Place {
-  const path = `${directory}/args/kube-apiserver`;
+  const path = argumentsPath(directory);
   const detect = async (host: HostFiles): Promise<Candidate | undefined> => {
-    const text = await ignoreMissing(readNamedText({ value: path, source }, 'file', host.read));
-    if (text === undefined && !(await host.exists(directory))) {
+    const settings = await readSettings(host, directory, source);
+    if (settings === undefined && !(await host.exists(directory))) {
       return undefined;
     }
-    const variables = new Map([['SNAP_DATA', directory]]);
-    const settings = settingsFromArguments(splitWords(text ?? '', variables));
-    const endpoints = splitUrls(settings.get('etcd-servers') ?? '');
-    if (endpoints.length === 0) {
+    const endpoints = splitUrls(settings?.get('etcd-servers') ?? '');
+    if (settings === undefined || endpoints.length === 0) {
       throw new ConnectionError(`${source} keeps its data in dqlite here, not in etcd.`);
     }
     const used = createRemoteCandidate({
