@@ -5,15 +5,20 @@ import { nowMs } from '../../test/support/kubernetes/objects.js';
 import { describeFinding, type Topic } from './findings.js';
 
 const topics: Readonly<Record<Exclude<KubernetesRule, 'reading'>, Topic>> = {
+  etcd: {
+    title: 'etcd',
+    about:
+      'An alarm, a lost quorum, or an etcd that does not respond comes first: no lease can be renewed then, whoever runs. [Triage](triage.md) judges all the rest of etcd.',
+  },
   'api-server': {
     title: 'API server',
     about:
-      'Each API server keeps a key in etcd that etcd deletes 15 s after its end, and a lease that others keep for an hour. When none runs, all leases grow old for that one reason: everything else is then judged as it was when the last one stopped.',
+      'Each API server keeps a key in etcd that etcd deletes 15 s after its end, and a lease that others keep for an hour. When none runs, all leases grow old for that one reason: everything else is then judged as it was when the last one stopped. On a master, its `/readyz` and its log name the cause.',
   },
   'static-pods': {
     title: 'Manifests of this host',
     about:
-      'On a master of kubeadm, kubespray, RKE2 or OpenShift, the kubelet starts the control plane from manifests. They have to be there and be YAML, and the files that they name have to exist. The last line of a program that ended is taken from its log.',
+      'On a master of kubeadm, kubespray, RKE2 or OpenShift, the kubelet starts the control plane from manifests. Each has to be there once and be YAML, each mount needs its volume, and the files that flags name have to exist and be mounted. The last line of a program that ended is taken from its log.',
   },
   'host-certificates': {
     title: 'Certificates of this host',
@@ -37,7 +42,7 @@ const topics: Readonly<Record<Exclude<KubernetesRule, 'reading'>, Topic>> = {
   webhooks: {
     title: 'Webhooks',
     about:
-      'Admission webhooks with `failurePolicy: Fail`, and conversion webhooks of custom kinds, need a service with a ready endpoint. It is critical when the webhook keeps its own pods, those of `kube-system`, or the leases of nodes from being written.',
+      'Admission webhooks with `failurePolicy: Fail`, and conversion webhooks of custom kinds, need a service with a ready endpoint. That is critical when the webhook keeps its own pods, those of `kube-system`, or the leases of nodes from being written. Any webhook needs a valid certificate in its `caBundle`, if it has one: critical with `Fail`, a warning with `Ignore`.',
   },
   nodes: {
     title: 'Nodes',

@@ -9,12 +9,14 @@ import {
   kubernetesExitCode,
   worstKubernetesSeverity,
 } from '../../triage/kubernetes/judge.js';
+import { createLivePorts } from '../../triage/kubernetes/live-ports.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { parseMomentFlags } from '../shared/moment-flags.js';
 import { describeFindings } from '../shared/output/findings.js';
 import { createPrinter, type OutputFormat, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { uncheckedExitCode } from '../shared/triage-exit-codes.js';
+import { reportEtcdOutage } from './etcd-outage.js';
 import { type OpenObjects, withObjects } from './open-objects.js';
 
 const podsMax = 10_000;
@@ -29,11 +31,17 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
     if (error instanceof UsageError || findLostOutput(invocation.io) !== undefined) {
       throw error;
     }
+    const exitCode = isLive(invocation) ? await reportEtcdOutage(error, invocation, printer) : undefined;
+    if (exitCode !== undefined) {
+      return exitCode;
+    }
     const reason = explainError(error);
     await write(invocation.io.stderr, `etcdscope: could not check Kubernetes: ${reason}\n`);
     return uncheckedExitCode;
   }
 }
+
+const isLive = ({ flags }: Invocation): boolean => !flags.has('file') && !flags.has('at');
 
 /** `-o json`, or `-w json` as for `etcdscope triage`: there the parser finds `-w` and an operand. */
 function parseFormat(flags: FlagValues, operands: readonly string[]): OutputFormat {
@@ -77,6 +85,9 @@ async function showFindings(
   const evidence = await collectKubernetesEvidence({
     source,
     host: target.file === undefined ? machineHostFiles(io.env['ETCDSCOPE_ROOT'] || '/') : undefined,
+    live: isLive(invocation)
+      ? createLivePorts(objects.client, target.readHost, io.now, io.signal)
+      : undefined,
     podsMax,
     isHostOfCluster: (await target.readHost?.())?.certificateFiles !== undefined,
     nowMs: dataTimeMs === undefined ? nowMs : () => dataTimeMs,
@@ -88,7 +99,7 @@ async function showFindings(
     verdict: worstKubernetesSeverity(findings),
     durationMs: evidence.durationMs,
     commandFlags: target.commandFlags,
-    heading: `Kubernetes, from etcd alone (${cost} read)\n`,
+    heading: `Kubernetes, from etcd ${evidence.hostApiServer === undefined ? 'alone' : 'and this host'} (${cost} read)\n`,
   };
   await printer.print(describeFindings(findings, view, invocation));
   return kubernetesExitCode(evidence, findings);

@@ -9,7 +9,6 @@ import { tableOf } from '../../kubernetes/objects/tables/table.js';
 import { readBackends } from './backends.js';
 import { findClusterTime, findOldLeases } from './cluster-time.js';
 import {
-  type HostEvidence,
   type KubernetesEvidence,
   type NodeEvidence,
   nodesMax,
@@ -17,8 +16,10 @@ import {
   type Reading,
   type WebhookEvidence,
 } from './evidence.js';
+import { examineApiServer } from './host/api-server/examine.js';
 import { findFingerprints } from './host/certificates.js';
-import { readKubernetesHost } from './host/read-host.js';
+import { type ReadHost, readKubernetesHost } from './host/read-host.js';
+import type { LivePorts } from './live-ports.js';
 import {
   apiServiceFields,
   certificateRequestFields,
@@ -71,6 +72,8 @@ export interface ProbePorts {
   readonly host: HostFiles | undefined;
   /** True when this host's files led to the cluster. Otherwise the cluster's CA has to be on this host. */
   readonly isHostOfCluster: boolean;
+  /** Missing for a file and for the past. */
+  readonly live?: LivePorts | undefined;
   readonly nowMs: () => number;
   readonly signal: AbortSignal;
 }
@@ -105,7 +108,9 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
   const { source, nowMs, signal } = ports;
   const probedAtMs = nowMs();
   const reader = new ObjectReader(source, signal);
-  const host = readOwnHost(reader, ports);
+  const surroundings = probeSurroundings(reader, ports);
+  // It is awaited last, and a cancelled probe rejects before that.
+  surroundings.catch(() => undefined);
   const [aliveApiServers, systemLeases, nodeLeases] = await Promise.all([
     reader.read({ kind: masterLeases, fields: [], limit: readMax.configurations }, (_, { name }) => [name]),
     readSystemLeases(reader, source.root),
@@ -136,7 +141,7 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
       reader.read(rangeOf('secrets', [], readMax.secrets, 'kube-system'), () => []),
     ]);
   const services = [webhooks, conversions, apiServices].flatMap(({ items }) =>
-    items.map(({ service }) => service),
+    items.flatMap(({ service }) => service ?? []),
   );
   const backends = await readBackends(reader, services);
   return {
@@ -149,7 +154,7 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
     namespaces,
     certificateRequests,
     backends,
-    host: await host,
+    ...(await surroundings),
     objectsRead: reader.objectsRead,
     bytesRead: reader.bytesRead,
     objectsDecoded: reader.objectsDecoded,
@@ -159,19 +164,34 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
   };
 }
 
+/** Collects the evidence that is not in the objects. */
+async function probeSurroundings(
+  reader: ObjectReader,
+  ports: ProbePorts,
+): Promise<Pick<KubernetesEvidence, 'host' | 'etcd' | 'hostApiServer'>> {
+  const { live, nowMs, signal } = ports;
+  const reading = readOwnHost(reader, ports);
+  const [host, etcd, hostApiServer] = await Promise.all([
+    reading,
+    live?.probeEtcd(),
+    reading.then((own) => own && live && examineApiServer(own, { ...live, nowMs: nowMs(), signal })),
+  ]);
+  return { host: host?.evidence, etcd, hostApiServer };
+}
+
 /** Undefined when this host belongs to another cluster, or to none. */
 async function readOwnHost(
   reader: ObjectReader,
   { host, isHostOfCluster }: ProbePorts,
-): Promise<HostEvidence | undefined> {
+): Promise<ReadHost | undefined> {
   const found = host && (await readKubernetesHost(host));
   if (found === undefined || isHostOfCluster) {
-    return found?.evidence;
+    return found;
   }
   // The controller manager puts the cluster's CA into every namespace.
   const range = { ...rangeOf('configmaps', ['data'], 1, 'kube-system'), name: 'kube-root-ca.crt' };
   const { items } = await reader.read(range, (object) => findFingerprints(textAt(object, 'data', 'ca.crt')));
-  return items.some((fingerprint) => found.authorities.includes(fingerprint)) ? found.evidence : undefined;
+  return items.some((fingerprint) => found.authorities.includes(fingerprint)) ? found : undefined;
 }
 
 const readLeases = (reader: ObjectReader, namespace: string) =>

@@ -1,3 +1,5 @@
+import type { ClusterEvidence } from '../etcd/evidence.js';
+
 /**
  * Everything that one probe of Kubernetes found out, from etcd and from this host's files. The rules judge only
  * this. Names and messages come from the cluster and are hostile text: escape them before they reach a terminal.
@@ -43,6 +45,62 @@ export interface KubernetesEvidence {
   readonly encryptionKeys: readonly EncryptionKey[];
   /** Undefined when this host does not belong to the cluster, or is no node of Kubernetes. */
   readonly host: HostEvidence | undefined;
+  /** The members of etcd. Missing for a file and for the past. */
+  readonly etcd?: ClusterEvidence | undefined;
+  /** Missing for a file and for the past, and when this host runs no API server of the cluster. */
+  readonly hostApiServer?: HostApiServer | undefined;
+}
+
+export interface HostApiServer {
+  /** Its `--advertise-address`, which names its key in etcd. */
+  readonly address: string | undefined;
+  readonly readiness: Readiness;
+  /** Undefined when it is no static pod. */
+  readonly log: ApiServerLog | undefined;
+}
+
+/** The response to `/readyz`. `code` is that of Node's error. */
+export type Readiness =
+  | { readonly kind: 'ready' }
+  /** `checks` are those that failed. `reason` is that of the first one, as safe text; it may be empty. */
+  | {
+      readonly kind: 'not-ready';
+      readonly status: number;
+      readonly checks: readonly string[];
+      readonly reason: string;
+    }
+  | { readonly kind: 'refused'; readonly endpoint: string }
+  | { readonly kind: 'silent' | 'untrusted'; readonly endpoint: string; readonly code: string }
+  | { readonly kind: 'unchecked'; readonly reason: string; readonly isDenied?: true };
+
+export interface ApiServerLog {
+  /** The reason why its last run failed. */
+  readonly fatal: LoggedFault | undefined;
+  /** An error of the last minutes that keeps a running API server from working. */
+  readonly complaint: LoggedFault | undefined;
+  /** The reason why the log was not read. */
+  readonly problem: string | undefined;
+}
+
+export type LogCause =
+  | 'flag'
+  | 'port'
+  | 'encryption-configuration'
+  | 'file'
+  | 'decryption'
+  | 'kms'
+  | 'etcd-tls'
+  | 'etcd-unreachable'
+  | 'list';
+
+export interface LoggedFault {
+  /** Undefined for a message that is not known. */
+  readonly cause: LogCause | undefined;
+  /** Safe text, without secrets. */
+  readonly line: string;
+  readonly atMs: number | undefined;
+  /** The first flag that the line names, without dashes. */
+  readonly flag: string | undefined;
 }
 
 /** Nodes are large objects, so no more of them are read. */
@@ -126,14 +184,21 @@ export interface WebhookRule {
   readonly scope: string;
 }
 
-/** An admission webhook with `failurePolicy: Fail` that is backed by a Service. */
+/** The certificates of a `caBundle` that can be parsed. */
+export type CaBundle = readonly { readonly validFromMs: number; readonly validToMs: number }[];
+
+/** An admission webhook. */
 export interface WebhookEvidence {
   readonly kind: 'ValidatingWebhookConfiguration' | 'MutatingWebhookConfiguration';
   readonly configuration: string;
   /** Its place in the configuration. */
   readonly index: number;
   readonly name: string;
-  readonly service: ServiceName;
+  /** Undefined when it has a URL. */
+  readonly service: ServiceName | undefined;
+  readonly caBundle: CaBundle | undefined;
+  /** True for `failurePolicy: Fail`. */
+  readonly isRequired: boolean;
   readonly rules: readonly WebhookRule[];
   readonly namespaceSelector: readonly LabelRequirement[];
   /** True when it matches some objects only, by their labels or by an expression. */
@@ -143,13 +208,16 @@ export interface WebhookEvidence {
 export interface ConversionEvidence {
   /** `certificates.cert-manager.io` */
   readonly definition: string;
-  readonly service: ServiceName;
+  /** Undefined when it has a URL. */
+  readonly service: ServiceName | undefined;
+  readonly caBundle: CaBundle | undefined;
 }
 
 export interface ApiServiceEvidence {
   /** `v1beta1.metrics.k8s.io` */
   readonly name: string;
   readonly service: ServiceName;
+  readonly caBundle: CaBundle | undefined;
   readonly available: ConditionEvidence | undefined;
 }
 
@@ -246,15 +314,35 @@ export interface StaticPodEvidence {
     /** `copies` are files that look like the manifest and lie somewhere else; the newest first. */
     | { readonly kind: 'missing'; readonly copies: readonly string[] }
     | { readonly kind: 'not-understood'; readonly problem: string }
-    | { readonly kind: 'lacks-files'; readonly files: readonly MissingFile[] };
+    /** The kubelet rejects a pod with such a mount. */
+    | { readonly kind: 'lacks-volume'; readonly mount: VolumeMount }
+    | { readonly kind: 'lacks-files' | 'lacks-mounts'; readonly files: readonly MissingFile[] };
+  /** Other manifests of the same pod in the kubelet's directory. The kubelet does not run them. */
+  readonly ignored?: readonly IgnoredManifest[];
   /** The last line with which it ended, from its log; undefined when it runs, or nothing was found. */
   readonly lastLogLine?: string | undefined;
+}
+
+export interface VolumeMount {
+  readonly name: string;
+  readonly line: number | undefined;
+}
+
+export interface IgnoredManifest {
+  readonly path: string;
+  /** The reason why the kubelet rejects it; undefined when it only comes earlier in the directory. */
+  readonly problem: string | undefined;
+  /** Flags that differ from those of the manifest that runs, without dashes. */
+  readonly flags: readonly string[];
+  readonly isEqual: boolean;
 }
 
 export interface MissingFile {
   readonly path: string;
   /** The flag or field that names it, such as `--client-ca-file`. */
   readonly namedBy: string;
+  /** Its line in the manifest. */
+  readonly line?: number | undefined;
 }
 
 export interface HostCertificate {

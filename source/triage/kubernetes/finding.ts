@@ -3,6 +3,7 @@ import { formatList } from '../etcd/responding-members.js';
 import type { KubernetesEvidence } from './evidence.js';
 
 export type KubernetesRule =
+  | 'etcd'
   | 'api-server'
   | 'static-pods'
   | 'host-certificates'
@@ -19,8 +20,13 @@ export type KubernetesRule =
 
 export type KubernetesFinding = Finding<KubernetesRule>;
 
+export interface KubernetesVerdict extends Verdict {
+  /** Sorts the finding among those of another rule, because it causes more than its own rule's usually do, or less. */
+  readonly placeOf?: KubernetesRule;
+}
+
 /** A rule judges all of the evidence. It returns nothing when it does not apply to this cluster or host. */
-export type KubernetesJudge = (evidence: KubernetesEvidence) => readonly Verdict[];
+export type KubernetesJudge = (evidence: KubernetesEvidence) => readonly KubernetesVerdict[];
 
 export const thisHost = 'this host';
 

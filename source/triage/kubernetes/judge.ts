@@ -11,6 +11,7 @@ import { judgeApiServer } from './rules/api-server.js';
 import { judgeApiServices } from './rules/api-services.js';
 import { judgeCertificateRequests } from './rules/certificate-requests.js';
 import { judgeControllers } from './rules/controllers.js';
+import { judgeEtcd } from './rules/etcd.js';
 import { judgeHostCertificates } from './rules/host-certificates.js';
 import { judgeNamespaces } from './rules/namespaces.js';
 import { judgeNodes } from './rules/nodes.js';
@@ -22,11 +23,12 @@ import { judgeWebhooks } from './rules/webhooks.js';
 
 /** All rules. Within one severity, findings appear in this order: causes before what follows from them. */
 const rules: Readonly<Record<KubernetesRule, KubernetesJudge>> = {
-  'api-server': judgeApiServer,
+  etcd: judgeEtcd,
   'static-pods': judgeStaticPods,
   'host-certificates': judgeHostCertificates,
   encryption: judgeEncryption,
   values: judgeValues,
+  'api-server': judgeApiServer,
   controllers: judgeControllers,
   webhooks: judgeWebhooks,
   nodes: judgeNodes,
@@ -41,9 +43,13 @@ export const kubernetesRules = Object.keys(rules) as readonly KubernetesRule[];
 
 /** Runs all rules on the evidence and returns their findings, worst first. */
 export function judgeKubernetes(evidence: KubernetesEvidence): readonly KubernetesFinding[] {
-  return sortWorstFirst(
-    kubernetesRules.flatMap((rule) => rules[rule](evidence).map((verdict) => ({ rule, ...verdict }))),
+  const placed = kubernetesRules.flatMap((rule) =>
+    rules[rule](evidence).map(({ placeOf = rule, ...verdict }) => ({
+      place: kubernetesRules.indexOf(placeOf),
+      finding: { rule, ...verdict },
+    })),
   );
+  return sortWorstFirst(placed.toSorted((a, b) => a.place - b.place).map(({ finding }) => finding));
 }
 
 /** A control plane is healthy only if it is known that an API server runs. */

@@ -1,6 +1,7 @@
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
 import { summarizePod } from '../../kubernetes/objects/tables/pods.js';
+import { readCaBundle } from './ca-bundle.js';
 import type {
   ApiServiceEvidence,
   CertificateRequestEvidence,
@@ -110,15 +111,13 @@ function describeEnd(container: KubeTree | undefined): string {
 
 export const webhookFields = ['webhooks'];
 
-/** The webhooks that reject changes when their Service is unavailable. Those with a URL are left out. */
+/** A webhook without rules is never called, and is left out. */
 export function readWebhooks(
   kind: WebhookEvidence['kind'],
 ): (object: KubeMap, stored: StoredObject) => readonly WebhookEvidence[] {
   return (object, { name: configuration }) =>
     listAt(object, 'webhooks').flatMap((webhook, index): readonly WebhookEvidence[] => {
-      const service = readService(mapAt(webhook, 'clientConfig', 'service'));
-      // The v1 API always stores a policy; before it the default was Ignore.
-      if (service === undefined || textAt(webhook, 'failurePolicy') !== 'Fail') {
+      if (listAt(webhook, 'rules').length === 0) {
         return [];
       }
       return [
@@ -127,7 +126,10 @@ export function readWebhooks(
           configuration,
           index,
           name: textAt(webhook, 'name'),
-          service,
+          service: readService(mapAt(webhook, 'clientConfig', 'service')),
+          caBundle: readCaBundle(mapAt(webhook, 'clientConfig')),
+          // The v1 API always stores a policy; before it the default was Ignore.
+          isRequired: textAt(webhook, 'failurePolicy') === 'Fail',
           rules: listAt(webhook, 'rules').map((rule) => ({
             operations: textsAt(rule, 'operations'),
             apiGroups: textsAt(rule, 'apiGroups'),
@@ -171,20 +173,21 @@ export function readConversion(
   { name: definition }: StoredObject,
 ): readonly ConversionEvidence[] {
   const conversion = mapAt(object, 'spec', 'conversion');
-  const service =
-    readService(mapAt(conversion, 'webhookClientConfig', 'service')) ??
-    readService(mapAt(conversion, 'webhook', 'clientConfig', 'service'));
-  return textAt(conversion, 'strategy') === 'Webhook' && service !== undefined
-    ? [{ definition, service }]
+  const beta = mapAt(conversion, 'webhookClientConfig');
+  const client = beta.size > 0 ? beta : mapAt(conversion, 'webhook', 'clientConfig');
+  return textAt(conversion, 'strategy') === 'Webhook'
+    ? [{ definition, service: readService(mapAt(client, 'service')), caBundle: readCaBundle(client) }]
     : [];
 }
 
-export const apiServiceFields = ['spec.service', 'status.conditions'];
+export const apiServiceFields = ['spec.service', 'spec.caBundle', 'status.conditions'];
 
 export function readApiService(object: KubeMap, { name }: StoredObject): readonly ApiServiceEvidence[] {
   const service = readService(mapAt(object, 'spec', 'service'));
   const available = readConditions(object).find(({ type }) => type === 'Available');
-  return service === undefined ? [] : [{ name, service, available }];
+  return service === undefined
+    ? []
+    : [{ name, service, available, caBundle: readCaBundle(mapAt(object, 'spec')) }];
 }
 
 export const namespaceFields = [

@@ -1,4 +1,5 @@
 import type { KubernetesRule } from '../../../source/triage/kubernetes/finding.js';
+import { clusterOf, memberId, memberOf, silentMember, withStatus } from '../triage/cluster-evidence.js';
 import type { FakeKubernetes } from './fake-kubernetes.js';
 import {
   apiServerLease,
@@ -20,7 +21,8 @@ import {
   webhook,
 } from './objects.js';
 
-const manifest = (program: string, flag = ''): string => `
+export const manifest = (program: string, flag = ''): string => `
+metadata: {name: ${program}, namespace: kube-system}
 spec:
   containers:
   - command: [${program}${flag === '' ? '' : `, ${flag}`}]
@@ -28,7 +30,7 @@ spec:
   volumes: [{hostPath: {path: /etc/kubernetes/pki}, name: k8s-certs}]
 `;
 
-const manifests = '/etc/kubernetes/manifests';
+export const manifests = '/etc/kubernetes/manifests';
 
 /** The files of a master that kubeadm set up, as far as the rules read them. */
 export const masterFiles = {
@@ -36,7 +38,7 @@ export const masterFiles = {
   '/etc/kubernetes/controller-manager.conf': '',
   '/etc/kubernetes/scheduler.conf': 'clusters: [{cluster: {server: "https://10.0.0.1:6443"}}]',
   '/etc/kubernetes/pki/apiserver.crt': '',
-  '/etc/kubernetes/pki/ca.crt': '',
+  '/etc/kubernetes/pki/ca.crt': 'a CA',
   [`${manifests}/kube-apiserver.yaml`]: manifest(
     'kube-apiserver',
     '--client-ca-file=/etc/kubernetes/pki/ca.crt',
@@ -46,7 +48,7 @@ export const masterFiles = {
 };
 
 /** The files of a master, but for some that are changed or missing. */
-const masterWith = (
+export const masterWith = (
   changes: Readonly<Record<string, string | undefined>>,
 ): Readonly<Record<string, string>> =>
   Object.fromEntries(
@@ -76,6 +78,40 @@ const cutOffKubernetes: FakeKubernetes = {
   apiServers: ['10.0.0.1'],
 };
 
+const apiManifest = `${manifests}/kube-apiserver.yaml`;
+
+/** The log of this host's API server, with lines that it wrote ten seconds ago. */
+export const apiServerLog = (...lines: readonly string[]) => ({
+  '/var/log/pods/kube-system_kube-apiserver-master-1_5a1e/kube-apiserver/0.log': lines
+    .map((line) => `${new Date(nowMs - 10_000).toISOString()} stderr F ${line}\n`)
+    .join(''),
+});
+
+export const refused = { kind: 'refused', endpoint: '127.0.0.1:6443' } as const;
+
+export const fullEtcd = clusterOf([
+  withStatus(1, { alarms: [{ memberId: memberId(1), alarm: 'NOSPACE' }], dbSize: 2 * 1024 ** 3 }),
+]);
+
+/** It ended on 2026-11-18. */
+export const expiredCertificate = `-----BEGIN CERTIFICATE-----
+MIIBUjCB+aADAgECAglH6lL8nfr8ehMwCgYIKoZIzj0EAwIwDTELMAkGA1UEAxMC
+Q0EwHhcNMjUxMTE4MTIwMDAwWhcNMjYxMTE4MTIwMDAwWjAQMQ4wDAYDVQQDEwVn
+dWFyZDBZMBMGByqGSM49AgEGCCqGSM49AwEHA0IABIjJtLcOWT65ZQl9kZPc+Ius
+Lhk1aNKeRcx+GUirddGvcBPRsVQl7xPe1dEKb/5ZLNMplrHfvrfkfHOH0VqN1taj
+PzA9MAwGA1UdEwEB/wQCMAAwDgYDVR0PAQH/BAQDAgeAMB0GA1UdJQQWMBQGCCsG
+AQUFBwMBBggrBgEFBQcDAjAKBggqhkjOPQQDAgNIADBFAiEAi9Sa3uQroGEDualV
+lMiIiwrSOyPCTDTuogwCuFWx0U4CIEs2VDvkcaCvDdKJQDB8vdZZ0KlWWLLQ2OOg
+KQw6ym6f
+-----END CERTIFICATE-----
+`;
+
+export const webhookWithBundle = (pem: string, failurePolicy = 'Fail') =>
+  webhook('guard', 'guard', {
+    failurePolicy,
+    clientConfig: { url: 'https://guard.acme.io', caBundle: Buffer.from(pem).toString('base64') },
+  });
+
 const hourAgo = { lastTransitionTime: '2026-11-21T08:00:00Z' };
 
 /** A master whose certificates end after so many days. */
@@ -101,7 +137,24 @@ function withCertificates(days: number): FakeKubernetes {
 
 /** Clusters with faults, by the rule that finds them: one for each finding that docs/kubernetes-triage.md explains. */
 export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKubernetes[]>> = {
+  etcd: [
+    kubernetesWith([], { files: masterFiles, etcd: fullEtcd }),
+    kubernetesWith([], {
+      files: masterFiles,
+      etcd: clusterOf([memberOf(1), silentMember(2), silentMember(3)], {
+        quorumRead: { known: false, why: { reason: 'no-leader', message: 'no leader' } },
+      }),
+    }),
+  ],
   'api-server': [
+    kubernetesWith([], {
+      files: { ...masterFiles, ...apiServerLog('Error: unknown flag: --cloud-provider') },
+      readiness: refused,
+    }),
+    kubernetesWith([], {
+      files: masterFiles,
+      readiness: { kind: 'not-ready', status: 500, checks: ['etcd', 'etcd-readiness'], reason: '' },
+    }),
     stoppedKubernetes,
     cutOffKubernetes,
     kubernetesWith([apiServerLease('master-2', 20 * minuteMs)]),
@@ -120,6 +173,17 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
       files: masterWith({ [`${manifests}/kube-apiserver.yaml`]: 'spec: {containers: [' }),
     },
     { ...stoppedKubernetes, files: masterWith({ '/etc/kubernetes/pki/ca.crt': undefined }) },
+    {
+      ...stoppedKubernetes,
+      files: masterWith({
+        [apiManifest]: manifest('kube-apiserver', '--audit-policy-file=/etc/kubernetes/audit.yaml'),
+      }),
+    },
+    {
+      ...stoppedKubernetes,
+      files: masterWith({ [apiManifest]: manifest('kube-apiserver').replace('k8s-certs', 'audit') }),
+    },
+    { ...stoppedKubernetes, files: masterWith({ [`${apiManifest}.bak`]: manifest('kube-apiserver') }) },
   ],
   'host-certificates': [withCertificates(-3), withCertificates(20)],
   encryption: [
@@ -153,6 +217,7 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
         },
       },
     ]),
+    kubernetesWith([webhookWithBundle(expiredCertificate)]),
   ],
   nodes: [
     kubernetesWith([

@@ -3,8 +3,13 @@ import { EtcdError } from '../../../source/etcd/client/errors.js';
 import type { HostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
 import { KindCatalog } from '../../../source/kubernetes/objects/catalog.js';
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
+import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import { collectKubernetesEvidence } from '../../../source/triage/kubernetes/collect.js';
-import type { HostEvidence, KubernetesEvidence } from '../../../source/triage/kubernetes/evidence.js';
+import type {
+  HostEvidence,
+  KubernetesEvidence,
+  Readiness,
+} from '../../../source/triage/kubernetes/evidence.js';
 import type { KubernetesFinding } from '../../../source/triage/kubernetes/finding.js';
 import { judgeKubernetes } from '../../../source/triage/kubernetes/judge.js';
 import { demoCluster } from '../inspector/demo-cluster.js';
@@ -32,6 +37,9 @@ export interface FakeKubernetes {
   readonly files?: Readonly<Record<string, string>>;
   /** The evidence from files, in place of `files`. */
   readonly host?: HostEvidence;
+  /** With one of these, the cluster is probed as a running one. */
+  readonly etcd?: ClusterEvidence;
+  readonly readiness?: Readiness;
   /** Other keys of etcd. */
   readonly keys?: Readonly<Record<string, string>>;
 }
@@ -109,7 +117,12 @@ export async function lookAtFake(
             isRefused(String(request.key)) ? Promise.reject(refusal) : api.range(request)
         : Reflect.get(api, name),
   });
+  const { etcd, readiness } = kubernetes;
   const evidence = await collectKubernetesEvidence({
+    live: (etcd ?? readiness) && {
+      probeEtcd: async () => etcd,
+      probeReadiness: async () => readiness ?? { kind: 'ready' },
+    },
     source: new EtcdObjects({ kv, watch: client.watch }, '/registry/'),
     host: hostWith(kubernetes.files ?? {}),
     podsMax: 1_000,

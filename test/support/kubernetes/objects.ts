@@ -107,6 +107,7 @@ export interface FakeWebhook {
   readonly resources?: readonly string[];
   readonly apiGroups?: readonly string[];
   readonly failurePolicy?: string;
+  readonly clientConfig?: object;
   readonly namespaceSelector?: object;
   readonly objectSelector?: object;
 }

@@ -6,6 +6,7 @@ import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import { findObjectsRoot } from '../../../kubernetes/objects/find-root.js';
 import { collectKubernetesEvidence } from '../../../triage/kubernetes/collect.js';
 import { judgeKubernetes } from '../../../triage/kubernetes/judge.js';
+import { createLivePorts } from '../../../triage/kubernetes/live-ports.js';
 import type { Services } from '../../effects/services.js';
 import type { KubernetesCheck } from '../reduce.js';
 
@@ -27,6 +28,7 @@ export async function checkKubernetes(services: Services, reportFound: () => voi
     const evidence = await collectKubernetesEvidence({
       source: new EtcdObjects(client, root),
       host: isFile ? undefined : machineHostFiles(environment['ETCDSCOPE_ROOT'] || '/'),
+      live: isFile ? undefined : createLivePorts(client, readHost, () => services.nowMs(), signal),
       podsMax,
       isHostOfCluster: (await readHost?.())?.certificateFiles !== undefined,
       nowMs: () => services.dataTimeMs?.() ?? services.nowMs(),

@@ -25,6 +25,9 @@ const secrets: readonly RegExp[] = [
   /(\b(?:value|val|password|hashed_?password|simple_?token):)(?=\\*"|\[).*/gis,
   /((?:password|passwd|secret|token|(?:access|secret|api)[-_]?key)\\*"?(?:=|:(?! )))(?:\\*"[^"]*"?|\S+)/giu,
   /^(.{0,100}?invalid (?:boolean )?value )".*(?= for (?:flag )?\S*(?:token|password|secret))/gis,
+  // Keys of an encryption configuration, which Go's decoders quote with their surroundings
+  /(\.secret: Invalid value: |error found in #\d+ byte of ).*/gsu,
+  /(^|[^\w+/])[A-Za-z\d+/]{22,}={1,2}(?![\w"/])/gu,
   // The tokens of k3s and RKE2, and JWTs
   /\b(K10)[\da-f]{16,}\S*/gu,
   /\b(eyJ)[\w-]{8,}\.[\w.-]+/gu,

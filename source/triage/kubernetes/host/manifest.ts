@@ -1,5 +1,6 @@
+import { posix } from 'node:path';
 import { type HostPath, mapDirectories } from '../../../etcd/connect/discovery/host-path.js';
-import { findCall } from '../../../etcd/connect/discovery/program-call.js';
+import { findCall, isLiteralCommand } from '../../../etcd/connect/discovery/program-call.js';
 import { type Settings, settingsFromArguments } from '../../../etcd/connect/discovery/settings.js';
 import {
   findYamlValue,
@@ -7,6 +8,7 @@ import {
   textOf,
   type YamlValue,
 } from '../../../etcd/connect/discovery/yaml/yaml-value.js';
+import type { MissingFile } from '../evidence.js';
 
 /** One program of the control plane, as its manifest describes it. */
 export interface ManifestProgram {
@@ -14,7 +16,9 @@ export interface ManifestProgram {
   readonly settings: Settings;
   readonly hostPath: HostPath;
   /** Files and directories that the program's container needs from the host. */
-  readonly neededFiles: readonly { readonly path: string; readonly namedBy: string }[];
+  readonly neededFiles: readonly MissingFile[];
+  /** Files that its flags name, and that neither a mount nor the image has. */
+  readonly unmountedFiles: readonly MissingFile[];
 }
 
 interface Mount {
@@ -23,7 +27,10 @@ interface Mount {
 }
 
 /** Flags whose value is a file that the program reads when it starts. */
-const fileFlag = /(?:file|cert|key|config|certificate|kubeconfig)$/u;
+const fileFlag = /^(?!log-file$).*(?:file|cert|key|config|certificate|kubeconfig)$/u;
+
+/** The images of the control plane have only their program and public CAs. The runtime adds the rest. */
+const inImage = /^\/(?:usr|dev|proc|etc\/(?:ssl\/certs\/ca-|pki\/tls)|var\/run\/secrets)/u;
 
 /** Finds the container that runs the program. Undefined when the manifest runs another one. */
 export function findProgram(manifest: YamlValue, program: string): ManifestProgram | undefined {
@@ -35,10 +42,25 @@ export function findProgram(manifest: YamlValue, program: string): ManifestProgr
     if (call !== undefined) {
       const settings = settingsFromArguments(call.args);
       const mounts = listMounts(manifest, container);
+      const hostPath = mapDirectories(mounts);
+      // A script can make files and paths that the manifest does not show.
+      const named = isLiteralCommand(words) ? listNamedFiles(settings) : [];
+      const onHost = named.filter(({ path }) => mounts.some(({ inside }) => isWithin(path, inside)));
+      const points = itemsOf(findYamlValue(container, 'volumeMounts')).flatMap(
+        (mount) => textOf(findYamlValue(mount, 'mountPath')) ?? [],
+      );
       return {
         settings,
-        hostPath: mapDirectories(mounts),
-        neededFiles: [...listRequiredVolumes(manifest), ...listNamedFiles(settings, mounts)],
+        hostPath,
+        neededFiles: [
+          ...listRequiredVolumes(manifest),
+          ...onHost.map((file) => ({ ...file, path: hostPath(file.path) })),
+        ],
+        // A container without any mount has an image of its own making.
+        unmountedFiles: named.filter(
+          ({ path }) =>
+            points.length > 0 && !inImage.test(path) && !points.some((point) => isWithin(path, point)),
+        ),
       };
     }
   }
@@ -56,16 +78,30 @@ function listRequiredVolumes(manifest: YamlValue): ManifestProgram['neededFiles'
   });
 }
 
-/** Files outside of the host's directories are part of the image. */
-function listNamedFiles(settings: Settings, mounts: readonly Mount[]): ManifestProgram['neededFiles'] {
-  const hostPath = mapDirectories(mounts);
-  const isMounted = (path: string): boolean =>
-    mounts.some(({ inside }) => path === inside || path.startsWith(`${inside.replace(/\/+$/u, '')}/`));
-  return [...settings].flatMap(([flag, value]) =>
-    fileFlag.test(flag) && value.startsWith('/') && isMounted(value)
-      ? [{ path: hostPath(value), namedBy: `--${flag}` }]
-      : [],
-  );
+const isWithin = (path: string, directory: string): boolean =>
+  `${path}/`.startsWith(posix.join('/', directory, '/'));
+
+function listNamedFiles(settings: Settings): readonly MissingFile[] {
+  return [...settings].flatMap(([flag, value]) => {
+    // `CERTIFICATE,KEY:NAMES`
+    const paths = flag === 'tls-sni-cert-key' ? value.replace(/:.*/su, '').split(',') : [value];
+    return paths.flatMap((path) =>
+      fileFlag.test(flag) && path.startsWith('/')
+        ? [{ path: posix.normalize(path), namedBy: `--${flag}` }]
+        : [],
+    );
+  });
+}
+
+/** The name of the first mount, in any container, for which the pod has no volume. */
+export function findMountWithoutVolume(manifest: YamlValue): string | undefined {
+  const listNames = (items: YamlValue | undefined) =>
+    itemsOf(items).flatMap((item) => textOf(findYamlValue(item, 'name')) ?? []);
+  const volumes = new Set(listNames(findYamlValue(manifest, 'spec', 'volumes')));
+  return ['initContainers', 'containers']
+    .flatMap((field) => itemsOf(findYamlValue(manifest, 'spec', field)))
+    .flatMap((container) => listNames(findYamlValue(container, 'volumeMounts')))
+    .find((name) => !volumes.has(name));
 }
 
 function listMounts(manifest: YamlValue, container: YamlValue): readonly Mount[] {

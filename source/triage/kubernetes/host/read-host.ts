@@ -6,6 +6,7 @@ import { readHostCertificates } from './certificates.js';
 import { readEncryptionKeys } from './encryption.js';
 import { HostReader } from './host-reader.js';
 import { readKubeadmNode } from './kubeadm-node.js';
+import type { ManifestProgram } from './manifest.js';
 import { readStaticPods } from './static-pods.js';
 
 /** Files that only one kind of installation has, the most particular first. */
@@ -34,7 +35,10 @@ const masterTraces: Readonly<Record<HostKind, readonly string[]>> = {
 };
 
 export interface ReadHost {
+  readonly files: HostFiles;
   readonly evidence: HostEvidence;
+  /** The API server's manifest, when it could be read. */
+  readonly apiServer: ManifestProgram | undefined;
   /** Fingerprints of the cluster's CAs, as this host has them. */
   readonly authorities: readonly string[];
 }
@@ -63,5 +67,7 @@ export async function readKubernetesHost(files: HostFiles): Promise<ReadHost | u
       node,
     },
     authorities,
+    files,
+    apiServer,
   };
 }

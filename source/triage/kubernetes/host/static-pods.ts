@@ -1,16 +1,14 @@
 import { listNames } from '../../../etcd/connect/discovery/host-files.js';
 import { manifestDirectory } from '../../../etcd/connect/discovery/static-pod.js';
-import { findYamlValue, itemsOf, textOf } from '../../../etcd/connect/discovery/yaml/yaml-value.js';
+import { findYamlValue, textOf } from '../../../etcd/connect/discovery/yaml/yaml-value.js';
 import { findLastFatalLine } from '../../host/logs/last-fatal-line.js';
-import type { HostKind, MissingFile, StaticPodEvidence } from '../evidence.js';
+import type { HostKind, StaticPodEvidence } from '../evidence.js';
 import type { HostReader } from './host-reader.js';
-import { findProgram, type ManifestProgram } from './manifest.js';
+import type { ManifestProgram } from './manifest.js';
+import { findLine, type Manifest, readManifestFiles, selectManifest } from './manifest-files.js';
 
 export const apiServer = 'kube-apiserver';
-const programs = [apiServer, 'kube-controller-manager', 'kube-scheduler'];
-
-/** Manifests with more programs than these are not parsed. */
-const manifestsMax = 50;
+const programs = ['etcd', apiServer, 'kube-controller-manager', 'kube-scheduler'];
 
 export interface StaticPods {
   readonly pods: readonly StaticPodEvidence[];
@@ -18,27 +16,29 @@ export interface StaticPods {
   readonly apiServer: ManifestProgram | undefined;
 }
 
-interface Manifest {
-  readonly path: string;
-  readonly program: ManifestProgram | undefined;
-  readonly problem: string | undefined;
-}
-
 /** Judges the manifests of the control plane that the kubelet of this host runs. */
 export async function readStaticPods(host: HostReader, kind: HostKind): Promise<StaticPods> {
   const directory = await findDirectory(host, kind);
-  const names = await host.list(directory);
+  const files = await readManifestFiles(host, directory);
   if (host.forbidden.has(directory)) {
     return { pods: [], apiServer: undefined };
   }
-  // The kubelet runs every file whose name does not begin with a dot, whatever its ending.
-  const paths = names.filter((name) => !name.startsWith('.')).slice(0, manifestsMax);
-  const read = (program: string) => readManifest(host, directory, paths, program);
-  const manifests = new Map(
-    await Promise.all(programs.map(async (program) => [program, await read(program)] as const)),
-  );
+  const manifests = new Map(programs.map((program) => [program, selectManifest(files, program)]));
   const pods = await Promise.all(
-    programs.map((program) => judgePod(host, kind, directory, program, manifests.get(program))),
+    programs.map(async (program): Promise<readonly StaticPodEvidence[]> => {
+      const manifest = manifests.get(program);
+      if (manifest === undefined) {
+        return (await isExpected(host, kind, program))
+          ? [await describeMissing(host, directory, program, kind)]
+          : [];
+      }
+      const { path, ignored, rejection } = manifest;
+      const lastLogLine =
+        rejection || program === 'etcd' ? undefined : await findLastFatalLine(host.files, program);
+      return [
+        { program, path, ignored, lastLogLine, state: rejection ?? (await checkFiles(host, manifest)) },
+      ];
+    }),
   );
   return { pods: pods.flat(), apiServer: manifests.get(apiServer)?.program };
 }
@@ -53,74 +53,21 @@ async function findDirectory(host: HostReader, kind: HostKind): Promise<string> 
   return configured?.replace(/\/+$/u, '') ?? manifestDirectory;
 }
 
-/** Finds the manifest that runs the program, under whatever name, or one with its name that cannot be read. */
-async function readManifest(
+async function checkFiles(
   host: HostReader,
-  directory: string,
-  names: readonly string[],
-  program: string,
-): Promise<Manifest | undefined> {
-  let broken: Manifest | undefined;
-  for (const name of names.toSorted((one, other) => rank(one, program) - rank(other, program))) {
-    const path = `${directory}/${name}`;
-    const file = await host.readYaml(path);
-    const found = file.kind === 'yaml' ? findProgram(file.value, program) : undefined;
-    if (found !== undefined) {
-      return { path, program: found, problem: undefined };
-    }
-    if (name.startsWith(program) && file.kind !== 'missing') {
-      broken ??= { path, program: undefined, problem: describeProblem(file) };
-    }
-  }
-  return broken;
-}
-
-const rank = (name: string, program: string): number => Number(!name.startsWith(program));
-
-/** Undefined when nothing is known to be wrong: a wrapper may start the program in a way that is not understood. */
-function describeProblem(file: Awaited<ReturnType<HostReader['readYaml']>>): string | undefined {
-  if (file.kind === 'unreadable') {
-    return file.problem;
-  }
-  const isPod = file.kind !== 'yaml' || itemsOf(findYamlValue(file.value, 'spec', 'containers')).length > 0;
-  return isPod ? undefined : 'it is not a Pod with containers';
-}
-
-async function judgePod(
-  host: HostReader,
-  kind: HostKind,
-  directory: string,
-  program: string,
-  manifest: Manifest | undefined,
-): Promise<readonly StaticPodEvidence[]> {
-  if (manifest === undefined) {
-    return (await isExpected(host, kind, program))
-      ? [await describeMissing(host, directory, program, kind)]
-      : [];
-  }
-  const { path, program: found, problem } = manifest;
-  if (problem !== undefined) {
-    return [{ program, path, state: { kind: 'not-understood', problem } }];
-  }
-  const files = found === undefined ? [] : await findMissingFiles(host, found);
-  const lastLogLine = await findLastFatalLine(host.files, program);
-  return [
-    {
-      program,
-      path,
-      lastLogLine,
-      state: files.length === 0 ? { kind: 'there' } : { kind: 'lacks-files', files },
-    },
-  ];
-}
-
-async function findMissingFiles(
-  host: HostReader,
-  { neededFiles }: ManifestProgram,
-): Promise<readonly MissingFile[]> {
+  { program, text }: Manifest,
+): Promise<StaticPodEvidence['state']> {
+  const { neededFiles = [], unmountedFiles = [] } = program ?? {};
   const areMissing = await Promise.all(neededFiles.map(({ path }) => host.isMissing(path)));
   const missing = neededFiles.filter((_, index) => areMissing[index]);
-  return [...new Map(missing.map((file) => [file.path, file])).values()];
+  const faulty = missing.length > 0 ? missing : unmountedFiles;
+  const files = [...new Map(faulty.map((file) => [file.path, file])).values()].map((file) => ({
+    ...file,
+    line: findLine(text, file.namedBy.startsWith('--') ? file.namedBy : file.path),
+  }));
+  return files.length === 0
+    ? { kind: 'there' }
+    : { kind: missing.length > 0 ? 'lacks-files' : 'lacks-mounts', files };
 }
 
 /** kubeadm makes a kubeconfig for each part but the API server, and that one has a certificate. */
@@ -132,7 +79,7 @@ const traces: Readonly<Record<string, readonly string[]>> = {
 
 /** True when other files show that this host runs the program. RKE2 writes its manifests again at each start. */
 async function isExpected(host: HostReader, kind: HostKind, program: string): Promise<boolean> {
-  if (kind === 'openshift') {
+  if (kind === 'openshift' && program !== 'etcd') {
     const names = await host.list('/etc/kubernetes/static-pod-resources');
     return names.some((name) => name.startsWith(`${program}-pod-`));
   }

@@ -4,17 +4,58 @@ import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/
 import { hostCommand } from '../../etcd/typed-command.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import type { KubernetesEvidence } from '../evidence.js';
-import { formatNames } from '../finding.js';
+import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { describeLastLogLine, showProgram } from '../host-commands.js';
+import { isEtcdOut } from './etcd.js';
+import { isHostApiServerDown, judgeHostApiServer } from './host-api-server.js';
+import { readinessTopic } from './reading.js';
 
 const program = 'kube-apiserver';
 
 /** Judges whether an API server runs. Everything else in Kubernetes needs one. */
-export function judgeApiServer(evidence: KubernetesEvidence): readonly Verdict[] {
+export function judgeApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
+  const own = judgeHostApiServer(evidence);
+  const all = judgeLeases(evidence);
+  return own.length === 0
+    ? [...all, ...reportUnasked(evidence)]
+    : [...own, ...all.filter(({ severity }) => severity !== 'ok')];
+}
+
+/** Leases show that an API server writes, and not that it serves. */
+function reportUnasked({ etcd, hostApiServer }: KubernetesEvidence): readonly KubernetesVerdict[] {
+  const readiness = hostApiServer?.readiness;
+  if (readiness === undefined) {
+    const why = 'an API server can renew its lease and still fail requests; on a master, kube triage asks it';
+    return etcd === undefined
+      ? []
+      : [{ ...reportOk('/readyz was not asked: this host is not known as a master of the cluster'), why }];
+  }
+  // A server that lets nobody in may be broken, so the cluster is not called healthy then.
+  return readiness.kind === 'unchecked' && readiness.isDenied
+    ? [
+        reportUnknown(
+          readinessTopic,
+          safeText(readiness.reason),
+          'run with sudo, or see whether the kubeconfigs of this host have expired',
+          thisHost,
+        ),
+      ]
+    : [];
+}
+
+function judgeLeases(evidence: KubernetesEvidence): readonly Verdict[] {
   const { aliveApiServers, systemLeases, nodeLeases } = evidence;
   const { judgedAtMs, halt } = findClusterTime(evidence);
-  if (halt !== undefined) {
-    return [halt === 'stopped' ? reportStopped(evidence, judgedAtMs) : reportCutOff(evidence, judgedAtMs)];
+  const kind = evidence.hostApiServer?.readiness.kind;
+  const isRunning = kind === 'ready' || kind === 'not-ready' || kind === 'untrusted';
+  if (isEtcdOut(evidence)) {
+    return halt === undefined ? [] : [reportUnwritten(evidence, judgedAtMs)];
+  }
+  if (halt === 'stopped') {
+    return [isRunning ? reportUnwritten(evidence, judgedAtMs) : reportStopped(evidence, judgedAtMs)];
+  }
+  if (halt === 'cut-off') {
+    return [reportCutOff(evidence, judgedAtMs)];
   }
   const alive = aliveApiServers.items.length;
   if (alive === 0 && systemLeases.items.length + nodeLeases.items.length === 0) {
@@ -26,7 +67,7 @@ export function judgeApiServer(evidence: KubernetesEvidence): readonly Verdict[]
     ? silent
     : [
         reportOk(
-          `${alive > 1 ? `${alive} API servers` : 'API server'}, last write ${describeLastWrite(evidence)}`,
+          `${alive > 1 ? `${alive} API servers` : 'API server'}${kind === 'ready' ? ', ready on this host' : ''}, last write ${describeLastWrite(evidence)}`,
         ),
       ];
 }
@@ -38,11 +79,30 @@ function describeLastWrite({ systemLeases, nodeLeases, probedAtMs }: KubernetesE
   return ages.length === 0 ? 'just now' : `${duration(Math.min(...ages))} ago`;
 }
 
+/** Old leases, although an API server runs or may run. */
+function reportUnwritten(evidence: KubernetesEvidence, writtenAtMs: number): Verdict {
+  const isExplained = isEtcdOut(evidence) || isHostApiServerDown(evidence);
+  return {
+    severity: 'critical',
+    subject: wholeCluster,
+    title: `no lease has been renewed for ${duration(evidence.probedAtMs - writtenAtMs)}`,
+    why: 'all other findings about objects describe the time of the last write',
+    evidence: `the last one was renewed at ${clockTime(writtenAtMs)}`,
+    ...(isExplained
+      ? { next: 'this follows from the findings above' }
+      : {
+          next: 'the API server of this host is ready. If etcd was just repaired, check again in a minute; otherwise see whether --etcd-servers leads to this etcd',
+          commands: showProgram(evidence.host, program),
+        }),
+  };
+}
+
 function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdict {
   const { host, probedAtMs } = evidence;
   const pod = host?.staticPods.find((each) => each.program === program);
   const sign = evidence.aliveApiServers.problem === undefined ? ['etcd holds no lease of an API server'] : [];
   const isFoundHere = pod !== undefined && pod.state.kind !== 'there';
+  const isToldAbove = isHostApiServerDown(evidence);
   const place = host?.isMaster === true ? 'on this host' : 'on a master';
   return {
     severity: 'critical',
@@ -52,12 +112,16 @@ function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdi
     evidence: [
       `the last lease was renewed at ${clockTime(stoppedAtMs)}`,
       ...sign,
-      ...describeLastLogLine(host, program),
+      ...(isToldAbove ? [] : describeLastLogLine(host, program)),
     ].join('; '),
-    next: isFoundHere
-      ? `first do what the finding about ${program} on this host says, then see whether it starts`
-      : `${place}, see why it does not run`,
-    commands: showProgram(host, program),
+    ...(isToldAbove
+      ? { next: 'this follows from the findings above; check the other masters, too, if there are any' }
+      : {
+          next: isFoundHere
+            ? `first do what the finding about ${program} on this host says, then see whether it starts`
+            : `${place}, see why it does not run`,
+          commands: showProgram(host, program),
+        }),
   };
 }
 

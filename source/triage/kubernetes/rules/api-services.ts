@@ -6,6 +6,7 @@ import { serviceText } from '../backends.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { ApiServiceEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
+import { findBundleFault, renewBundle } from './ca-bundle.js';
 import { describeBackend, describeNeed, findDeadBackend, showPods } from './webhooks.js';
 
 /** A server that was just installed needs a while until it responds. */
@@ -17,7 +18,7 @@ export function judgeApiServices(evidence: KubernetesEvidence): readonly Verdict
   const away = items.filter((item) => isAway(item, evidence));
   const { judgedAtMs } = findClusterTime(evidence);
   const isNew = ({ available }: ApiServiceEvidence): boolean =>
-    available !== undefined && judgedAtMs - available.sinceMs <= startMs;
+    available?.status === 'False' && judgedAtMs - available.sinceMs <= startMs;
   const groups = Map.groupBy(
     away.filter((item) => !isNew(item)),
     ({ service }) => serviceText(service),
@@ -34,8 +35,13 @@ export function judgeApiServices(evidence: KubernetesEvidence): readonly Verdict
   ];
 }
 
-function isAway({ service, available }: ApiServiceEvidence, evidence: KubernetesEvidence): boolean {
-  return available?.status === 'False' || findDeadBackend(service, evidence) !== undefined;
+/** The condition `Available` is checked without the caBundle, and stays true when that expires. */
+function isAway({ service, available, caBundle }: ApiServiceEvidence, evidence: KubernetesEvidence): boolean {
+  return (
+    available?.status === 'False' ||
+    findBundleFault(caBundle, evidence.probedAtMs) !== undefined ||
+    findDeadBackend(service, evidence) !== undefined
+  );
 }
 
 function report(group: readonly ApiServiceEvidence[], evidence: KubernetesEvidence): readonly Verdict[] {
@@ -45,17 +51,19 @@ function report(group: readonly ApiServiceEvidence[], evidence: KubernetesEviden
   }
   const names = group.map(({ name }) => safeText(name));
   const backend = findDeadBackend(first.service, evidence);
+  const fault = backend === undefined ? findBundleFault(first.caBundle, evidence.probedAtMs) : undefined;
   return [
     {
       severity: 'warning',
       subject: safeText(serviceText(first.service)),
-      title: `${group.length === 1 ? 'aggregated API' : `${group.length} aggregated APIs`} ${formatNames(names)} ${group.length === 1 ? 'does' : 'do'} not respond`,
+      title: `${group.length === 1 ? 'aggregated API' : `${group.length} aggregated APIs`} ${formatNames(names)} ${group.length === 1 ? 'does' : 'do'} not respond${fault === undefined ? '' : `: ${fault.title}`}`,
       why: 'its resources cannot be used, no namespace can be deleted, and kubectl is slow or reports discovery errors',
       evidence:
         backend === undefined
-          ? safeText(first.available?.message || first.available?.reason || 'it is not available')
+          ? (fault?.evidence ??
+            safeText(first.available?.message || first.available?.reason || 'it is not available'))
           : describeBackend(backend),
-      next: `see why its pods are not ready; if it was uninstalled, delete its APIService (${describeNeed(evidence)})`,
+      next: `${fault === undefined ? 'see why its pods are not ready' : renewBundle}; if it was uninstalled, delete its APIService (${describeNeed(evidence)})`,
       commands: [
         showPods(first.service.namespace),
         ...(backend?.state === 'no-service'

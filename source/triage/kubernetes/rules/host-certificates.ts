@@ -4,14 +4,17 @@ import { etcdCommands, type Renewal } from '../../../etcd/distributions/installa
 import { reportOk, reportUnknown, type Verdict } from '../../etcd/finding.js';
 import { judgeValidity, suggestRenewal } from '../../etcd/rules/validity.js';
 import type { HostCertificate, HostEvidence, KubernetesEvidence } from '../evidence.js';
-import { formatNames, thisHost } from '../finding.js';
+import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { renewKubelet } from '../kubeadm-commands.js';
 
 /** Certificates that live for days only are renewed by themselves shortly before their end. */
 const lastPart = 0.1;
 
 /** Judges the certificates of the control plane and the kubelet in this host's files. */
-export function judgeHostCertificates({ host, probedAtMs }: KubernetesEvidence): readonly Verdict[] {
+export function judgeHostCertificates({
+  host,
+  probedAtMs,
+}: KubernetesEvidence): readonly KubernetesVerdict[] {
   if (host === undefined) {
     return [];
   }
@@ -45,7 +48,7 @@ function judgeGroup(
   group: readonly HostCertificate[],
   host: HostEvidence,
   nowMs: number,
-): readonly Verdict[] {
+): readonly KubernetesVerdict[] {
   const [first] = group;
   const judged = first && judge(first, nowMs);
   if (first === undefined || judged === undefined) {
@@ -59,6 +62,8 @@ function judgeGroup(
     {
       severity: isOnlyAdmins ? 'warning' : judged.severity,
       subject: thisHost,
+      // A certificate that is still valid is the cause of nothing.
+      ...(first.validFromMs <= nowMs && nowMs < first.validToMs && { placeOf: 'certificate-requests' }),
       title:
         group.length === 1
           ? `${safeText(first.path)} ${judged.text}`

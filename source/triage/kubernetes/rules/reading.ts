@@ -19,6 +19,8 @@ function listReadings(evidence: KubernetesEvidence): Readonly<Record<string, Rea
   };
 }
 
+export const readinessTopic = 'whether the API server of this host is ready';
+
 /** Says what could not be read, and of what there was too much to read all. */
 export function judgeReading(evidence: KubernetesEvidence): readonly Verdict[] {
   const readings = Object.entries(listReadings(evidence));
@@ -27,7 +29,11 @@ export function judgeReading(evidence: KubernetesEvidence): readonly Verdict[] {
     ([, { problem }]) => problem,
   );
   const partly = readings.filter(([, { problem, read, total }]) => problem === undefined && read < total);
+  const readiness = evidence.hostApiServer?.readiness;
   return [
+    ...(readiness?.kind === 'unchecked' && !readiness.isDenied
+      ? [reportUnknown(readinessTopic, `/readyz was not asked: ${safeText(readiness.reason)}`)]
+      : []),
     ...[...failed].map(([problem, group]) =>
       reportUnknown(formatNames(group.map(([what]) => what)), safeText(problem ?? '')),
     ),

@@ -1,33 +1,50 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { reportOk, type Verdict } from '../../etcd/finding.js';
 import { hostCommand } from '../../etcd/typed-command.js';
+import type { Severity } from '../../severity.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubeadmNode, KubernetesEvidence, MissingFile, StaticPodEvidence } from '../evidence.js';
-import { formatNames, thisHost } from '../finding.js';
+import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { rewriteKubeconfig, rewriteManifest } from '../kubeadm-commands.js';
 import { isControllerSilent } from './controllers.js';
+import { isEtcdOut } from './etcd.js';
+import { hasOtherApiServer, isHostApiServerDown } from './host-api-server.js';
+import { judgeCopies } from './manifest-copies.js';
 
 /** Judges the manifests of the control plane on this host. */
-export function judgeStaticPods(evidence: KubernetesEvidence): readonly Verdict[] {
+export function judgeStaticPods(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
   const pods = evidence.host?.staticPods ?? [];
-  const verdicts = pods.flatMap((pod) => judgePod(pod, evidence));
+  const verdicts = pods.flatMap((pod) => {
+    // Other masters can do its work.
+    const severity = isProgramMissed(pod.program, evidence) ? 'critical' : 'warning';
+    const place = ['etcd', 'kube-apiserver'].includes(pod.program)
+      ? {}
+      : ({ placeOf: 'controllers' } as const);
+    return [...judgeCopies(pod, severity), ...judgePod(pod, severity, evidence)].map((each) => ({
+      ...each,
+      ...place,
+    }));
+  });
   return verdicts.length === 0 && pods.length > 0
     ? [reportOk('the manifests of this host are complete', thisHost)]
     : verdicts;
 }
 
-function judgePod(pod: StaticPodEvidence, evidence: KubernetesEvidence): readonly Verdict[] {
+function judgePod(
+  pod: StaticPodEvidence,
+  severity: Severity,
+  evidence: KubernetesEvidence,
+): readonly Verdict[] {
   const { program, state } = pod;
   const path = safeText(pod.path);
   const common = {
-    // Other masters can do its work.
-    severity: isProgramMissed(program, evidence) ? 'critical' : 'warning',
+    severity,
     subject: thisHost,
     why:
-      state.kind === 'lacks-files'
+      'files' in state
         ? 'it fails at its next start, if it did not stop already'
         : `the kubelet runs no ${program} on this host without it`,
-  } as const;
+  };
   switch (state.kind) {
     case 'there':
       return [];
@@ -44,11 +61,40 @@ function judgePod(pod: StaticPodEvidence, evidence: KubernetesEvidence): readonl
       ];
     case 'lacks-files':
       return [{ ...common, ...describeLackedFiles(program, path, state.files, evidence.host?.node) }];
+    case 'lacks-mounts':
+      return [
+        {
+          ...common,
+          title: `${program} cannot start: ${formatNames(state.files.map((file) => safeText(file.path)))} ${state.files.length === 1 ? 'is' : 'are'} not mounted into its pod`,
+          evidence: `${describeNaming(path, state.files)}; no volumeMount covers that path`,
+          next: 'add a hostPath volume and a volumeMount for the file or its directory, or remove the flag',
+        },
+      ];
+    case 'lacks-volume':
+      return [
+        {
+          ...common,
+          title: `the manifest of ${program} is invalid: the mount ${safeText(state.mount.name)} has no volume`,
+          why: `the kubelet rejects the whole manifest, and runs no ${program} on this host`,
+          evidence: `${path}${describeLine(state.mount.line)}: spec.volumes has no entry with this name`,
+          next: `add the volume, or remove the volumeMount; the kubelet starts ${program} by itself then`,
+        },
+      ];
   }
 }
 
+const describeLine = (line: number | undefined): string => (line === undefined ? '' : `, line ${line}`);
+
+const describeNaming = (path: string, files: readonly MissingFile[]): string =>
+  `named in ${path} by ${formatNames(files.map(({ namedBy, line }) => safeText(namedBy) + (line === undefined ? '' : ` (line ${line})`)))}`;
+
 function isProgramMissed(program: string, evidence: KubernetesEvidence): boolean {
-  return findClusterTime(evidence).halt === undefined ? isControllerSilent(program, evidence) : true;
+  if (program === 'etcd') {
+    return isEtcdOut(evidence);
+  }
+  const isAlone =
+    program === 'kube-apiserver' && isHostApiServerDown(evidence) && !hasOtherApiServer(evidence);
+  return isAlone || findClusterTime(evidence).halt !== undefined || isControllerSilent(program, evidence);
 }
 
 type Description = Pick<Verdict, 'title' | 'evidence' | 'next' | 'commands'>;
@@ -100,7 +146,7 @@ function describeLackedFiles(
     files.length === 1 && first?.path === `/etc/kubernetes/${program.replace('kube-', '')}.conf`;
   return {
     title: `${program} cannot start: ${formatNames(names)} ${files.length === 1 ? 'does' : 'do'} not exist`,
-    evidence: `named in ${path} by ${formatNames(files.map(({ namedBy }) => safeText(namedBy)))}`,
+    evidence: describeNaming(path, files),
     ...(isKubeconfig
       ? rewriteKubeconfig(program.replace('kube-', ''), node)
       : {

@@ -5,17 +5,29 @@ import { etcdscopeCommand, hostCommand, type TypedCommand } from '../../etcd/typ
 import { serviceText } from '../backends.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { BackendEvidence, KubernetesEvidence, ServiceName, WebhookEvidence } from '../evidence.js';
-import { formatNames } from '../finding.js';
+import { formatNames, type KubernetesVerdict } from '../finding.js';
 import { type Change, matchesRequest } from './admission.js';
+import { type BundleFault, findBundleFault, renewBundle } from './ca-bundle.js';
 
-/** Reports webhooks that refuse every change because their service has no endpoint. */
-export function judgeWebhooks(evidence: KubernetesEvidence): readonly Verdict[] {
-  const { webhooks, conversions } = evidence;
-  const groups = Map.groupBy(webhooks.items, ({ service }) => serviceText(service));
-  const verdicts = [...groups.values()].flatMap((group) => judgeService(group, evidence));
-  const all = [...verdicts, ...judgeConversions(evidence)];
-  const count = webhooks.items.length + conversions.items.length;
+/** Reports webhooks that cannot be called: their service has no endpoint, or their caBundle verifies nothing. */
+export function judgeWebhooks(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
+  const required = evidence.webhooks.items.filter(({ isRequired }) => isRequired);
+  const all = [
+    ...judgeBundles(evidence),
+    ...groupByService(required).flatMap((group) => judgeService(group, evidence)),
+    ...judgeConversionBundles(evidence),
+    ...judgeConversions(evidence),
+  ];
+  const count = groupByService([...required, ...evidence.conversions.items]).flat().length;
   return all.length > 0 || count === 0 ? all : [reportOk(`${formatCount(count, 'webhook')} available`)];
+}
+
+/** Those with a URL are left out: etcd says nothing about their servers. */
+function groupByService<T extends { readonly service: ServiceName | undefined }>(items: readonly T[]) {
+  const served = items.flatMap((item) =>
+    item.service === undefined ? [] : [{ ...item, service: item.service }],
+  );
+  return [...Map.groupBy(served, ({ service }) => serviceText(service)).values()];
 }
 
 /** The service when it certainly has no endpoint that is ready. */
@@ -55,37 +67,137 @@ const renewLease: Change = {
   namespace: 'kube-node-lease',
 };
 
-function judgeService(group: readonly WebhookEvidence[], evidence: KubernetesEvidence): readonly Verdict[] {
-  const [first] = group;
-  const backend = first && findDeadBackend(first.service, evidence);
-  if (first === undefined || backend === undefined) {
-    return [];
-  }
-  const { namespace } = first.service;
-  const matches = (change: Change): boolean =>
-    group.some((webhook) => !webhook.isSelective && matchesRequest(webhook, change, evidence));
-  const effects = [
+/** The effects of required webhooks that go beyond rejected changes. */
+function listEffects(group: readonly WebhookEvidence[], evidence: KubernetesEvidence): readonly string[] {
+  const namespace = group[0]?.service?.namespace;
+  const matches = (change: Change): boolean => isBlocked(change, group, evidence);
+  return [
     ...(matches(renewLease) ? ['no node can renew its lease, so all nodes become NotReady'] : []),
-    ...(matches(createPod(namespace))
+    ...(namespace !== undefined && matches(createPod(namespace))
       ? ['its own pods cannot be created without it, so it cannot recover']
       : []),
     ...(matches(createPod('kube-system')) && namespace !== 'kube-system'
       ? ['no pod of kube-system can be created']
       : []),
   ];
+}
+
+const isBlocked = (
+  change: Change,
+  group: readonly WebhookEvidence[],
+  evidence: KubernetesEvidence,
+): boolean =>
+  group.some(
+    (webhook) => webhook.isRequired && !webhook.isSelective && matchesRequest(webhook, change, evidence),
+  );
+
+/** A webhook that rejects leases is the reason why nodes and controllers look silent. */
+const placeWebhooks = (group: readonly WebhookEvidence[], evidence: KubernetesEvidence) =>
+  isBlocked(renewLease, group, evidence) ? ({ placeOf: 'values' } as const) : {};
+
+function nameWebhooks(group: readonly WebhookEvidence[]): string {
   const names = [...new Set(group.map(({ name }) => safeText(name)))];
-  const isOne = names.length === 1;
+  return `${names.length === 1 ? 'webhook' : `${names.length} webhooks`} ${formatNames(names)}`;
+}
+
+/** Without a service that responds, the bundle is not the first thing to repair. */
+function findOwnFault(
+  { service, caBundle }: Pick<WebhookEvidence, 'service' | 'caBundle'>,
+  evidence: KubernetesEvidence,
+): BundleFault | undefined {
+  const isGone = service !== undefined && findDeadBackend(service, evidence)?.state === 'no-service';
+  return isGone ? undefined : findBundleFault(caBundle, evidence.probedAtMs);
+}
+
+function judgeBundles(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
+  const groups = Map.groupBy(evidence.webhooks.items, (webhook) =>
+    JSON.stringify([
+      webhook.kind,
+      webhook.configuration,
+      webhook.isRequired,
+      findOwnFault(webhook, evidence),
+    ]),
+  );
+  return [...groups.values()].flatMap((group): readonly KubernetesVerdict[] => {
+    const [first] = group;
+    const fault = first && findOwnFault(first, evidence);
+    if (first === undefined || fault === undefined) {
+      return [];
+    }
+    const { kind, configuration, service, isRequired } = first;
+    const rejects = [`the API server rejects ${describeResources(group)}`, ...listEffects(group, evidence)];
+    return [
+      {
+        severity: isRequired ? 'critical' : 'warning',
+        subject: safeText(configuration),
+        title: `${nameWebhooks(group)} cannot be called: ${fault.title}`,
+        why: isRequired
+          ? rejects.join('; ')
+          : `the API server accepts ${describeResources(group)} without the webhook’s checks and edits`,
+        evidence: `${kind} ${safeText(configuration)}: ${fault.evidence}; failurePolicy is ${isRequired ? 'Fail' : 'Ignore'}`,
+        next: isRequired
+          ? `${renewBundle}. If changes cannot wait, set failurePolicy to Ignore until then (${describeNeed(evidence)})`
+          : renewBundle,
+        commands: [
+          ...(service === undefined ? [] : [showPods(service.namespace)]),
+          ...(isRequired ? group.slice(0, patchesMax).map(ignoreFailure) : []),
+        ],
+        ...placeWebhooks(group, evidence),
+      },
+    ];
+  });
+}
+
+function judgeConversionBundles(evidence: KubernetesEvidence): readonly Verdict[] {
+  const groups = Map.groupBy(evidence.conversions.items, (conversion) =>
+    JSON.stringify([conversion.service, findOwnFault(conversion, evidence)]),
+  );
+  return [...groups.values()].flatMap((group): readonly Verdict[] => {
+    const [first] = group;
+    const fault = first && findOwnFault(first, evidence);
+    if (first === undefined || fault === undefined) {
+      return [];
+    }
+    return [
+      {
+        severity: 'warning',
+        subject: safeText(first.definition),
+        title: `the conversion webhook of ${formatNames(group.map(({ definition }) => safeText(definition)))} cannot be called: ${fault.title}`,
+        why: unconverted,
+        evidence: fault.evidence,
+        next: renewBundle,
+        commands: first.service === undefined ? [] : [showPods(first.service.namespace)],
+      },
+    ];
+  });
+}
+
+const unconverted =
+  'the API server may fail to read and list the objects; namespaces that hold some cannot be deleted, and garbage collection stops';
+
+function judgeService(
+  group: readonly (WebhookEvidence & { readonly service: ServiceName })[],
+  evidence: KubernetesEvidence,
+): readonly KubernetesVerdict[] {
+  const [first] = group;
+  const backend = first && findDeadBackend(first.service, evidence);
+  if (first === undefined || backend === undefined) {
+    return [];
+  }
+  const { namespace } = first.service;
+  const effects = listEffects(group, evidence);
   return [
     {
       severity: effects.length > 0 ? 'critical' : 'warning',
       subject: safeText(serviceText(first.service)),
-      title: `${isOne ? 'webhook' : `${names.length} webhooks`} ${formatNames(names)} cannot be called: changes are rejected`,
+      title: `${nameWebhooks(group)} cannot be called: changes are rejected`,
       why: [`the API server rejects ${describeResources(group)} until the webhook responds`, ...effects].join(
         '; ',
       ),
       evidence: `${describeBackend(backend)}; failurePolicy is Fail`,
       next: describeNext(backend, effects.length > 0, evidence),
       commands: [showPods(namespace), ...group.slice(0, patchesMax).map(ignoreFailure)],
+      ...placeWebhooks(group, evidence),
     },
   ];
 }
@@ -122,8 +234,7 @@ function ignoreFailure({ kind, configuration, index }: WebhookEvidence): TypedCo
 }
 
 function judgeConversions(evidence: KubernetesEvidence): readonly Verdict[] {
-  const groups = Map.groupBy(evidence.conversions.items, ({ service }) => serviceText(service));
-  return [...groups.values()].flatMap((group): readonly Verdict[] => {
+  return groupByService(evidence.conversions.items).flatMap((group): readonly Verdict[] => {
     const [first] = group;
     const backend = first && findDeadBackend(first.service, evidence);
     if (first === undefined || backend === undefined) {
@@ -135,7 +246,7 @@ function judgeConversions(evidence: KubernetesEvidence): readonly Verdict[] {
         severity: 'warning',
         subject: safeText(serviceText(first.service)),
         title: `objects of ${formatNames(names)} cannot be converted`,
-        why: 'the API server may fail to read and list them; namespaces that hold some cannot be deleted, and garbage collection stops',
+        why: unconverted,
         evidence: `${describeBackend(backend)}; it is the conversion webhook of ${group.length === 1 ? 'this kind' : 'these kinds'}`,
         next:
           backend.state === 'no-service'

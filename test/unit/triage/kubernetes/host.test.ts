@@ -60,7 +60,7 @@ spec:
   assert.equal(host?.kind, 'rke2');
   assert.deepEqual(host.staticPods[0]?.state, {
     kind: 'lacks-files',
-    files: [{ path: `${tls}/service.key`, namedBy: 'volume file1' }],
+    files: [{ path: `${tls}/service.key`, namedBy: 'volume file1', line: 6 }],
   });
 });
 

@@ -52,7 +52,7 @@ test('each fault is found by its rule, and nothing else is said', async () => {
   for (const [rule, clusters] of Object.entries(exampleFaults)) {
     for (const cluster of clusters) {
       const found = (await problemsOf(cluster)).map((finding) => finding.rule);
-      const expected = rule === 'static-pods' ? ['api-server', rule] : [rule];
+      const expected = rule === 'static-pods' ? [rule, 'api-server'] : [rule];
       assert.deepEqual(found, expected, rule);
     }
   }

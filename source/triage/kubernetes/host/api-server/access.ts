@@ -1,0 +1,107 @@
+/** Finds where this host's API server listens, and the certificates with which to ask it. */
+
+import { isIP } from 'node:net';
+import {
+  findYamlValue,
+  itemsOf,
+  textOf,
+  type YamlValue,
+} from '../../../../etcd/connect/discovery/yaml/yaml-value.js';
+import type { ApiEndpoint, HostKind } from '../../evidence.js';
+import type { HostReader } from '../host-reader.js';
+import type { ManifestProgram } from '../manifest.js';
+
+export interface ClientCertificate {
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** Holds private keys, so it is never a part of the evidence. */
+export interface ApiAccess extends ApiEndpoint {
+  /** Its `--advertise-address`, which names its key in etcd. */
+  readonly advertised: string | undefined;
+  /** PEM texts. */
+  readonly authorities: readonly string[];
+  /** The least privileged first. */
+  readonly clients: readonly ClientCertificate[];
+}
+
+const kubeadmKubeconfigs = ['scheduler', 'admin', 'super-admin'].map(
+  (name) => `/etc/kubernetes/${name}.conf`,
+);
+
+const kubeconfigs: Readonly<Record<HostKind, readonly string[]>> = {
+  kubeadm: kubeadmKubeconfigs,
+  'static-pods': [...kubeadmKubeconfigs, '/var/lib/kube-scheduler/kubeconfig'],
+  rke2: ['/etc/rancher/rke2/rke2.yaml'],
+  k3s: ['/etc/rancher/k3s/k3s.yaml'],
+  k0s: ['/var/lib/k0s/pki/admin.conf'],
+  openshift: [
+    '/etc/kubernetes/static-pod-resources/kube-apiserver-certs/secrets/node-kubeconfigs/localhost.kubeconfig',
+  ],
+};
+
+/** Returns the reason if the files do not say enough. */
+export async function readApiAccess(
+  host: HostReader,
+  kind: HostKind,
+  program: ManifestProgram | undefined,
+): Promise<ApiAccess | string> {
+  const found = await Promise.all(kubeconfigs[kind].map((path) => readKubeconfig(host, path)));
+  const endpoint = findEndpoint(program) ?? found.flatMap(({ server }) => parseServer(server))[0];
+  const readNamed = async (flag: string) => {
+    const path = program?.settings.get(flag);
+    return path === undefined ? undefined : readFile(host, program?.hostPath(path) ?? path);
+  };
+  const trusted = found.flatMap(({ authority }) => authority ?? []);
+  // Without a kubeconfig, the server's own certificate is all that identifies it.
+  const named = trusted.length > 0 ? ['client-ca-file'] : ['client-ca-file', 'tls-cert-file'];
+  const authorities = [...trusted, ...(await Promise.all(named.map(readNamed)))].flatMap((pem) => pem || []);
+  if (endpoint === undefined || authorities.length === 0) {
+    return `no file that this user may read has its ${endpoint === undefined ? 'address' : 'CA'}`;
+  }
+  const advertised = program?.settings.get('advertise-address');
+  return { ...endpoint, advertised, authorities, clients: found.flatMap(({ client }) => client ?? []) };
+}
+
+/** OpenShift's API server has its settings in a file, and the flags say nothing. */
+function findEndpoint(program: ManifestProgram | undefined): ApiEndpoint | undefined {
+  if (program === undefined || program.settings.has('openshift-config')) {
+    return undefined;
+  }
+  const bound = program.settings.get('bind-address') ?? '0.0.0.0';
+  const address = bound === '0.0.0.0' ? '127.0.0.1' : bound === '::' ? '::1' : bound;
+  const port = Number(program.settings.get('secure-port') ?? 6443);
+  return isIP(address) !== 0 && Number.isInteger(port) && port > 0 && port < 65_536
+    ? { address, port }
+    : undefined;
+}
+
+function parseServer(server = ''): readonly ApiEndpoint[] {
+  const url = URL.canParse(server) ? new URL(server) : undefined;
+  const address = url?.hostname.replace(/^\[|\]$/gu, '') ?? '';
+  return isIP(address) !== 0 || address === 'localhost' ? [{ address, port: Number(url?.port || 443) }] : [];
+}
+
+async function readFile(host: HostReader, path: string): Promise<string | undefined> {
+  const file = await host.readText(path);
+  return file.kind === 'text' ? file.text : undefined;
+}
+
+/** Tokens and credential plugins are not used: a certificate gives the server nothing that it could reuse. */
+async function readKubeconfig(host: HostReader, path: string) {
+  const file = await host.readYaml(path);
+  const findFirst = (name: string): YamlValue | undefined =>
+    file.kind === 'yaml' ? findYamlValue(itemsOf(findYamlValue(file.value, `${name}s`))[0], name) : undefined;
+  const readPem = async (holder: YamlValue | undefined, field: string) => {
+    const [data, named] = [`${field}-data`, field].map((name) => textOf(findYamlValue(holder, name)));
+    return data === undefined ? named && readFile(host, named) : Buffer.from(data, 'base64').toString();
+  };
+  const [cluster, user] = [findFirst('cluster'), findFirst('user')];
+  const [cert, key] = [await readPem(user, 'client-certificate'), await readPem(user, 'client-key')];
+  return {
+    server: textOf(findYamlValue(cluster, 'server')),
+    authority: await readPem(cluster, 'certificate-authority'),
+    client: cert && key ? { cert, key } : undefined,
+  };
+}

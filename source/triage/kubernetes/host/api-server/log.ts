@@ -1,0 +1,83 @@
+/** Finds in the log of this host's API server why it ended, or why it is not ready. */
+
+import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
+import type { Entry } from '../../../host/logs/entry.js';
+import { quoteLine } from '../../../host/logs/quote.js';
+import { readWriteTime } from '../../../host/logs/read/log-file.js';
+import { readPodLog } from '../../../host/logs/read/pod-log.js';
+import { findFailedRun, findRuns } from '../../../host/logs/runs.js';
+import type { ApiServerLog, LogCause, LoggedFault } from '../../evidence.js';
+
+/** The first match counts. */
+const messages: readonly (readonly [LogCause, RegExp])[] = [
+  [
+    'flag',
+    /unknown (?:shorthand )?flag|invalid argument ".*" for "-|flag needs an argument|unrecognized feature gate|cannot set feature gate|admission-plugins plugin .* is unknown|unknown admission plugin/u,
+  ],
+  ['port', /failed to create listener|address already in use/u],
+  ['encryption-configuration', /encryption provider config|error while parsing file/u],
+  ['decryption', /unable to transform key|failed to decrypt|no matching (?:prefix|key)/u],
+  ['kms', /kms-provider|KMS(?:v2)? (?:plugin|provider)/iu],
+  [
+    'etcd-tls',
+    /authentication handshake failed: (?:tls|x509|remote error)|error reading server preface: remote error: tls/u,
+  ],
+  [
+    'etcd-unreachable',
+    /createTransport failed.*(?:connection refused|no route to host|i\/o timeout|no such host)|error creating storage factory|Unable to create storage backend/u,
+  ],
+  ['file', /no such file or directory|is a directory|permission denied/u],
+  ['list', /^cacher \([^)]+\): unexpected ListAndWatch error/u],
+];
+
+const classify = ({ message }: Entry): LogCause | undefined =>
+  messages.find(([, pattern]) => pattern.test(message))?.[0];
+
+/** A running API server repeats these until they are repaired. It also logs missing files that do no harm. */
+const lasting: readonly LogCause[] = ['decryption', 'kms', 'etcd-tls', 'etcd-unreachable', 'list'];
+
+/** gRPC waits up to two minutes between its attempts to connect. */
+const recentMs = 150_000;
+
+/** Fatal lines that say only that the server gave up. The lines before say why. */
+const givingUp = /PostStartHook|storage factory|storage backend|context deadline exceeded/u;
+
+export async function readApiServerLog(
+  host: HostFiles,
+  manifest: string | undefined,
+  nowMs: number,
+): Promise<ApiServerLog> {
+  const log = await readPodLog(host, { program: 'kube-apiserver', runs: 2, bytes: 256 * 1024 });
+  const runs = findRuns(log);
+  const { fatal, entries = [] } = findFailedRun(runs) ?? {};
+  // A failure from before the last edit of the manifest is that of another pod.
+  const editedMs = manifest === undefined ? 0 : await readWriteTime(host, manifest);
+  const isCurrent = fatal !== undefined && (fatal.atMs ?? editedMs) >= editedMs - 1_000;
+  return {
+    fatal: isCurrent
+      ? ((givingUp.test(fatal.message) ? findComplaint(entries, fatal.atMs ?? nowMs) : undefined) ??
+        describe(fatal))
+      : undefined,
+    complaint: findComplaint(runs.at(-1)?.entries ?? [], nowMs),
+    problem: log.problem,
+  };
+}
+
+function findComplaint(entries: readonly Entry[], nowMs: number): LoggedFault | undefined {
+  const recent = entries.filter(({ kind, atMs = 0 }) => kind === 'logged' && nowMs - atMs < recentMs);
+  const byCause = Map.groupBy(recent, classify);
+  const [entry] = lasting.flatMap((cause) => byCause.get(cause)?.at(-1) ?? []);
+  return entry && describe(entry);
+}
+
+function describe(entry: Entry): LoggedFault {
+  // gRPC puts a long description of the connection before the error.
+  const message = entry.message
+    .replace(/^command failed: /u, '')
+    .replace(
+      /^.{0,80}createTransport failed to connect to \{Addr: ("[^"]*").*?Err: (?:connection error: desc = )?/u,
+      'connection to $1: ',
+    );
+  const flag = /(?<![\w-])--([a-z][a-z\d-]{0,80})/u.exec(message)?.[1];
+  return { cause: classify(entry), line: quoteLine({ ...entry, message }), atMs: entry.atMs, flag };
+}

@@ -1,0 +1,58 @@
+import { safeText } from '../../../base/text/safe-text.js';
+import { baseName } from '../../../etcd/connect/discovery/shell-words.js';
+import { parking } from '../../../etcd/distributions/service-control.js';
+import type { Verdict } from '../../etcd/finding.js';
+import { hostCommand } from '../../etcd/typed-command.js';
+import type { Severity } from '../../severity.js';
+import type { IgnoredManifest, StaticPodEvidence } from '../evidence.js';
+import { formatNames, thisHost } from '../finding.js';
+import { hasUsualName } from '../host/manifest-files.js';
+
+/** Reports several manifests of one pod. `severity` is that of a fault that stops the program. */
+export function judgeCopies(
+  { program, path, ignored = [] }: StaticPodEvidence,
+  severity: Severity,
+): readonly Verdict[] {
+  const usual = ignored.find((each) => hasUsualName(each.path, program));
+  const other = usual ?? ignored[0];
+  if (other === undefined) {
+    return [];
+  }
+  const paths = [...ignored.map((each) => each.path), path];
+  const copies = paths.filter((each) => !hasUsualName(each, program));
+  const [running, hidden] = [path, other.path].map((each) => safeText(baseName(each)));
+  const canMove = copies.length < paths.length && other.problem === undefined;
+  return [
+    {
+      // Only a copy that runs in place of a different manifest can be the cause of an outage.
+      severity: hasUsualName(path, program) || other.isEqual ? 'warning' : severity,
+      subject: thisHost,
+      title: hasUsualName(path, program)
+        ? `${hidden} is a second manifest of ${program}`
+        : `the kubelet runs ${running} in place of ${hidden}`,
+      why: 'the kubelet reads every file whose name does not begin with a dot, and runs the last valid one of each pod: edits and upgrades of the others have no lasting effect',
+      evidence: `${formatNames(paths.map(safeText))} describe the same pod; ${describeDifference(other)}`,
+      next: `${other.problem === undefined ? 'see that' : 'correct'} ${usual === undefined ? 'the one that stays' : hidden}${other.problem === undefined ? ' has the right content' : ''}, then move the ${paths.length > 2 ? 'others' : 'other one'} out of the directory`,
+      commands: [
+        ...(other.isEqual ? [] : [hostCommand('diff', other.path, path)]),
+        ...(canMove
+          ? copies.map((copy) =>
+              hostCommand('mv', '--backup=numbered', copy, `${parking.directory}/${baseName(copy)}.copy`),
+            )
+          : []),
+      ],
+    },
+  ];
+}
+
+function describeDifference({ path, problem, flags, isEqual }: IgnoredManifest): string {
+  if (problem !== undefined) {
+    return `the kubelet rejects ${safeText(baseName(path))}: ${safeText(problem)}`;
+  }
+  if (isEqual) {
+    return 'they are equal so far';
+  }
+  return flags.length === 0
+    ? 'they differ'
+    : `they differ in ${formatNames(flags.map((flag) => `--${flag}`))}`;
+}
