@@ -20,7 +20,7 @@ import { kubectlStyle, tableText } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 import { describeMissing, findRanges, rootOf } from './get.js';
 import { parseNamespace } from './get-request.js';
-import { withObjects } from './open-objects.js';
+import { withDecryptedObjects } from './open-objects.js';
 import { fullName } from './printers.js';
 import { type ReadObject, readObject, readPages, unreadableExitCode } from './read-objects.js';
 import { parseTargets } from './targets.js';
@@ -30,7 +30,7 @@ export async function runDescribe(invocation: Invocation, operands: readonly str
   const { flags, io } = invocation;
   const targets = parseTargets(operands);
   const namespace = parseNamespace(flags);
-  return withObjects(
+  return withDecryptedObjects(
     invocation,
     async ({ source }) => {
       const missing: ObjectRange[] = [];

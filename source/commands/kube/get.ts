@@ -12,7 +12,7 @@ import { maskedHint } from '../shared/output/stored-value.js';
 import { linesText, write } from '../shared/output/write.js';
 import { confirmCost } from '../shared/read-cost.js';
 import { type GetRequest, parseGetRequest, planReading } from './get-request.js';
-import { withObjects } from './open-objects.js';
+import { withDecryptedObjects } from './open-objects.js';
 import { createPrinter, type ObjectPrinter } from './printers.js';
 import {
   describeUnchecked,
@@ -35,7 +35,7 @@ export async function runGet(invocation: Invocation, operands: readonly string[]
   if (isWatch && (invocation.flags.has('at') || invocation.flags.has('rev'))) {
     throw new UsageError('-w follows the present; leave out --at and --rev');
   }
-  return withObjects(
+  return withDecryptedObjects(
     invocation,
     async ({ source }) => {
       const ranges = await findRanges(request.targets, request.namespace, source, invocation);

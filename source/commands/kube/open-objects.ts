@@ -3,6 +3,7 @@ import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { findRegistry } from '../../keyspace/search/find-registry.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
@@ -41,6 +42,19 @@ export function withObjects<T>(
     const root = known ?? (await findRoot(client, target, revision, invocation));
     return use({ source: new EtcdObjects(client, root, revision), client, target });
   });
+}
+
+/** The same for a command that shows objects: its `source` decrypts them. */
+export function withDecryptedObjects<T>(
+  invocation: Invocation,
+  use: (objects: OpenObjects) => Promise<T>,
+  knownRoot?: ByteString,
+): Promise<T> {
+  const decrypt = ({ source: { root, revision }, client, target }: OpenObjects): Promise<T> => {
+    const source = new EtcdObjects(createDecryptingClient(client, target.openKeyring), root, revision);
+    return use({ source, client, target });
+  };
+  return withObjects(invocation, decrypt, knownRoot);
 }
 
 async function findRoot(

@@ -13,7 +13,7 @@ import { serveApi } from '../../kubernetes/serve/serve.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { write } from '../shared/output/write.js';
-import { withObjects } from './open-objects.js';
+import { withDecryptedObjects } from './open-objects.js';
 
 const portMax = 65_535;
 
@@ -33,7 +33,7 @@ export async function runServe(invocation: Invocation, operands: readonly string
       `${safeText(wanted)} exists, and kube serve would replace and then delete it: name a new file in --kubeconfig`,
     );
   }
-  return withObjects(invocation, async ({ source, target: { contextName, file: backup } }) => {
+  return withDecryptedObjects(invocation, async ({ source, target: { contextName, file: backup } }) => {
     const version = await findVersion(source);
     const api = await serveApi(
       { source, version, showsSecrets: flags.has('show-secrets'), nowMs: io.now },

@@ -11,7 +11,13 @@ import {
   KeysDiff,
   type KeyVersion,
 } from '../../keyspace/history/keys-diff.js';
-import { describeDiff, diffLines, diffValues, type ValueDiff } from '../../keyspace/history/value-diff.js';
+import {
+  describeDiff,
+  diffLines,
+  diffValues,
+  isAboutEncryption,
+  type ValueDiff,
+} from '../../keyspace/history/value-diff.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { detectNature } from '../../keyspace/values/document.js';
@@ -137,7 +143,8 @@ function diffChangedValues({ key, before, after }: KeyChange, showsSecrets: bool
     return undefined;
   }
   const isSecret = [before.value, after.value].some((value) => detectNature(key, value).isSecret);
-  return isSecret && !showsSecrets ? undefined : diffValues(before.value, after.value);
+  const diff = diffValues(before.value, after.value);
+  return isSecret && !showsSecrets && !isAboutEncryption(diff) ? undefined : diff;
 }
 
 function changeText({ before, after }: KeyChange): string {

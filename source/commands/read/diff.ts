@@ -7,13 +7,21 @@ import { byteSize, formatNumber, hexLease } from '../../base/text/quantities.js'
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
-import { diffLines, diffValues, type ValueDiff } from '../../keyspace/history/value-diff.js';
+import {
+  diffLines,
+  diffValues,
+  isAboutEncryption,
+  type ValueDiff,
+} from '../../keyspace/history/value-diff.js';
 import { detectNature } from '../../keyspace/values/document.js';
+import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
+import { describeStorage } from '../../kubernetes/codec/describe-storage.js';
 import { findLostOutput } from '../../process-io.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
+import { withDecryptingClient } from '../shared/decrypting-connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
+import { keyringFlags } from '../shared/keyring-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -55,6 +63,7 @@ export const diffCommand: Command = {
     { name: 'show-secrets', type: 'boolean', description: 'also show values that may be secret' },
     { name: 'hex', type: 'boolean', description: 'KEY is hexadecimal' },
     formatFlag,
+    ...keyringFlags,
     {
       ...fileFlag,
       isRepeatable: true,
@@ -151,10 +160,10 @@ async function withSources<T>(
   invocation: Invocation,
   use: (before: EtcdClient, after: EtcdClient) => Promise<T>,
 ): Promise<T> {
-  return withClient(connectTo(first, invocation), (before) =>
+  return withDecryptingClient(connectTo(first, invocation), (before) =>
     others.length === 0
       ? use(before, before)
-      : withClient(connectTo(others[0], invocation), (after) => use(before, after)),
+      : withDecryptingClient(connectTo(others[0], invocation), (after) => use(before, after)),
   );
 }
 
@@ -202,10 +211,11 @@ async function diffKey(
   const diff = diffValues(before.kv?.value, after.kv?.value);
   const isDifferent =
     diff.kind !== 'same' ||
+    diff.reencryption !== undefined ||
     before.kv?.lease !== after.kv?.lease ||
     (before.kv === undefined) !== (after.kv === undefined);
   const isMasked = !flags.has('show-secrets') && (isSecret(key, before.kv) || isSecret(key, after.kv));
-  const shown = isMasked ? undefined : diff;
+  const shown = isMasked && !isAboutEncryption(diff) ? undefined : diff;
   await createPrinter({ flags, io }).print({
     json: () => diffJson(key, before, after, isDifferent, shown),
     text: () => (isDifferent ? diffText(key, before, after, shown) : ''),
@@ -267,10 +277,11 @@ function diffText(key: Uint8Array, before: KeyAt, after: KeyAt, diff: ValueDiff 
 }
 
 function sideText(key: Uint8Array, { revision, kv, source }: KeyAt): string {
+  const storage = kv && describeStorage(kv.value);
   const state =
     kv === undefined
       ? `does not exist at rev ${formatNumber(revision)}`
-      : `rev ${formatNumber(kv.modRevision)}  version ${formatNumber(kv.version)}  ${byteSize(kv.value.length)}`;
+      : `rev ${formatNumber(kv.modRevision)}  version ${formatNumber(kv.version)}  ${byteSize(storedBytesOf(kv.value).length)}${storage === undefined ? '' : `  ${safeText(storage)}`}`;
   return `${keyText(key)}  ${state}${source === undefined ? '' : `  in ${safeText(source)}`}`;
 }
 
@@ -320,7 +331,7 @@ function sideJson({ revision, kv, source }: KeyAt): Json {
     createRevision,
     modRevision,
     version,
-    sizeBytes: value.length,
+    sizeBytes: storedBytesOf(value).length,
     ...leaseField(lease),
   };
 }

@@ -6,12 +6,15 @@ import { bytesField, type Json, leaseField } from '../../base/text/json-output.j
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { previewText } from '../../keyspace/watch/preview.js';
+import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
+import { describeStorage } from '../../kubernetes/codec/describe-storage.js';
 import { maskSecrets } from '../../kubernetes/codec/mask.js';
 import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import type { Invocation } from '../shared/command.js';
+import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type ListPrinter, type Printer } from '../shared/output/printer.js';
 import { maskedHint, printValue, showsManagedFields, type ValueForm } from '../shared/output/stored-value.js';
 import { rightAligned } from '../shared/output/table.js';
@@ -21,6 +24,16 @@ interface PrintOptions extends ValueForm {
   readonly valuesOnly: boolean;
   readonly isHex: boolean;
   readonly isTerminal: boolean;
+}
+
+/** False for the outputs that have the stored bytes: JSON, hexadecimal, and plain output into a pipe or a file. */
+export function decodesValues({ flags, io }: Pick<Invocation, 'flags' | 'io'>): boolean {
+  const format = flags.get(formatFlag.name);
+  return (
+    format === 'yaml' ||
+    format === 'table' ||
+    (format !== 'json' && io.stdout.isTTY === true && !flags.has('hex'))
+  );
 }
 
 /** Prints the response of `get`, page by page. */
@@ -112,7 +125,20 @@ const tableValueCharacters = 80;
 
 function tableRow(kv: KeyValue, options: PrintOptions): string[] {
   const head = [keyText(kv.key), formatNumber(kv.modRevision), formatNumber(kv.version)];
-  return options.keysOnly ? head : [...head, formatNumber(kv.value.length), tableValue(kv, options)];
+  return options.keysOnly
+    ? head
+    : [...head, formatNumber(storedBytesOf(kv.value).length), describeStored(tableValue(kv, options), kv)];
+}
+
+function describeStored(summary: string, { value }: KeyValue): string {
+  const storage = describeStorage(value);
+  return storage === undefined ? summary : `${summary}, ${safeText(storage)}`;
+}
+
+/** A line above a decrypted value; empty for others. */
+function storageComment({ value }: KeyValue): string {
+  const storage = describeStorage(value);
+  return storage === undefined ? '' : `# ${safeText(storage)}\n`;
 }
 
 /** A summary of an object, or the beginning of any other value. */
@@ -145,7 +171,7 @@ function createTextView(
     if (options.isHex && !isMasked(kv, options)) {
       return toHex(kv.value);
     }
-    return Buffer.from(readableValue(kv, options, remarks));
+    return Buffer.from(storageComment(kv) + readableValue(kv, options, remarks));
   };
   // An empty line shows where a value of several lines ends.
   const gap = options.isTerminal && !options.isHex && !options.keysOnly ? [lineEnd] : [];
@@ -200,7 +226,7 @@ function objectText(
     value.kind !== 'encrypted' && isMasked(kv, options) && !(isObject && maskSecrets(value) !== value);
   if (isHidden) {
     remarks.add(maskedHint);
-    return `(masked, ${formatCount(kv.value.length, 'byte')})`;
+    return `(masked, ${formatCount(storedBytesOf(kv.value).length, 'byte')})`;
   }
   if (!isObject && value.kind !== 'encrypted') {
     return undefined;
@@ -230,6 +256,6 @@ function escapeLines(value: Uint8Array): string {
 
 /** Formats a key as a YAML document, with its name in a comment. */
 function yamlDocument(kv: KeyValue, index: number, options: PrintOptions, remarks: Set<string>): string {
-  const name = options.valuesOnly ? '' : `# ${keyText(kv.key)}\n`;
+  const name = options.valuesOnly ? '' : `# ${keyText(kv.key)}\n${storageComment(kv)}`;
   return options.keysOnly ? name : `${index === 0 ? '' : '---\n'}${name}${yamlValue(kv, options, remarks)}\n`;
 }

@@ -15,6 +15,7 @@ import { EtcdError } from '../../etcd/client/errors.js';
 import { ResponseSize } from '../../etcd/client/response-size.js';
 import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
+import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import {
   type Command,
   type CommandIo,
@@ -32,7 +33,7 @@ import { formatFlag } from '../shared/output/format.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
-import { KeyPrinter } from './get-printer.js';
+import { decodesValues, KeyPrinter } from './get-printer.js';
 
 /** Keys in the first request, which serves most calls alone. 128 values of etcd's default maximum fit one response. */
 const firstKeys = 2_000;
@@ -115,7 +116,8 @@ export const getCommand: Command = {
     const moment = parseMomentFlags(invocation.flags, invocation.io.now());
     return withClient(invocation, async (client, target) => {
       const revision = await findRevision(moment, client, invocation.io, target);
-      return printKeys(client, { ...request, revision }, limit, invocation);
+      const reader = decodesValues(invocation) ? createDecryptingClient(client, target.openKeyring) : client;
+      return printKeys(reader, { ...request, revision }, limit, invocation);
     });
   },
 };

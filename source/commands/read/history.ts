@@ -14,8 +14,9 @@ import { describeEnd } from '../../keyspace/history/describe-end.js';
 import { describeStep } from '../../keyspace/history/describe-step.js';
 import { type HistoryEnd, type HistoryStep, KeyHistory } from '../../keyspace/history/key-history.js';
 import { detectNature } from '../../keyspace/values/document.js';
+import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
+import { withDecryptingClient } from '../shared/decrypting-connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -70,7 +71,7 @@ export const historyCommand: Command = {
       does: 'the last five revisions, for a script',
     },
   ],
-  run: (invocation) => withClient(invocation, (client) => showHistory(client, invocation)),
+  run: (invocation) => withDecryptingClient(invocation, (client) => showHistory(client, invocation)),
 };
 
 /** One line of a history. */
@@ -158,7 +159,7 @@ function summarizeStep(step: HistoryStep, change: string): DescribedStep {
   const { modRevision, version, createRevision, value, lease } = step.kv;
   return {
     revision: modRevision,
-    state: { version, createRevision, sizeBytes: value.length, lease },
+    state: { version, createRevision, sizeBytes: storedBytesOf(value).length, lease },
     change,
   };
 }

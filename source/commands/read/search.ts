@@ -22,7 +22,7 @@ import {
   type Invocation,
   UsageError,
 } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
+import { withDecryptingClient } from '../shared/decrypting-connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -100,7 +100,7 @@ export const searchCommand: Command = {
   run: (invocation) => {
     const options = parseSearchFlags(invocation);
     const moment = parseMomentFlags(invocation.flags, invocation.io.now());
-    return withClient(invocation, async (client, target) => {
+    return withDecryptingClient(invocation, async (client, target) => {
       const revision = await findRevision(moment, client, invocation.io, target);
       return searchKeys(client, { ...options, revision: revision === 0 ? undefined : revision }, invocation);
     }).catch((error: unknown) => reportSearchFailure(error, invocation.io));
@@ -214,7 +214,7 @@ class SearchOutput {
       `${formatCount(matchCount, 'match', 'matches')}${hidden}: ${describeSearched(report)} ${describeRevision(report)} (${describeCost(report)})`,
     ];
     if (this.#options.value !== undefined) {
-      lines.push('Values were searched in the form that is stored.');
+      lines.push('Values were searched in the form that is stored; encrypted ones after decryption.');
     }
     if (report.unreadable !== undefined) {
       lines.push(`More may match, because ${safeText(report.unreadable.text)}`);

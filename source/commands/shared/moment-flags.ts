@@ -4,6 +4,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { findMoment } from '../../keyspace/history/find-moment.js';
 import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { type CommandIo, type FlagSpec, type FlagValues, UsageError } from './command.js';
 import type { ConnectionTarget } from './connection.js';
 import { parseCountFlag } from './numbers.js';
@@ -48,9 +49,9 @@ export function parseMomentFlags(
  */
 export async function findRevision(
   wanted: Exclude<RequestedMoment, { kind: 'now' }> | undefined,
-  client: EtcdClient,
+  storedClient: EtcdClient,
   io: CommandIo,
-  { registryRoot }: Pick<ConnectionTarget, 'registryRoot'>,
+  { registryRoot, openKeyring }: Pick<ConnectionTarget, 'registryRoot' | 'openKeyring'>,
 ): Promise<number> {
   if (wanted === undefined) {
     return 0;
@@ -58,6 +59,7 @@ export async function findRevision(
   if (wanted.kind === 'revision') {
     return wanted.revision;
   }
+  const client = createDecryptingClient(storedClient, openKeyring);
   const found = await findMoment(wanted, {
     client,
     clock: [],

@@ -20,7 +20,9 @@ import {
 import { WriterBudget } from '../../keyspace/watch/writer-budget.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
+import { withDecryptingClient } from '../shared/decrypting-connection.js';
 import { parseKeyOperand, prefixRange } from '../shared/key-range.js';
+import { keyringFlags } from '../shared/keyring-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -59,6 +61,7 @@ export const topCommand: Command = {
     { name: 'limit', type: 'string', placeholder: 'N', description: 'show at most N rows (default 20)' },
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
     formatFlag,
+    ...keyringFlags,
   ],
   examples: [
     { line: 'etcdscope top', does: 'show what changes most, every ten seconds' },
@@ -74,7 +77,9 @@ export const topCommand: Command = {
   run: (invocation) => {
     const options = parseTopFlags(invocation.flags);
     const key = parseKeyOperand(invocation.operands[0] ?? '', invocation.flags.has('hex'));
-    return withClient(invocation, (client) => showTop(client, key, options, invocation));
+    // Only the writer is inside of a value.
+    const connect = options.by === 'writer' ? withDecryptingClient : withClient;
+    return connect(invocation, (client) => showTop(client, key, options, invocation));
   },
 };
 

@@ -10,8 +10,9 @@ import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
 import { toLoggedChange } from '../../keyspace/watch/logged-change.js';
 import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import type { Command, Invocation } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
+import { withDecryptingClient } from '../shared/decrypting-connection.js';
 import { type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range.js';
+import { keyringFlags } from '../shared/keyring-flags.js';
 import { queueMessages } from '../shared/message-queue.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
@@ -49,6 +50,7 @@ export const watchCommand: Command = {
       description: 'with -w json: also print the contents of Secrets',
     },
     formatFlag,
+    ...keyringFlags,
   ],
   examples: [
     { line: 'etcdscope watch /registry/pods/', does: 'follow every pod' },
@@ -63,7 +65,7 @@ export const watchCommand: Command = {
   ],
   run: (invocation) => {
     const options = parseWatchFlags(invocation);
-    return withClient(invocation, (client) => new Tail(invocation, options).run(client));
+    return withDecryptingClient(invocation, (client) => new Tail(invocation, options).run(client));
   },
 };
 

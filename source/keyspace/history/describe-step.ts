@@ -2,7 +2,7 @@ import { describeUnseen } from './describe-end.js';
 import type { HistoryEnd, HistoryStep } from './key-history.js';
 import { decodeObject } from './object-changes.js';
 import { summariseObject } from './summarise-object.js';
-import { describeDiff, diffValues } from './value-diff.js';
+import { describeDiff, diffValues, isAboutEncryption } from './value-diff.js';
 
 /**
  * Describes in a few words what a step did to the key. The text is as hostile as the values. `older` is the
@@ -36,7 +36,7 @@ export function describeStep(
  */
 function describeValueChange(before: Uint8Array, after: Uint8Array, isSecret: boolean): string {
   const diff = diffValues(before, after);
-  if (diff.kind === 'same') {
+  if (diff.kind === 'same' || isAboutEncryption(diff)) {
     return describeDiff(diff);
   }
   const [old, now] = isSecret ? [] : [decodeObject(before), decodeObject(after)];

@@ -1,4 +1,5 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { describeReencryption } from '../../kubernetes/codec/describe-storage.js';
 import { KeyScan, type ScannedKey, type ScanStart } from '../search/key-scan.js';
 import type { ListingPorts } from '../tree/listing.js';
 
@@ -69,10 +70,10 @@ const hasSameRevision: IsSame = (before, after) => before.modRevision === after.
 
 /**
  * Compares two clusters or files, whose revisions may mean different changes: one may be a restored copy of the other. The
- * keys must have their values.
+ * keys must have their values. The same content under another encryption key differs.
  */
-export const hasSameValue: IsSame = (before, after) =>
-  Buffer.compare(before.value ?? noValue, after.value ?? noValue) === 0;
+export const hasSameValue: IsSame = ({ value: before = noValue }, { value: after = noValue }) =>
+  Buffer.compare(before, after) === 0 && describeReencryption(before, after) === undefined;
 
 const noValue = new Uint8Array(0);
 

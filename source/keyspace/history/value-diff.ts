@@ -1,6 +1,7 @@
 import { plainText } from '../../base/text/plain-text.js';
 import { prettyJson } from '../../base/text/pretty-json.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { describeReencryption, explainFailedDecryption } from '../../kubernetes/codec/describe-storage.js';
 import { type ByteChanges, byteChanges } from './byte-changes.js';
 import { type Hunk, hunksOf, linesOf } from './hunks.js';
 import {
@@ -14,11 +15,16 @@ import { cutToDifference, fitChangedLines, summariseLines, summariseText } from 
 
 /** The difference between two values of a key, in the form that shows it best. */
 export type ValueDiff =
-  | { readonly kind: 'same' }
+  /** `reencryption` says how the encryption differs, if it does. */
+  | { readonly kind: 'same'; readonly reencryption?: string }
   | { readonly kind: 'json'; readonly changes: readonly LeafChange[] }
   | ({ readonly kind: 'object' } & ObjectChanges)
   | { readonly kind: 'text'; readonly hunks: readonly Hunk[] }
-  | { readonly kind: 'bytes'; readonly changes: ByteChanges };
+  /** `encryption` says why a value could not be decrypted. The contents may then be the same. */
+  | { readonly kind: 'bytes'; readonly changes: ByteChanges; readonly encryption?: string };
+
+/** True if a difference is only about encryption, and so shows nothing of a secret value. */
+export const isAboutEncryption = (diff: ValueDiff): boolean => 'reencryption' in diff || 'encryption' in diff;
 
 const nothing = new Uint8Array();
 
@@ -38,7 +44,12 @@ export function diffValues(before: Uint8Array | undefined, after: Uint8Array | u
   const one = before ?? nothing;
   const other = after ?? nothing;
   if (Buffer.compare(one, other) === 0) {
-    return { kind: 'same' };
+    const reencryption = describeReencryption(one, other);
+    return reencryption === undefined ? { kind: 'same' } : { kind: 'same', reencryption };
+  }
+  const encryption = explainFailedDecryption(one) ?? explainFailedDecryption(other);
+  if (encryption !== undefined) {
+    return { kind: 'bytes', changes: byteChanges(one, other), encryption };
   }
   const objects = objectChanges(one, other);
   if (objects !== undefined) {
@@ -79,7 +90,7 @@ export function diffLines(diff: ValueDiff, charactersMax = Number.POSITIVE_INFIN
   const leafLines = (change: LeafChange): readonly string[] => changeLines(change, charactersMax);
   switch (diff.kind) {
     case 'same':
-      return ['The values are the same.'];
+      return [diff.reencryption === undefined ? 'The values are the same.' : `~ ${diff.reencryption}`];
     case 'json':
       return diff.changes.flatMap(leafLines);
     case 'object':
@@ -89,7 +100,9 @@ export function diffLines(diff: ValueDiff, charactersMax = Number.POSITIVE_INFIN
         ? ['Only the last line end differs.']
         : diff.hunks.flatMap((hunk) => hunkLines(hunk, charactersMax));
     case 'bytes':
-      return byteLines(diff.changes);
+      return diff.encryption === undefined
+        ? byteLines(diff.changes)
+        : [`The contents cannot be compared, because a value is ${diff.encryption}.`];
   }
 }
 
@@ -172,14 +185,16 @@ function hexText(bytes: Uint8Array, length: number): string {
 export function describeDiff(diff: ValueDiff): string {
   switch (diff.kind) {
     case 'same':
-      return 'same value written again';
+      return diff.reencryption ?? 'same value written again';
     case 'json':
     case 'object':
       return describeLeafChanges(diff.changes);
     case 'text':
       return describeLineChanges(diff);
     case 'bytes':
-      return `bytes differ from ${formatNumber(diff.changes.commonStart)} on`;
+      return diff.encryption === undefined
+        ? `bytes differ from ${formatNumber(diff.changes.commonStart)} on`
+        : `not compared: ${diff.encryption}`;
   }
 }
 

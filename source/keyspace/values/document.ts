@@ -166,7 +166,8 @@ function describeBytes(kube: KubeValue | undefined): readonly string[] {
   switch (kube?.kind) {
     case 'encrypted': {
       const key = kube.keyId === undefined ? kube.keyName : `${kube.keyName} (${kube.keyId})`;
-      return [`Encrypted at rest by the API server: ${kube.provider}, key ${key}.`, ''];
+      const failure = kube.failure === undefined ? [] : [`Not decrypted: ${kube.failure}.`];
+      return [`Encrypted at rest by the API server: ${kube.provider}, key ${key}.`, ...failure, ''];
     }
     case 'malformed':
       return ['It begins like a Kubernetes object, but is damaged:', `${kube.reason}.`, ''];
@@ -234,7 +235,9 @@ const toTextDocument = (
 
 export function buildDocument(nature: ValueNature, value: Uint8Array, format: ValueFormat): ValueDocument {
   const isTooLarge = nature.kube === undefined && isKubernetesProtobuf(value);
-  const about = isTooLarge ? [tooLarge, ''] : describeBytes(nature.kube);
+  // The thread that analyses a large value does not know why its decryption failed.
+  const kube = nature.kube?.kind === 'encrypted' ? describeValue(value) : nature.kube;
+  const about = isTooLarge ? [tooLarge, ''] : describeBytes(kube);
   if (format === 'base64') {
     return { kind: 'bytes', format, about: [], bytes: value };
   }

@@ -1,5 +1,6 @@
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
+import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
 import { findIdentifyingValue } from './changed-object.js';
 import { describeChange } from './describe-change.js';
@@ -14,10 +15,10 @@ interface ValueOf {
   readonly size: number | undefined;
 }
 
-/** The value, or the reason that it is left out: it is secret, or was too large to keep. */
+/** The stored bytes, or the reason that it is left out: it is secret, or was too large to keep. */
 function valueFields({ value, size }: ValueOf, isMasked: boolean): { readonly [name: string]: Json } {
   if (value !== undefined && !isMasked) {
-    return bytesField('value', value);
+    return bytesField('value', storedBytesOf(value));
   }
   const bytes = size ?? value?.length;
   return {
@@ -83,7 +84,11 @@ export function changeJson(change: LoggedChange, { showsSecrets, isDecoded }: Ch
   const key = toBytes(change.key);
   const isMasked = !showsSecrets && holdsSecrets(change);
   const time = new Date(change.atMs).toISOString();
-  const was: ValueOf = { facts: change.was, value: change.before, size: change.before?.length };
+  const was: ValueOf = {
+    facts: change.was,
+    value: change.before,
+    size: change.before && storedBytesOf(change.before).length,
+  };
   const previous = change.was === undefined ? {} : { previous: keyValue(key, was, isMasked) };
   const decoded = { ...objectFields(change), ...(isDecoded ? decodedFields(change) : {}) };
   if (change.type === 'deleted') {

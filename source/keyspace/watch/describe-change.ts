@@ -2,6 +2,7 @@
 
 import { safeText } from '../../base/text/safe-text.js';
 import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
+import { describeReencryption } from '../../kubernetes/codec/describe-storage.js';
 import { isSecret, isSecretKind } from '../../kubernetes/codec/mask.js';
 import { isSecretKey } from '../../kubernetes/codec/registry-key.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
@@ -45,7 +46,7 @@ function describeWrite(change: LoggedChange): ChangeWords | undefined {
     change.after !== undefined &&
     Buffer.compare(change.before, change.after) === 0
   ) {
-    return toChangeWords(['written again, unchanged']);
+    return toChangeWords([describeReencryption(change.before, change.after) ?? 'written again, unchanged']);
   }
   if (after?.kind === 'object') {
     // Without the previous value, an update would read as if all of it were new.

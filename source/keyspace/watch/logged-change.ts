@@ -1,5 +1,6 @@
 import { type Event, Event_EventType } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
+import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { findNoiseRule, noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import { headBytes, type LoggedChange } from './log-entry.js';
 
@@ -27,7 +28,7 @@ export function toLoggedChange(event: Event, atMs: number, wholeMax: number): Lo
     revision: kv.modRevision,
     now: type === 'deleted' ? undefined : kv,
     was: prevKv,
-    size: value?.length,
+    size: value && storedBytesOf(value).length,
     head: kv.value.subarray(0, headBytes),
     before: keepWhole(prevKv?.value, wholeMax),
     after: keepWhole(value, wholeMax),

@@ -2,6 +2,12 @@
 
 import { ByteRing } from '../../base/bytes/byte-ring.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import {
+  findStoredForm,
+  restoreRecord,
+  type SavedRecord,
+  saveRecord,
+} from '../../kubernetes/codec/decryption-record.js';
 import { type ChangeNotes, headBytes, type KeyFacts, type LoggedChange } from './log-entry.js';
 
 type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
@@ -28,6 +34,11 @@ interface PackedChange {
   bytes: number;
   /** False if only the beginning of the new value is kept. */
   isWhole: boolean;
+  /** Set for values that are stored encrypted. The ring has their plaintext. */
+  beforeRecord: SavedRecord | undefined;
+  afterRecord: SavedRecord | undefined;
+  /** Bytes in the ring and in the records. */
+  allBytes: number;
 }
 
 const createFacts = (): Writable<KeyFacts> => ({
@@ -54,6 +65,9 @@ const createPackedChange = (): PackedChange => ({
   beforeBytes: undefined,
   bytes: 0,
   isWhole: false,
+  beforeRecord: undefined,
+  afterRecord: undefined,
+  allBytes: 0,
 });
 
 /** Copies facts into a reused object. Returns false if there are none. */
@@ -75,9 +89,22 @@ const readFacts = ({ createRevision, modRevision, version, lease }: KeyFacts): K
   lease,
 });
 
-/** Returns the bytes that a change takes in the log: those of its key and of the values that are kept. */
-export const countBytes = ({ key, before, after, head }: LoggedChange): number =>
+const countRingBytes = ({ key, before, after, head }: LoggedChange): number =>
   key.length + (before?.length ?? 0) + (after ?? head).length;
+
+const countCiphertext = (value: Uint8Array | undefined): number =>
+  (value && findStoredForm(value)?.stored.length) ?? 0;
+
+/** Returns the bytes that a change takes in the log: those of its key and of the values that are kept. */
+export const countBytes = (change: LoggedChange): number =>
+  countRingBytes(change) + countCiphertext(change.before) + countCiphertext(change.after);
+
+function withRecord(value: Uint8Array, record: SavedRecord | undefined): Uint8Array {
+  if (record !== undefined) {
+    restoreRecord(value, record);
+  }
+  return value;
+}
 
 /** Makes an object of a packed change. `bytes` are those of its key and values. */
 function unpack(packed: PackedChange, bytes: Uint8Array): LoggedChange {
@@ -94,8 +121,11 @@ function unpack(packed: PackedChange, bytes: Uint8Array): LoggedChange {
     was: packed.hadKey ? readFacts(packed.was) : undefined,
     size: packed.size,
     head: after.subarray(0, headBytes),
-    before: beforeBytes === undefined ? undefined : bytes.subarray(keyBytes, keyBytes + beforeBytes),
-    after: isWhole ? after : undefined,
+    before:
+      beforeBytes === undefined
+        ? undefined
+        : withRecord(bytes.subarray(keyBytes, keyBytes + beforeBytes), packed.beforeRecord),
+    after: isWhole ? withRecord(after, packed.afterRecord) : undefined,
     noise: packed.noise,
     notes: packed.notes,
   };
@@ -129,7 +159,10 @@ export class PackedChanges {
     packed.notes = notes.writer === undefined && notes.described === undefined ? undefined : notes;
     packed.keyBytes = change.key.length;
     packed.beforeBytes = before?.length;
-    packed.bytes = countBytes(change);
+    packed.bytes = countRingBytes(change);
+    packed.allBytes = countBytes(change);
+    packed.beforeRecord = before && saveRecord(before);
+    packed.afterRecord = change.after && saveRecord(change.after);
     packed.isWhole = change.after !== undefined;
     if (packed.bytes > this.#ring.capacity) {
       this.#ring = new ByteRing(packed.bytes);
@@ -169,8 +202,11 @@ export class PackedChanges {
     return this.#slots[slot]?.noise;
   }
 
-  /** Returns the bytes that a change takes in the ring. */
-  bytesAt(slot: number): number {
-    return this.#slots[slot]?.bytes ?? 0;
+  /** Lets go of a change. @returns its `countBytes` */
+  release(slot: number): number {
+    const packed = this.#slotAt(slot);
+    packed.beforeRecord = undefined;
+    packed.afterRecord = undefined;
+    return packed.allBytes;
   }
 }

@@ -153,7 +153,7 @@ export class WatchLog implements WatchLogView {
       (this.#next - this.#first >= this.#limits.entries || this.#bytes + bytes > this.#limits.bytes)
     ) {
       if (!this.#marks.delete(this.#first)) {
-        this.#bytes -= this.#packed.bytesAt(this.#slot(this.#first));
+        this.#bytes -= this.#packed.release(this.#slot(this.#first));
       }
       this.#first += 1;
     }

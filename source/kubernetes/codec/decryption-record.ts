@@ -11,6 +11,7 @@ export interface StoredForm {
 }
 
 export interface DecryptionFailure {
+  readonly reason: string;
   readonly keyName: string;
   readonly explanation: string;
 }
@@ -31,5 +32,21 @@ export const findStoredForm = (value: Uint8Array): StoredForm | undefined => sto
 
 /** Returns the bytes that etcd has for a delivered value. */
 export const storedBytesOf = (value: Uint8Array): Uint8Array => storedForms.get(value)?.stored ?? value;
+
+export type SavedRecord = StoredForm | DecryptionFailure;
+
+/** Saves the record of a value for a copy of it. The result does not keep the value's response in memory. */
+export function saveRecord(value: Uint8Array): SavedRecord | undefined {
+  const form = storedForms.get(value);
+  return form === undefined ? failures.get(value) : { ...form, stored: new Uint8Array(form.stored) };
+}
+
+export function restoreRecord(copy: Uint8Array, record: SavedRecord): void {
+  if ('stored' in record) {
+    recordStoredForm(copy, record);
+  } else {
+    recordFailure(copy, record);
+  }
+}
 
 export const findFailure = (value: Uint8Array): DecryptionFailure | undefined => failures.get(value);
