@@ -1,5 +1,7 @@
+import { InvariantError } from '../../base/errors/invariant-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
+import { findStoredForm } from '../../kubernetes/codec/decryption-record.js';
 import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan.js';
 import { findWriteLimit } from './write-limit.js';
 import { planWrite, refuseWrite, type WritePlanResult, type WriteRequest } from './write-plan.js';
@@ -11,6 +13,9 @@ export async function prepareWrite(
   contextName: string,
 ): Promise<WritePlanResult> {
   const { client, signal } = ports;
+  if (request.value !== undefined && findStoredForm(request.value) !== undefined) {
+    throw new InvariantError('the plaintext of an encrypted value must not be written');
+  }
   try {
     const [limit, evidence, { kvs }] = await Promise.all([
       findWriteLimit(client, request.key),

@@ -1,7 +1,12 @@
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
-import { isKubernetesProtobuf, readEncryption, readTypeMeta } from '../../kubernetes/codec/envelope.js';
+import {
+  isEncrypted,
+  isKubernetesProtobuf,
+  readEncryption,
+  readTypeMeta,
+} from '../../kubernetes/codec/envelope.js';
 import { type KubectlVerb, kubectlLine, type ObjectType } from '../../kubernetes/codec/kubectl.js';
 import { isRegistryKey, registryKey } from '../../kubernetes/codec/registry-key.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
@@ -83,6 +88,11 @@ export function findRefusal(change: Change, subject: Subject, bypasses: boolean)
     if (change === 'edit' && isProtobuf(subject.value)) {
       return buildRefusal(
         `Kubernetes stores this key as protobuf, which cannot be written from text: ${instead}.`,
+      );
+    }
+    if (change === 'edit' && subject.value !== undefined && isEncrypted(subject.value)) {
+      return buildRefusal(
+        `Kubernetes stores this key encrypted, and etcdscope does not encrypt: ${instead}.`,
       );
     }
     if (!bypasses) {

@@ -1,6 +1,7 @@
 // One watch on all keys, shared by everything in the inspector that follows changes.
 
 import type { WatchMessage, WatchSubscription } from '../../etcd/client/api.js';
+import { getDecryptingClient } from './decrypting-client.js';
 import { perSession } from './per-session.js';
 import type { Services } from './services.js';
 
@@ -31,7 +32,9 @@ export class ChangeFeed {
     if (this.#state !== undefined) {
       listener(this.#state);
     }
-    this.#subscription ??= this.#services.client.watch(everything, (message) => this.#report(message));
+    this.#subscription ??= getDecryptingClient(this.#services).watch(everything, (message) =>
+      this.#report(message),
+    );
     return () => {
       this.#listeners.delete(listener);
       if (this.#listeners.size === 0) {

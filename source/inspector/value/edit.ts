@@ -8,6 +8,7 @@ import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { StoredValue, ValueContent } from '../../keyspace/values/content.js';
+import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { type Step, step } from '../state/step.js';
 import type {
   Conflict,
@@ -28,6 +29,12 @@ const explainReadOnly = ({ isFile }: ValueState['edit']): string =>
     ? 'A file is only read: its values cannot be changed.'
     : 'Read-only: start etcdscope with --write to change values.';
 
+/** Changes work on the bytes that etcd has. The plaintext of an encrypted value is only shown. */
+const withStoredBytes = (shown: StoredValue): StoredValue => ({
+  ...shown,
+  value: storedBytesOf(shown.value),
+});
+
 /**
  * The value that a change starts from. Undefined while it is not known; `stored` is undefined if there is no
  * key.
@@ -35,7 +42,7 @@ const explainReadOnly = ({ isFile }: ValueState['edit']): string =>
 function findEditBase(live: ValueContent): { readonly stored: StoredValue | undefined } | undefined {
   switch (live.kind) {
     case 'present':
-      return { stored: live.stored };
+      return { stored: withStoredBytes(live.stored) };
     case 'absent':
     case 'deleted':
       return { stored: undefined };
@@ -92,7 +99,7 @@ function findUndoTarget(state: ValueState): UndoTarget | string {
   const { past, live } = state;
   if (past !== undefined) {
     return past.content.kind === 'present'
-      ? { kind: 'value', stored: past.content.stored }
+      ? { kind: 'value', stored: withStoredBytes(past.content.stored) }
       : 'The key did not exist at this revision. Press h for an older one.';
   }
   const { content } = live;
@@ -181,7 +188,7 @@ function startDelete(state: ValueState, bypasses: boolean): ValueStep {
   if (reason !== undefined || key === undefined || content.kind !== 'present') {
     return showWarning(state, reason ?? '');
   }
-  const { stored } = content;
+  const stored = withStoredBytes(content.stored);
   const subject = { key: toBytes(key), value: stored.value };
   const refusal = findRefusal('delete', subject, bypasses);
   if (refusal !== undefined) {

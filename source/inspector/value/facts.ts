@@ -1,6 +1,7 @@
+import { describeStorage } from '../../kubernetes/codec/describe-storage.js';
 import { kubectlCommand } from './kubectl.js';
 import { shownOwners } from './owners.js';
-import type { ValueState } from './state.js';
+import { storedValue, type ValueState } from './state.js';
 
 /**
  * The lines below the value: revisions and lease, and for a Kubernetes object its `kubectl` command and
@@ -8,12 +9,14 @@ import type { ValueState } from './state.js';
  */
 export interface FactLines {
   readonly stored: boolean;
+  /** The key that a decrypted value is stored with. It is not yet safe text. */
+  readonly storage: string | undefined;
   /** The `kubectl` command, which is not yet safe text. */
   readonly kubectl: string | undefined;
   readonly owners: boolean;
 }
 
-const noLines: FactLines = { stored: false, kubectl: undefined, owners: false };
+const noLines: FactLines = { stored: false, storage: undefined, kubectl: undefined, owners: false };
 
 /** Chooses the lines by the height of the pane, most of which is for the value. */
 export function factLines(state: ValueState, paneRows: number): FactLines {
@@ -21,17 +24,21 @@ export function factLines(state: ValueState, paneRows: number): FactLines {
     return noLines;
   }
   const kubectl = kubectlCommand(state);
+  const value = storedValue(state);
   const isRoomy = paneRows >= 10;
   return {
     stored: true,
+    storage: value && describeStorage(value),
     kubectl: isRoomy && typeof kubectl === 'object' ? kubectl.line : undefined,
     owners: isRoomy && shownOwners(state).total > 0,
   };
 }
 
 export function factRowCount(state: ValueState, paneRows: number): number {
-  const { stored, kubectl, owners } = factLines(state, paneRows);
-  return (stored ? 2 : 0) + (kubectl === undefined ? 0 : 1) + (owners ? 1 : 0);
+  const { stored, storage, kubectl, owners } = factLines(state, paneRows);
+  return (
+    (stored ? 2 : 0) + (storage === undefined ? 0 : 1) + (kubectl === undefined ? 0 : 1) + (owners ? 1 : 0)
+  );
 }
 
 /** Number of rows left for the value. */

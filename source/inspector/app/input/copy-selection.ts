@@ -1,6 +1,7 @@
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { byteSize, formatCount } from '../../../base/text/quantities.js';
 import { isPlainText, keyText } from '../../../base/text/safe-text.js';
+import { findStoredForm } from '../../../kubernetes/codec/decryption-record.js';
 import { commandText } from '../../../triage/etcd/typed-command.js';
 import { cursorRow } from '../../keys/cursor.js';
 import type { KeysState } from '../../keys/reduce.js';
@@ -51,7 +52,7 @@ function selectedPath({ search, ...keys }: KeysState): string | undefined {
   return row.child.leaf?.key ?? row.child.directory?.path;
 }
 
-/** Returns the stored bytes: text as it is, anything else in base64. */
+/** Returns the bytes of the shown value: text as it is, anything else in base64. */
 function valueToCopy(state: ValueState): Copyable {
   const content = shownContent(state);
   if (content.kind !== 'present') {
@@ -65,11 +66,12 @@ function valueToCopy(state: ValueState): Copyable {
     return explainCopyLimit(value.length);
   }
   const size = byteSize(value.length);
+  const what = findStoredForm(value) === undefined ? 'value' : 'decrypted value';
   return isPlainText(value)
-    ? { text: decoder.decode(value), notice: `Copied the value, ${size}.` }
+    ? { text: decoder.decode(value), notice: `Copied the ${what}, ${size}.` }
     : {
         text: Buffer.from(value).toString('base64'),
-        notice: `Copied the value in base64, because it is not text; ${size}.`,
+        notice: `Copied the ${what} in base64, because it is not text; ${size}.`,
       };
 }
 

@@ -7,6 +7,7 @@ import { KeySearch, measureExtent } from '../../../keyspace/search/key-search.js
 import { type KeyMatcher, keyMatcher } from '../../../keyspace/search/matcher.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { Ticker } from '../../effects/ticker.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';
@@ -58,7 +59,12 @@ export class KeysSearchRun {
   constructor(services: Services, ports: ListingPorts) {
     this.#services = services;
     this.#roots = likelyRoots(services.registryRoot);
-    this.#ports = ports;
+    const { kv } = getDecryptingClient(services);
+    this.#ports = {
+      ...ports,
+      range: (request, options) => kv.range(request, options),
+      stream: (request, options) => kv.rangeStream(request, options),
+    };
   }
 
   /** Searches the loaded keys, and stops the previous search. */

@@ -17,6 +17,7 @@ import {
   isEventAbout,
   readEventTimes,
 } from '../../../kubernetes/objects/tables/events.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { shownTimeMs } from '../state.js';
 
@@ -40,7 +41,8 @@ export async function describeKey(
 ): Promise<readonly DescribedPart[] | string> {
   const { key, kind, root, moment } = described;
   const request = { key: toBytes(key), serializable: true, revision: moment?.revision ?? 0 };
-  const { kvs } = await services.client.kv.range(request, { signal });
+  const client = getDecryptingClient(services);
+  const { kvs } = await client.kv.range(request, { signal });
   const value = kvs[0] && describeValue(kvs[0].value);
   if (value === undefined) {
     return 'The object does not exist any more.';
@@ -51,7 +53,7 @@ export async function describeKey(
   const nowMs = shownTimeMs(moment, services.nowMs());
   const parts = describeObject(kind, removeManagedFields(maskSecrets(value).tree), nowMs);
   const about = { ...placeOf(key, root, kind), kind: kind.kind, uid: textAt(value.tree, 'metadata', 'uid') };
-  const found = await readEvents(new EtcdObjects(services.client, root, moment?.revision), about, signal);
+  const found = await readEvents(new EtcdObjects(client, root, moment?.revision), about, signal);
   return insertEvents(parts, { title: 'Events', rows: describeEvents(found, nowMs) });
 }
 

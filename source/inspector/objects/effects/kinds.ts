@@ -4,6 +4,7 @@ import type { KubeMap } from '../../../kubernetes/codec/tree.js';
 import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 
 const builtIn = new KindCatalog();
@@ -32,14 +33,14 @@ const openingBrace = 0x7b;
 
 /** Reads the custom kinds of a cluster, which are a few megabytes in a large one. */
 export async function readKinds(
-  { client }: Services,
+  services: Services,
   root: ByteString,
   signal: AbortSignal,
 ): Promise<KindCatalog> {
   const definitions = builtIn.findServed('apiextensions.k8s.io', 'customresourcedefinitions');
   const trees: KubeMap[] = [];
   if (definitions !== undefined) {
-    for await (const { objects } of new EtcdObjects(client, root).readPages(
+    for await (const { objects } of new EtcdObjects(getDecryptingClient(services), root).readPages(
       { kind: definitions },
       { signal },
     )) {

@@ -9,6 +9,7 @@ import { type KubeMap, listAt, textAt } from '../../../kubernetes/codec/tree.js'
 import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { EtcdObjects, keysOf, placeOf } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { findPodsTest, type ObjectsQuery, type Relation } from '../query.js';
 
@@ -61,9 +62,12 @@ export async function findRelated(services: Services, search: RelatedSearch): Pr
   }
 }
 
-async function readSubject({ client }: Services, search: RelatedSearch): Promise<Subject | undefined> {
+async function readSubject(services: Services, search: RelatedSearch): Promise<Subject | undefined> {
   const { key, root, kind, revision = 0, signal } = search;
-  const { kvs } = await client.kv.range({ key: toBytes(key), serializable: true, revision }, { signal });
+  const { kvs } = await getDecryptingClient(services).kv.range(
+    { key: toBytes(key), serializable: true, revision },
+    { signal },
+  );
   const value = kvs[0] && describeValue(kvs[0].value);
   if (value?.kind !== 'object') {
     return undefined;
@@ -127,12 +131,12 @@ const ownerFields = selectFields(['metadata.ownerReferences.uid']);
 
 /** Looks for objects that name this one as their owner, kind by kind, and returns the first kind that has any. */
 async function findOwned(
-  { client }: Services,
+  services: Services,
   { root, kind, revision, signal }: RelatedSearch,
   { object, text, namespace }: Subject,
 ): Promise<FoundTable | string> {
   const uid = textAt(object, 'metadata', 'uid');
-  const source = new EtcdObjects(client, root, revision);
+  const source = new EtcdObjects(getDecryptingClient(services), root, revision);
   const scope = kind.isNamespaced ? namespace : undefined;
   for (const name of ownedKinds) {
     const owned = builtIn.find(name);

@@ -7,6 +7,7 @@ import type { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { EtcdObjects, keysOf } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import { changeFeed } from '../../effects/change-feed.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
@@ -153,7 +154,7 @@ class ObjectsRuns {
   /** Objects outlive the definition of their kind. Their keys show whether they have namespaces. */
   async #guess(root: ByteString, directory: ByteString, signal: AbortSignal): Promise<ObjectKind> {
     const kind = guessKind(directory, true);
-    const source = new EtcdObjects(this.#services.client, root);
+    const source = new EtcdObjects(getDecryptingClient(this.#services), root);
     for await (const { objects } of source.readPages({ kind }, { signal, limit: 1 })) {
       return guessKind(directory, objects[0]?.namespace !== '');
     }

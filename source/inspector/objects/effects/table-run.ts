@@ -12,6 +12,7 @@ import { EtcdObjects, keysOf, placeOf } from '../../../kubernetes/objects/etcd-o
 import type { ObjectPage, StoredObject } from '../../../kubernetes/objects/object-source.js';
 import { tableOf } from '../../../kubernetes/objects/tables/table.js';
 import { changeFeed } from '../../effects/change-feed.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';
 import { countPart, foundRowsMax, type ObjectsQuery } from '../query.js';
@@ -64,7 +65,7 @@ export class TableRun {
     this.#services = services;
     this.#options = options;
     this.#dispatch = dispatch;
-    this.#source = new EtcdObjects(services.client, root, options.moment?.revision);
+    this.#source = new EtcdObjects(getDecryptingClient(services), root, options.moment?.revision);
     this.#reader = createRowReader(options.query, tableOf(kind));
     this.#keys = keysOf(root, { kind, namespace });
     this.#frontier = this.#keys.from;

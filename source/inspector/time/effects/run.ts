@@ -4,6 +4,7 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
 import { findMoment, readNewestRevision } from '../../../keyspace/history/find-moment.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
@@ -30,10 +31,10 @@ async function runFindMoment(
   { wanted, clock }: Extract<TimeEffect, { type: 'find-moment' }>,
   services: Services,
 ): Promise<TimeEvent> {
-  const { client, signal } = services;
+  const { signal } = services;
   try {
     const found = await findMoment(wanted, {
-      client,
+      client: getDecryptingClient(services),
       clock,
       nowMs: services.nowMs(),
       signal,

@@ -2,6 +2,7 @@ import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { KeyHistory } from '../../../keyspace/history/key-history.js';
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
 import type { HistoryEvent } from '../history.js';
@@ -44,7 +45,7 @@ export class HistoryRun {
   }
 
   async #read(key: ByteString, revision: number | undefined, signal: AbortSignal): Promise<void> {
-    const { client } = this.#services;
+    const client = getDecryptingClient(this.#services);
     const clock = { nowMs: () => this.#services.nowMs(), sleep: createSleep(this.#services) };
     const history = new KeyHistory(
       { key, revision, requestsMax },

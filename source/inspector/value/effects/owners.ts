@@ -15,6 +15,7 @@ import {
   type OwnerReference,
   ownerKeys,
 } from '../../../kubernetes/codec/owners.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import type { OwnerEffect, OwnerEvent, OwnerFate } from '../owner-search.js';
 
@@ -31,9 +32,9 @@ class OwnerReader {
   readonly #batch: RangeBatch;
   readonly #signal: AbortSignal;
 
-  constructor(search: Search, { client }: Services, signal: AbortSignal) {
+  constructor(search: Search, services: Services, signal: AbortSignal) {
     this.#search = search;
-    this.#batch = new RangeBatch(client.kv);
+    this.#batch = new RangeBatch(getDecryptingClient(services).kv);
     this.#signal = signal;
   }
 

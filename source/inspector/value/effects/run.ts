@@ -6,6 +6,7 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import type { WatchMessage } from '../../../etcd/client/api.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
 import type { StoredValue } from '../../../keyspace/values/content.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import { Ticker } from '../../effects/ticker.js';
@@ -73,7 +74,7 @@ class FollowedKey {
     const { signal } = this.#end;
     try {
       const request = { key: toBytes(this.#key), revision: this.#revision ?? 0, serializable: true };
-      const { kvs, header } = await this.#services.client.kv.range(request, { signal });
+      const { kvs, header } = await getDecryptingClient(this.#services).kv.range(request, { signal });
       if (signal.aborted) {
         return;
       }
@@ -99,11 +100,14 @@ class FollowedKey {
 
   #follow(startRevision: number): void {
     const { signal } = this.#end;
-    this.#services.client.watch({ key: toBytes(this.#key), startRevision, signal }, (message) => {
-      if (!signal.aborted) {
-        this.#take(message);
-      }
-    });
+    getDecryptingClient(this.#services).watch(
+      { key: toBytes(this.#key), startRevision, signal },
+      (message) => {
+        if (!signal.aborted) {
+          this.#take(message);
+        }
+      },
+    );
   }
 
   #take(message: WatchMessage): void {

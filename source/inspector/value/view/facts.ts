@@ -1,12 +1,13 @@
 // The facts below a value: revisions, size, lease, position in the history, `kubectl` command and owners.
 
-import { cellWidth, cutEnd } from '../../../base/text/cells.js';
+import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
 import { byteSize, duration, formatCount, formatNumber, hexLease } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { endTexts } from '../../../keyspace/history/describe-end.js';
 import type { StoredValue } from '../../../keyspace/values/content.js';
+import { storedBytesOf } from '../../../kubernetes/codec/decryption-record.js';
 import type { PaneSize, ViewContext } from '../../components/pane-model.js';
 import { chooseFittingText } from '../../components/title-room.js';
 import { factLines } from '../facts.js';
@@ -45,7 +46,7 @@ function changesText({ changes, changedMs }: LiveValue, clock: Clock): string {
 
 function storedText({ modRevision, createRevision, version, value }: StoredValue): string {
   const revisions = `rev ${formatNumber(modRevision)} · created ${formatNumber(createRevision)} · version ${formatNumber(version)}`;
-  return `${revisions} · ${byteSize(value.length)}`;
+  return `${revisions} · ${byteSize(storedBytesOf(value).length)}`;
 }
 
 /** Two rows: revisions and size, then the lease and the changes while the key is shown. */
@@ -126,10 +127,11 @@ function ownersRow(state: ValueState, columns: number): Row {
   return [span(label, 'dim'), span(cutEnd(names, Math.max(8, room)), 'accent'), span(` · ${way}`, 'dim')];
 }
 
-/** The `kubectl` command for the object, and its owners. */
+/** The encryption key of the object, the `kubectl` command for it, and its owners. */
 export function kubeRowsOf(state: ValueState, { columns, rows }: PaneSize): readonly Row[] {
-  const { kubectl, owners } = factLines(state, rows);
+  const { storage, kubectl, owners } = factLines(state, rows);
   return [
+    ...(storage === undefined ? [] : [[span(cutMiddle(safeText(storage), columns), 'dim')]]),
     ...(kubectl === undefined ? [] : [kubectlRow(kubectl, columns)]),
     ...(owners ? [ownersRow(state, columns)] : []),
   ];

@@ -7,6 +7,8 @@ import { rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { PresentContent } from '../../../keyspace/values/content.js';
 import { lineCount, type ValueFormat } from '../../../keyspace/values/document.js';
+import { storedBytesOf } from '../../../kubernetes/codec/decryption-record.js';
+import { explainFailedDecryption } from '../../../kubernetes/codec/describe-storage.js';
 import { keyName } from '../../components/key-name.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { createTypingHandler } from '../../components/text-field.js';
@@ -139,7 +141,9 @@ function sentenceLines(text: string, tone: Tone, columns: number): readonly Pane
 
 function maskedText({ stored, nature }: PresentContent): string {
   const kind = nature.kube?.kind === 'object' ? `${nature.kube.objectKind} ` : '';
-  return `This may be a secret: ${safeText(kind)}${byteSize(stored.value.length)}, masked. Press m to show it on this screen.`;
+  const failure = explainFailedDecryption(stored.value);
+  const encryption = failure === undefined ? '' : ` It is ${safeText(failure)}.`;
+  return `This may be a secret: ${safeText(kind)}${byteSize(storedBytesOf(stored.value).length)}, masked. Press m to show it on this screen.${encryption}`;
 }
 
 function presentLines(state: ValueState, content: PresentContent, viewport: Viewport): readonly PaneLine[] {

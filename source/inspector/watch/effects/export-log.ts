@@ -5,16 +5,21 @@ import { jsonText } from '../../../base/text/json-output.js';
 import { clockTime, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { changeJson, markJson } from '../../../keyspace/watch/change-json.js';
-import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
+import type { LogEntry, LoggedChange } from '../../../keyspace/watch/log-entry.js';
 import { holdsSecrets } from '../../../keyspace/watch/secrets.js';
+import { findStoredForm } from '../../../kubernetes/codec/decryption-record.js';
 import { resolveUserPath, writePrivateFile } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
 import type { WatchEffect, WatchEvent } from '../state.js';
 
 type ExportEffect = Extract<WatchEffect, { type: 'export-log' }>;
 
+/** The words about a change quote its values, and the plaintext of an encrypted one must not reach a file. */
+const isDecrypted = ({ before, after }: LoggedChange): boolean =>
+  [before, after].some((value) => value !== undefined && findStoredForm(value) !== undefined);
+
 const formatEntry = (entry: LogEntry): string =>
-  `${jsonText(entry.kind === 'change' ? changeJson(entry, { showsSecrets: false, isDecoded: true }) : markJson(entry), 0)}\n`;
+  `${jsonText(entry.kind === 'change' ? changeJson(entry, { showsSecrets: false, isDecoded: !isDecrypted(entry) }) : markJson(entry), 0)}\n`;
 
 /** Says what was written to the file, and what was left out. */
 function describeExport(file: string, entries: readonly LogEntry[], hidden: number): string {

@@ -11,6 +11,7 @@ import { ChangeRates } from '../../../keyspace/watch/rates.js';
 import { WatchLog } from '../../../keyspace/watch/watch-log.js';
 import { WriterBudget } from '../../../keyspace/watch/writer-budget.js';
 import { changeFeed } from '../../effects/change-feed.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';
@@ -52,7 +53,7 @@ class LoggedWatch {
       this.#cancelWatch = changeFeed(this.#services).listen(listener);
       return;
     }
-    const subscription = this.#services.client.watch(
+    const subscription = getDecryptingClient(this.#services).watch(
       {
         key: rangeStart(prefix),
         rangeEnd: rangeEnd(prefixEnd(prefix)),

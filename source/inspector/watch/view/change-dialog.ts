@@ -10,6 +10,8 @@ import { findChangedObject, findIdentifyingValue } from '../../../keyspace/watch
 import { findWriterOfChange } from '../../../keyspace/watch/incremental-filter.js';
 import { type KeyFacts, type LoggedChange, wholeBytesMax } from '../../../keyspace/watch/log-entry.js';
 import { holdsSecrets } from '../../../keyspace/watch/secrets.js';
+import { storedBytesOf } from '../../../kubernetes/codec/decryption-record.js';
+import { describeStorage, explainFailedDecryption } from '../../../kubernetes/codec/describe-storage.js';
 import { noiseRules } from '../../../kubernetes/codec/noise-rules.js';
 import { keyName } from '../../components/key-name.js';
 import type { PaneSize } from '../../components/pane-model.js';
@@ -64,9 +66,14 @@ function writerText(change: LoggedChange): string {
 
 function previousText({ was, before, type }: LoggedChange): string {
   if (was !== undefined) {
-    return factsText(was, before?.length);
+    return factsText(was, before && storedBytesOf(before).length);
   }
   return type === 'created' ? 'nothing: the key is new' : 'unknown: the server did not send it';
+}
+
+function storageText({ type, before, after }: LoggedChange): string {
+  const value = type === 'deleted' ? before : after;
+  return safeText((value && (describeStorage(value) ?? explainFailedDecryption(value))) ?? '');
 }
 
 function noiseText({ noise }: LoggedChange): string {
@@ -86,6 +93,7 @@ function headRows(change: LoggedChange, columns: number): readonly Row[] {
     ['by', writerText(change)],
     ['before', previousText(change)],
     ['now', type === 'deleted' ? 'gone' : factsText(now, size)],
+    ['value', storageText(change)],
     ['noise', noiseText(change)],
   ];
   return facts

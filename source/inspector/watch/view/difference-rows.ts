@@ -1,4 +1,4 @@
-import { cellWidth } from '../../../base/text/cells.js';
+import { cellWidth, wrap } from '../../../base/text/cells.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Row, Tone } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
@@ -7,6 +7,7 @@ import { hunksOf, linesOf } from '../../../keyspace/history/hunks.js';
 import { cutToDifference, fitChangedLines } from '../../../keyspace/history/summarise-text.js';
 import { diffLines, diffValues } from '../../../keyspace/history/value-diff.js';
 import { describeValue, type KubeObject } from '../../../kubernetes/codec/describe.js';
+import { describeReencryption } from '../../../kubernetes/codec/describe-storage.js';
 import { type Change, diffObjects, pathText } from '../../../kubernetes/codec/diff.js';
 import { removeManagedFields } from '../../../kubernetes/codec/managed-fields.js';
 import { isSecret, maskSecrets } from '../../../kubernetes/codec/mask.js';
@@ -191,6 +192,13 @@ function plainRows({ before, after }: ComparedValues, columns: number): readonly
   ]);
 }
 
+function rewrittenRows(before: Uint8Array, after: Uint8Array, columns: number): readonly Row[] {
+  const reencryption = describeReencryption(before, after);
+  return reencryption === undefined
+    ? [[span('Written again, unchanged.', 'dim')]]
+    : wrap(safeText(`~ ${reencryption}`), columns).map((line) => [span(line, 'changed')]);
+}
+
 const maskedRow: Row = [span('The value is masked.', 'dim')];
 
 /** The two values to compare; undefined if the key did not exist. */
@@ -222,7 +230,7 @@ export function differenceRows(
   }
   const isRewritten = before !== undefined && after !== undefined && Buffer.compare(before, after) === 0;
   if (isRewritten && (old !== undefined || !isMasked)) {
-    return [[span('Written again, unchanged.', 'dim')]];
+    return rewrittenRows(before, after, columns);
   }
   const isObject = (old !== undefined || before === undefined) && (now !== undefined || after === undefined);
   if (isObject && old !== undefined && now !== undefined) {
