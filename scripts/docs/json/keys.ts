@@ -126,7 +126,8 @@ export const keyShapes: readonly Shape[] = [
       ['damaged[].soundRevision', 'number', 'last revision with a valid value', 'the history has one'],
       ['count', 'number', 'all damaged values, also those beyond `--limit`'],
       ['searched', 'number', 'values that were read'],
-      ['complete', 'boolean', 'whether the search reached the end'],
+      ['complete', 'boolean', 'whether every value was checked'],
+      ['unreadable', 'number', 'values that could not be decrypted', 'there are some'],
     ],
   },
   {

@@ -19,10 +19,12 @@ import {
   type SearchReport,
 } from '../../keyspace/search/key-search.js';
 import { DamageFinder } from '../../kubernetes/codec/damage.js';
+import { findFailure } from '../../kubernetes/codec/decryption-record.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import type { Command, Invocation } from '../shared/command.js';
-import { type ConnectionTarget, withClient } from '../shared/connection.js';
+import type { ConnectionTarget } from '../shared/connection.js';
+import { withDecryptingClient } from '../shared/decrypting-connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -61,14 +63,17 @@ export const damagedCommand: Command = {
   exitCodes: [
     { code: 0, meaning: 'no value is damaged' },
     { code: damagedExitCode, meaning: 'a value is damaged, or the search could not start' },
-    { code: unfinishedExitCode, meaning: 'not all keys were searched' },
+    {
+      code: unfinishedExitCode,
+      meaning: 'not all keys were searched, or values could not be decrypted and no other is damaged',
+    },
   ],
   examples: [
     { line: 'etcdscope damaged /registry/secrets/', does: 'find out why "kubectl get secrets -A" fails' },
     { line: 'etcdscope damaged --yes -w json', does: 'check every value, for a script' },
   ],
   run: (invocation) =>
-    withClient(invocation, (client, target) => findDamaged(client, target, invocation)).catch(
+    withDecryptingClient(invocation, (client, target) => findDamaged(client, target, invocation)).catch(
       (error: unknown) => reportSearchFailure(error, invocation.io),
     ),
 };
@@ -119,8 +124,15 @@ async function findDamaged(
   };
   const failure = await searchToEnd(search, printMatches, io.signal);
   line.end();
-  const { matchCount, searched, isDone } = search.report;
-  await list.end({ tail: { count: matchCount, searched, complete: isDone } });
+  const { matchCount, searched, isDone, unreadable } = search.report;
+  await list.end({
+    tail: {
+      count: matchCount,
+      searched,
+      complete: isDone && unreadable === undefined,
+      unreadable: unreadable?.count,
+    },
+  });
   if (io.signal.aborted) {
     throw failure;
   }
@@ -128,11 +140,20 @@ async function findDamaged(
   if (failure !== undefined) {
     return unfinishedExitCode;
   }
-  return matchCount > 0 ? damagedExitCode : 0;
+  if (matchCount > 0) {
+    return damagedExitCode;
+  }
+  return unreadable === undefined ? 0 : unfinishedExitCode;
 }
 
 /** Most earlier revisions of a key that are read to find a sound value. */
 const revisionsMax = 20;
+
+/** True if the API server's keys are known, and none of them decrypts the value. Restoring it would repair nothing. */
+function lacksKey(value: Uint8Array): boolean {
+  const reason = findFailure(value)?.reason;
+  return reason === 'no-such-key' || reason === 'wrong-key';
+}
 
 /** Finds the last revision with a sound value. undefined when there is none, or it is compacted. */
 async function findSoundRevision(
@@ -149,7 +170,7 @@ async function findSoundRevision(
       if (kv === undefined) {
         return undefined;
       }
-      if (finder.find(path, kv.value) === undefined) {
+      if (finder.find(path, kv.value) === undefined && !lacksKey(kv.value)) {
         return kv.modRevision;
       }
       revision = kv.modRevision - 1;
@@ -181,13 +202,14 @@ function matchText(
 }
 
 function summaryText(report: SearchReport, shown: number, failure: unknown): string {
-  const { matchCount, isDone } = report;
+  const { matchCount, isDone, unreadable } = report;
   const hidden = matchCount > shown ? `, ${formatNumber(shown)} shown` : '';
   const found =
     matchCount === 0 ? 'no damaged value' : `${formatCount(matchCount, 'damaged value')}${hidden}`;
   const reason = failure === undefined ? '' : `: ${safeText(explainError(failure))}`;
   return [
     `${found}: ${describeSearched(report)} ${describeRevision(report)} (${describeCost(report)})`,
+    ...(unreadable === undefined ? [] : [`Not checked, because ${safeText(unreadable.text)}`]),
     ...(isDone ? [] : [`${describeNotSearched(report)}${reason}`]),
     '',
   ].join('\n');

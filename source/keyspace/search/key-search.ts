@@ -4,7 +4,12 @@ import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { DamageFinder } from '../../kubernetes/codec/damage.js';
-import { isKubernetesProtobuf, readEncryption, readEnvelope } from '../../kubernetes/codec/envelope.js';
+import {
+  isEncrypted,
+  isKubernetesProtobuf,
+  readEncryption,
+  readEnvelope,
+} from '../../kubernetes/codec/envelope.js';
 import { explainEncryption } from '../../kubernetes/codec/explain-unreadable.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { type ListingPorts, UnreadableRangeError } from '../tree/listing.js';
@@ -57,7 +62,7 @@ export interface SearchReport {
   /** Number of keys below the prefix, at the first revision. */
   readonly of: number;
   readonly matchCount: number;
-  /** Values that may hide the wanted text: their number, and a clause with the reasons. */
+  /** Values that may hide the wanted text or a damage: their number, and a clause with the reasons. */
   readonly unreadable?: { readonly count: number; readonly text: string } | undefined;
   readonly cost: ScanCost;
   /** undefined before the first response, and after a compaction before the next one. */
@@ -236,6 +241,9 @@ export class KeySearch {
       return { path: key, score };
     }
     const damage = this.#damage.find(key, value ?? new Uint8Array());
+    if (damage === undefined && value !== undefined && isEncrypted(value)) {
+      this.#countIfUnreadable(key, value);
+    }
     return damage === undefined ? undefined : { path: key, score, damage, modRevision };
   }
 
