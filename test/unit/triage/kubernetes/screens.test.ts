@@ -62,7 +62,7 @@ for (const size of [
     });
     await withTriage(troubled, size, async (screen) => {
       assertGolden(screen, `triage-kubernetes-${name}`);
-      await screen.press('end', 'up', 'return');
+      await screen.press('end', 'up', 'up', 'return');
       assertGolden(screen, `triage-kubernetes-end-${name}`);
     });
   });
@@ -70,7 +70,7 @@ for (const size of [
 
 test('a finding that fits into the pane is shown to the end of its last command', async () => {
   await withTriage(troubled, { columns: 80, rows: 24 }, async (screen) => {
-    await screen.press('end', 'up', 'up', 'up', 'return');
+    await screen.press('end', 'up', 'up', 'up', 'up', 'return');
     assert.match(screen.frame, /❯✖ webhook .*kubectl patch .*Ignore/su);
   });
 });
