@@ -4,6 +4,7 @@ import { safeText } from '../base/text/safe-text.js';
 import { dropPeriod } from '../base/text/sentence.js';
 import { type FlagSpec, type FlagValues, UsageError } from './shared/command.js';
 import { findNearestWord } from './shared/nearest-word.js';
+import { spellOutBooleans, spellOutFlags } from './spell-out-flags.js';
 
 export interface ParsedArguments {
   readonly operands: readonly string[];
@@ -17,7 +18,7 @@ export interface ParsedArguments {
  * @throws UsageError on a flag that is unknown, given twice, or has no value or a wrong one.
  */
 export function parseArguments(argv: readonly string[], specs: readonly FlagSpec[]): ParsedArguments {
-  const parsed = parseLoosely(argv, specs);
+  const parsed = parseLoosely(spellOutBooleans(spellOutFlags(argv, specs), specs), specs);
   const known = new Map(specs.map((spec) => [camelCase(spec.name), spec]));
   const flags = new Map<string, string | boolean>();
   const repeated = new Map<string, readonly string[]>();
@@ -35,8 +36,10 @@ export function parseArguments(argv: readonly string[], specs: readonly FlagSpec
         repeated.set(spec.name, values);
         flags.set(spec.name, first);
       }
-    } else if (value !== undefined) {
-      flags.set(spec.name, negated === undefined ? checkValue(spec, value) : true);
+    } else if (negated !== undefined) {
+      flags.set(spec.name, true);
+    } else if (value !== undefined && (value !== false || spec.environment !== undefined)) {
+      flags.set(spec.name, checkValue(spec, value));
     }
   }
   return { operands: parsed.input, flags, repeated };
@@ -52,7 +55,8 @@ export function findCommandName(argv: readonly string[], specs: readonly FlagSpe
     return first;
   }
   const byName = new Map(specs.map((spec) => [spec.name, spec]));
-  return parseLoosely(argv, [...byName.values()]).input[0];
+  const distinct = [...byName.values()];
+  return parseLoosely(spellOutFlags(argv, distinct), distinct).input[0];
 }
 
 /** Returns true when every argument that begins with a dash is a flag of `specs`. */
@@ -65,25 +69,6 @@ export function areAllKnown(argv: readonly string[], specs: readonly FlagSpec[])
     ]),
   );
   return argv.every((argument) => !argument.startsWith('-') || known.has(argument.replace(/=.*/su, '')));
-}
-
-/** Writes `--file -` as `--file=-`, because meow takes a dash alone for an operand. */
-function joinDashValues(argv: readonly string[], specs: readonly FlagSpec[]): readonly string[] {
-  const takesValue = new Set(
-    specs
-      .filter(({ type }) => type === 'string')
-      .flatMap(({ name, short }) => [`--${name}`, ...(short === undefined ? [] : [`-${short}`])]),
-  );
-  const joined: string[] = [];
-  for (const argument of argv) {
-    const flag = joined.at(-1);
-    if (argument === '-' && flag !== undefined && takesValue.has(flag)) {
-      joined[joined.length - 1] = `${flag}=-`;
-    } else {
-      joined.push(argument);
-    }
-  }
-  return joined;
 }
 
 function parseLoosely(argv: readonly string[], specs: readonly FlagSpec[]) {
@@ -100,7 +85,7 @@ function parseLoosely(argv: readonly string[], specs: readonly FlagSpec[]) {
     return meow('', {
       importMeta: import.meta,
       pkg: { name: 'etcdscope' },
-      argv: joinDashValues(argv, specs),
+      argv,
       flags,
       autoHelp: false,
       autoVersion: false,

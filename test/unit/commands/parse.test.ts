@@ -35,6 +35,36 @@ test('a flag may begin with no-', () => {
   assert.deepEqual([...parseArguments(['pods'], withNo).flags], []);
 });
 
+test('a short flag may have its value attached, and follow other short flags, as in etcdctl and kubectl', () => {
+  const withAll: readonly FlagSpec[] = [
+    ...specs,
+    { name: 'all', short: 'A', type: 'boolean', description: '' },
+  ];
+  for (const argv of [['-A', '-wjson'], ['-Awjson'], ['-Aw', 'json'], ['-A=true', '-w=json']]) {
+    const { flags, operands } = parseArguments([...argv, '--', '-wtable'], withAll);
+    assert.deepEqual(Object.fromEntries(flags), { all: true, 'write-out': 'json' }, argv.join(' '));
+    assert.deepEqual(operands, ['-wtable']);
+  }
+  assert.equal(findCommandName(['-wjson', 'get'], specs), 'get');
+});
+
+test('a flag that is turned off counts as not given, and a value that is no boolean is refused', () => {
+  for (const value of ['false', '0', 'F']) {
+    assert.deepEqual([...parseArguments([`--keys-only=${value}`], specs).flags], []);
+  }
+  for (const value of ['true', '1', 'True']) {
+    assert.deepEqual([...parseArguments([`--keys-only=${value}`], specs).flags], [['keys-only', true]]);
+  }
+  refused(['--keys-only=client'], /--keys-only cannot be "client"/);
+  const overriding: FlagSpec = {
+    name: 'insecure',
+    type: 'boolean',
+    description: '',
+    environment: 'INSECURE',
+  };
+  assert.deepEqual([...parseArguments(['--insecure=false'], [overriding]).flags], [['insecure', false]]);
+});
+
 test('every word after -- is an operand', () => {
   assert.deepEqual(parseArguments(['--', '--endpoints'], specs).operands, ['--endpoints']);
 });
