@@ -64,7 +64,7 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
     return printInformation(`etcdscope ${programVersion}\n`, io);
   }
   if (flags.has('help')) {
-    return printInformation(await helpText(command, io), io);
+    return printInformation(await helpText(command, operands[0], io), io);
   }
   checkOperands(command, operands);
   const running = command.run({ operands, flags, repeated, rest, io });
@@ -95,11 +95,15 @@ async function awaitExitCode(running: Promise<number>, io: CommandIo, isListing:
   throw stop;
 }
 
-async function helpText(command: Command, { stdout: { columns } }: CommandIo): Promise<string> {
-  const { commandHelp, programHelp } = await import('./commands/program/help.js');
+async function helpText(
+  command: Command,
+  action: string | undefined,
+  { stdout: { columns } }: CommandIo,
+): Promise<string> {
+  const { commandHelp, narrowToAction, programHelp } = await import('./commands/program/help.js');
   return command.name === ''
     ? programHelp(await loadCommands(), command, connectionFlags, columns)
-    : commandHelp(command, connectionFlags, columns);
+    : commandHelp(narrowToAction(command, action), connectionFlags, columns);
 }
 
 interface Choice {
@@ -115,8 +119,11 @@ async function chooseCommand(argv: readonly string[]): Promise<Choice> {
     return { name, rest: argv };
   }
   if (name === 'help') {
-    const asked = argv.filter((word) => word !== 'help')[0] ?? '';
-    return { name: findCommand(asked)?.name, rest: ['--help'] };
+    const [asked = '', action] = argv.filter((word) => word !== 'help');
+    return {
+      name: findCommand(asked)?.name,
+      rest: ['--help', ...(action?.startsWith('-') === false ? [action] : [])],
+    };
   }
   const at = argv.indexOf(name);
   return { name, rest: [...argv.slice(0, at), ...argv.slice(at + 1)] };

@@ -19,10 +19,16 @@ import type { Invocation } from '../shared/command.js';
 import { kubectlStyle, tableText } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 import { describeMissing, findRanges, rootOf } from './get.js';
-import { parseNamespace } from './get-request.js';
+import { parseLabels, parseNamespace } from './get-request.js';
 import { withDecryptedObjects } from './open-objects.js';
 import { fullName } from './printers.js';
-import { type ReadObject, readObject, readPages, unreadableExitCode } from './read-objects.js';
+import {
+  describeUnchecked,
+  type ReadObject,
+  type ReadPage,
+  readPages,
+  unreadableExitCode,
+} from './read-objects.js';
 import { parseTargets } from './targets.js';
 
 /** `kube describe`: a summary of each object, with its events. */
@@ -30,6 +36,8 @@ export async function runDescribe(invocation: Invocation, operands: readonly str
   const { flags, io } = invocation;
   const targets = parseTargets(operands);
   const namespace = parseNamespace(flags);
+  const selectors = [parseLabels(flags) ?? []].flat();
+  const unchecked = new UnreadableTally();
   return withDecryptedObjects(
     invocation,
     async ({ source }) => {
@@ -37,7 +45,12 @@ export async function runDescribe(invocation: Invocation, operands: readonly str
       let printed = 0;
       let isComplete = true;
       for (const range of await findRanges(targets, namespace, source, invocation)) {
-        const found = await describeAll(range, source, invocation, printed === 0 ? '' : '\n\n');
+        const found = await describeAll(
+          readPages(source, range, undefined, selectors, unchecked, io.signal),
+          source,
+          invocation,
+          printed === 0 ? '' : '\n\n',
+        );
         printed += found.count;
         isComplete &&= found.isComplete;
         if (found.count === 0 && range.name !== undefined) {
@@ -46,6 +59,10 @@ export async function runDescribe(invocation: Invocation, operands: readonly str
       }
       if (missing.length > 0) {
         throw new ExpectedError(missing.map(describeMissing).join('; '));
+      }
+      if (unchecked.count > 0) {
+        await write(io.stderr, `${describeUnchecked(unchecked)}\n`);
+        return unreadableExitCode;
       }
       await write(io.stderr, printed === 0 ? 'No resources found\n' : '');
       return isComplete ? 0 : unreadableExitCode;
@@ -61,17 +78,17 @@ interface Description {
 }
 
 async function describeAll(
-  range: ObjectRange,
+  pages: AsyncIterable<ReadPage>,
   source: ObjectSource,
   invocation: Invocation,
   before: string,
 ): Promise<{ readonly count: number; readonly isComplete: boolean }> {
-  const { signal, stdout } = invocation.io;
+  const { stdout } = invocation.io;
   let count = 0;
   let isComplete = true;
-  for await (const { objects } of source.readPages(range, { signal })) {
-    for (const stored of objects) {
-      const description = await describe(readObject(range.kind, stored, undefined), source, invocation);
+  for await (const { objects } of pages) {
+    for (const read of objects) {
+      const description = await describe(read, source, invocation);
       await write(stdout, (count === 0 ? before : '\n\n') + description.text);
       count += 1;
       isComplete &&= description.isComplete;

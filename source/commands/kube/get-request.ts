@@ -40,14 +40,16 @@ interface SortKey {
 }
 
 /** @throws UsageError */
-export function parseGetRequest({ flags, io }: Invocation, operands: readonly string[]): GetRequest {
-  const labels = parseTextFlag(flags, 'selector');
+export function parseGetRequest(
+  { flags, repeated, io }: Invocation,
+  operands: readonly string[],
+): GetRequest {
   const namespace = parseNamespace(flags);
   const sortBy = parseTextFlag(flags, 'sort-by');
   return {
     targets: parseTargets(operands),
     namespace,
-    labels: labels === undefined ? undefined : checkSelector(() => parseLabelSelector(labels)),
+    labels: parseLabels(flags),
     fields: parseTextFlag(flags, 'field-selector'),
     sortBy: sortBy === undefined ? undefined : parseSortKey(sortBy),
     isOnlyUnhealthy: flags.has('unhealthy'),
@@ -55,6 +57,9 @@ export function parseGetRequest({ flags, io }: Invocation, operands: readonly st
       output: parseOutputForm(parseTextFlag(flags, 'output')),
       withNamespace: namespace === undefined,
       withLabels: flags.has('show-labels'),
+      labelColumns: repeated?.get('label-columns')?.flatMap((names) => names.split(',')) ?? [],
+      withKind: flags.has('show-kind'),
+      isTerminal: io.stdout.isTTY === true,
       withTitles: !flags.has('no-headers'),
       showsSecrets: flags.has('show-secrets'),
       showsManagedFields: showsManagedFields(flags),
@@ -64,16 +69,14 @@ export function parseGetRequest({ flags, io }: Invocation, operands: readonly st
   };
 }
 
+/** Returns undefined for all namespaces. As in kubectl, `-A` wins over `-n`. */
+export const parseNamespace = (flags: FlagValues): string | undefined =>
+  flags.has('all-namespaces') ? undefined : (parseTextFlag(flags, 'namespace') ?? 'default');
+
 /** @throws UsageError */
-export function parseNamespace(flags: FlagValues): string | undefined {
-  const namespace = parseTextFlag(flags, 'namespace');
-  if (flags.has('all-namespaces')) {
-    if (namespace !== undefined) {
-      throw new UsageError('use only one of -n and -A');
-    }
-    return undefined;
-  }
-  return namespace ?? 'default';
+export function parseLabels(flags: FlagValues): Selector | undefined {
+  const labels = parseTextFlag(flags, 'selector');
+  return labels === undefined ? undefined : checkSelector(() => parseLabelSelector(labels));
 }
 
 function checkSelector(parse: () => Selector): Selector {
@@ -114,7 +117,7 @@ export function planReading(request: GetRequest, kind: ObjectKind, printer: Obje
   ];
   const selections = [
     ...selectors.map(({ selection }) => selection),
-    ...(print.withLabels ? [selectFields(['metadata.labels'])] : []),
+    ...(print.withLabels || print.labelColumns.length > 0 ? [selectFields(['metadata.labels'])] : []),
     ...(sortBy === undefined ? [] : [sortBy.selection]),
   ];
   return { selection: selections.reduce(mergeSelections, printer.selectionOf(kind)), selectors };

@@ -95,7 +95,7 @@ class Listing {
   }
 
   async print(ranges: readonly ObjectRange[]): Promise<number> {
-    const { io } = this.#invocation;
+    const { flags, io } = this.#invocation;
     const { print, sortBy } = this.#request;
     const isOne = ranges.length === 1 && ranges[0]?.name !== undefined;
     const arrangement = isOne ? 'one' : 'list';
@@ -110,9 +110,11 @@ class Listing {
     if (sortBy !== undefined) {
       await this.#print(sortObjects(this.#unsorted, sortBy.find), printer);
     }
-    await write(io.stdout, missing.length > 0 && this.#printed === 0 ? '' : this.#endOf(printer));
-    await this.#report(ranges, missing);
-    if (missing.length > 0) {
+    const ignoresMissing = flags.has('ignore-not-found');
+    const reportsEmpty = missing.length === 0 && !ignoresMissing;
+    await write(io.stdout, this.#printed === 0 && !reportsEmpty ? '' : this.#endOf(printer));
+    await this.#report(ranges, reportsEmpty);
+    if (missing.length > 0 && !ignoresMissing) {
       throw new ExpectedError(missing.map(({ range }) => describeMissing(range)).join('; '));
     }
     // A row says `<unreadable>`. A document only lacks its fields, and a script would take it for the object.
@@ -178,10 +180,10 @@ class Listing {
   }
 
   /** Prints remarks for the operator, apart from the output. */
-  async #report(ranges: readonly ObjectRange[], missing: readonly Reading[]): Promise<void> {
+  async #report(ranges: readonly ObjectRange[], reportsEmpty: boolean): Promise<void> {
     const { output, showsSecrets } = this.#request.print;
     const isPartial = this.#unchecked.count > 0;
-    const isEmpty = this.#printed === 0 && missing.length === 0 && !isPartial;
+    const isEmpty = this.#printed === 0 && reportsEmpty && !isPartial;
     const lines = [
       ...(isPartial ? [describeUnchecked(this.#unchecked)] : []),
       ...[...this.#problems].map(([what, count]) => `${safeText(what)} (${formatCount(count, 'object')})`),

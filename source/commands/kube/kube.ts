@@ -17,6 +17,7 @@ const getFlags: readonly FlagSpec[] = [
   },
   {
     name: 'selector',
+    actions: ['get', 'describe'],
     short: 'l',
     type: 'string',
     placeholder: 'LABELS',
@@ -41,7 +42,7 @@ const getFlags: readonly FlagSpec[] = [
     type: 'string',
     placeholder: 'FORM',
     description:
-      'output format: wide, yaml, json, name or custom-columns=TITLE:PATH,…; for triage json or table',
+      'output format: wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=TITLE:PATH,…; for triage json or table',
     actions: ['get', 'triage'],
   },
   {
@@ -58,6 +59,20 @@ const getFlags: readonly FlagSpec[] = [
     description: 'sort by a field, such as .metadata.creationTimestamp',
   },
   { name: 'show-labels', type: 'boolean', description: 'add a column with all labels' },
+  {
+    name: 'label-columns',
+    short: 'L',
+    type: 'string',
+    placeholder: 'LABEL[,LABEL]',
+    isRepeatable: true,
+    description: 'add a column for each of these labels',
+  },
+  { name: 'show-kind', type: 'boolean', description: 'put the kind before each name' },
+  {
+    name: 'ignore-not-found',
+    type: 'boolean',
+    description: 'print nothing and succeed if an object does not exist',
+  },
   { name: 'no-headers', type: 'boolean', description: 'omit the column headers' },
   managedFieldsFlag,
   {
@@ -88,6 +103,12 @@ export const kubeCommand: Command = {
   name: 'kube',
   summary: 'show Kubernetes objects as kubectl does, without an API server',
   operands: 'get KIND [NAME...] | describe KIND [NAME...] | triage | serve',
+  actionSummaries: {
+    get: 'list objects, or print them as YAML or JSON, as kubectl get does',
+    describe: 'show objects in words, with their conditions and events',
+    triage: "diagnose the control plane from etcd and this host's files",
+    serve: 'serve the objects as a read-only Kubernetes API, for kubectl, k9s and helm',
+  },
   minOperands: 1,
   maxOperands: Number.POSITIVE_INFINITY,
   connects: true,
@@ -128,6 +149,10 @@ export const kubeCommand: Command = {
     { line: 'etcdscope kube get pods -A -o wide', does: 'all pods, with their nodes' },
     { line: 'etcdscope kube get pods -A --unhealthy', does: 'the pods with problems' },
     { line: 'etcdscope kube get deploy,svc -n shop -l app=web', does: 'deployments and services of one app' },
+    {
+      line: "etcdscope kube get svc web -n shop -o jsonpath='{.spec.clusterIP}'",
+      does: 'one field, for a script',
+    },
     {
       line: 'etcdscope kube describe pod web-1 -n shop',
       does: 'describe a pod: its containers, conditions and events',

@@ -1,16 +1,18 @@
 import { type JsonPath, JsonPathError, parseJsonPath } from '../../kubernetes/objects/json-path.js';
+import { type JsonPathTemplate, parseJsonPathTemplate } from '../../kubernetes/objects/json-path-template.js';
 import { UsageError } from '../shared/command.js';
 
 /** The output format that `-o` chooses. */
 export type OutputForm =
   | { readonly kind: 'table'; readonly isWide: boolean }
   | { readonly kind: 'yaml' | 'json' | 'name' }
+  | { readonly kind: 'template'; readonly fill: JsonPathTemplate }
   | {
       readonly kind: 'columns';
       readonly columns: readonly { readonly title: string; readonly find: JsonPath }[];
     };
 
-const forms = 'wide, yaml, json, name or custom-columns=TITLE:PATH,…';
+const forms = 'wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=TITLE:PATH,…';
 
 /** @throws UsageError */
 export function parseOutputForm(text: string | undefined): OutputForm {
@@ -24,6 +26,10 @@ export function parseOutputForm(text: string | undefined): OutputForm {
     case 'name':
       return { kind: text };
     default: {
+      const template = /^jsonpath=(.+)$/su.exec(text)?.[1];
+      if (template !== undefined) {
+        return { kind: 'template', fill: checkPath(() => parseJsonPathTemplate(template)) };
+      }
       const columns = /^custom-columns=(.+)$/su.exec(text)?.[1];
       if (columns === undefined) {
         throw new UsageError(`-o ${JSON.stringify(text)} is not known; use ${forms}`);
@@ -44,9 +50,11 @@ function parseColumn(text: string): { readonly title: string; readonly find: Jso
 }
 
 /** @throws UsageError */
-export function parsePath(text: string): JsonPath {
+export const parsePath = (text: string): JsonPath => checkPath(() => parseJsonPath(text));
+
+function checkPath<Parsed>(parse: () => Parsed): Parsed {
   try {
-    return parseJsonPath(text);
+    return parse();
   } catch (error) {
     throw error instanceof JsonPathError ? new UsageError(error.message) : error;
   }

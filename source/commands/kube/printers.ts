@@ -5,7 +5,8 @@ import { removeManagedFields } from '../../kubernetes/codec/managed-fields.js';
 import { maskSecrets } from '../../kubernetes/codec/mask.js';
 import { kubectlJson } from '../../kubernetes/codec/print-json.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
-import { isList, isMap, type KubeMap, type KubeTree, valueAt } from '../../kubernetes/codec/tree.js';
+import { isList, isMap, type KubeMap, type KubeTree, textAt, valueAt } from '../../kubernetes/codec/tree.js';
+import type { JsonPathTemplate } from '../../kubernetes/objects/json-path-template.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
 import { toServedObject } from '../../kubernetes/objects/served-form.js';
 import { isOfNetworkPlugin } from '../../kubernetes/objects/tables/network-plugins.js';
@@ -20,7 +21,12 @@ export interface PrintOptions {
   /** All namespaces are listed, so that each row names its own. */
   readonly withNamespace: boolean;
   readonly withLabels: boolean;
+  /** Names of labels that get a column each. */
+  readonly labelColumns: readonly string[];
+  /** Rows name their kind, also if there is only one. */
+  readonly withKind: boolean;
   readonly withTitles: boolean;
+  readonly isTerminal: boolean;
   readonly showsSecrets: boolean;
   readonly showsManagedFields: boolean;
   /** The number of rows that are buffered and aligned together. */
@@ -49,7 +55,9 @@ export function createPrinter(
   const { output } = options;
   switch (output.kind) {
     case 'table':
-      return new TablePrinter(options, output.isWide, withKind);
+      return new TablePrinter(options, output.isWide, withKind || options.withKind);
+    case 'template':
+      return createTemplatePrinter(options, output.fill, arrangement);
     case 'columns':
       return new ColumnsPrinter(options, output.columns);
     case 'name':
@@ -124,7 +132,7 @@ class TablePrinter implements ObjectPrinter {
     if (kind === this.#kind) {
       return '';
     }
-    const { withNamespace, withTitles, withLabels, alignedRowsMax } = this.#options;
+    const { withNamespace, withTitles, withLabels, labelColumns, alignedRowsMax } = this.#options;
     const gap = this.#kind === undefined || !withTitles ? '' : '\n';
     const text = this.#rows.flush() + gap;
     this.#kind = kind;
@@ -135,6 +143,7 @@ class TablePrinter implements ObjectPrinter {
     const titles = [
       ...(this.#hasNamespace ? ['NAMESPACE'] : []),
       ...this.#shown.map((index) => safeText(table.columns[index]?.name.toUpperCase() ?? '')),
+      ...labelColumns.map((name) => safeText(name.slice(name.lastIndexOf('/') + 1).toUpperCase())),
       ...(withLabels ? ['LABELS'] : []),
     ];
     this.#rows = new TableWriter(withTitles ? titles : [], alignedRowsMax, kubectlStyle);
@@ -149,6 +158,11 @@ class TablePrinter implements ObjectPrinter {
       const isName = table.columns[index]?.format === 'name';
       const cell = cells === undefined ? (isName ? stored.name : '<unreadable>') : (cells[index] ?? null);
       row.push(formatCell(isName && this.#withKind ? nameWithKind(read, cell) : cell));
+    }
+    for (const name of this.#options.labelColumns) {
+      row.push(
+        object === undefined ? '<unreadable>' : safeText(textAt(object.tree, 'metadata', 'labels', name)),
+      );
     }
     if (this.#options.withLabels) {
       row.push(safeText(formatLabels(valueAt(object?.tree, 'metadata', 'labels'))));
@@ -242,6 +256,37 @@ function formatGoValue(value: KubeTree): string {
     return `map[${members.map(([name, member]) => `${name}:${formatGoValue(member)}`).join(' ')}]`;
   }
   return value === null ? '<nil>' : String(value);
+}
+
+/** A template sees a list as a whole, so the objects wait in memory. A pipe gets the values as they are. */
+function createTemplatePrinter(
+  options: PrintOptions,
+  fill: JsonPathTemplate,
+  arrangement: Arrangement,
+): ObjectPrinter {
+  const showValue = (text: string): string =>
+    options.isTerminal ? text.replace(/[^\n]+/gu, (line) => safeText(line)) : text;
+  const items: KubeTree[] = [];
+  const list = new Map<string, KubeTree>([
+    ['apiVersion', 'v1'],
+    ['items', items],
+    ['kind', 'List'],
+    ['metadata', new Map([['resourceVersion', '']])],
+  ]);
+  return {
+    selectionOf: () => undefined,
+    print(objects) {
+      const trees = objects.map((each) => toShownTree(each, { ...options, showsManagedFields: true }));
+      if (arrangement !== 'list') {
+        return trees.map((tree) => fill(tree, showValue)).join('');
+      }
+      for (const tree of trees) {
+        items.push(tree);
+      }
+      return '';
+    },
+    end: () => (arrangement === 'list' ? fill(list, showValue) : ''),
+  };
 }
 
 /** YAML or JSON. A list is printed item by item, so that no more than a page of it is in memory. */

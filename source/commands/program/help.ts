@@ -15,11 +15,43 @@ export function commandHelp(
   return joinSections([
     wrap(command.summary, columns ?? Number.POSITIVE_INFINITY).join('\n'),
     `Usage\n  ${usage.join(' ')}${aliases.length > 0 ? `\n  also: ${aliases.join(', ')}` : ''}`,
+    actionSection(command, columns),
     flagSection('Flags', [...command.flags, ...informationFlags], columns),
     command.connects ? flagSection('Connection', connectionFlags, columns) : '',
     exitCodeSection(command, columns),
     exampleSection(command.examples),
   ]);
+}
+
+function actionSection({ name, actionSummaries = {} }: Command, columns: number | undefined): string {
+  const rows = Object.entries(actionSummaries);
+  return rows.length === 0
+    ? ''
+    : `Actions; see etcdscope ${name} ACTION --help\n${formatTable(rows, columns)}`;
+}
+
+/** Returns what a command has for one action, such as `kube get`. Returns the command if that is none of its actions. */
+export function narrowToAction(command: Command, action = ''): Command {
+  const summary = new Map(Object.entries(command.actionSummaries ?? {})).get(action);
+  if (summary === undefined) {
+    return command;
+  }
+  const name = `${command.name} ${action}`;
+  const usage = command.operands.split(' | ').find((each) => each.split(' ')[0] === action) ?? action;
+  return {
+    ...command,
+    name,
+    summary,
+    operands: usage.slice(action.length + 1),
+    actionSummaries: {},
+    flags: command.flags.flatMap(({ actions, ...flag }) =>
+      actions?.includes(action) === false ? [] : [flag],
+    ),
+    exitCodes: (command.exitCodes ?? []).flatMap(({ action: own = action, ...code }) =>
+      own === action ? [code] : [],
+    ),
+    examples: command.examples.filter(({ line }) => line.includes(` ${name}`)),
+  };
 }
 
 /** `etcdscope --help`. */

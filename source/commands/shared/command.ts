@@ -24,7 +24,7 @@ export interface FlagSpec {
   readonly environment?: string;
 }
 
-/** Values by flag name, only for flags that were given. */
+/** Values by flag name, only for flags that were given. A flag that is off is absent, unless it overrides a variable. */
 export type FlagValues = ReadonlyMap<string, string | boolean>;
 
 /** The outside of a command: everything it reads, writes or waits for. */
@@ -70,6 +70,8 @@ export interface Command {
   readonly summary: string;
   /** `KEY [RANGE_END]`; empty when it takes none. */
   readonly operands: string;
+  /** One line for each action, such as `get` of `kube`. Each of them then has a help page of its own. */
+  readonly actionSummaries?: Readonly<Record<string, string>>;
   readonly minOperands: number;
   readonly maxOperands: number;
   /** Its own flags; those of the connection are added when it connects. */

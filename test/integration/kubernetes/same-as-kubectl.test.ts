@@ -168,6 +168,37 @@ test('objects from etcd are those that the API server returns', async (t) => {
     }
   });
 
+  await t.test('for the lines that people type every day', async () => {
+    const lines = [
+      'get svc web -nshop -oyaml',
+      'get pods -Aoname -lstate=running',
+      'get pods -n=shop -o=name --all-namespaces=false',
+      'get pods -n nothing -A -o name',
+      'get pods -n shop -L app -L state,acme.io/missing --show-labels',
+      'get nodes -owide -Lnode-role.kubernetes.io/control-plane --show-kind',
+      'get pods nothing running -n shop --ignore-not-found -o name',
+      'get pods nothing -n shop --ignore-not-found -o yaml',
+      'get pods -n nothing --ignore-not-found -o json',
+      "get svc web -n shop -o jsonpath='{.spec.ports[0].port} of {.metadata.name}'",
+      "get pods -n shop -ojsonpath='{.items[*].spec.containers[*].image}'",
+      "get pods running -n shop -o jsonpath='{.metadata.labels}{.spec.nothing}{.metadata.managedFields[*].manager}'",
+      "get pods -n nothing -o jsonpath='{.kind}: {.items}'",
+      String.raw`get nodes -o jsonpath='{range .items[*]}{.metadata.name}{"\t"}{.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}'`,
+      String.raw`get pods -A -o jsonpath='{range .items[*]}{"\n"}{.metadata.name}{":}"}{range .spec.containers[*]}{@.name}{", "}{end}{end}' --sort-by=.metadata.name`,
+    ];
+    for (const line of lines) {
+      const words = (line.match(/(?:'[^']*'|\S)+/gu) ?? []).map((word) => word.replaceAll("'", ''));
+      const texts = await Promise.all([type(line), api.kubectl(words)]);
+      const [ours, theirs] = texts.map((text) =>
+        text.replace(/\b(?:\d+[ydhms])+\b */gu, 'AGE ').replace(/ +$/gmu, ''),
+      );
+      assert.equal(ours, theirs, line);
+    }
+    const names = (text: string) => text.match(/^Name: +\S+/gmu)?.map((line) => line.split(/ +/u)[1]);
+    const line = 'describe pods -n shop -l state=running';
+    assert.deepEqual(names(await type(line)) ?? [], names(await api.kubectl(line.split(' '))));
+  });
+
   await t.test('in the events and conditions of a description', async () => {
     for (const [kind, name] of [
       ['deployment', 'web'],

@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { commandHelp, narrowToAction } from '../../../source/commands/program/help.js';
+import { loadCommands } from '../../../source/commands/registry.js';
+
+test('each action has a page with its usage, an example, and only the flags that it takes', async () => {
+  const commands = (await loadCommands()).filter(({ actionSummaries }) => actionSummaries !== undefined);
+  assert.ok(commands.some(({ name }) => name === 'kube'));
+  for (const command of commands) {
+    for (const usage of command.operands.split(' | ')) {
+      const [action = ''] = usage.split(' ');
+      const page = commandHelp(narrowToAction(command, action), [], undefined);
+      assert.ok(page.includes(`Usage\n  etcdscope ${command.name} ${usage} [FLAGS]\n`), usage);
+      assert.ok(page.includes(`Examples\n  etcdscope ${command.name} ${action}`), usage);
+      for (const { name, actions = [action] } of command.flags) {
+        const isListed = new RegExp(`^  (?:-., |    )--${name} `, 'mu').test(page);
+        assert.equal(isListed, actions.includes(action), `${usage} --${name}`);
+      }
+    }
+  }
+});
