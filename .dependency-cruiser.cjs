@@ -5,7 +5,7 @@ const orders = {
   source: ['base', 'etcd', 'kubernetes', 'keyspace', 'triage', 'local', 'actions', 'inspector', 'commands'],
   'source/etcd': ['distributions', 'metrics', 'snapshots', 'connect', 'client'],
   'source/kubernetes': ['codec', 'objects', 'encryption', 'serve'],
-  'source/keyspace': ['tree', 'search', 'history', 'values', 'watch'],
+  'source/keyspace': ['tree', 'search', 'storage', 'history', 'values', 'watch'],
   'source/triage': ['etcd', 'collect', 'host', 'upgrade', 'kubernetes', 'report'],
   'source/actions': ['plans', 'prepare', 'edit', 'copy', 'undelete', 'rescue'],
   'node-core': ['ports', 'formats', 'raft', 'storage', 'config', 'peers', 'server', 'api', 'offline'],

@@ -45,7 +45,9 @@ applyPresence(presence, union);
 const packed = pack(union);
 const file = fileURLToPath(new URL('../source/kubernetes/codec/facts.ts', import.meta.url));
 writeFileSync(file, factsModule(packed, groups));
-const kindsFile = fileURLToPath(new URL('../source/kubernetes/objects/versions/kind-releases.ts', import.meta.url));
+const kindsFile = fileURLToPath(
+  new URL('../source/kubernetes/objects/versions/kind-releases.ts', import.meta.url),
+);
 writeFileSync(kindsFile, kindReleasesModule(kinds, releases.at(-1) ?? ''));
 const characters = [...packed.values()].reduce((sum, text) => sum + text.length, 0);
 console.log(`${union.size} messages in ${packed.size} packages, ${characters} characters`);

@@ -4,7 +4,7 @@ import { type FakeKubernetes, judgeFake } from '../../test/support/kubernetes/fa
 import { nowMs } from '../../test/support/kubernetes/objects.js';
 import { describeFinding, type Topic } from './findings.js';
 
-const topics: Readonly<Record<Exclude<KubernetesRule, 'reading'>, Topic>> = {
+const topics: Readonly<Record<Exclude<KubernetesRule, 'coverage' | 'reading'>, Topic>> = {
   etcd: {
     title: 'etcd',
     about:
@@ -28,11 +28,26 @@ const topics: Readonly<Record<Exclude<KubernetesRule, 'reading'>, Topic>> = {
   encryption: {
     title: 'Encryption keys',
     about:
-      'Encrypted objects name their key, and the configuration of the API server has to have it. The keys themselves are never shown.',
+      'Triage decrypts the objects of all kinds with the configuration of this host, or the one that you give. The API server loads that file when it starts, so kubectl may work until its next restart. Keys are never shown.',
+  },
+  'stored-versions': {
+    title: 'Versions that are gone',
+    about:
+      'An object stays in the version in which it was last written. Built-in kinds are compared with the types of Kubernetes 1.16 to 1.37, and custom kinds with their definition. The version of Kubernetes comes from this host’s manifest. Without it, kubelets and stored objects give a lower bound, and a doubtful case is a warning.',
   },
   values: {
     title: 'Damaged values',
-    about: 'Only values that are read for the other findings are checked. `etcdscope damaged` checks all.',
+    about: 'Values of all kinds that an API server lists. `etcdscope damaged` also checks all other keys.',
+  },
+  floods: {
+    title: 'Floods',
+    about:
+      'A kind that has two thirds of all objects and at least 2,000, or two thirds of all bytes and at least 16 MB. Pods, nodes and CRDs count from 537 MB on. The writer comes from `managedFields`, or from the source of an event.',
+  },
+  'large-objects': {
+    title: 'Large objects',
+    about:
+      'From 75 % of etcd’s default request limit of 1.5 MiB, and from 90 % of 1 MiB for ConfigMaps and Secrets.',
   },
   controllers: {
     title: 'Scheduler and controller manager',

@@ -23,7 +23,9 @@ export function kindReleasesModule(kinds: KindReleases, newestRelease: string): 
   const newest = Number(newestRelease.split('.')[1]);
   const lines = [...kinds].flatMap(([apiVersion, ofVersion]) => {
     const spans = Map.groupBy(ofVersion, ([, minors]) => `${minors[0]} ${minors.at(-1)}`);
-    return [...spans].map(([span, group]) => `${apiVersion} ${span} ${group.map(([kind]) => kind).join(' ')}`);
+    return [...spans].map(
+      ([span, group]) => `${apiVersion} ${span} ${group.map(([kind]) => kind).join(' ')}`,
+    );
   });
   return `/** Made by scripts/generate-kube.ts from the kinds that Kubernetes' Go packages register; do not edit. */
 

@@ -2,6 +2,8 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
+import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
+import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findLostOutput } from '../../process-io.js';
 import { collectKubernetesEvidence } from '../../triage/kubernetes/collect.js';
 import {
@@ -10,11 +12,13 @@ import {
   worstKubernetesSeverity,
 } from '../../triage/kubernetes/judge.js';
 import { createLivePorts } from '../../triage/kubernetes/live-ports.js';
+import { createStorageProbe } from '../../triage/kubernetes/probe-storage.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { parseMomentFlags } from '../shared/moment-flags.js';
 import { describeFindings } from '../shared/output/findings.js';
 import { createPrinter, type OutputFormat, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
+import { createPacedReads } from '../shared/paced-reads.js';
 import { uncheckedExitCode } from '../shared/triage-exit-codes.js';
 import { reportEtcdOutage } from './etcd-outage.js';
 import { type OpenObjects, withObjects } from './open-objects.js';
@@ -80,10 +84,15 @@ async function showFindings(
   nowMs: () => number,
 ): Promise<number> {
   const { flags, io } = invocation;
-  const { source, target } = objects;
+  const { client, target } = objects;
+  const { root, revision } = objects.source;
   const dataTimeMs = flags.has('at') ? undefined : await findDataTime(objects, io.now());
   const evidence = await collectKubernetesEvidence({
-    source,
+    source: new EtcdObjects(createDecryptingClient(client, target.openKeyring), root, revision),
+    probeStorage: createStorageProbe(
+      { ...createPacedReads(client, io), root, pastRevision: revision, signal: io.signal },
+      () => target.openKeyring(client),
+    ),
     host: target.file === undefined ? machineHostFiles(io.env['ETCDSCOPE_ROOT'] || '/') : undefined,
     live: isLive(invocation)
       ? createLivePorts(objects.client, target.readHost, io.now, io.signal)

@@ -37,6 +37,7 @@ import {
   readWebhooks,
   webhookFields,
 } from './object-evidence.js';
+import type { ProbeStorage } from './probe-storage.js';
 import { ObjectReader, type ReadRange } from './read-objects.js';
 
 /** Objects of each kind that one probe reads at most. */
@@ -45,7 +46,6 @@ export const readMax = {
   configurations: 500,
   namespaces: 5_000,
   certificateRequests: 1_000,
-  secrets: 20,
 } as const;
 
 /** The parts of Kubernetes, and the network plugins that nodes need before they can run anything. */
@@ -67,7 +67,9 @@ const openShiftNamespaces = [
 export interface ProbePorts {
   /** Pods that are read at most of each namespace of Kubernetes itself. Large clusters have thousands. */
   readonly podsMax: number;
+  /** It decrypts. */
   readonly source: ObjectSource;
+  readonly probeStorage: ProbeStorage;
   /** Undefined for a backup: what this host has now says nothing about the time of the backup. */
   readonly host: HostFiles | undefined;
   /** True when this host's files led to the cluster. Otherwise the cluster's CA has to be on this host. */
@@ -137,13 +139,13 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
         rangeOf('csr', certificateRequestFields, readMax.certificateRequests),
         readCertificateRequest,
       ),
-      // A few are enough to see the key that Secrets are encrypted with. Their data is not decoded.
-      reader.read(rangeOf('secrets', [], readMax.secrets, 'kube-system'), () => []),
     ]);
   const services = [webhooks, conversions, apiServices].flatMap(({ items }) =>
     items.flatMap(({ service }) => service ?? []),
   );
   const backends = await readBackends(reader, services);
+  const storage = await ports.probeStorage((await surroundings).host?.apiServerImage);
+  const surveyed = storage.ageMs === undefined ? (storage.survey?.kinds ?? []) : [];
   return {
     ...heartbeats,
     nodes,
@@ -155,11 +157,13 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
     certificateRequests,
     backends,
     ...(await surroundings),
-    objectsRead: reader.objectsRead,
-    bytesRead: reader.bytesRead,
-    objectsDecoded: reader.objectsDecoded,
+    objectsRead: Math.max(
+      reader.objectsRead,
+      surveyed.reduce((sum, { read }) => sum + read, 0),
+    ),
+    bytesRead: surveyed.reduce((sum, { bytes }) => sum + bytes, reader.bytesRead),
     damaged: reader.damaged,
-    encryptionKeys: reader.encryptionKeys,
+    storage,
     durationMs: nowMs() - probedAtMs,
   };
 }

@@ -1,3 +1,4 @@
+import type { StorageSurvey } from '../../keyspace/storage/kind-storage.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 
 /**
@@ -12,7 +13,6 @@ export interface KubernetesEvidence {
   /** The cost of the probe. */
   readonly objectsRead: number;
   readonly bytesRead: number;
-  readonly objectsDecoded: number;
   /**
    * The addresses of API servers that were alive within the last 15 s. Each keeps a key in etcd that etcd deletes
    * when it is not renewed, so this does not depend on a clock.
@@ -41,8 +41,8 @@ export interface KubernetesEvidence {
   readonly backends: readonly BackendEvidence[];
   /** Some of the values that an API server cannot read. */
   readonly damaged: readonly DamagedValue[];
-  /** The keys that values were encrypted with. */
-  readonly encryptionKeys: readonly EncryptionKey[];
+  /** The values of all kinds, as far as the budget went. */
+  readonly storage: StorageEvidence;
   /** Undefined when this host does not belong to the cluster, or is no node of Kubernetes. */
   readonly host: HostEvidence | undefined;
   /** The members of etcd. Missing for a file and for the past. */
@@ -254,12 +254,12 @@ export interface DamagedValue {
   readonly problem: string;
 }
 
-export interface EncryptionKey {
-  /** `aescbc`, `kms` */
-  readonly provider: string;
-  readonly name: string;
-  /** The kind of object that was seen with it, such as `secrets`. */
-  readonly resource: string;
+export interface StorageEvidence {
+  readonly survey: StorageSurvey | undefined;
+  /** The reason, in one sentence, why there is no survey. */
+  readonly problem?: string;
+  /** Set if the survey is that of an earlier probe. */
+  readonly ageMs?: number;
 }
 
 /** How the control plane of this host is run. */
@@ -273,8 +273,8 @@ export interface HostEvidence {
   readonly certificates: readonly HostCertificate[];
   /** Files that may not be read by this user. */
   readonly forbidden: readonly string[];
-  /** The keys that the API server of this host has; undefined when that is not known. */
-  readonly encryption: HostEncryption | undefined;
+  /** The image of the API server in its manifest. */
+  readonly apiServerImage?: string | undefined;
   /** Missing unless kubeadm has set up this host. */
   readonly node?: KubeadmNode | undefined;
 }
@@ -295,12 +295,6 @@ export interface KubeadmNode {
   readonly kubeletServer: string | undefined;
   /** True when this host can sign certificates. */
   readonly hasAuthorityKey: boolean;
-}
-
-export interface HostEncryption {
-  /** The file that names them; undefined when the API server was not given one. */
-  readonly path: string | undefined;
-  readonly keys: readonly Pick<EncryptionKey, 'provider' | 'name'>[];
 }
 
 /** A part of the control plane that the kubelet of this host runs. */

@@ -8,6 +8,7 @@ export type KubernetesRule =
   | 'static-pods'
   | 'host-certificates'
   | 'encryption'
+  | 'stored-versions'
   | 'values'
   | 'controllers'
   | 'webhooks'
@@ -16,6 +17,9 @@ export type KubernetesRule =
   | 'api-services'
   | 'namespaces'
   | 'certificate-requests'
+  | 'floods'
+  | 'large-objects'
+  | 'coverage'
   | 'reading';
 
 export type KubernetesFinding = Finding<KubernetesRule>;

@@ -17,7 +17,12 @@ import { judgeNamespaces } from './rules/namespaces.js';
 import { judgeNodes } from './rules/nodes.js';
 import { isUnreadable, judgeReading } from './rules/reading.js';
 import { judgeStaticPods } from './rules/static-pods.js';
-import { judgeEncryption, judgeValues } from './rules/stored-values.js';
+import { judgeCoverage } from './rules/storage/coverage.js';
+import { judgeValues } from './rules/storage/damage.js';
+import { judgeEncryption } from './rules/storage/encryption.js';
+import { judgeFloods } from './rules/storage/floods.js';
+import { judgeLargeObjects } from './rules/storage/large-objects.js';
+import { judgeStoredVersions } from './rules/storage/versions.js';
 import { judgeSystemPods } from './rules/system-pods.js';
 import { judgeWebhooks } from './rules/webhooks.js';
 
@@ -27,6 +32,7 @@ const rules: Readonly<Record<KubernetesRule, KubernetesJudge>> = {
   'static-pods': judgeStaticPods,
   'host-certificates': judgeHostCertificates,
   encryption: judgeEncryption,
+  'stored-versions': judgeStoredVersions,
   values: judgeValues,
   'api-server': judgeApiServer,
   controllers: judgeControllers,
@@ -36,6 +42,9 @@ const rules: Readonly<Record<KubernetesRule, KubernetesJudge>> = {
   'api-services': judgeApiServices,
   namespaces: judgeNamespaces,
   'certificate-requests': judgeCertificateRequests,
+  floods: judgeFloods,
+  'large-objects': judgeLargeObjects,
+  coverage: judgeCoverage,
   reading: judgeReading,
 };
 

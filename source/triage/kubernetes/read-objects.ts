@@ -6,7 +6,7 @@ import { explainUnreadable } from '../../kubernetes/codec/explain-unreadable.js'
 import { type FieldSelection, selectFields } from '../../kubernetes/codec/field-selection.js';
 import type { KubeMap } from '../../kubernetes/codec/tree.js';
 import type { ObjectRange, ObjectSource, StoredObject } from '../../kubernetes/objects/object-source.js';
-import type { DamagedValue, EncryptionKey, Reading } from './evidence.js';
+import type { DamagedValue, Reading } from './evidence.js';
 
 /** Damaged values that are kept; `etcdscope damaged` finds all. */
 const damagedMax = 20;
@@ -29,11 +29,8 @@ const turnMs = 5;
 /** Reads objects for one probe, adds up what that costs, and keeps what it could not decode. */
 export class ObjectReader {
   objectsRead = 0;
-  /** Fewer, because some objects do not matter. */
-  objectsDecoded = 0;
   bytesRead = 0;
   readonly damaged: DamagedValue[] = [];
-  readonly #encryptionKeys = new Map<string, EncryptionKey>();
   readonly #source: ObjectSource;
   readonly #signal: AbortSignal;
   readonly #waiting: (() => void)[] = [];
@@ -42,10 +39,6 @@ export class ObjectReader {
   constructor(source: ObjectSource, signal: AbortSignal) {
     this.#source = source;
     this.#signal = signal;
-  }
-
-  get encryptionKeys(): readonly EncryptionKey[] {
-    return [...this.#encryptionKeys.values()];
   }
 
   /** Converts each object to any number of items. A range that cannot be read is a problem, not an error. */
@@ -107,19 +100,12 @@ export class ObjectReader {
     this.bytesRead += value.length;
   }
 
-  #decode(
-    { key, value }: StoredObject,
-    selection: FieldSelection,
-    { kind, word }: ReadRange,
-  ): KubeMap | undefined {
+  #decode({ key, value }: StoredObject, selection: FieldSelection, { word }: ReadRange): KubeMap | undefined {
     if (word !== undefined && !hasWord(value, word)) {
       return undefined;
     }
-    this.objectsDecoded += 1;
     const described = describeValue(value, selection);
     if (described.kind === 'encrypted') {
-      const { provider, keyName } = described;
-      this.#encryptionKeys.set(`${provider}:${keyName}`, { provider, name: keyName, resource: kind.plural });
       return undefined;
     }
     const problem = findProblem(described);

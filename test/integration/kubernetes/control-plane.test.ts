@@ -7,13 +7,16 @@ import { createEtcdClient } from '../../../source/etcd/client/client.js';
 import { systemEnvironment } from '../../../source/etcd/client/environment.js';
 import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
 import { localConnection } from '../../../source/etcd/connect/options.js';
+import { createKeyring } from '../../../source/kubernetes/encryption/create-keyring.js';
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
 import { nextText } from '../../../source/triage/etcd/finding.js';
 import { commandText, noCommandFlags } from '../../../source/triage/etcd/typed-command.js';
 import { collectKubernetesEvidence } from '../../../source/triage/kubernetes/collect.js';
 import type { KubernetesFinding, KubernetesRule } from '../../../source/triage/kubernetes/finding.js';
 import { judgeKubernetes } from '../../../source/triage/kubernetes/judge.js';
+import { createStorageProbe } from '../../../source/triage/kubernetes/probe-storage.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { batchPortsOf } from '../../support/etcd/fake-range.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import {
@@ -181,6 +184,9 @@ test('each fault of a control plane is found, also when no API server runs any m
     judgeKubernetes(
       await collectKubernetesEvidence({
         source: new EtcdObjects(client, '/registry/'),
+        probeStorage: createStorageProbe({ ...batchPortsOf(client.kv.range), root: '/registry/' }, async () =>
+          createKeyring({ kind: 'no-flag', evidence: 'kube-apiserver.yaml' }),
+        ),
         host: machineHostFiles(root),
         podsMax: 1_000,
         isHostOfCluster: false,
@@ -342,7 +348,7 @@ test('each fault of a control plane is found, also when no API server runs any m
     });
     for (const [rule, severity, title] of [
       ['api-server', 'critical', /^no API server has run for (?:1 h|59 m)/u],
-      ['encryption', 'critical', /^secrets are encrypted with a key that the API server of this host lacks/u],
+      ['encryption', 'critical', /^secrets are encrypted, and the API server runs without --encryption/u],
       ['values', 'critical', /^1 value cannot be decoded/u],
       ['controllers', 'critical', /^the scheduler had stopped 2\d m .*before the API server did/u],
       ['webhooks', 'critical', /pods\.guard\.acme\.io cannot be called/u],

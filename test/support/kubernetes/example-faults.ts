@@ -1,5 +1,6 @@
 import type { KubernetesRule } from '../../../source/triage/kubernetes/finding.js';
 import { clusterOf, memberId, memberOf, silentMember, withStatus } from '../triage/cluster-evidence.js';
+import { encryptValue, type TestProvider, testKey } from './encryption.js';
 import type { FakeKubernetes } from './fake-kubernetes.js';
 import {
   apiServerLease,
@@ -130,10 +131,45 @@ function withCertificates(days: number): FakeKubernetes {
     isMaster: true,
     staticPods: [],
     forbidden: [],
-    encryption: undefined,
   } as const;
   return kubernetesWith([], { host: { ...host, certificates } });
 }
+
+const storedAs = (apiVersion: string, kind: string, more: object = {}, manager = 'kubectl'): string =>
+  JSON.stringify({ apiVersion, kind, metadata: { managedFields: [{ manager }] }, ...more });
+
+const storeMany = (directory: string, count: number, value: string): FakeKubernetes =>
+  kubernetesWith([], {
+    keys: Object.fromEntries(
+      Array.from({ length: count }, (_, at) => [`/registry/${directory}${at}`, value]),
+    ),
+  });
+
+const secretKey = '/registry/secrets/shop/db';
+const keyOfMay = testKey('aescbc', 'key-of-may');
+
+/** A master with one Secret, and these providers for `resources`. */
+function withSecret(
+  isEncrypted: boolean,
+  providers?: readonly TestProvider[],
+  resources = 'secrets',
+): FakeKubernetes {
+  const plain = Buffer.from(storedAs('v1', 'Secret'));
+  return kubernetesWith([], {
+    files: masterFiles,
+    keys: { [secretKey]: isEncrypted ? encryptValue(keyOfMay, secretKey, plain) : plain },
+    encryption: providers === undefined ? 'no-flag' : { [resources]: providers },
+  });
+}
+
+const widgets = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: 'widgets.acme.io' },
+  spec: { group: 'acme.io', names: { plural: 'widgets' }, versions: [{ name: 'v1', storage: true }] },
+};
+
+const policyEvent = { reason: 'PolicyViolation', source: { component: 'kyverno' } };
 
 /** Clusters with faults, by the rule that finds them: one for each finding that docs/kubernetes-triage.md explains. */
 export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKubernetes[]>> = {
@@ -187,11 +223,35 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
   ],
   'host-certificates': [withCertificates(-3), withCertificates(20)],
   encryption: [
+    withSecret(true, [testKey('aescbc', 'key-of-june'), 'identity']),
+    withSecret(true, [testKey('aescbc', 'key-of-may', 'other bytes'), 'identity']),
+    withSecret(true, [keyOfMay], 'configmaps'),
+    withSecret(false, [keyOfMay]),
+    withSecret(true),
+  ],
+  'stored-versions': [
     kubernetesWith([], {
-      files: masterFiles,
-      keys: { '/registry/secrets/kube-system/token': 'k8s:enc:aescbc:v1:key-of-may:…' },
+      keys: {
+        '/registry/flowschemas/exempt': storedAs('flowcontrol.apiserver.k8s.io/v1', 'FlowSchema'),
+        '/registry/flowschemas/monitoring': storedAs('flowcontrol.apiserver.k8s.io/v1alpha1', 'FlowSchema'),
+      },
+    }),
+    kubernetesWith([widgets], {
+      keys: { '/registry/acme.io/widgets/shop/blue': storedAs('acme.io/v1alpha1', 'Widget') },
     }),
   ],
+  floods: [
+    storeMany('events/shop/web.', 2_000, storedAs('v1', 'Event', policyEvent)),
+    storeMany('jobs/shop/backup-', 2_000, storedAs('batch/v1', 'Job', {}, 'backup-operator')),
+  ],
+  'large-objects': [
+    storeMany(
+      'configmaps/shop/dashboards-',
+      1,
+      storedAs('v1', 'ConfigMap', { data: { all: 'x'.repeat(1e6) } }, 'helm'),
+    ),
+  ],
+  coverage: [],
   values: [kubernetesWith([], { keys: { '/registry/pods/kube-system/broken': 'k8s' } })],
   controllers: ['kube-controller-manager', 'kube-scheduler', 'cloud-controller-manager'].map((name) =>
     kubernetesWith([lease('kube-system', name, 12 * minuteMs, 'master-1_295772f9')]),

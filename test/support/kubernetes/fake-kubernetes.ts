@@ -1,6 +1,10 @@
 import type { RangeRequest } from '../../../proto/generated/etcdserverpb.js';
 import { EtcdError } from '../../../source/etcd/client/errors.js';
 import type { HostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
+import type { SurveyBudget } from '../../../source/keyspace/storage/survey.js';
+import { parseConfiguration } from '../../../source/kubernetes/encryption/configuration.js';
+import { createKeyring } from '../../../source/kubernetes/encryption/create-keyring.js';
+import type { Keyring } from '../../../source/kubernetes/encryption/keyring.js';
 import { KindCatalog } from '../../../source/kubernetes/objects/catalog.js';
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
@@ -12,9 +16,12 @@ import type {
 } from '../../../source/triage/kubernetes/evidence.js';
 import type { KubernetesFinding } from '../../../source/triage/kubernetes/finding.js';
 import { judgeKubernetes } from '../../../source/triage/kubernetes/judge.js';
+import { createStorageProbe } from '../../../source/triage/kubernetes/probe-storage.js';
+import { batchPortsOf } from '../etcd/fake-range.js';
 import { demoCluster } from '../inspector/demo-cluster.js';
 import { FakeClient } from '../inspector/fake-client.js';
 import type { FakeCluster } from '../inspector/fake-cluster.js';
+import { formatConfiguration, type TestConfiguration } from './encryption.js';
 
 /** An object as `kubectl get -o json` prints it. */
 export interface FakeObject {
@@ -41,7 +48,10 @@ export interface FakeKubernetes {
   readonly etcd?: ClusterEvidence;
   readonly readiness?: Readiness;
   /** Other keys of etcd. */
-  readonly keys?: Readonly<Record<string, string>>;
+  readonly keys?: FakeCluster['keys'];
+  /** The configuration of this host's API server. */
+  readonly encryption?: TestConfiguration | 'no-flag';
+  readonly budget?: SurveyBudget;
 }
 
 const catalog = new KindCatalog();
@@ -101,6 +111,16 @@ export function hostWith(files: Readonly<Record<string, string>>): HostFiles {
   };
 }
 
+function createFakeKeyring({ encryption }: FakeKubernetes): Keyring {
+  if (encryption === 'no-flag') {
+    return createKeyring({ kind: 'no-flag', evidence: '/etc/kubernetes/manifests/kube-apiserver.yaml' });
+  }
+  const origin = { kind: 'host', path: '/etc/kubernetes/enc/encryption.yaml' } as const;
+  return encryption === undefined
+    ? createKeyring({ kind: 'none' })
+    : createKeyring(origin, parseConfiguration(formatConfiguration(encryption)));
+}
+
 /**
  * Looks at a Kubernetes through the same code as the program, at `nowMs`. Reads of keys that `isRefused` fail.
  */
@@ -124,6 +144,11 @@ export async function lookAtFake(
       probeReadiness: async () => readiness ?? { kind: 'ready' },
     },
     source: new EtcdObjects({ kv, watch: client.watch }, '/registry/'),
+    probeStorage: createStorageProbe(
+      { ...batchPortsOf(kv.range), root: '/registry/' },
+      async () => createFakeKeyring(kubernetes),
+      kubernetes.budget,
+    ),
     host: hostWith(kubernetes.files ?? {}),
     podsMax: 1_000,
     isHostOfCluster: true,

@@ -2,6 +2,7 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { machineHostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import { findObjectsRoot } from '../../../kubernetes/objects/find-root.js';
 import { collectKubernetesEvidence } from '../../../triage/kubernetes/collect.js';
@@ -9,6 +10,7 @@ import { judgeKubernetes } from '../../../triage/kubernetes/judge.js';
 import { createLivePorts } from '../../../triage/kubernetes/live-ports.js';
 import type { Services } from '../../effects/services.js';
 import type { KubernetesCheck } from '../reduce.js';
+import { createPaneProbe, keepSurvey } from './storage-probe.js';
 
 /** The pane reads without being asked for it, so it reads less than `etcdscope kube triage`. */
 const podsMax = 1_000;
@@ -26,7 +28,8 @@ export async function checkKubernetes(services: Services, reportFound: () => voi
     }
     reportFound();
     const evidence = await collectKubernetesEvidence({
-      source: new EtcdObjects(client, root),
+      source: new EtcdObjects(createDecryptingClient(client, services.openKeyring), root),
+      probeStorage: createPaneProbe(services, root),
       host: isFile ? undefined : machineHostFiles(environment['ETCDSCOPE_ROOT'] || '/'),
       live: isFile ? undefined : createLivePorts(client, readHost, () => services.nowMs(), signal),
       podsMax,
@@ -36,6 +39,7 @@ export async function checkKubernetes(services: Services, reportFound: () => voi
     });
     const { probedAtMs, objectsRead, bytesRead } = evidence;
     const findings = judgeKubernetes(evidence);
+    keepSurvey(services, evidence, findings);
     return { kind: 'judged', findings, probedAtMs, objectsRead, bytesRead, isReading: false };
   } catch (error) {
     return { kind: 'failed', message: safeText(explainError(error)) };

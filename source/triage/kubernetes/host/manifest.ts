@@ -14,6 +14,7 @@ import type { MissingFile } from '../evidence.js';
 export interface ManifestProgram {
   /** Its flags, without dashes. */
   readonly settings: Settings;
+  readonly image: string | undefined;
   readonly hostPath: HostPath;
   /** Files and directories that the program's container needs from the host. */
   readonly neededFiles: readonly MissingFile[];
@@ -61,6 +62,7 @@ export function findProgram(manifest: YamlValue, program: string): ManifestProgr
           ({ path }) =>
             points.length > 0 && !inImage.test(path) && !points.some((point) => isWithin(path, point)),
         ),
+        image: textOf(findYamlValue(container, 'image')),
       };
     }
   }

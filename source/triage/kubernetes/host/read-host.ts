@@ -3,7 +3,6 @@
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { HostEvidence, HostKind } from '../evidence.js';
 import { readHostCertificates } from './certificates.js';
-import { readEncryptionKeys } from './encryption.js';
 import { HostReader } from './host-reader.js';
 import { readKubeadmNode } from './kubeadm-node.js';
 import type { ManifestProgram } from './manifest.js';
@@ -54,7 +53,6 @@ export async function readKubernetesHost(files: HostFiles): Promise<ReadHost | u
   const isMaster = (await Promise.all(masterTraces[kind].map((path) => files.exists(path)))).some(Boolean);
   const { pods, apiServer } = await readStaticPods(host, kind);
   const { certificates, authorities, nodeName } = await readHostCertificates(host, kind, apiServer);
-  const encryption = await readEncryptionKeys(host);
   const node = kind === 'kubeadm' ? await readKubeadmNode(host, apiServer, nodeName) : undefined;
   return {
     evidence: {
@@ -63,7 +61,7 @@ export async function readKubernetesHost(files: HostFiles): Promise<ReadHost | u
       staticPods: pods,
       certificates,
       forbidden: [...host.forbidden].toSorted(),
-      encryption,
+      apiServerImage: apiServer?.image,
       node,
     },
     authorities,

@@ -256,7 +256,11 @@ test('what may not be read is unknown, with the reason', async () => {
   const findings = judgeKubernetes(evidence);
   assert.deepEqual(
     findings.flatMap((finding) => (finding.severity === 'ok' ? [] : [[finding.severity, finding.evidence]])),
-    [['unknown', refusal.message]],
+    // The state of the pods, and how they are stored.
+    [
+      ['unknown', refusal.message],
+      ['unknown', refusal.message],
+    ],
   );
   assert.equal(kubernetesExitCode(evidence, findings), 0);
   const blind = await lookAtFake(kubernetesWith([]), nowMs, () => true);

@@ -1,0 +1,88 @@
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { ConfiguredKey, FailureReason, Keyring } from '../../kubernetes/encryption/keyring.js';
+import type { ValueType } from '../../kubernetes/objects/versions/lifetime.js';
+import type { ReadableTypes } from '../../kubernetes/objects/versions/readable-types.js';
+
+/** How an API server has stored its objects. Names come from the cluster, and are hostile text. */
+export interface StorageSurvey {
+  readonly root: ByteString;
+  readonly revision: number;
+  /** In the order of their directories. */
+  readonly kinds: readonly KindStorage[];
+  readonly types: ReadableTypes;
+  readonly keyring: Pick<Keyring, 'origin' | 'entries'>;
+}
+
+/** One directory of the registry. All but `count` is about the values that were read. */
+export interface KindStorage {
+  /** As kubectl names it: `secrets`, `widgets.acme.io`. */
+  readonly resource: string;
+  /** Below the root, with the separator at its end. */
+  readonly directory: string;
+  readonly count: number;
+  readonly read: number;
+  /** The reason why reading failed. Undefined also when the budget has ended it. */
+  readonly problem: string | undefined;
+  /** As stored, like all sizes here. */
+  readonly bytes: number;
+  /** The largest first. */
+  readonly largest: readonly LargeObject[];
+  /** Values that could not be decrypted, and those that are no objects, have none. */
+  readonly types: readonly Counted<ValueType>[];
+  readonly protections: readonly Counted<Protection>[];
+  readonly damage: readonly Counted<{ readonly problem: string }>[];
+  /** The key with which an API server writes this kind. Undefined without a configuration. */
+  readonly writeKey: ConfiguredKey | undefined;
+  /** The writers of an even sample, the most frequent first. */
+  readonly writers: readonly Counted<Writer>[];
+}
+
+/** Values that are alike, with the first few of their keys. */
+export type Counted<T> = T & { readonly count: number; readonly keys: readonly ByteString[] };
+
+export interface LargeObject {
+  readonly key: ByteString;
+  readonly bytes: number;
+  /** Empty when the object does not name it. */
+  readonly writer: string;
+}
+
+/** Each is empty when the object does not have it. */
+export interface Writer {
+  readonly name: string;
+  /** Of an event. */
+  readonly reason: string;
+}
+
+/**
+ * The reason why values are not read with the configuration. `no-identity`: they are plain. `other-resource`: their
+ * key is not listed for their kind.
+ */
+export type Obstacle = FailureReason | 'no-identity' | 'other-resource';
+
+/** The provider of plain values is `identity`. */
+export interface Protection extends ConfiguredKey {
+  /** The id of the key inside a KMS v2. */
+  readonly keyId: string | undefined;
+  readonly obstacle: Obstacle | undefined;
+  /** The keyring's clause about a failed decryption. */
+  readonly explanation: string;
+}
+
+export const isPlain = ({ provider }: ConfiguredKey): boolean => provider === 'identity';
+
+export const isSameKey = (one: ConfiguredKey, other: ConfiguredKey): boolean =>
+  one.provider === other.provider && one.name === other.name;
+
+export const isUndecrypted = ({ obstacle }: Protection): boolean =>
+  obstacle !== undefined && obstacle !== 'no-identity' && obstacle !== 'other-resource';
+
+export const isReadWhole = ({ read, count, problem }: KindStorage): boolean =>
+  problem === undefined && read >= count;
+
+export const sumCounts = (items: readonly { readonly count: number }[]): number =>
+  items.reduce((sum, { count }) => sum + count, 0);
+
+/** Counts the values whose content was judged: read, and decrypted if need be. */
+export const countChecked = ({ read, protections }: KindStorage): number =>
+  read - sumCounts(protections.filter(isUndecrypted));

@@ -1,0 +1,163 @@
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { findDamage } from '../../kubernetes/codec/damage.js';
+import { describeValue } from '../../kubernetes/codec/describe.js';
+import { readEncryption } from '../../kubernetes/codec/envelope.js';
+import { explainUnreadable } from '../../kubernetes/codec/explain-unreadable.js';
+import { textAt } from '../../kubernetes/codec/tree.js';
+import { findWriterOfValues } from '../../kubernetes/codec/writer-scan.js';
+import type { Decryption, Keyring } from '../../kubernetes/encryption/keyring.js';
+import type { ValueType } from '../../kubernetes/objects/versions/lifetime.js';
+import { readValueType } from '../../kubernetes/objects/versions/readable-types.js';
+import type { Counted, KindStorage, LargeObject, Protection, Writer } from './kind-storage.js';
+
+const keysKept = 5;
+const largestKept = 5;
+
+/** Values may be all different, and memory is bounded. */
+const groupsMax = 200;
+
+/** The writers of so many values of a kind are looked up, approximately. */
+const writersSampled = 500;
+
+/** Counts values by what they have in common. */
+class Groups<T> {
+  readonly #groups = new Map<string, { facts: T; count: number; keys: ByteString[] }>();
+  readonly #rest: (facts: T) => T;
+
+  /** @param rest removes the details from facts that find no room for a group of their own */
+  constructor(rest: (facts: T) => T) {
+    this.#rest = rest;
+  }
+
+  add(key: ByteString, whole: T): void {
+    const hasRoom = this.#groups.size < groupsMax || this.#groups.has(JSON.stringify(whole));
+    const facts = hasRoom ? whole : this.#rest(whole);
+    const id = JSON.stringify(facts);
+    const group = this.#groups.get(id) ?? { facts, count: 0, keys: [] };
+    this.#groups.set(id, group);
+    group.count += 1;
+    if (group.keys.length < keysKept) {
+      group.keys.push(key);
+    }
+  }
+
+  /** The largest group comes first. */
+  list(): readonly Counted<T>[] {
+    return [...this.#groups.values()]
+      .map(({ facts, count, keys }) => ({ ...facts, count, keys }))
+      .toSorted((one, other) => other.count - one.count);
+  }
+}
+
+const others = '(others)';
+
+/** Adds up the values of one kind. It keeps no value. */
+export class KindTally {
+  readonly #keyring: Keyring;
+  readonly #sampleStep: number;
+  readonly #types = new Groups<ValueType>(() => ({ apiVersion: others, kind: others }));
+  readonly #protections = new Groups<Protection>((facts) => ({
+    ...facts,
+    name: facts.obstacle === undefined ? facts.name : others,
+    keyId: undefined,
+    explanation: '',
+  }));
+  readonly #damage = new Groups<{ readonly problem: string }>(() => ({ problem: 'damaged in other ways' }));
+  readonly #writers = new Groups<Writer>(() => ({ name: '', reason: '' }));
+  #largest: readonly LargeObject[] = [];
+  #read = 0;
+  #bytes = 0;
+
+  /** @param expected the number of values that will be added at most */
+  constructor(keyring: Keyring, expected: number) {
+    this.#keyring = keyring;
+    this.#sampleStep = Math.max(1, Math.ceil(expected / writersSampled));
+  }
+
+  get facts(): Pick<
+    KindStorage,
+    'read' | 'bytes' | 'largest' | 'types' | 'protections' | 'damage' | 'writers'
+  > {
+    return {
+      read: this.#read,
+      bytes: this.#bytes,
+      largest: this.#largest,
+      types: this.#types.list(),
+      protections: this.#protections.list(),
+      damage: this.#damage.list(),
+      writers: this.#writers.list(),
+    };
+  }
+
+  add(key: ByteString, stored: Uint8Array, decryption: Decryption): void {
+    const plaintext = findPlaintext(stored, decryption);
+    this.#protections.add(key, describeProtection(this.#keyring, key, stored, decryption));
+    this.#addSize(key, stored.length, plaintext);
+    if (plaintext !== undefined) {
+      this.#addContent(key, plaintext);
+    }
+    this.#read += 1;
+  }
+
+  #addSize(key: ByteString, bytes: number, plaintext: Uint8Array | undefined): void {
+    this.#bytes += bytes;
+    if (bytes > (this.#largest[largestKept - 1]?.bytes ?? -1)) {
+      const writer = plaintext === undefined ? '' : findWriterOfValues(undefined, plaintext);
+      this.#largest = [...this.#largest, { key, bytes, writer }]
+        .toSorted((one, other) => other.bytes - one.bytes)
+        .slice(0, largestKept);
+    }
+  }
+
+  #addContent(key: ByteString, plaintext: Uint8Array): void {
+    const damage = findDamage(plaintext);
+    const type = damage === undefined ? readValueType(plaintext) : undefined;
+    if (type === undefined) {
+      this.#damage.add(key, { problem: damage ?? explainForeignValue(plaintext) });
+      return;
+    }
+    this.#types.add(key, { apiVersion: type.apiVersion, kind: type.kind });
+    if (this.#read % this.#sampleStep === 0) {
+      this.#writers.add(key, readWriter(type, plaintext));
+    }
+  }
+}
+
+/** Undefined when the value stays encrypted. */
+export function findPlaintext(stored: Uint8Array, decryption: Decryption): Uint8Array | undefined {
+  if (decryption.kind === 'failed') {
+    return undefined;
+  }
+  return decryption.kind === 'plain' ? stored : decryption.plaintext;
+}
+
+function describeProtection(
+  keyring: Keyring,
+  key: ByteString,
+  stored: Uint8Array,
+  decryption: Decryption,
+): Protection {
+  const isRefused = keyring.wouldRead(toBytes(key), decryption) === false;
+  if (decryption.kind === 'plain') {
+    const obstacle = isRefused ? 'no-identity' : undefined;
+    return { provider: 'identity', name: '', keyId: undefined, obstacle, explanation: '' };
+  }
+  const { provider, keyName: name } = decryption;
+  const keyId = provider === 'kms v2' ? readEncryption(stored)?.keyId : undefined;
+  return decryption.kind === 'failed'
+    ? { provider, name, keyId, obstacle: decryption.reason, explanation: decryption.explanation }
+    : { provider, name, keyId, obstacle: isRefused ? 'other-resource' : undefined, explanation: '' };
+}
+
+function explainForeignValue(plaintext: Uint8Array): string {
+  const value = describeValue(plaintext);
+  return plaintext.length === 0 || value.kind === 'object' ? 'it is empty' : explainUnreadable(value);
+}
+
+/** An event's source says more than its manager, which is the name of a whole program. */
+function readWriter({ kind }: ValueType, plaintext: Uint8Array): Writer {
+  const event = kind === 'Event' ? describeValue(plaintext) : undefined;
+  const tree = event?.kind === 'object' ? event.tree : undefined;
+  const source = textAt(tree, 'reportingComponent') || textAt(tree, 'source', 'component');
+  return { name: source || findWriterOfValues(undefined, plaintext), reason: textAt(tree, 'reason') };
+}

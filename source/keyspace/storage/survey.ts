@@ -1,0 +1,158 @@
+import { toBytes } from '../../base/bytes/byte-string.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { KeyScan, type ScannedKey } from '../search/key-scan.js';
+import { UnreadableRangeError } from '../tree/listing.js';
+import type { KindStorage, StorageSurvey } from './kind-storage.js';
+import { KindTally } from './kind-tally.js';
+import { type CountedKind, type CountedKinds, type RegistryPorts, readTypes } from './read-types.js';
+
+/** A survey ends when one of these is spent, but not before it has read the first values of every kind. */
+export interface SurveyBudget {
+  readonly values: number;
+  readonly bytes: number;
+  readonly ms: number;
+}
+
+const endless = Number.POSITIVE_INFINITY;
+export const unlimitedBudget: SurveyBudget = { values: endless, bytes: endless, ms: endless };
+
+/** Each value of a KMS v1 costs a request to the KMS, so it counts as this many values. */
+const kmsV1Weight = 100;
+
+const kindsAtOnce = 4;
+
+/** Longest run before the survey yields to the event loop. */
+const sliceMs = 5;
+
+interface KindReading {
+  readonly kind: CountedKind;
+  readonly scan: KeyScan;
+  readonly tally: KindTally;
+  /** The share of the budget that went to this kind. */
+  spent: number;
+  isCut: boolean;
+  problem: string | undefined;
+}
+
+/**
+ * Reads and judges the values of a registry, page by page. The next page is always of the kind that has cost least
+ * so far: small kinds are read whole, and the large ones share the rest of the budget evenly.
+ */
+export async function surveyStorage(
+  counted: CountedKinds,
+  budget: SurveyBudget,
+  ports: RegistryPorts,
+): Promise<StorageSurvey> {
+  const { root, keyring } = ports;
+  const types = await readTypes(counted, ports);
+  const kinds = await new Surveyor(counted, budget, ports).readKinds();
+  return { root, revision: counted.revision, kinds, types, keyring };
+}
+
+class Surveyor {
+  readonly #budget: SurveyBudget;
+  readonly #ports: RegistryPorts;
+  readonly #readings: readonly KindReading[];
+  readonly #waiting: KindReading[];
+  readonly #endMs: number;
+  readonly #total: number;
+  readonly #spent = { read: 0, values: 0, bytes: 0 };
+
+  constructor({ kinds, revision }: CountedKinds, budget: SurveyBudget, ports: RegistryPorts) {
+    const { root, pastRevision, keyring } = ports;
+    // A stream for each kind would hold the server's memory while the other kinds are read.
+    const { stream: _, ...paged } = ports;
+    const start = { revision, isPast: pastRevision !== undefined, withValues: true };
+    this.#budget = budget;
+    this.#ports = ports;
+    this.#endMs = ports.nowMs() + budget.ms;
+    this.#total = kinds.reduce((sum, { count }) => sum + count, 0);
+    this.#readings = kinds.map((kind) => ({
+      kind,
+      scan: new KeyScan({ ...start, prefix: root + kind.directory, total: kind.count }, paged),
+      tally: new KindTally(keyring, Math.min(kind.count, budget.values)),
+      spent: 0,
+      isCut: false,
+      problem: undefined,
+    }));
+    this.#waiting = [...this.#readings];
+  }
+
+  async readKinds(): Promise<readonly KindStorage[]> {
+    const { root, keyring } = this.#ports;
+    await Promise.all(Array.from({ length: kindsAtOnce }, () => this.#readWaiting()));
+    return this.#readings.map(({ kind, scan, tally, isCut, problem }) => {
+      const { facts } = tally;
+      // After a compaction the scan continues at a later revision, which has other keys.
+      const count = scan.done && !isCut && scan.shifts.length > 0 ? facts.read : kind.count;
+      const writeKey = keyring.keysFor(toBytes(facts.largest[0]?.key ?? root + kind.directory))?.[0];
+      return { ...kind, ...facts, count, problem, writeKey };
+    });
+  }
+
+  get #isSpent(): boolean {
+    const { values, bytes } = this.#budget;
+    return this.#spent.values >= values || this.#spent.bytes >= bytes || this.#ports.nowMs() >= this.#endMs;
+  }
+
+  async #readWaiting(): Promise<void> {
+    for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) {
+      const reading = next;
+      if (reading.scan.scanned > 0 && this.#isSpent) {
+        continue;
+      }
+      await this.#readPage(reading);
+      if (!reading.scan.done && !reading.isCut && reading.problem === undefined) {
+        const at = this.#waiting.findIndex(({ spent }) => spent >= reading.spent);
+        this.#waiting.splice(at < 0 ? this.#waiting.length : at, 0, reading);
+      }
+    }
+  }
+
+  async #readPage(reading: KindReading): Promise<void> {
+    const { signal, progress } = this.#ports;
+    try {
+      await this.#addValues(reading, await reading.scan.next(signal));
+    } catch (error) {
+      if (
+        signal?.aborted === true ||
+        !(error instanceof EtcdError || error instanceof UnreadableRangeError)
+      ) {
+        throw error;
+      }
+      reading.problem = error.message;
+    }
+    progress?.({ kind: 'reading', keys: this.#spent.read, of: this.#total, bytes: this.#spent.bytes });
+  }
+
+  async #addValues(reading: KindReading, page: readonly ScannedKey[]): Promise<void> {
+    const { keyring, signal, pause } = this.#ports;
+    const isFirstPage = reading.scan.scanned === page.length;
+    let untilMs = this.#ports.nowMs() + sliceMs;
+    for (const [index, { key, value = new Uint8Array() }] of page.entries()) {
+      const result = keyring.decrypt(toBytes(key), value);
+      const decryption = result instanceof Promise ? await result : result;
+      reading.tally.add(key, value, decryption);
+      const isKmsV1 = decryption.kind !== 'plain' && decryption.provider === 'kms v1';
+      this.#spend(reading, isKmsV1 ? kmsV1Weight : 1, value.length);
+      if (this.#ports.nowMs() < untilMs) {
+        continue;
+      }
+      await pause?.();
+      signal?.throwIfAborted();
+      untilMs = this.#ports.nowMs() + sliceMs;
+      // A slow KMS must not hold the survey for a whole page.
+      if ((!isFirstPage || result instanceof Promise) && index < page.length - 1 && this.#isSpent) {
+        reading.isCut = true;
+        return;
+      }
+    }
+  }
+
+  #spend(reading: KindReading, values: number, bytes: number): void {
+    this.#spent.read += 1;
+    this.#spent.values += values;
+    this.#spent.bytes += bytes;
+    reading.spent += Math.max(values / this.#budget.values, bytes / this.#budget.bytes);
+  }
+}

@@ -1,0 +1,32 @@
+import { EtcdError } from '../../etcd/client/errors.js';
+import { countKinds, type RegistryPorts } from '../../keyspace/storage/read-types.js';
+import { type SurveyBudget, surveyStorage } from '../../keyspace/storage/survey.js';
+import { UnreadableRangeError } from '../../keyspace/tree/listing.js';
+import type { Keyring } from '../../kubernetes/encryption/keyring.js';
+import type { StorageEvidence } from './evidence.js';
+
+/** All of a cluster of some thousand pods, and a few seconds of a larger one. */
+export const triageBudget: SurveyBudget = { values: 50_000, bytes: 128_000_000, ms: 20_000 };
+
+/** @param apiServerImage from this host's manifest, if the host belongs to the cluster */
+export type ProbeStorage = (apiServerImage: string | undefined) => Promise<StorageEvidence>;
+
+/** A registry that cannot be read is a problem in the evidence, not an error. */
+export function createStorageProbe(
+  ports: Omit<RegistryPorts, 'keyring' | 'apiServerImage'>,
+  openKeyring: () => Promise<Keyring>,
+  budget = triageBudget,
+): ProbeStorage {
+  return async (apiServerImage) => {
+    try {
+      const registry = { ...ports, apiServerImage, keyring: await openKeyring() };
+      return { survey: await surveyStorage(await countKinds(registry), budget, registry) };
+    } catch (error) {
+      const isExpected = error instanceof EtcdError || error instanceof UnreadableRangeError;
+      if (!isExpected || ports.signal?.aborted === true) {
+        throw error;
+      }
+      return { survey: undefined, problem: error.message };
+    }
+  };
+}

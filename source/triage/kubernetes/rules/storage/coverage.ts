@@ -1,0 +1,45 @@
+import { duration, formatCount, formatNumber } from '../../../../base/text/quantities.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { isReadWhole, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
+import { reportUnknown, type Verdict } from '../../../etcd/finding.js';
+import { etcdscopeCommand } from '../../../etcd/typed-command.js';
+import type { KubernetesEvidence } from '../../evidence.js';
+import { formatNames } from '../../finding.js';
+import { formatResource } from './name-objects.js';
+
+const title = 'encryption, versions, damage and sizes';
+
+/** Says which stored values the other rules have not seen. */
+export function judgeCoverage({ storage }: KubernetesEvidence): readonly Verdict[] {
+  const { survey, problem, ageMs } = storage;
+  if (survey === undefined) {
+    return [reportUnknown(`${title} of stored objects`, safeText(problem ?? ''))];
+  }
+  const groups = Map.groupBy(
+    survey.kinds.filter((kind) => !isReadWhole(kind)),
+    (kind) => kind.problem,
+  );
+  const unread = [...groups].map(([reason, kinds]) => {
+    if (reason !== undefined) {
+      return reportUnknown(`${title} of ${formatNames(kinds.map(formatResource))}`, safeText(reason));
+    }
+    const left = sumCounts(kinds) - kinds.reduce((sum, { read }) => sum + read, 0);
+    const parts = kinds.map(
+      (kind) => `${formatNumber(kind.read)} of ${formatNumber(kind.count)} ${formatResource(kind)}`,
+    );
+    return {
+      ...reportUnknown(
+        `${title} of ${formatCount(left, 'object')}`,
+        `triage reads a bounded amount, and has read ${formatNames(parts)}`,
+        'check all objects',
+      ),
+      commands: [etcdscopeCommand('kube', 'storage')],
+    };
+  });
+  if (ageMs === undefined) {
+    return unread;
+  }
+  const since = `${title} of objects written in the last ${duration(ageMs)}`;
+  const outdated = reportUnknown(since, 'stored values are not read at each refresh', 'check them now');
+  return [...unread, { ...outdated, commands: [etcdscopeCommand('kube', 'triage')] }];
+}

@@ -1,0 +1,35 @@
+import { formatCount } from '../../../../base/text/quantities.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { countChecked, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
+import { reportOk, type Verdict } from '../../../etcd/finding.js';
+import { etcdscopeCommand } from '../../../etcd/typed-command.js';
+import type { KubernetesEvidence } from '../../evidence.js';
+import { listLiveKinds } from './live-kinds.js';
+import { formatKeys, wholeListFails } from './name-objects.js';
+
+/** Reports values that no API server can decode. */
+export function judgeValues({ damaged, storage }: KubernetesEvidence): readonly Verdict[] {
+  const kinds = listLiveKinds(storage);
+  const surveyed = kinds.flatMap(({ damage }) => damage);
+  // The other rules read objects that may lie beyond the survey's budget.
+  const met = damaged.map(({ key, problem }) => ({ keys: [key], count: 1, problem }));
+  const groups = [...surveyed, ...met];
+  const [first] = groups;
+  if (first === undefined) {
+    const checked = kinds.reduce((sum, kind) => sum + countChecked(kind), 0);
+    return checked === 0 ? [] : [reportOk(`no damaged value among ${formatCount(checked, 'object')}`)];
+  }
+  const keys = [...new Set(groups.flatMap((group) => group.keys))];
+  const count = Math.max(keys.length, sumCounts(surveyed));
+  return [
+    {
+      severity: 'critical',
+      subject: 'cluster',
+      title: `${formatCount(count, 'value')} cannot be decoded`,
+      why: wholeListFails,
+      evidence: `${formatKeys(keys, count)}: ${safeText(first.problem)}`,
+      next: 'find all of them; the output says how to repair each',
+      commands: [etcdscopeCommand('damaged')],
+    },
+  ];
+}

@@ -1,0 +1,142 @@
+import { formatCount } from '../../../../base/text/quantities.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import {
+  type Counted,
+  isPlain,
+  isUndecrypted,
+  type KindStorage,
+  type Obstacle,
+  type Protection,
+  sumCounts,
+} from '../../../../keyspace/storage/kind-storage.js';
+import type { ConfiguredKey, KeyringOrigin } from '../../../../kubernetes/encryption/keyring.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../../etcd/finding.js';
+import { etcdscopeCommand } from '../../../etcd/typed-command.js';
+import type { KubernetesEvidence } from '../../evidence.js';
+import { formatNames, thisHost } from '../../finding.js';
+import { listLiveKinds } from './live-kinds.js';
+import { formatAtLeast, formatKeys, formatResource } from './name-objects.js';
+
+type Group = Counted<Protection> & { readonly kind: KindStorage };
+
+/** `key1 (aescbc)` */
+export const formatKey = ({ provider, name }: ConfiguredKey): string => safeText(`${name} (${provider})`);
+
+const formatDistinct = (names: readonly string[]): string => formatNames([...new Set(names)]);
+
+/** Judges whether an API server with the known configuration can read each value. */
+export function judgeEncryption({ storage, host }: KubernetesEvidence): readonly Verdict[] {
+  const origin = storage.survey?.keyring.origin ?? { kind: 'none' };
+  const groups = listLiveKinds(storage).flatMap((kind) =>
+    kind.protections.map((each) => ({ ...each, kind })),
+  );
+  const isOfHost = origin.kind === 'host' || origin.kind === 'no-flag';
+  // The files of this host say nothing about a backup, or about another cluster.
+  const isOfCluster = isOfHost ? host !== undefined : origin.kind === 'given' || origin.kind === 'token';
+  const subject = isOfHost && isOfCluster ? thisHost : wholeCluster;
+  const blocked = groups.filter((each) => (isOfCluster ? each.obstacle !== undefined : isUndecrypted(each)));
+  if (blocked.length === 0) {
+    const count = sumCounts(groups.filter((each) => !isPlain(each)));
+    const title = `${formatCount(count, 'encrypted object')} can be decrypted`;
+    return count === 0 ? [] : [reportOk(title, subject)];
+  }
+  if (!isOfCluster) {
+    return [reportUnchecked(blocked)];
+  }
+  return [...Map.groupBy(blocked, ({ obstacle }) => obstacle ?? 'no-such-key')].map(([obstacle, alike]) =>
+    reportObstacle(obstacle, alike, origin, subject),
+  );
+}
+
+function reportUnchecked(groups: readonly Group[]): Verdict {
+  const resources = formatDistinct(groups.map(({ kind }) => formatResource(kind)));
+  return reportUnknown(
+    `whether the API server can decrypt ${resources}`,
+    `${formatCount(sumCounts(groups), 'object')} with ${formatDistinct(groups.map(formatKey))}: ${safeText(groups[0]?.explanation ?? '')}`,
+    'run this as root on a master, or give it the configuration of the API server',
+  );
+}
+
+function reportObstacle(
+  obstacle: Obstacle,
+  groups: readonly Group[],
+  origin: KeyringOrigin,
+  subject: string,
+): Verdict {
+  const count = sumCounts(groups);
+  const kinds = groups.map(({ kind }) => kind);
+  const { title, evidence, next } = describeObstacle(obstacle, {
+    resources: formatDistinct(kinds.map(formatResource)),
+    keys: formatDistinct(groups.map(formatKey)),
+    file: safeText(describeOrigin(origin)),
+    explanation: safeText(groups[0]?.explanation ?? ''),
+  });
+  const keys = groups.flatMap((group) => group.keys);
+  return {
+    severity: 'critical',
+    subject,
+    title,
+    why:
+      obstacle === 'plugin-failed'
+        ? 'the API server reads only what it has cached, and after a restart nothing of these kinds; most controllers stop then'
+        : 'an API server that has loaded this configuration fails the whole list for one such object: kubectl fails for the kind, and most controllers stop',
+    evidence: `${formatAtLeast(kinds)}${formatCount(count, 'object')}: ${formatKeys(keys, count)}; ${evidence}`,
+    next: `${next}. The objects are whole: do not delete them. Afterwards, check all of them`,
+    commands: [etcdscopeCommand('kube', 'storage')],
+  };
+}
+
+function describeOrigin(origin: KeyringOrigin): string {
+  if (origin.kind === 'no-flag') {
+    return origin.evidence;
+  }
+  return origin.kind === 'none' || origin.kind === 'token' ? "the cluster's configuration" : origin.path;
+}
+
+type Names = Readonly<Record<'resources' | 'keys' | 'file' | 'explanation', string>>;
+
+const restart = 'and restart the API server';
+
+function describeObstacle(
+  obstacle: Obstacle,
+  { resources, keys, file, explanation }: Names,
+): Pick<Verdict, 'title' | 'evidence' | 'next'> {
+  switch (obstacle) {
+    case 'no-such-key':
+      return {
+        title: `${resources} are encrypted with a key that the API server lacks: ${keys}`,
+        evidence: `${file} does not have the key`,
+        next: `copy the key from the configuration of another master or a backup, put it after the present keys, ${restart}. Never generate a new key with the same name`,
+      };
+    case 'wrong-key':
+      return {
+        title: `${resources} cannot be decrypted: ${keys} is not the key that encrypted them`,
+        evidence: `${file} has other bytes under this name, or the values are damaged`,
+        next: `copy the earlier key from another master or a backup, add it under the same name as a further provider, ${restart}. Keep the present key: newer objects need it`,
+      };
+    case 'other-resource':
+      return {
+        title: `${resources} are encrypted with a key that the API server does not use for them: ${keys}`,
+        evidence: `${file} has the key only for other resources`,
+        next: `list ${resources} under resources again, with this key among the providers, ${restart}`,
+      };
+    case 'no-identity':
+      return {
+        title: `${resources} are stored unencrypted, and the API server lacks the identity provider`,
+        evidence: `${file} has no identity for them`,
+        next: `add "- identity: {}" as their last provider, ${restart}. Remove it only when all objects were written again`,
+      };
+    case 'no-configuration':
+      return {
+        title: `${resources} are encrypted, and the API server runs without --encryption-provider-config`,
+        evidence: `they need ${keys}, and ${file} does not have the flag`,
+        next: 'give the API server the flag and the volume with its file again, as on another master; kubeadm upgrade drops both unless its ClusterConfiguration has them',
+      };
+    case 'plugin-failed':
+      return {
+        title: `${resources} cannot be decrypted: the KMS plugin ${keys} fails`,
+        evidence: explanation,
+        next: 'start the plugin, and see in its log whether it reaches its KMS and may use the key. Keep the provider in the configuration',
+      };
+  }
+}

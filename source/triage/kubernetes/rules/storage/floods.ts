@@ -1,0 +1,70 @@
+import { byteSize, formatNumber, percent } from '../../../../base/text/quantities.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { isReadWhole, type KindStorage, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
+import { reportOk, type Verdict } from '../../../etcd/finding.js';
+import { etcdscopeCommand } from '../../../etcd/typed-command.js';
+import type { KubernetesEvidence } from '../../evidence.js';
+import { formatNames } from '../../finding.js';
+import { formatResource } from './name-objects.js';
+
+/** A kind floods the database when it has this share of all objects or bytes, and more than a small cluster has. */
+const floodShare = 2 / 3;
+const floodCount = 2_000;
+const floodBytes = 16_000_000;
+
+/** These are the largest kinds of healthy clusters. They count from a quarter of etcd's default quota on. */
+const usuallyLargest: readonly string[] = ['pods', 'nodes', 'customresourcedefinitions.apiextensions.k8s.io'];
+const quarterOfQuota = 2 ** 29;
+
+const estimateBytes = ({ bytes, read, count }: KindStorage): number =>
+  read === 0 ? 0 : (bytes * count) / read;
+
+/** Warns of a storm of events, and of any other kind that fills the database. */
+export function judgeFloods({ storage: { survey } }: KubernetesEvidence): readonly Verdict[] {
+  if (survey === undefined) {
+    return [];
+  }
+  const allCount = sumCounts(survey.kinds);
+  const allBytes = survey.kinds.reduce((sum, kind) => sum + estimateBytes(kind), 0);
+  const verdicts = survey.kinds.flatMap((kind) => {
+    const bytes = estimateBytes(kind);
+    const isUsual = usuallyLargest.includes(kind.resource);
+    const hasMany = !isUsual && kind.count >= Math.max(floodCount, floodShare * allCount);
+    const hasMuch = bytes >= Math.max(isUsual ? quarterOfQuota : floodBytes, floodShare * allBytes);
+    const shares = `${percent(kind.count / allCount)} of all objects and ${percent(bytes / allBytes)} of their bytes`;
+    return hasMany || hasMuch ? [reportFlood(kind, shares)] : [];
+  });
+  return verdicts.length > 0 ? verdicts : [reportOk('no kind floods the database')];
+}
+
+function reportFlood(kind: KindStorage, shares: string): Verdict {
+  const size = `${isReadWhole(kind) ? '' : 'about '}${byteSize(estimateBytes(kind))}`;
+  const amount = `${formatNumber(kind.count)} objects, ${size}`;
+  const isEvents = kind.resource === 'events';
+  return {
+    severity: 'warning',
+    subject: 'cluster',
+    title: isEvents
+      ? `a storm of events: ${amount}`
+      : `${formatResource(kind)} flood the database: ${amount}`,
+    why: 'etcd refuses all writes when its database reaches the quota, and long lists slow down the API server',
+    evidence: `${shares}; ${describeWriters(kind)}`,
+    next: isEvents
+      ? 'repair what the events report, or stop their source; they expire by themselves, after an hour by default. See which namespaces have them'
+      : 'stop the writer or shorten its retention, then delete with kubectl what is not needed. See which namespaces have them',
+    commands: [etcdscopeCommand('du', '--by', 'namespace', '--kind', kind.resource)],
+  };
+}
+
+function describeWriters({ writers }: KindStorage): string {
+  const sampled = sumCounts(writers);
+  const named = writers
+    .filter(({ name }) => name !== '')
+    .map(({ name, reason, count }) => {
+      const details = [...(reason === '' ? [] : [safeText(reason)]), percent(count / sampled)];
+      return `${safeText(name)} (${details.join(', ')})`;
+    });
+  return named.length === 0
+    ? 'their writer is not known'
+    : `written by ${formatNames(named)}, in a sample of ${formatNumber(sampled)}`;
+}

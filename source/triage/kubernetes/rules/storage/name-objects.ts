@@ -1,0 +1,22 @@
+import { type ByteString, toBytes } from '../../../../base/bytes/byte-string.js';
+import { formatNumber } from '../../../../base/text/quantities.js';
+import { keyText } from '../../../../base/text/safe-text.js';
+import { isReadWhole, type KindStorage } from '../../../../keyspace/storage/kind-storage.js';
+import { formatList } from '../../../etcd/responding-members.js';
+
+const keysShown = 3;
+
+/** Names the first keys of `count` values: `a, b, c and 9 more`. */
+export function formatKeys(keys: readonly ByteString[], count: number): string {
+  const names = keys.slice(0, keysShown).map((key) => keyText(toBytes(key)));
+  return formatList(count > names.length ? [...names, `${formatNumber(count - names.length)} more`] : names);
+}
+
+export const formatResource = ({ resource }: KindStorage): string => keyText(toBytes(resource));
+
+/** Goes before a number of objects that were found in these kinds. */
+export const formatAtLeast = (kinds: readonly KindStorage[]): string =>
+  kinds.every(isReadWhole) ? '' : 'at least ';
+
+export const wholeListFails =
+  'one such value makes the API server fail the whole list: kubectl fails for all objects of the kind, and so do the controllers that need them';
