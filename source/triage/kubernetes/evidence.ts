@@ -78,6 +78,8 @@ export interface ApiServerLog {
   readonly fatal: LoggedFault | undefined;
   /** An error of the last minutes that keeps a running API server from working. */
   readonly complaint: LoggedFault | undefined;
+  /** A resource that it keeps failing to list right now, also while it is ready. Both are safe text. */
+  readonly failingList: { readonly resource: string; readonly line: string } | undefined;
   /** The reason why the log was not read. */
   readonly problem: string | undefined;
 }

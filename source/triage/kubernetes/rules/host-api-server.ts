@@ -111,6 +111,26 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
   ];
 }
 
+/** `/readyz` covers the lists at the start only. The rules about stored values and webhooks come first: they name causes. */
+export function judgeFailingList(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
+  const failing = evidence.hostApiServer?.log?.failingList;
+  if (failing === undefined || isHostApiServerDown(evidence) || isEtcdOut(evidence)) {
+    return [];
+  }
+  return [
+    {
+      severity: 'warning',
+      subject: thisHost,
+      title: `the API server of this host cannot list ${failing.resource}`,
+      why: 'kubectl get fails for this kind, and so do the controllers that need it',
+      evidence: `its log repeats: ${failing.line}`,
+      next: 'repair what that line names; if it names a key, find all values that cannot be read',
+      commands: [etcdscopeCommand('damaged')],
+      placeOf: 'api-services',
+    },
+  ];
+}
+
 const states: Readonly<Record<Readiness['kind'], string>> = {
   ready: 'is ready',
   unchecked: 'fails',
@@ -124,7 +144,11 @@ const states: Readonly<Record<Readiness['kind'], string>> = {
 function findFault({ readiness, log }: HostApiServer): LoggedFault | undefined {
   switch (readiness.kind) {
     case 'not-ready':
-      return isShuttingDown(readiness) ? undefined : (log?.complaint ?? log?.fatal);
+      return readiness.checks.includes('shutdown')
+        ? undefined
+        : [log?.complaint, log?.fatal].find(
+            (fault) => fault !== undefined && fitsChecks(fault, readiness.checks),
+          );
     case 'silent':
       return log?.fatal ?? log?.complaint;
     default:
@@ -132,8 +156,9 @@ function findFault({ readiness, log }: HostApiServer): LoggedFault | undefined {
   }
 }
 
-const isShuttingDown = ({ checks }: Extract<Readiness, { kind: 'not-ready' }>): boolean =>
-  checks.includes('shutdown');
+/** Lists fail while etcd is away, and complaints about etcd stay in the log after it is back. */
+const fitsChecks = ({ cause }: LoggedFault, checks: readonly string[]): boolean =>
+  (cause?.startsWith('etcd') === true) === checks.some((name) => name.startsWith('etcd'));
 
 function findCauseInChecks(readiness: Readiness): LogCause | undefined {
   const checks = readiness.kind === 'not-ready' ? readiness.checks : [];
@@ -187,8 +212,11 @@ function suggest(
   if (isEtcdOut(evidence) && remedy?.isRoot === undefined) {
     return { next: 'first repair etcd, then see whether it recovers', commands: show };
   }
+  if (remedy === undefined && fault !== undefined) {
+    return { next: 'correct what that line names; the lines before it may say more', commands: show };
+  }
   if (remedy === undefined) {
-    return hostApiServer?.readiness.kind === 'refused' && fault === undefined && pod !== undefined
+    return hostApiServer?.readiness.kind === 'refused' && pod !== undefined
       ? {
           next: 'see whether it is being restarted, and whether the kubelet runs',
           commands: [...show, ...showKubelet(host)],

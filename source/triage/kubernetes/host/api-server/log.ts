@@ -59,6 +59,7 @@ export async function readApiServerLog(
         describe(fatal))
       : undefined,
     complaint: findComplaint(runs.at(-1)?.entries ?? [], nowMs),
+    failingList: findFailingList(runs.at(-1)?.entries ?? [], nowMs),
     problem: log.problem,
   };
 }
@@ -70,6 +71,18 @@ function findComplaint(entries: readonly Entry[], nowMs: number): LoggedFault | 
   return entry && describe(entry);
 }
 
+/** The cache of a resource retries each second. A single failure is normal, such as after a compaction. */
+function findFailingList(entries: readonly Entry[], nowMs: number): ApiServerLog['failingList'] {
+  const byResource = Map.groupBy(
+    entries.filter(({ atMs = 0 }) => Math.abs(nowMs - atMs) < 6_000),
+    ({ message }) =>
+      /^cacher \(([\w.*-]{1,300})\): unexpected ListAndWatch error: failed to list/u.exec(message)?.[1],
+  );
+  const [resource, failures = []] = [...byResource].find(([name, { length }]) => name && length >= 3) ?? [];
+  const last = failures.at(-1);
+  return resource === undefined || last === undefined ? undefined : { resource, line: quoteLine(last) };
+}
+
 function describe(entry: Entry): LoggedFault {
   // gRPC puts a long description of the connection before the error.
   const message = entry.message
@@ -78,6 +91,8 @@ function describe(entry: Entry): LoggedFault {
       /^.{0,80}createTransport failed to connect to \{Addr: ("[^"]*").*?Err: (?:connection error: desc = )?/u,
       'connection to $1: ',
     );
-  const flag = /(?<![\w-])--([a-z][a-z\d-]{0,80})/u.exec(message)?.[1];
+  const flag =
+    /(?<![\w-])--([a-z][a-z\d-]{0,80})/u.exec(message)?.[1] ??
+    /\w+-admission-plugins|feature.gate/u.exec(message)?.[0].replace(' ', '-');
   return { cause: classify(entry), line: quoteLine({ ...entry, message }), atMs: entry.atMs, flag };
 }

@@ -12,8 +12,10 @@ import type { ApiAccess, ClientCertificate } from './access.js';
 const timeoutMs = 4_000;
 const bodyLengthMax = 64 * 1024;
 
+const isLoopback = (address: string): boolean => /^(?:127\.|::1$|localhost$)/u.test(address);
+
 const isLocal = (address: string): boolean =>
-  /^(?:127\.|localhost$)/u.test(address) ||
+  isLoopback(address) ||
   Object.values(networkInterfaces()).some((list) => list?.some((each) => each.address === address));
 
 /** @param isOwnRoot false when the files are those of a mounted disk, whose host may be another machine */
@@ -24,9 +26,8 @@ export async function probeReadiness(
 ): Promise<Readiness> {
   const { address, port, advertised } = access;
   const foreign = [address, advertised].find((each) => each !== undefined && !isLocal(each));
-  const elsewhere = { kind: 'unchecked', reason: `${foreign} is no address of this machine` } as const;
   if (foreign === address || (foreign !== undefined && !isOwnRoot)) {
-    return elsewhere;
+    return { kind: 'unchecked', reason: `${foreign} is no address of this machine` };
   }
   const endpoint = `${isIP(address) === 6 ? `[${address}]` : address}:${port}`;
   const signal = AbortSignal.any([cancel, AbortSignal.timeout(timeoutMs)]);
@@ -36,7 +37,13 @@ export async function probeReadiness(
     cancel.throwIfAborted();
     const failure = explainFailure(signal.aborted ? 'ETIMEDOUT' : (errorCode(error) ?? 'error'), endpoint);
     // A container with the host's files has a loopback address of its own.
-    return failure.kind === 'refused' && foreign !== undefined ? elsewhere : failure;
+    const isOwnNetwork = advertised === undefined ? isOwnRoot || !isLoopback(address) : foreign === undefined;
+    return isOwnNetwork || failure.kind !== 'refused'
+      ? failure
+      : {
+          kind: 'unchecked',
+          reason: `nothing listens on ${endpoint}, but this may not be its host’s network`,
+        };
   }
 }
 
