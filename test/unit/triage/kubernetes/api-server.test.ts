@@ -1,0 +1,208 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Readiness } from '../../../../source/triage/kubernetes/evidence.js';
+import { worstKubernetesSeverity } from '../../../../source/triage/kubernetes/judge.js';
+import {
+  apiServerLog,
+  expiredCertificate,
+  fullEtcd,
+  manifest,
+  manifests,
+  masterFiles,
+  masterWith,
+  refused,
+  stoppedKubernetes,
+  webhookWithBundle,
+} from '../../../support/kubernetes/example-faults.js';
+import { type FakeKubernetes, judgeFake } from '../../../support/kubernetes/fake-kubernetes.js';
+import {
+  apiService,
+  endpoints,
+  kubernetesWith,
+  minuteMs,
+  nowMs,
+} from '../../../support/kubernetes/objects.js';
+
+const problemsOf = async (kubernetes: FakeKubernetes, atMs = nowMs) =>
+  (await judgeFake(kubernetes, atMs)).filter(({ severity }) => severity !== 'ok');
+
+const titlesOf = async (kubernetes: FakeKubernetes, atMs?: number) =>
+  (await problemsOf(kubernetes, atMs)).map(({ title }) => title);
+
+const notReady = (...checks: readonly string[]): Readiness => ({
+  kind: 'not-ready',
+  status: 500,
+  checks,
+  reason: '',
+});
+
+const withLog = (readiness: Readiness, ...lines: readonly string[]) =>
+  kubernetesWith([], { readiness, files: { ...masterFiles, ...apiServerLog(...lines) } });
+
+const failed = (error: string): string =>
+  `E1121 10:41:57.000000 1 run.go:72] "command failed" err=${JSON.stringify(error)}`;
+
+/** Lines of kube-apiserver 1.34. */
+const undecrypted =
+  'E1121 10:41:57.000000 1 cacher.go:468] cacher (secrets): unexpected ListAndWatch error: failed to list *core.Secret: unable to transform key "/registry/secrets/default/a": no matching prefix found; reinitializing...';
+const unconnected =
+  'W1121 10:41:57.000000 1 logging.go:55] [core] [Channel #2 SubChannel #4]grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2399", ServerName: "127.0.0.1:2399", }. Err: connection error: desc = "transport: Error while dialing: dial tcp 127.0.0.1:2399: connect: connection refused"';
+const gaveUp =
+  'F1121 10:41:57.000000 1 instance.go:232] Error creating leases: error creating storage factory: context deadline exceeded';
+
+test('leases that NOSPACE made old are its consequence', async () => {
+  const full = { ...stoppedKubernetes, files: masterFiles, etcd: fullEtcd };
+  assert.deepEqual(await titlesOf(full), [
+    'etcd refuses writes: alarm NOSPACE',
+    'no lease has been renewed for 1 h',
+  ]);
+});
+
+test('a cluster is never healthy while /readyz fails, however fresh its leases are', async () => {
+  const { endpoint } = refused;
+  const failures: readonly Readiness[] = [
+    refused,
+    notReady(),
+    notReady('shutdown'),
+    { kind: 'silent', endpoint, code: 'ETIMEDOUT' },
+    { kind: 'untrusted', endpoint, code: 'CERT_HAS_EXPIRED' },
+    { kind: 'unchecked', reason: '401', isDenied: true },
+  ];
+  for (const readiness of failures) {
+    assert.notEqual(
+      worstKubernetesSeverity(await judgeFake(withLog(readiness), nowMs)),
+      'ok',
+      readiness.kind,
+    );
+  }
+  const [unasked] = await problemsOf(withLog({ kind: 'unchecked', reason: 'no CA' }));
+  assert.deepEqual([unasked?.severity, unasked?.evidence], ['unknown', '/readyz was not asked: no CA']);
+});
+
+test('the log names the cause, and only of the present state', async () => {
+  const cases: readonly (readonly [FakeKubernetes, string])[] = [
+    [withLog(refused, failed('unrecognized feature gate: Foo')), 'fails: it rejects a flag'],
+    [
+      withLog(refused, failed('listen tcp 0.0.0.0:6443: bind: address already in use')),
+      'fails: it cannot listen on its port',
+    ],
+    [withLog(refused, unconnected, gaveUp), 'fails: it cannot reach etcd'],
+    [
+      withLog(notReady('informer-sync'), unconnected, undecrypted),
+      'is not ready: it cannot decrypt stored objects',
+    ],
+    [withLog(notReady('etcd'), undecrypted), 'is not ready: it cannot reach etcd'],
+    [withLog(notReady('informer-sync'), unconnected), 'is not ready'],
+    [withLog(refused, unconnected), 'does not run'],
+  ];
+  for (const [cluster, end] of cases) {
+    assert.deepEqual(await titlesOf(cluster), [`the API server of this host ${end}`]);
+  }
+  assert.deepEqual(await titlesOf(withLog({ kind: 'ready' }, unconnected, gaveUp)), []);
+});
+
+test('a list that keeps failing is reported while /readyz is ok', async () => {
+  const failing = withLog({ kind: 'ready' }, undecrypted, undecrypted, undecrypted);
+  assert.deepEqual(await titlesOf(failing, nowMs - 9_000), [
+    'the API server of this host cannot list secrets',
+  ]);
+  assert.deepEqual(await titlesOf(failing), []);
+});
+
+test('an unknown fatal line is quoted without keys and control characters', async () => {
+  const key = Buffer.alloc(32, 'secret').toString('base64');
+  const [finding] = await problemsOf(withLog(refused, `Error: \u001b[2Jnew trouble with ${key}`));
+  assert.match(finding?.evidence ?? '', /new trouble with/u);
+  assert.ok(!finding?.evidence.includes(key.slice(0, 8)) && !finding?.evidence.includes('\u001b'));
+});
+
+test('the failure of the API server comes before faults that cannot cause it', async () => {
+  const files = masterWith({
+    [`${manifests}/kube-scheduler.yaml`]: '[',
+    ...apiServerLog('Error: unknown flag: --x'),
+  });
+  const keys = { '/registry/pods/kube-system/broken': 'k8s' };
+  const [first] = await titlesOf({ ...stoppedKubernetes, files, keys, readiness: refused });
+  assert.equal(first, 'the API server of this host fails: it rejects a flag');
+  const unready = { ...withLog(notReady('informer-sync')), keys };
+  assert.deepEqual(
+    (await problemsOf(unready)).map(({ rule }) => rule),
+    ['values', 'api-server'],
+  );
+});
+
+test('of several manifests of a pod, the last valid one runs', async () => {
+  const good = manifest('etcd');
+  const titlesWith = (files: Readonly<Record<string, string>>) =>
+    titlesOf(
+      kubernetesWith([], {
+        files: masterWith(
+          Object.fromEntries(Object.entries(files).map(([name, text]) => [`${manifests}/${name}`, text])),
+        ),
+      }),
+    );
+  const replaced = 'the kubelet runs etcd.yaml.bak in place of etcd.yaml';
+  assert.deepEqual(await titlesWith({ 'etcd.yaml': good, 'etcd.yaml.bak': good }), [replaced]);
+  assert.deepEqual(await titlesWith({ 'etcd.yaml': '[', 'etcd.yaml.bak': good }), [replaced]);
+  assert.deepEqual(await titlesWith({ 'etcd.yaml': good, 'backup.yaml': good }), [
+    'backup.yaml is a second manifest of etcd',
+  ]);
+  assert.deepEqual(await titlesWith({ 'etcd.yaml': good, '.etcd.yaml.swp': good, 'etcd.yaml~': '[' }), []);
+  assert.deepEqual(
+    await titlesWith({ 'etcd.yaml': good, 'etcd-events.yaml': good.replace('name: etcd', 'name: events') }),
+    [],
+  );
+});
+
+test('only files that the program reads have to be mounted', async () => {
+  const titlesWith = (flag: string) =>
+    titlesOf(
+      kubernetesWith([], {
+        files: masterWith({ [`${manifests}/kube-scheduler.yaml`]: manifest('kube-scheduler', `'${flag}'`) }),
+      }),
+    );
+  assert.deepEqual(await titlesWith('--config=/etc/kubernetes/pki2/a.yaml'), [
+    'kube-scheduler cannot start: /etc/kubernetes/pki2/a.yaml is not mounted into its pod',
+  ]);
+  const harmless = [
+    '--log-file=/var/log/scheduler.log',
+    '--client-ca-file=/etc/pki/tls/certs/ca-bundle.crt',
+    '--tls-sni-cert-key=/etc/kubernetes/pki/ca.crt,/etc/kubernetes/pki/ca.crt:acme.io',
+    '--config=/etc/$(NAME)/a.yaml',
+  ];
+  for (const flag of harmless) {
+    assert.deepEqual(await titlesWith(flag), [], flag);
+  }
+});
+
+test('a caBundle counts when none of its certificates is valid', async () => {
+  const judge = async (pem: string, policy?: string, atMs?: number) =>
+    (await problemsOf(kubernetesWith([webhookWithBundle(pem, policy)]), atMs))
+      .filter(({ rule }) => rule === 'webhooks')
+      .map(({ severity, title }) => `${severity}${title.slice(title.indexOf(':'))}`);
+  assert.deepEqual(await judge(expiredCertificate), ['critical: its caBundle has expired']);
+  assert.deepEqual(await judge(expiredCertificate, 'Ignore'), ['warning: its caBundle has expired']);
+  assert.deepEqual(await judge('\n'), ['critical: its caBundle cannot be parsed']);
+  assert.deepEqual(await judge(''), []);
+  const junk = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
+  assert.deepEqual(await judge(junk + expiredCertificate, 'Fail', nowMs - 10_000 * minuteMs), []);
+});
+
+test('an expired caBundle stops conversions, and an aggregated API that calls itself available', async () => {
+  const caBundle = Buffer.from(expiredCertificate).toString('base64');
+  const service = { namespace: 'kube-system', name: 'metrics-server' };
+  const objects = [
+    { ...apiService('v1.acme.io', { status: 'True' }), spec: { service, caBundle } },
+    endpoints(service.namespace, service.name, [true]),
+    {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'widgets.acme.io' },
+      spec: { conversion: { strategy: 'Webhook', webhookClientConfig: { service, caBundle } } },
+    },
+  ];
+  assert.deepEqual(await titlesOf(kubernetesWith(objects)), [
+    'the conversion webhook of widgets.acme.io cannot be called: its caBundle has expired',
+    'aggregated API v1.acme.io does not respond: its caBundle has expired',
+  ]);
+});
