@@ -6,7 +6,8 @@ import { keyText } from '../base/text/safe-text.js';
 import type { MomentPorts } from './history/find-moment.js';
 import { sumOfRows } from './search/describe-usage.js';
 import { sampleUsage, surveyUsage, type UsagePorts, type UsageRow } from './search/usage.js';
-import { type UsageBy, UsageError } from './search/usage-survey.js';
+import type { UsageBy } from './search/usage-groups.js';
+import { UsageError } from './search/usage-survey.js';
 import { defaultSeparator } from './tree/separator.js';
 
 /** A plan must not wait for long, and its reads must not load a cluster that is in trouble. */

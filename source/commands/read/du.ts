@@ -19,8 +19,8 @@ import {
   type UsageProgress,
   type UsageRow,
 } from '../../keyspace/search/usage.js';
-import type { UsageSurvey } from '../../keyspace/search/usage-groups.js';
-import type { UsageBy, UsageQuery } from '../../keyspace/search/usage-survey.js';
+import type { UsageBy, UsageSurvey } from '../../keyspace/search/usage-groups.js';
+import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';

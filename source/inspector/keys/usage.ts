@@ -1,7 +1,8 @@
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { clampIndex } from '../../base/text/list-window.js';
 import type { UsageProgress, UsageRow } from '../../keyspace/search/usage.js';
-import type { UsageBy, UsageQuery } from '../../keyspace/search/usage-survey.js';
+import type { UsageBy } from '../../keyspace/search/usage-groups.js';
+import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
 
 /** The table that shows what fills the database: keys and bytes by prefix, kind or namespace. */
 export interface KeysUsage {

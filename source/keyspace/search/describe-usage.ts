@@ -33,7 +33,7 @@ export function bytesText({ bytes, errorBytes, keys, sampled }: UsageEstimate): 
 }
 
 export const samplingWords =
-  '"About" is an estimate from a sample of values, ± two standard errors. It can miss a rare large value.';
+  '"About" is an estimate from a sample of each directory, ± two standard errors. It can miss rare large values.';
 
 /** Describes the cost of reading all values of these keys. */
 export function describeReadingCost(keys: number, bytes: number, { isPaced }: Budget): string {

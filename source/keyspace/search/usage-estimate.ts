@@ -34,14 +34,8 @@ function variance({ sampled, bytes, squares }: Stratum): number | undefined {
  * to be like all others together.
  */
 export function estimateUsage(strata: readonly Stratum[]): UsageEstimate {
-  const keys = sumOf(strata, (each) => each.keys);
-  const sampled = sumOf(strata, (each) => each.sampled);
-  const all: Stratum = {
-    keys,
-    sampled,
-    bytes: sumOf(strata, (each) => each.bytes),
-    squares: sumOf(strata, (each) => each.squares),
-  };
+  const all = pool(strata);
+  const { keys, sampled } = all;
   const read = strata.filter((each) => each.sampled > 0);
   const readBytes = sumOf(read, (each) => (each.keys * each.bytes) / each.sampled);
   const readKeys = sumOf(read, (each) => each.keys);
@@ -61,6 +55,36 @@ export function estimateUsage(strata: readonly Stratum[]): UsageEstimate {
     sampled,
   };
 }
+
+/**
+ * Estimates the bytes of `keys` keys from the strata of each directory. The directories' errors are independent. Keys in
+ * none of them are assumed to be like the values that were read.
+ */
+export function estimateDirectories(
+  directories: readonly (readonly Stratum[])[],
+  keys: number,
+): UsageEstimate {
+  const all = pool(directories.flat());
+  const unread = { keys: Math.max(0, keys - all.keys), sampled: 0, bytes: 0, squares: 0 };
+  const withUnread = estimateUsage([{ ...all, keys: all.sampled }, unread]);
+  const estimates = [
+    ...directories.map(estimateUsage),
+    { ...withUnread, bytes: withUnread.bytes - all.bytes },
+  ];
+  return {
+    keys: all.keys + unread.keys,
+    bytes: sumOf(estimates, ({ bytes }) => bytes),
+    errorBytes: Math.round(Math.sqrt(sumOf(estimates, ({ errorBytes }) => errorBytes ** 2))),
+    sampled: all.sampled,
+  };
+}
+
+const pool = (strata: readonly Stratum[]): Stratum => ({
+  keys: sumOf(strata, (each) => each.keys),
+  sampled: sumOf(strata, (each) => each.sampled),
+  bytes: sumOf(strata, (each) => each.bytes),
+  squares: sumOf(strata, (each) => each.squares),
+});
 
 function varianceOfTotal({ keys, sampled }: Stratum, ofOne: number): number {
   return (keys * Math.max(0, keys - sampled) * ofOne) / sampled;

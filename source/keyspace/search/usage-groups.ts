@@ -1,6 +1,8 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Span } from '../tree/partition.js';
 
+export type UsageBy = 'prefix' | 'kind' | 'namespace';
+
 export interface CountedSpan extends Span {
   readonly keys: number;
   /** The first of these keys, if it was read. */
@@ -21,6 +23,8 @@ export interface UsageGroup {
 
 /** Exact counts of the keys below a prefix, or of one kind or namespace there. Values are not read. */
 export interface UsageSurvey {
+  readonly by: UsageBy;
+  readonly separator: ByteString;
   readonly prefix: ByteString;
   /** Other prefixes that also belong to the survey: OpenShift keeps its kinds next to those of Kubernetes. */
   readonly otherPrefixes: readonly ByteString[];

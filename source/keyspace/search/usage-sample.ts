@@ -6,21 +6,28 @@ import { isRevisionGone } from '../../etcd/client/read-failure.js';
 import { bytesOfVisit, ResponseSize } from '../../etcd/client/response-size.js';
 import type { ListingPorts } from '../tree/listing.js';
 import { partition, type Span } from '../tree/partition.js';
-import { estimateUsage, type Stratum, type UsageEstimate } from './usage-estimate.js';
-import type { CountedSpan, UsageGroup } from './usage-groups.js';
+import { estimateDirectories, estimateUsage, type Stratum, type UsageEstimate } from './usage-estimate.js';
+import type { CountedSpan } from './usage-groups.js';
+import type { Part } from './usage-strata.js';
 
 export interface SampleStart {
   readonly revision: number | undefined;
   readonly isPast?: boolean;
   /** Number of values to read of a group, approximately. */
   readonly values: number;
+  /** Bounds the parts of a group that are read: one for this many of its keys, the largest first. */
+  readonly keysPerPart: number;
 }
 
 /** Cost of a range in addition to the keys that the server visits, in visits. */
 const queryVisits = 20;
 const valuesFirst = 16;
 const valuesMost = 1_000;
-/** Most places in which a group is read. */
+/** Parts that may be read of any group. */
+const partsLeast = 64;
+/** A part with this share of its group's keys or bytes is read in several places. */
+const heavyShare = 1 / 8;
+/** Most places into which a part is divided at once. */
 const placesMax = 16;
 /** Values to read in one place. Their differences show the error of the estimate. */
 const valuesOfPlace = 3;
@@ -69,23 +76,43 @@ export class UsageSampler {
     return { requests: this.#requests, bytes: this.#bytes };
   }
 
-  async estimate(group: UsageGroup): Promise<UsageEstimate> {
-    if (group.keys === 0) {
-      return estimateUsage([]);
+  /** Estimates a group of `keys` keys. Each of its parts is read, and those that weigh much are read in several places. */
+  async estimate(parts: readonly Part[], keys: number): Promise<UsageEstimate> {
+    const { values, keysPerPart } = this.#start;
+    if (keys <= values) {
+      return estimateDirectories(
+        (await this.#read(parts, keys)).map(({ stratum }) => [stratum]),
+        keys,
+      );
     }
-    const largest = group.spans.toSorted((one, other) => other.keys - one.keys).slice(0, placesMax);
-    const isSmall = group.keys <= this.#start.values;
-    const places = await (isSmall ? this.#read(largest, group.keys) : this.#sample(largest, group.keys));
-    const unread = group.keys - places.reduce((sum, { stratum }) => sum + stratum.keys, 0);
-    return estimateUsage([...places.map(({ stratum }) => stratum), unreadStratum(unread)]);
+    const isHeavy = (part: Part): part is CountedSpan =>
+      part.keys !== undefined && part.firstKey !== undefined && part.keys >= keys * heavyShare;
+    const directories: (readonly Place[])[] = [];
+    for (const span of parts.filter(isHeavy)) {
+      const spans = span.keys < 2 * valuesOfPlace ? [span] : cutSpan(span, chooseCut(span.keys).partsOf(1));
+      directories.push(await this.#sample(await this.#read(spans, valuesOfPlace)));
+    }
+    const others = parts
+      .filter((part): boolean => !isHeavy(part))
+      .toSorted((one, other) => (other.keys ?? keys) - (one.keys ?? keys))
+      .slice(0, Math.max(partsLeast, keys / keysPerPart));
+    const places = await this.#read(others, valuesOfPlace);
+    const bytes = estimateBytes([...directories.flat(), ...places]);
+    for (const place of places) {
+      const weighsMuch =
+        place.stratum.keys >= keys * heavyShare || estimateBytes([place]) >= bytes * heavyShare;
+      directories.push(weighsMuch ? await this.#sample([place]) : [place]);
+    }
+    return estimateDirectories(
+      directories.map((each) => each.map(({ stratum }) => stratum)),
+      keys,
+    );
   }
 
-  async #sample(largest: readonly CountedSpan[], keys: number): Promise<readonly Place[]> {
-    const cut = chooseCut(keys);
-    const isLarge = (span: CountedSpan): boolean => span.firstKey !== undefined && cut.isLarge(span.keys);
-    const parts = cut.partsOf(largest.filter(isLarge).length);
-    const spans = largest.flatMap((span) => (isLarge(span) ? cutSpan(span, parts) : [span]));
-    let places = await this.#read(spans, valuesOfPlace);
+  /** Reads one directory in more places. */
+  async #sample(first: readonly Place[]): Promise<readonly Place[]> {
+    const keys = first.reduce((sum, { stratum }) => sum + stratum.keys, 0);
+    let places = first;
     for (let round = 1; round < roundsMax && countSampled(places) < this.#start.values; round += 1) {
       const finer = await this.#refine(places, keys);
       if (finer === undefined) {
@@ -185,12 +212,8 @@ function placeOf(span: Span, { kvs, count }: RangeResponse): Place {
   return { span, stratum, lastKey: fromBytes(kvs.at(-1)?.key ?? new Uint8Array()) };
 }
 
-const unreadStratum = (keys: number): Stratum => ({
-  keys: Math.max(0, keys),
-  sampled: 0,
-  bytes: 0,
-  squares: 0,
-});
+const estimateBytes = (places: readonly Place[]): number =>
+  estimateUsage(places.map(({ stratum }) => stratum)).bytes;
 
 interface Cut {
   isLarge(keysOfSpan: number): boolean;

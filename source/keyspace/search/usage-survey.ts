@@ -19,9 +19,13 @@ import { DirectoryListing, type ListingPorts } from '../tree/listing.js';
 import type { Span } from '../tree/partition.js';
 import { noSeparator } from '../tree/separator.js';
 import { findRegistry } from './find-registry.js';
-import { type CountedSpan, Thinned, type UsageGroup, type UsageSurvey } from './usage-groups.js';
-
-export type UsageBy = 'prefix' | 'kind' | 'namespace';
+import {
+  type CountedSpan,
+  Thinned,
+  type UsageBy,
+  type UsageGroup,
+  type UsageSurvey,
+} from './usage-groups.js';
 
 export interface UsageQuery {
   readonly by: UsageBy;
@@ -115,10 +119,12 @@ export class UsageSurveyor {
       keys: this.#restKeys,
     };
     const keys = groups.reduce((sum, group) => sum + group.keys, this.#restKeys);
-    const { kind, namespace } = this.#query;
+    const { by, separator, kind, namespace } = this.#query;
     const isPart = kind !== undefined || namespace !== undefined;
     const revision = this.#revision ?? 0;
     return {
+      by,
+      separator,
       prefix,
       otherPrefixes,
       isPart,

@@ -6,6 +6,7 @@ import { KeyScan } from './key-scan.js';
 import type { UsageEstimate } from './usage-estimate.js';
 import { GroupFinder, type UsageGroup, type UsageSurvey } from './usage-groups.js';
 import { UsageSampler } from './usage-sample.js';
+import { GroupDivider } from './usage-strata.js';
 import { type UsageQuery, UsageSurveyor } from './usage-survey.js';
 
 export interface UsageRow {
@@ -72,12 +73,20 @@ export async function sampleUsage(
   const rows = listRows(survey);
   const each = Math.floor(valuesInAll / Math.max(1, rows.length));
   const values = Math.max(valuesLeast, Math.min(valuesMost, each));
-  const sampler = new UsageSampler({ revision: survey.revision, isPast, values }, ports, ports.signal);
+  const keysPerPart = survey.keys / valuesInAll;
+  const sampler = new UsageSampler(
+    { revision: survey.revision, isPast, values, keysPerPart },
+    ports,
+    ports.signal,
+  );
+  const divider = new GroupDivider(survey, isPast, ports, ports.signal);
   const sampled: UsageRow[] = [];
   const queue = rows.map(({ group }, index) => ({ group, index }));
   const sampleQueue = async (): Promise<void> => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-      sampled[next.index] = { group: next.group, estimate: await sampler.estimate(next.group) };
+      const { group, index } = next;
+      const parts = group.keys <= values ? group.spans : await divider.divide(group);
+      sampled[index] = { group, estimate: await sampler.estimate(parts, group.keys) };
       ports.progress?.({ kind: 'sampling', done: rows.length - queue.length, of: rows.length });
     }
   };

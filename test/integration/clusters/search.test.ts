@@ -3,8 +3,10 @@ import { type TestContext, test } from 'node:test';
 import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import { toBytes } from '../../../source/base/bytes/byte-string.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { sumOfRows } from '../../../source/keyspace/search/describe-usage.js';
 import { KeyScan } from '../../../source/keyspace/search/key-scan.js';
 import { readUsage, sampleUsage, surveyUsage, type UsageRow } from '../../../source/keyspace/search/usage.js';
+import { UsageSampler } from '../../../source/keyspace/search/usage-sample.js';
 import type { UsageQuery } from '../../../source/keyspace/search/usage-survey.js';
 import { Budget } from '../../../source/keyspace/tree/budget.js';
 import type { ListingPorts } from '../../../source/keyspace/tree/listing.js';
@@ -12,6 +14,7 @@ import { RangeBatch } from '../../../source/keyspace/tree/range-batch.js';
 import { connect } from '../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { type SeededRandom, seededRandom } from '../../support/seeded-random.js';
 import { type SubjectName, startSubject } from '../../support/wire/subjects.js';
 
 async function load(client: EtcdClient, sizes: ReadonlyMap<string, number>): Promise<void> {
@@ -184,7 +187,7 @@ for (const version of etcdVersions) {
     assert.equal(deep.keys, sizes.size - 3);
   });
 
-  test(`etcd ${version}: a sample visits the many keys of a kind once more than counting them did`, async (t) => {
+  test(`etcd ${version}: a sample of a large directory visits its keys once`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }
@@ -207,10 +210,58 @@ for (const version of etcdVersions) {
         return answer;
       },
     });
-    await sampleUsage(survey, false, { ...ports, batch });
+    const sampler = new UsageSampler(
+      { revision: survey.revision, values: 48, keysPerPart: 1 },
+      { ...ports, batch },
+    );
+    await sampler.estimate(survey.groups[0]?.spans ?? [], pods.length);
     assert.equal(visits, pods.length);
   });
 }
+
+/** Directories at several depths, of very different sizes. One has a few keys that take most of the bytes. */
+function skewedTree(random: SeededRandom, root: string): ReadonlyMap<string, number> {
+  const sizes = new Map<string, number>();
+  const name = (): string => random.below(36 ** 4).toString(36);
+  const fill = (path: string, keys: number, size: number): void => {
+    for (let index = 0; index < keys; index += 1) {
+      sizes.set(`${path}${name()}`, size + random.below(size));
+    }
+  };
+  const paths = [root];
+  for (let count = 5 + random.below(40); count > 0; count -= 1) {
+    const parents = paths.filter((path) => path.split('/').length < 6);
+    const path = `${parents[random.below(parents.length)]}${name()}/`;
+    paths.push(path);
+    fill(path, 1 + random.below(random.below(8) === 0 ? 600 : 40), 5 << random.below(6));
+  }
+  fill(`${paths[random.below(paths.length)]}reports/`, 10 + random.below(60), 15_000);
+  return sizes;
+}
+
+test('the bytes of skewed trees are within the error that du states', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(etcd.stop);
+  const client = connect(t, { endpoints: etcd.endpoints });
+  const ports = portsOf(client);
+  const missed: string[] = [];
+  const seeds = 40;
+  for (let seed = 1; seed <= seeds; seed += 1) {
+    const sizes = skewedTree(seededRandom(seed), `/${seed}/app/`);
+    await load(client, sizes);
+    const [, truth = 0] = expected(sizes, () => 'all')['all'] ?? [];
+    const survey = await surveyUsage({ ...usual, by: 'prefix', prefix: `/${seed}/` }, ports);
+    const { bytes = 0, errorBytes } = sumOfRows(await sampleUsage(survey, false, ports));
+    const text = `seed ${seed}: ${bytes} ± ${errorBytes} for ${truth}`;
+    assert.ok(Math.abs(bytes - truth) <= 2 * errorBytes && errorBytes <= truth / 2, text);
+    missed.push(...(Math.abs(bytes - truth) > errorBytes ? [text] : []));
+  }
+  // Two standard errors cover 95 %.
+  assert.ok(missed.length <= seeds / 20, missed.join('\n'));
+});
 
 const isThere = (t: TestContext, name: SubjectName): boolean => name === 'node-core' || haveEtcd(t, name);
 

@@ -10,7 +10,7 @@ import { paneIds } from '../../../../source/inspector/state/intent.js';
 import type { ReaderPageId } from '../../../../source/inspector/ui/reduce.js';
 import type { EditStage } from '../../../../source/inspector/value/edit-state.js';
 import type { WatchDialog } from '../../../../source/inspector/watch/dialog.js';
-import type { UsageBy } from '../../../../source/keyspace/search/usage-survey.js';
+import type { UsageBy } from '../../../../source/keyspace/search/usage-groups.js';
 
 const sizes = ['80x24', '120x40'];
 const folder = path.join(import.meta.dirname, 'golden');
