@@ -1,4 +1,4 @@
-import { isKubernetesProtobuf, protobufEnd } from '../../kubernetes/codec/envelope.js';
+import { isEncrypted, isKubernetesProtobuf, protobufEnd } from '../../kubernetes/codec/envelope.js';
 import { tryParseJson } from '../../kubernetes/codec/json.js';
 
 /** One value of an input that may have several. */
@@ -38,8 +38,26 @@ function findExpectedEnd(bytes: Buffer, start: number): number | undefined {
     : undefined;
 }
 
+/** A line feed before an object, or before its key. Ciphertext has any bytes, so one character proves nothing. */
+const beforeObject = /^\n(?:\/[!-~]+\n)?(?:k8s\0|k8s:enc:|\{"(?:apiVersion|kind)")|^\n\/[!-~]{8,}\n/;
+const keyBytesMax = 1_024;
+
+function findCiphertextEnd(bytes: Buffer, start: number): number | undefined {
+  for (let end = findLineEnd(bytes, start); end < bytes.length; end = findLineEnd(bytes, end + 1)) {
+    if (beforeObject.test(bytes.toString('latin1', end, end + keyBytesMax))) {
+      return end;
+    }
+  }
+  return undefined;
+}
+
+const findInputEnd = (bytes: Buffer): number => (bytes.at(-1) === lineFeed ? bytes.length - 1 : bytes.length);
+
 /** The end of a value that begins at `start`: the line feed before a key or another value, or before the end. */
 function findValueEnd(bytes: Buffer, start: number): number {
+  if (isEncrypted(bytes.subarray(start))) {
+    return findCiphertextEnd(bytes, start) ?? findInputEnd(bytes);
+  }
   const own = findExpectedEnd(bytes, start);
   if (own !== undefined) {
     const next = own + 1;
@@ -53,7 +71,7 @@ function findValueEnd(bytes: Buffer, start: number): number {
       return end;
     }
   }
-  return bytes[bytes.length - 1] === lineFeed ? bytes.length - 1 : bytes.length;
+  return findInputEnd(bytes);
 }
 
 /**

@@ -2,8 +2,11 @@ import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findPacker } from '../../etcd/snapshots/compression.js';
 import { DamageFinder, findDamage, withoutCarriageReturns } from '../../kubernetes/codec/damage.js';
+import { findFailure } from '../../kubernetes/codec/decryption-record.js';
 import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
+import { describeStorage } from '../../kubernetes/codec/describe-storage.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { configurationFlag } from '../shared/keyring-flags.js';
 import {
   managedFieldsFlag,
   type PrintedValue,
@@ -12,6 +15,7 @@ import {
   type ValueForm,
 } from '../shared/output/stored-value.js';
 import { write } from '../shared/output/write.js';
+import { createDecryptor, type DecryptPieces, etcdKeyFlag } from './decode-decryption.js';
 import { inputName, readInput, withoutByteOrderMark } from './decode-input.js';
 import { type Piece, splitPieces } from './decode-pieces.js';
 
@@ -34,9 +38,12 @@ export const decodeCommand: Command = {
     {
       name: 'show-secrets',
       type: 'boolean',
-      description: 'also print the contents of Secrets on a terminal; a pipe or a file always gets them',
+      description:
+        'also print the contents of Secrets on a terminal, and of encrypted ones; a pipe or a file always gets the others',
     },
     managedFieldsFlag,
+    configurationFlag,
+    etcdKeyFlag,
   ],
   exitCodes: [
     { code: 0, meaning: 'every value was decoded' },
@@ -56,7 +63,14 @@ export const decodeCommand: Command = {
   run: decodeInputs,
 };
 
-async function decodeInputs({ operands, flags, io }: Invocation): Promise<number> {
+interface DecodeOptions extends ValueForm {
+  /** The ciphertext of a Secret in a pipe is no reason to print its contents. */
+  readonly showsEncryptedSecrets: boolean;
+  readonly decrypt: DecryptPieces;
+}
+
+async function decodeInputs(invocation: Invocation): Promise<number> {
+  const { operands, flags, io } = invocation;
   if (operands.length === 0 && io.stdin.isTTY === true) {
     throw new UsageError('there is no value to decode; name a FILE, or pipe a value in');
   }
@@ -64,10 +78,12 @@ async function decodeInputs({ operands, flags, io }: Invocation): Promise<number
   let failures = 0;
   let documents = 0;
   // Secrets are masked on a terminal, where others may see the screen. A program needs the whole object.
-  const options: ValueForm = {
+  const options: DecodeOptions = {
     form: flags.get('output') === 'json' ? 'json' : 'yaml',
     showsSecrets: flags.has('show-secrets') || io.stdout.isTTY !== true,
+    showsEncryptedSecrets: flags.has('show-secrets'),
     showsManagedFields: showsManagedFields(flags),
+    decrypt: await createDecryptor(invocation),
   };
   for (const input of inputs) {
     for (const decoded of await decodeInput(input, options, io)) {
@@ -107,7 +123,7 @@ const toFailedValue = (sentence: string): PrintedValue => ({
 
 async function decodeInput(
   input: string,
-  options: ValueForm,
+  options: DecodeOptions,
   io: Invocation['io'],
 ): Promise<readonly Decoded[]> {
   const name = inputName(input);
@@ -117,12 +133,15 @@ async function decodeInput(
     if (packer !== undefined) {
       return [{ name, printed: toFailedValue(`it is compressed with ${packer.name}: unpack it first`) }];
     }
-    const pieces = bytes.length === 0 ? [] : splitPieces(bytes);
+    const pieces = bytes.length === 0 ? [] : await options.decrypt(splitPieces(bytes));
     if (pieces.length === 0) {
       return [{ name, printed: toFailedValue('it is empty; does the key exist?') }];
     }
     const damaged = pieces.filter(isDamaged).length;
-    const repaired = damaged > 0 && bytes.includes('\r\n') ? splitPieces(withoutCarriageReturns(bytes)) : [];
+    const repaired =
+      damaged > 0 && bytes.includes('\r\n')
+        ? await options.decrypt(splitPieces(withoutCarriageReturns(bytes)))
+        : [];
     const isRepaired = repaired.length > 0 && repaired.filter(isDamaged).length < damaged;
     const finder = new DamageFinder([]);
     return (isRepaired ? repaired : pieces).map((piece, index) => ({
@@ -138,16 +157,20 @@ async function decodeInput(
 const repairedHint =
   'its line feeds had become CR LF, as a terminal makes them (ssh -t, kubectl exec -t); they were restored';
 
-const isDamaged = ({ value }: Piece): boolean => findDamage(value) !== undefined;
+const isDamaged = ({ value }: Piece): boolean =>
+  findDamage(value) !== undefined || findFailure(value)?.reason === 'wrong-key';
 
 function printPiece(
   { key, value }: Piece,
-  options: ValueForm,
+  options: DecodeOptions,
   finder: DamageFinder,
-  hints: readonly string[],
+  repairs: readonly string[],
 ): PrintedValue {
   const described = describeValue(value);
-  const { text, sentences, isSound } = printValue(described, options);
+  const storage = describeStorage(value);
+  const hints = storage === undefined ? repairs : [...repairs, safeText(storage)];
+  const showsSecrets = storage === undefined ? options.showsSecrets : options.showsEncryptedSecrets;
+  const { text, sentences, isSound } = printValue(described, { ...options, showsSecrets });
   const damage =
     finder.find(Buffer.from(key ?? '').toString('latin1'), value) ?? describeForeignText(described);
   if (damage === undefined) {

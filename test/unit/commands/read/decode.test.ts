@@ -9,6 +9,7 @@ import { gzipSync } from 'node:zlib';
 import { parseArguments } from '../../../../source/commands/parse.js';
 import { decodeCommand } from '../../../../source/commands/read/decode.js';
 import { type CommandIo, UsageError } from '../../../../source/commands/shared/command.js';
+import { encryptValue, testKey, writeConfiguration } from '../../../support/kubernetes/encryption.js';
 import { entry, field, int, stored } from '../../../support/kubernetes/wire-writer.js';
 
 interface Ran {
@@ -27,7 +28,7 @@ async function decode(
     stdin: Readable.from([stdin]),
     stdout,
     stderr,
-    env: {},
+    env: { ETCDSCOPE_ROOT: import.meta.dirname },
     signal: new AbortController().signal,
     now: () => 0,
   };
@@ -91,7 +92,7 @@ describe('decode', () => {
   test('says who can read an encrypted value', async () => {
     const { code, stdout, stderr } = await decode([], Buffer.from('k8s:enc:aescbc:v1:key1:\x01\x02'));
     assert.deepEqual([code, stdout], [1, '']);
-    assert.match(stderr, /encrypted at rest with aescbc, key key1; only an API server/);
+    assert.match(stderr, /encrypted at rest with aescbc, key key1; give --encryption-provider-config/);
   });
 
   test('masks Secrets on a terminal unless asked not to, and pipes them unmasked', async () => {
@@ -187,5 +188,49 @@ describe('decode', () => {
     const { stdout } = await decode([], stored('v1', 'ConfigMap', entry(2, 'a\x1b[2J', '\u202eb\x07')));
     assert.doesNotMatch(stdout, /[\x00-\x09\x0b-\x1f\x7f\u202e]/);
     assert.doesNotMatch((await decode([], Buffer.from('text \u202e\n'))).stdout, /\u202e/);
+  });
+});
+
+describe('decode with an EncryptionConfiguration', () => {
+  const keys = (['aescbc', 'aesgcm', 'secretbox'] as const).map((cipher) => testKey(cipher));
+  const etcdKey = '/registry/configmaps/shop/settings';
+  const configure = async (t: TestContext) =>
+    writeConfiguration(path.join(await saved(t, {}), 'keys.json'), { 'configmaps,secrets': keys });
+
+  test('finds the ends of ciphertexts, whatever bytes they have', async (t) => {
+    const flag = await configure(t);
+    const large = stored('v1', 'ConfigMap', field(1, field(1, 'large')), entry(2, 'a', 'b'.repeat(100_000)));
+    const values = [...keys, ...keys].map((key) => encryptValue(key, etcdKey, large));
+    for (const before of [`${etcdKey}\n`, '']) {
+      const input = Buffer.concat(values.flatMap((value) => [Buffer.from(before), value, lineFeed]));
+      const { code, stdout, stderr } = await decode([flag, `--etcd-key=${etcdKey}`], input);
+      assert.equal(code, 0, stderr);
+      assert.equal(stdout.match(/name: large/gu)?.length, values.length);
+    }
+  });
+
+  test('keeps a line feed that is the last byte of the ciphertext', async (t) => {
+    let value: Buffer = Buffer.alloc(0);
+    while (value.at(-1) !== 0x0a) {
+      value = encryptValue(testKey('aescbc'), etcdKey, map);
+    }
+    assert.equal((await decode([await configure(t)], value)).stdout, mapYaml);
+  });
+
+  test('asks for the key that GCM authenticates', async (t) => {
+    const { code, stderr } = await decode(
+      [await configure(t)],
+      encryptValue(testKey('aesgcm'), etcdKey, map),
+    );
+    assert.equal(code, 1);
+    assert.match(stderr, /aesgcm, key key1; .*give --etcd-key KEY/u);
+  });
+
+  test('masks an encrypted Secret in a pipe, too', async (t) => {
+    const flag = await configure(t);
+    const secret = stored('v1', 'Secret', field(1, field(1, 'db')), entry(2, 'password', 'hunter22'));
+    const value = encryptValue(testKey('secretbox'), '/registry/secrets/shop/db', secret);
+    assert.match((await decode([flag], value)).stdout, /password: \(masked, 8 bytes\)/u);
+    assert.match((await decode([flag, '--show-secrets'], value)).stdout, /password: aHVudGVyMjI=/u);
   });
 });
