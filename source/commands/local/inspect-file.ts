@@ -2,12 +2,11 @@
 
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { createLazyClient } from '../../etcd/client/lazy-client.js';
-import type { ConnectOptions } from '../../etcd/connect/options.js';
 import { openSnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { toFoundKey } from '../../keyspace/tree/discovery.js';
 import { loadInspector, runOnTerminal } from '../run-on-terminal.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
-import { fileTarget, openClient } from '../shared/connection.js';
+import { type ConnectionTarget, fileTarget, openClient } from '../shared/connection.js';
 import { readKeyringFlags } from '../shared/keyring.js';
 import { ProgressLine } from '../shared/progress.js';
 import { type ServedFile, serveFile } from '../shared/served-file.js';
@@ -31,7 +30,7 @@ export async function inspectFile(path: string, invocation: Invocation): Promise
     begun.resolve();
   });
   const target = fileTarget(served, invocation);
-  const opened = connectWhenRead(served, target.options, file, io);
+  const opened = connectWhenRead(served, target, file, io);
   opened.catch((error: unknown) => file.fail(error));
   const client = createLazyClient(target.options, () => opened, io.now);
   const line = new ProgressLine(io);
@@ -52,20 +51,22 @@ export async function inspectFile(path: string, invocation: Invocation): Promise
 
 async function connectWhenRead(
   served: ServedFile,
-  options: ConnectOptions,
+  { options, openKeyring }: ConnectionTarget,
   file: FileReading,
   io: CommandIo,
 ): Promise<EtcdClient> {
-  const [contents, { readNewestMoment }] = await Promise.all([
+  const [contents, { readNewestMoment }, { createDecryptingClient }] = await Promise.all([
     served.contents,
     import('../../keyspace/history/newest-moment.js'),
+    import('../../kubernetes/encryption/decrypting-client.js'),
     import('../../etcd/client/client.js'),
   ]);
   const client = await openClient(options);
   try {
     const { salvage } = contents;
     const salvaged = salvage && (await import('../../local/salvage/findings.js')).judgeSalvage(salvage);
-    file.finish(contents, await readNewestMoment(client, io.now()), salvaged);
+    const newest = await readNewestMoment(createDecryptingClient(client, openKeyring), io.now());
+    file.finish(contents, newest, salvaged);
     return client;
   } catch (error) {
     client.close();
