@@ -165,7 +165,7 @@ export const kubeCommand: Command = {
     { line: 'etcdscope kube serve', does: 'let kubectl and k9s read from etcd, without the API server' },
     {
       line: 'etcdscope kube triage',
-      does: 'diagnose Kubernetes from etcd alone',
+      does: 'diagnose Kubernetes, also without an API server',
     },
   ],
   run: runKube,

@@ -34,14 +34,25 @@ export function withObjects<T>(
   use: (objects: OpenObjects) => Promise<T>,
   knownRoot?: ByteString,
 ): Promise<T> {
+  // A wrong moment is reported before a connection is made.
+  parseMomentFlags(invocation.flags, invocation.io.now());
+  return withClient(invocation, async (client, target) =>
+    use(await openObjects(client, target, invocation, knownRoot)),
+  );
+}
+
+/** Finds the registry on a connection that is open. */
+export async function openObjects(
+  client: EtcdClient,
+  target: ConnectionTarget,
+  invocation: Invocation,
+  knownRoot?: ByteString,
+): Promise<OpenObjects> {
   const { flags, io } = invocation;
-  const moment = parseMomentFlags(flags, io.now());
-  return withClient(invocation, async (client, target) => {
-    const revision = (await findRevision(moment, client, io, target)) || undefined;
-    const known = flags.has('etcd-prefix') ? undefined : knownRoot;
-    const root = known ?? (await findRoot(client, target, revision, invocation));
-    return use({ source: new EtcdObjects(client, root, revision), client, target });
-  });
+  const revision = (await findRevision(parseMomentFlags(flags, io.now()), client, io, target)) || undefined;
+  const known = flags.has('etcd-prefix') ? undefined : knownRoot;
+  const root = known ?? (await findRoot(client, target, revision, invocation));
+  return { source: new EtcdObjects(client, root, revision), client, target };
 }
 
 /** The same for a command that shows objects: its `source` decrypts them. */

@@ -14,6 +14,7 @@ import {
 import { createLivePorts } from '../../triage/kubernetes/live-ports.js';
 import { createStorageProbe } from '../../triage/kubernetes/probe-storage.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
+import { withClient } from '../shared/connection.js';
 import { parseMomentFlags } from '../shared/moment-flags.js';
 import { describeFindings } from '../shared/output/findings.js';
 import { createPrinter, type OutputFormat, type Printer } from '../shared/output/printer.js';
@@ -21,7 +22,7 @@ import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { uncheckedExitCode } from '../shared/triage-exit-codes.js';
 import { reportEtcdOutage } from './etcd-outage.js';
-import { type OpenObjects, withObjects } from './open-objects.js';
+import { type OpenObjects, openObjects } from './open-objects.js';
 
 const podsMax = 10_000;
 
@@ -30,14 +31,18 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
   const printer = createPrinter(invocation, parseFormat(invocation.flags, operands));
   const nowMs = parseMoment(invocation);
   try {
-    return await withObjects(invocation, (objects) => showFindings(objects, invocation, printer, nowMs));
+    return await withClient({ ...invocation, isDiagnosis: true }, (client, target) =>
+      openObjects(client, target, invocation)
+        .then((objects) => showFindings(objects, invocation, printer, nowMs))
+        .catch((error: unknown) =>
+          isLive(invocation)
+            ? reportEtcdOutage(error, { client, target }, invocation, printer)
+            : Promise.reject(error),
+        ),
+    );
   } catch (error) {
     if (error instanceof UsageError || findLostOutput(invocation.io) !== undefined) {
       throw error;
-    }
-    const exitCode = isLive(invocation) ? await reportEtcdOutage(error, invocation, printer) : undefined;
-    if (exitCode !== undefined) {
-      return exitCode;
     }
     const reason = explainError(error);
     await write(invocation.io.stderr, `etcdscope: could not check Kubernetes: ${reason}\n`);

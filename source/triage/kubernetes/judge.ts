@@ -11,7 +11,8 @@ import { judgeApiServer } from './rules/api-server.js';
 import { judgeApiServices } from './rules/api-services.js';
 import { judgeCertificateRequests } from './rules/certificate-requests.js';
 import { judgeControllers } from './rules/controllers.js';
-import { judgeEtcd } from './rules/etcd.js';
+import { isEtcdOut, judgeEtcd } from './rules/etcd.js';
+import { isHostApiServerStarved } from './rules/host-api-server.js';
 import { judgeHostCertificates } from './rules/host-certificates.js';
 import { judgeNamespaces } from './rules/namespaces.js';
 import { judgeNodes } from './rules/nodes.js';
@@ -26,14 +27,25 @@ import { judgeStoredVersions } from './rules/storage/versions.js';
 import { judgeSystemPods } from './rules/system-pods.js';
 import { judgeWebhooks } from './rules/webhooks.js';
 
+/** A warning about stored values becomes the likely cause when an API server does not get ready, and names no other. */
+const promoteWhenStarved =
+  (judge: KubernetesJudge): KubernetesJudge =>
+  (evidence) =>
+    judge(evidence).map((verdict) =>
+      verdict.severity === 'warning' && isHostApiServerStarved(evidence)
+        ? { ...verdict, severity: 'critical' }
+        : verdict,
+    );
+
 /** All rules. Within one severity, findings appear in this order: causes before what follows from them. */
 const rules: Readonly<Record<KubernetesRule, KubernetesJudge>> = {
   etcd: judgeEtcd,
   'static-pods': judgeStaticPods,
   'host-certificates': judgeHostCertificates,
   encryption: judgeEncryption,
-  'stored-versions': judgeStoredVersions,
+  'stored-versions': promoteWhenStarved(judgeStoredVersions),
   values: judgeValues,
+  floods: promoteWhenStarved(judgeFloods),
   'api-server': judgeApiServer,
   controllers: judgeControllers,
   webhooks: judgeWebhooks,
@@ -42,7 +54,6 @@ const rules: Readonly<Record<KubernetesRule, KubernetesJudge>> = {
   'api-services': judgeApiServices,
   namespaces: judgeNamespaces,
   'certificate-requests': judgeCertificateRequests,
-  floods: judgeFloods,
   'large-objects': judgeLargeObjects,
   coverage: judgeCoverage,
   reading: judgeReading,
@@ -70,5 +81,7 @@ export function kubernetesExitCode(
   evidence: KubernetesEvidence,
   findings: readonly KubernetesFinding[],
 ): TriageExitCode {
-  return exitCodes[isUnreadable(evidence) ? 'unknown' : worstKubernetesSeverity(findings)];
+  return exitCodes[
+    isUnreadable(evidence) && !isEtcdOut(evidence) ? 'unknown' : worstKubernetesSeverity(findings)
+  ];
 }

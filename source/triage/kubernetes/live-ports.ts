@@ -10,15 +10,16 @@ export interface LivePorts {
   readonly probeReadiness: typeof probeReadiness;
 }
 
-export function createLivePorts(
+export async function probeEtcd(
   client: EtcdClient,
   readHost: ReadHost | undefined,
   nowMs: () => number,
   signal: AbortSignal,
-): LivePorts {
-  return {
-    probeEtcd: async () =>
-      addHostReport(await collectEvidence(client, undefined, nowMs, signal), undefined, readHost),
-    probeReadiness,
-  };
+): Promise<ClusterEvidence> {
+  return addHostReport(await collectEvidence(client, undefined, nowMs, signal), undefined, readHost);
 }
+
+export const createLivePorts = (...ports: Parameters<typeof probeEtcd>): LivePorts => ({
+  probeEtcd: () => probeEtcd(...ports),
+  probeReadiness,
+});

@@ -85,6 +85,18 @@ export function hasOtherApiServer(evidence: KubernetesEvidence): boolean {
   return hasOther && findClusterTime(evidence).halt === undefined && !isEtcdOut(evidence);
 }
 
+/** True when the only API server runs and does not serve, for no known reason but its lists. */
+export function isHostApiServerStarved(evidence: KubernetesEvidence): boolean {
+  const { hostApiServer: server } = evidence;
+  if (server === undefined || hasOtherApiServer(evidence)) {
+    return false;
+  }
+  const { readiness } = server;
+  const isWaiting =
+    readiness.kind === 'silent' || (readiness.kind === 'not-ready' && !readiness.checks.includes('shutdown'));
+  return isWaiting && (findFault(server)?.cause ?? findCauseInChecks(readiness) ?? 'list') === 'list';
+}
+
 export function judgeHostApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
   const { hostApiServer: server } = evidence;
   if (server === undefined || !isHostApiServerDown(evidence)) {

@@ -4,6 +4,7 @@ import type { Readiness } from '../../../../source/triage/kubernetes/evidence.js
 import { worstKubernetesSeverity } from '../../../../source/triage/kubernetes/judge.js';
 import {
   apiServerLog,
+  exampleFaults,
   expiredCertificate,
   fullEtcd,
   manifest,
@@ -205,4 +206,13 @@ test('an expired caBundle stops conversions, and an aggregated API that calls it
     'the conversion webhook of widgets.acme.io cannot be called: its caBundle has expired',
     'aggregated API v1.acme.io does not respond: its caBundle has expired',
   ]);
+});
+
+test('a flood comes before an API server that is not ready for no other reason', async () => {
+  const [flooded] = exampleFaults.floods;
+  assert.ok(flooded !== undefined);
+  const rulesOf = async (readiness: Readiness) =>
+    (await problemsOf({ ...flooded, files: masterFiles, readiness })).map(({ rule }) => rule);
+  assert.deepEqual(await rulesOf(notReady('informer-sync')), ['floods', 'api-server']);
+  assert.deepEqual(await rulesOf(notReady('kms-providers')), ['api-server', 'floods']);
 });

@@ -9,7 +9,7 @@ import type { Readiness } from '../../evidence.js';
 import type { ApiAccess, ClientCertificate } from './access.js';
 
 /** For all requests together. The API server's own check of etcd gives up after 2 s. */
-const timeoutMs = 4_000;
+const timeoutMs = 6_000;
 const bodyLengthMax = 64 * 1024;
 
 const isLoopback = (address: string): boolean => /^(?:127\.|::1$|localhost$)/u.test(address);
