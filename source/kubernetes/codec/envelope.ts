@@ -181,7 +181,7 @@ export const isEncrypted = (value: Uint8Array): boolean =>
 /** The name that k3s and RKE2 give a key at a rotation: `aescbckey-2025-03-09T09:46:54Z`. */
 const nameWithTime = /^[^:]*T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)(?=:)/;
 /** Random bytes look like so many characters of a name, and a colon, once in ten million times. */
-const nameWithLongRest = /^[^:]+:[\w.+:-]{8,}(?=:)/;
+const nameWithLongRest = /^[^:]+:[\w.+:-]{8,}?(?=:)/;
 
 /**
  * Finds the end of a key's name, which may have colons. Only the configuration knows it for sure.

@@ -1,6 +1,6 @@
 /** k3s and RKE2 keep their EncryptionConfiguration in etcd, encrypted with the server token. */
 
-import { createHash, pbkdf2Sync } from 'node:crypto';
+import { createHash, createSecretKey, pbkdf2Sync } from 'node:crypto';
 import { bufferOf } from '../../base/bytes/buffer-of.js';
 import type { KvApi } from '../../etcd/client/api.js';
 import { tryParseJson } from '../codec/json.js';
@@ -47,7 +47,7 @@ export async function readBootstrapConfiguration(
 
 function openBootstrapData(value: string, passphrase: string): string | undefined {
   const [salt = '', sealed = ''] = value.split(':', 2);
-  const key = pbkdf2Sync(passphrase, salt, 4096, 32, 'sha1');
+  const key = createSecretKey(pbkdf2Sync(passphrase, salt, 4096, 32, 'sha1'));
   const plaintext = decryptGcm(key, Buffer.from(sealed, 'base64'), Buffer.alloc(0));
   const files = plaintext && tryParseJson(plaintext.toString());
   if (!isMap(files)) {

@@ -1,6 +1,7 @@
 import { createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto';
-import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
-import { bufferOf } from '../../base/bytes/buffer-of.js';
+import { poly1305 } from '@noble/ciphers/_poly1305.js';
+import { xsalsa20 } from '@noble/ciphers/salsa.js';
+import { equalBytes } from '@noble/ciphers/utils.js';
 import { isCbor } from '../codec/cbor.js';
 import { isKubernetesProtobuf } from '../codec/envelope.js';
 import type { LocalKey } from './configuration.js';
@@ -56,12 +57,12 @@ const beginsAsObject = (bytes: Uint8Array): boolean =>
 const gcmNonceBytes = 12;
 const tagBytes = 16;
 
-/** Decrypts nonce, ciphertext and tag. The key must have 16, 24 or 32 bytes. */
-export function decryptGcm(key: KeyObject | Buffer, data: Uint8Array, aad: Uint8Array): Buffer | undefined {
+/** Decrypts nonce, ciphertext and tag. The key has 16, 24 or 32 bytes. Node is many times slower with a Buffer as key. */
+export function decryptGcm(key: KeyObject, data: Uint8Array, aad: Uint8Array): Buffer | undefined {
   if (data.length < gcmNonceBytes + tagBytes) {
     return undefined;
   }
-  const bytes = Buffer.isBuffer(key) ? key.length : key.symmetricKeySize;
+  const bytes = key.symmetricKeySize;
   const cipher = bytes === 32 ? 'aes-256-gcm' : bytes === 24 ? 'aes-192-gcm' : 'aes-128-gcm';
   const decipher = createDecipheriv(cipher, key, data.subarray(0, gcmNonceBytes));
   decipher.setAAD(aad).setAuthTag(data.subarray(-tagBytes));
@@ -76,11 +77,23 @@ export function decryptGcm(key: KeyObject | Buffer, data: Uint8Array, aad: Uint8
 
 const secretboxNonceBytes = 24;
 
+const macKeyBytes = 32;
+
+/**
+ * NaCl's secretbox: the key stream's first bytes are the key of the tag, and the rest decrypts. The library's own
+ * composition starts the stream twice, and takes twice the time.
+ */
 function openSecretbox(secret: Uint8Array, data: Uint8Array): Uint8Array | undefined {
-  try {
-    const box = xsalsa20poly1305(secret, data.subarray(0, secretboxNonceBytes));
-    return bufferOf(box.decrypt(data.subarray(secretboxNonceBytes)));
-  } catch {
+  const tagEnd = secretboxNonceBytes + tagBytes;
+  if (data.length < tagEnd) {
     return undefined;
   }
+  const ciphertext = data.subarray(tagEnd);
+  const stream = Buffer.allocUnsafe(macKeyBytes + ciphertext.length).fill(0, 0, macKeyBytes);
+  stream.set(ciphertext, macKeyBytes);
+  xsalsa20(secret, data.subarray(0, secretboxNonceBytes), stream, stream);
+  const tag = poly1305(ciphertext, stream.subarray(0, macKeyBytes));
+  return equalBytes(tag, data.subarray(secretboxNonceBytes, tagEnd))
+    ? stream.subarray(macKeyBytes)
+    : undefined;
 }

@@ -119,7 +119,8 @@ function tryKeys(task: Task, from: number, failed?: FailedAttempt): Decryption |
   }
   const conclude = (attempt: Attempt): Decryption | Promise<Decryption> => {
     if (typeof attempt !== 'object') {
-      return tryKeys(task, at + 1, failed?.pluginProblem ? failed : { key, pluginProblem: attempt });
+      const isKept = failed?.pluginProblem !== undefined || (failed?.key.name.length ?? 0) > key.name.length;
+      return tryKeys(task, at + 1, isKept ? failed : { key, pluginProblem: attempt });
     }
     const isOfResource = order.own?.includes(key) ?? true;
     return { kind: 'decrypted', plaintext: attempt, provider: key.provider, keyName: key.name, isOfResource };

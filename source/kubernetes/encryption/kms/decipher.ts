@@ -1,6 +1,6 @@
 /** Decrypts the values of KMS providers. Each carries its data key, wrapped by the plugin. */
 
-import { createHmac, randomUUID } from 'node:crypto';
+import { createHmac, createSecretKey, type KeyObject, randomUUID } from 'node:crypto';
 import { newWriter } from '../../../../proto/wire.js';
 import { bufferOf } from '../../../base/bytes/buffer-of.js';
 import { FieldScanner } from '../../codec/wire.js';
@@ -13,7 +13,7 @@ interface Sealed {
   /** Equal for values that have the same data key. */
   readonly id: string;
   createRequest(): Uint8Array;
-  open(dataKey: Buffer, etcdKey: Uint8Array): Uint8Array | undefined;
+  open(dataKey: KeyObject, etcdKey: Uint8Array): Uint8Array | undefined;
 }
 
 /** KMS v1 has a data key for each value. */
@@ -22,8 +22,8 @@ const cachedKeysMax = 50_000;
 export function createKmsDecipher(provider: KmsProvider, ports: PluginPorts): KeyDecipher {
   const plugin = new KmsPlugin(provider, ports);
   const parse = provider.provider === 'kms v1' ? parseV1 : parseV2;
-  const dataKeys = new Map<string, Buffer | Promise<Buffer | string>>();
-  const unwrap = ({ id, createRequest }: Sealed): Promise<Buffer | string> => {
+  const dataKeys = new Map<string, KeyObject | Promise<KeyObject | string>>();
+  const unwrap = ({ id, createRequest }: Sealed): Promise<KeyObject | string> => {
     if (dataKeys.size >= cachedKeysMax) {
       dataKeys.clear();
     }
@@ -50,6 +50,8 @@ export function createKmsDecipher(provider: KmsProvider, ports: PluginPorts): Ke
   };
 }
 
+const isAesKey = ({ symmetricKeySize = 0 }: KeyObject): boolean => aesKeyLengths.includes(symmetricKeySize);
+
 const tagOf = (number: number): number => (number << 3) | 2;
 
 /** Two bytes of length, the wrapped key, and the payload: AES-GCM since Kubernetes 1.25, AES-CBC before. */
@@ -64,9 +66,9 @@ function parseV1(data: Buffer): Sealed | undefined {
     createRequest: () =>
       newWriter().uint32(tagOf(1)).string('v1beta1').uint32(tagOf(2)).bytes(wrapped).finish(),
     open: (secret, etcdKey) =>
-      aesKeyLengths.includes(secret.length)
+      isAesKey(secret)
         ? (decryptGcm(secret, payload, etcdKey) ??
-          createDecipher({ provider: 'aescbc', secret })(payload, etcdKey))
+          createDecipher({ provider: 'aescbc', secret: secret.export() })(payload, etcdKey))
         : undefined,
   };
 }
@@ -114,7 +116,7 @@ function parseV2(data: Buffer): Sealed | undefined {
           etcdKey,
         );
       }
-      return aesKeyLengths.includes(secret.length) ? decryptGcm(secret, payload, etcdKey) : undefined;
+      return isAesKey(secret) ? decryptGcm(secret, payload, etcdKey) : undefined;
     },
   };
 }
@@ -134,5 +136,5 @@ const infoBytes = 32;
 const firstBlock = Buffer.of(1);
 
 /** HKDF-Expand with SHA-256, for 32 bytes. Node's `hkdf` would also extract. */
-const expandSeed = (seed: Buffer, info: Buffer): Buffer =>
-  createHmac('sha256', seed).update(info).update(firstBlock).digest();
+const expandSeed = (seed: KeyObject, info: Buffer): KeyObject =>
+  createSecretKey(createHmac('sha256', seed).update(info).update(firstBlock).digest());

@@ -1,3 +1,4 @@
+import { createSecretKey, type KeyObject } from 'node:crypto';
 import { Client, credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { FieldScanner } from '../../codec/wire.js';
 import type { KmsProvider } from '../configuration.js';
@@ -33,7 +34,7 @@ export class KmsPlugin {
   }
 
   /** Sends a DecryptRequest. Returns the data key, or a clause that says why there is none. */
-  async decrypt(request: Uint8Array): Promise<Buffer | string> {
+  async decrypt(request: Uint8Array): Promise<KeyObject | string> {
     if (this.#calls < callsMax) {
       this.#calls += 1;
     } else {
@@ -51,7 +52,7 @@ export class KmsPlugin {
     }
   }
 
-  async #call(request: Uint8Array): Promise<Buffer | string> {
+  async #call(request: Uint8Array): Promise<KeyObject | string> {
     this.#connection ??= this.#connect();
     const { client, socket } = await this.#connection;
     const { provider, timeoutMs } = this.#provider;
@@ -71,7 +72,8 @@ export class KmsPlugin {
     });
     if (Buffer.isBuffer(response)) {
       this.#successes += 1;
-      return readDataKey(response);
+      const key = readDataKey(response);
+      return key.length === 0 ? `the KMS plugin at ${socket} returned no key` : createSecretKey(key);
     }
     const problem = `the KMS plugin at ${socket} ${describeError(response, timeoutMs)}`;
     const isLate = response.code === status.DEADLINE_EXCEEDED;
@@ -100,7 +102,7 @@ function readDataKey(response: Buffer): Buffer {
   const scanner = new FieldScanner(response, 0, response.length);
   while (scanner.next()) {
     if (scanner.number === 1 && scanner.wireType === 2) {
-      return Buffer.from(response.subarray(scanner.start, scanner.end));
+      return response.subarray(scanner.start, scanner.end);
     }
   }
   return Buffer.alloc(0);
