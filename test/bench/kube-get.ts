@@ -40,7 +40,9 @@ export const kubeGet: Bench = {
       await put(client, createNodes(1_000));
       await put(client, createPods(0, 5_000));
       for (const name of ['pods', 'nodes']) {
-        await compareRows(name, client, report);
+        const { first, all } = await compareRows(name, client, client, turns);
+        report(first);
+        report({ ...all, goal: { must: 2, aim: 1.5 } });
       }
       await compareCommands(endpoint, report);
       await put(client, createPods(5_000, manyPods));
@@ -73,7 +75,7 @@ function* createPods(from: number, to: number): Generator<StoredValue> {
   }
 }
 
-async function put(client: EtcdClient, values: Iterable<StoredValue>): Promise<void> {
+export async function put(client: EtcdClient, values: Iterable<StoredValue>): Promise<void> {
   const other = { lease: 0n, prevKv: false, ignoreValue: false, ignoreLease: false };
   let puts: RequestOp[] = [];
   const send = async (): Promise<void> => {
@@ -89,19 +91,25 @@ async function put(client: EtcdClient, values: Iterable<StoredValue>): Promise<v
   await send();
 }
 
-async function compareRows(name: string, client: EtcdClient, report: Report): Promise<void> {
+/** `client` does the plain read, and `reader` reads the objects. */
+export async function compareRows(
+  name: string,
+  client: EtcdClient,
+  reader: EtcdClient,
+  turnCount: number,
+): Promise<{ readonly first: BenchRow; readonly all: BenchRow }> {
   const kind = new KindCatalog().find(name);
   if (kind === undefined) {
     throw new Error(`no kind ${name}`);
   }
-  const source = new EtcdObjects(client, '/registry/');
+  const source = new EtcdObjects(reader, '/registry/');
   const directory = `/registry/${kind.directory}`;
   const plainMs: number[] = [];
   const firstMs: number[] = [];
   const allMs: number[] = [];
   const rangeEnd = Buffer.from(directory.replace(/\/$/u, '0'));
   // The garbage of a read is collected during the next one. With single turns, the rows would pay for both sides.
-  for (let turn = 0; turn < turns; turn += 1) {
+  for (let turn = 0; turn < turnCount; turn += 1) {
     for (let round = 0; round < rounds; round += 1) {
       const start = performance.now();
       await client.kv.range({ key: Buffer.from(directory), rangeEnd, serializable: true });
@@ -114,8 +122,10 @@ async function compareRows(name: string, client: EtcdClient, report: Report): Pr
     }
   }
   const peer = { peer: median(plainMs), peerName: 'one read', unit: 'ms', better: 'less' } as const;
-  report({ what: `first rows of ${name}`, ours: median(firstMs), ...peer });
-  report({ what: `all rows of ${name}`, ours: median(allMs), ...peer, goal: { must: 2, aim: 1.5 } });
+  return {
+    first: { what: `first rows of ${name}`, ours: median(firstMs), ...peer },
+    all: { what: `all rows of ${name}`, ours: median(allMs), ...peer },
+  };
 }
 
 /** Returns the milliseconds until the first rows are made, and until all are. */

@@ -13,6 +13,7 @@ import { du } from './du.js';
 import { durablePuts } from './durable-puts.js';
 import { idle } from './idle.js';
 import { keyToScreen } from './key-to-screen.js';
+import { kubeEncrypted } from './kube-encrypted.js';
 import { kubeGet } from './kube-get.js';
 import { logins } from './logins.js';
 import { countPrefix, memoryOfKeys, startWithKeys } from './million-keys.js';
@@ -43,6 +44,7 @@ const inspector: readonly Bench[] = [
   du,
   readAll,
   kubeGet,
+  kubeEncrypted,
 ];
 const server: readonly Bench[] = [
   durablePuts,
