@@ -36,7 +36,9 @@ export const kubeGet: Bench = {
     const endpoint = etcd.endpoints[0] ?? '';
     const client = createEtcdClient(localConnection(endpoint), systemEnvironment);
     try {
-      await put(client, [['/registry/namespaces/default', Buffer.from('{}')]]);
+      await put(client, [
+        ['/registry/namespaces/default', Buffer.from('{"apiVersion":"v1","kind":"Namespace"}')],
+      ]);
       await put(client, createNodes(1_000));
       await put(client, createPods(0, 5_000));
       for (const name of ['pods', 'nodes']) {

@@ -1,11 +1,11 @@
-import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { covers } from '../../etcd/client/grants.js';
 import { sampleUsage, surveyUsage } from '../../keyspace/search/usage.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
-import { registryKey } from '../../kubernetes/codec/registry-key.js';
+import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan.js';
@@ -133,10 +133,13 @@ async function hasObjects(
   const below = roots.flatMap((root) =>
     prefix.startsWith(root) ? [prefix] : root.startsWith(prefix) ? [root] : [],
   );
+  const probe = new RegistryProbe({ range: (request) => client.kv.range(request, { signal }) });
   for (const each of new Set(below)) {
     const { kvs } = await client.kv.range({ ...rangeOf({ prefix: each }), limit: 1 }, { signal });
     const [kv] = kvs;
-    if (kv !== undefined && registryKey(Buffer.from(kv.key).toString('latin1'), kv.value) !== undefined) {
+    const isKept = kv !== undefined && (await probe.isKept(fromBytes(kv.key), kv.value, roots));
+    // An application's keys may come before those of the API server.
+    if (isKept || (roots.includes(each) && kv !== undefined && (await probe.hasApiServer(each)))) {
       return true;
     }
   }

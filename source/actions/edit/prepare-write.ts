@@ -1,7 +1,11 @@
+import { fromBytes } from '../../base/bytes/byte-string.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { findStoredForm } from '../../kubernetes/codec/decryption-record.js';
+import { isStoredObject } from '../../kubernetes/codec/registry-key.js';
+import { defaultRoot } from '../../kubernetes/codec/resources.js';
+import { type ProbeOptions, RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan.js';
 import { findWriteLimit } from './write-limit.js';
 import { planWrite, refuseWrite, type WritePlanResult, type WriteRequest } from './write-plan.js';
@@ -25,11 +29,26 @@ export async function prepareWrite(
     if (limit !== undefined) {
       return refuseWrite(limit);
     }
-    return planWrite(request, { evidence, current: kvs[0], contextName });
+    const isKept = await probeKey(ports, request, kvs[0]?.value);
+    return planWrite(request, { evidence, current: kvs[0], isKept, contextName });
   } catch (error) {
     if (!(error instanceof EtcdError)) {
       throw error;
     }
     return refuseWrite(safeText(error.message));
   }
+}
+
+async function probeKey(
+  { client, signal }: PlanningPorts,
+  request: WriteRequest,
+  current: Uint8Array | undefined,
+): Promise<boolean> {
+  const key = fromBytes(request.key);
+  const range: ProbeOptions['range'] = (each) => client.kv.range(each, { signal });
+  return (
+    (request.value !== undefined && key.startsWith(defaultRoot) && isStoredObject(key, request.value)) ||
+    (await new RegistryProbe({ range, isDenialEvidence: true }).isKept(key, current)) ||
+    new RegistryProbe({ range }).isAmongObjects(key)
+  );
 }

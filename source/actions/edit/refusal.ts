@@ -1,14 +1,9 @@
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
-import {
-  isEncrypted,
-  isKubernetesProtobuf,
-  readEncryption,
-  readTypeMeta,
-} from '../../kubernetes/codec/envelope.js';
+import { isEncrypted, isKubernetesProtobuf, readTypeMeta } from '../../kubernetes/codec/envelope.js';
 import { type KubectlVerb, kubectlLine, type ObjectType } from '../../kubernetes/codec/kubectl.js';
-import { isRegistryKey, registryKey } from '../../kubernetes/codec/registry-key.js';
+import { isApiServerKey, registryKey } from '../../kubernetes/codec/registry-key.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 
 /** Decides which changes of a key are refused, and names a better way. */
@@ -20,6 +15,8 @@ export interface Subject {
   readonly key: Uint8Array;
   /** The current value. Undefined when the key does not exist. */
   readonly value: Uint8Array | undefined;
+  /** True when other keys show that an API server keeps this one. The plan of a write reads them. */
+  readonly isKept?: boolean | undefined;
 }
 
 /** Larger JSON is not parsed, because a key press would wait for it. In bytes. */
@@ -41,13 +38,9 @@ function isProtobuf(value: Uint8Array | undefined): boolean {
   return value !== undefined && isKubernetesProtobuf(value);
 }
 
-/**
- * True when a Kubernetes API server keeps this key. Its path shows that, or its value when the path is
- * unusual.
- */
-export function isKubernetes({ key, value }: Subject): boolean {
-  const isSealed = value !== undefined && readEncryption(value) !== undefined;
-  return isRegistryKey(fromBytes(key), value) || isProtobuf(value) || isSealed;
+/** True when a Kubernetes API server is known to keep this key. */
+export function isKubernetes({ key, value, isKept = false }: Subject): boolean {
+  return isKept || isApiServerKey(fromBytes(key), value);
 }
 
 /** True when the value may be secret, so that its diff is shown only on request. */

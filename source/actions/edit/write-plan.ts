@@ -39,6 +39,8 @@ export interface WriteFacts {
   readonly evidence: ClusterEvidence;
   /** The key as it is now. Undefined when it does not exist. */
   readonly current: KeyValue | undefined;
+  /** True when an API server keeps the key, or would read it. */
+  readonly isKept?: boolean;
   readonly contextName: string;
 }
 
@@ -57,9 +59,9 @@ export function refuseWrite(reason: string): WritePlanResult {
 }
 
 export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanResult {
-  const { evidence, current, contextName } = facts;
+  const { evidence, current, isKept, contextName } = facts;
   const { key, value, expected } = request;
-  const refusal = findRefusal(request.change, { key, value: current?.value }, request.bypasses);
+  const refusal = findRefusal(request.change, { key, value: current?.value, isKept }, request.bypasses);
   if (refusal !== undefined) {
     return { ...refusal, kind: 'refused', reason: safeText(refusal.reason) };
   }
@@ -83,7 +85,7 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
       title: `${titleWord(request, current)} ${keyText(key)}`,
       happens: describeEffects(request, current),
       sameAs: equivalentCommands(step, findRespondingLeader(evidence) ?? findRespondingMembers(evidence)[0]),
-      checks: [...checkWrite(evidence, value === undefined), ...checkKey(request, current)],
+      checks: [...checkWrite(evidence, value === undefined), ...checkKey(request, facts)],
       undo: undoText(current, hasAlarm(evidence, 'NOSPACE')),
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
@@ -148,8 +150,8 @@ function leaseText(lease: WriteRequest['lease'], current: KeyValue | undefined):
   return had === 0n ? [] : [`It loses lease ${hexLease(had)} and stays until it is deleted.`];
 }
 
-function checkKey({ key, value }: WriteRequest, current: KeyValue | undefined): readonly PlanCheck[] {
-  const isKube = [current?.value, value].some((each) => isKubernetes({ key, value: each }));
+function checkKey({ key, value }: WriteRequest, { current, isKept }: WriteFacts): readonly PlanCheck[] {
+  const isKube = [current?.value, value].some((each) => isKubernetes({ key, value: each, isKept }));
   return isKube
     ? [
         {

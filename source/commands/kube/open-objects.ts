@@ -2,6 +2,7 @@ import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { findRegistry } from '../../keyspace/search/find-registry.js';
+import { isStoredObject } from '../../kubernetes/codec/registry-key.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
@@ -94,5 +95,5 @@ export async function searchRoot(
   return typeof typed === 'string'
     ? fromBytes(Buffer.from(typed.replace(/\/*$/u, '/')))
     : ((await findObjectsRoot(client, likelyRoots(registryRoot), io.signal, revision)) ??
-        (await findRegistry(revision, createPacedReads(client, io), io.signal)));
+        (await findRegistry(revision, createPacedReads(client, io), io.signal, isStoredObject)));
 }

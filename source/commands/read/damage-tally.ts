@@ -3,6 +3,7 @@ import { bytesField, type Json } from '../../base/text/json-output.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { DamageFinder } from '../../kubernetes/codec/damage.js';
+import { type ProbeOptions, RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 
 /** Number of damaged keys to name. `etcdscope damaged` lists all. */
 const damagedNamed = 5;
@@ -11,9 +12,12 @@ const damagedNamed = 5;
 export class DamageTally {
   readonly #finder: DamageFinder;
   readonly #named: { readonly key: ByteString; readonly damage: string }[] = [];
+  readonly #probe: RegistryProbe;
   #count = 0;
+  #checks: Promise<void> = Promise.resolve();
 
-  constructor(roots: readonly ByteString[]) {
+  constructor(roots: readonly ByteString[], range: ProbeOptions['range']) {
+    this.#probe = new RegistryProbe({ range });
     this.#finder = new DamageFinder(roots);
   }
 
@@ -22,11 +26,21 @@ export class DamageTally {
     if (damage === undefined) {
       return;
     }
-    this.#count += 1;
-    if (this.#named.length < damagedNamed) {
-      this.#named.push({ key, damage });
-    }
+    const isKept = this.#probe.isKept(key, value, this.#finder.roots);
+    this.#checks = Promise.all([isKept, this.#checks]).then(([isDamaged]) => {
+      this.#count += isDamaged ? 1 : 0;
+      if (isDamaged && this.#named.length < damagedNamed) {
+        this.#named.push({ key, damage });
+      }
+    });
+    // `finish` reports a failure.
+    this.#checks.catch(() => undefined);
   };
+
+  /** Resolves when it is known which of the values are Kubernetes'. Rejects with an EtcdError. */
+  finish(): Promise<void> {
+    return this.#checks;
+  }
 
   toJson(): Json {
     const named = this.#named.map(({ key, damage }) => ({ ...bytesField('key', toBytes(key)), damage }));

@@ -196,7 +196,7 @@ function matchText(
     commandText(etcdscopeCommand(...words, '--bypass-kubernetes'), commandFlags);
   const next =
     sound === undefined
-      ? `no earlier revision is intact: restore the key from a backup, or delete it so that it is created again: ${formatCommand('del', ...operand)}`
+      ? `no intact earlier revision was found: restore the key from a backup, or delete it so that it is created again: ${formatCommand('del', ...operand)}`
       : `restore the value of rev ${formatNumber(sound)}: ${formatCommand('put', ...operand, '--from-revision', String(sound))}`;
   return `${name}\n  ${safeText(damage)}; written at rev ${formatNumber(modRevision)}\n  ${next}\n`;
 }

@@ -166,8 +166,11 @@ async function showUsage(
   };
   try {
     const survey = await surveyUsage(query, ports);
-    const damage = flags.has('exact') ? new DamageTally(registryRoots) : undefined;
+    const damage = flags.has('exact')
+      ? new DamageTally(registryRoots, (request) => reads.range(request, { signal: io.signal }))
+      : undefined;
     const rows = await measureUsage(survey, query, ports, line, damage, { flags, io });
+    await damage?.finish();
     line.end();
     await createPrinter({ flags, io }, 'table').print(
       describeUsage(query.by, survey, sortRows(rows, flags), damage),

@@ -25,3 +25,8 @@ export function isUnimplemented(error: unknown): boolean {
 export function isTooLarge(error: unknown): boolean {
   return kindOf(error) === 'too-large';
 }
+
+/** Returns true when the user's roles do not allow the call. */
+export function isDenied(error: unknown): boolean {
+  return kindOf(error) === 'permission-denied';
+}

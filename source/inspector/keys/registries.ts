@@ -14,7 +14,14 @@ type Directories = KeyTree['directories'];
 /** At the usual roots, and in any directory whose children are named like kinds. */
 function findLoadedRoots(directories: Directories): readonly ByteString[] {
   const top = directories.get('');
-  const usual = usualRoots.filter((path) => top?.children.find(path.slice(0, -1)) !== undefined);
+  // A listed directory without namespaces is an application's.
+  const isForeign = (path: ByteString): boolean => {
+    const directory = directories.get(path);
+    return directory?.reading.kind === 'done' && directory.children.find(`${path}namespaces`) === undefined;
+  };
+  const usual = usualRoots.filter(
+    (path) => top?.children.find(path.slice(0, -1)) !== undefined && !isForeign(path),
+  );
   const others = [...directories].filter(([path, { children }]) =>
     isRegistry((name) => children.find(path + name) !== undefined),
   );
@@ -35,7 +42,7 @@ export function findRegistryRoots(directories: Directories): readonly ByteString
 }
 
 /** Kinds with a directory of their own below that of their group. */
-const groupedKind = /^(?:services\/(?:specs|endpoints)|[^/]+\.[^/]+\/[^/]+)\/$/u;
+const groupedKind = /^(?:services\/(?:specs|endpoints)|[a-z0-9-]+\.[a-z0-9.-]+\/[a-z][a-z0-9-]*)\/$/u;
 
 function isKind(directory: ByteString): boolean {
   const [, name] = /^([^/.]+)\/$/u.exec(directory) ?? [];

@@ -1,5 +1,4 @@
-import { isKubernetes } from '../../actions/edit/refusal.js';
-import { toBytes } from '../../base/bytes/byte-string.js';
+import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import type { Intent } from '../state/intent.js';
 import { storedValue, type ValueState } from './state.js';
 
@@ -27,7 +26,7 @@ export function findLostKey(state: ValueState): Extract<Intent, { type: 'undelet
     return content.kind === 'present' ? lost : undefined;
   }
   const isGone = content.kind === 'absent' || content.kind === 'deleted';
-  const isKept = isKubernetes({ key: toBytes(key), value });
+  const isKept = isRegistryKey(key, value);
   const isUnread = content.kind === 'absent' && past === undefined;
   return isGone && (isKept || isUnread) ? lost : undefined;
 }

@@ -17,11 +17,13 @@ interface Directory {
  * Finds the root of a Kubernetes registry that is not at a usual place, by the first value in each of the
  * largest directories. Costs a count of all keys and a few reads of one key.
  * @param revision undefined: the current one
+ * @param isEvidence a further test of that value; by default the name of a kind below a usual root is enough
  */
 export async function findRegistry(
   revision: number | undefined,
   ports: ListingPorts,
   signal: AbortSignal | undefined,
+  isEvidence: (key: ByteString, value: Uint8Array) => boolean = () => true,
 ): Promise<ByteString | undefined> {
   const largest = (await listDirectories(revision, ports, signal)).toSorted(
     (one, other) => other.keys - one.keys,
@@ -30,7 +32,7 @@ export async function findRegistry(
     await ports.budget.waitForRequest(signal);
     const request = { key: toBytes(firstKey), serializable: true, revision: revision ?? 0 };
     const [kv] = (await ports.range(request, { signal })).kvs;
-    const found = kv && registryKey(firstKey, kv.value);
+    const found = kv && isEvidence(firstKey, kv.value) ? registryKey(firstKey, kv.value) : undefined;
     if (found !== undefined) {
       return found.root;
     }

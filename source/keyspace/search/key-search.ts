@@ -2,16 +2,13 @@
 
 import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { DamageFinder } from '../../kubernetes/codec/damage.js';
-import {
-  isEncrypted,
-  isKubernetesProtobuf,
-  readEncryption,
-  readEnvelope,
-} from '../../kubernetes/codec/envelope.js';
-import { explainEncryption } from '../../kubernetes/codec/explain-unreadable.js';
+import { isEncrypted } from '../../kubernetes/codec/envelope.js';
+import { explainOpaqueValue } from '../../kubernetes/codec/explain-unreadable.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
+import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 import { type ListingPorts, UnreadableRangeError } from '../tree/listing.js';
 import { defaultSeparator } from '../tree/separator.js';
 import { BestMatches, type RankedKey } from './best-matches.js';
@@ -149,6 +146,7 @@ export class KeySearch {
   readonly #best: BestMatches<KeyMatch>;
   readonly #damage: DamageFinder | undefined;
   readonly #unreadable = new UnreadableTally();
+  #probe: RegistryProbe | undefined;
   readonly #of: number;
   readonly #ports: ListingPorts;
 
@@ -207,7 +205,7 @@ export class KeySearch {
     let untilMs = this.#ports.nowMs() + sliceMs;
     for (const scanned of page) {
       const match = this.#fits(scanned);
-      if (match !== undefined) {
+      if (match !== undefined && (match.damage === undefined || (await this.#isKept(scanned, signal)))) {
         found.push(match);
       }
       if (this.#ports.nowMs() < untilMs) {
@@ -225,6 +223,21 @@ export class KeySearch {
       );
     }
     return found;
+  }
+
+  /** An application may store anything. A failed probe counts the value as unreadable: its page cannot be read again. */
+  async #isKept({ key, value }: ScannedKey, signal: AbortSignal | undefined): Promise<boolean> {
+    const revision = this.#options.revision ?? 0;
+    this.#probe ??= new RegistryProbe({
+      range: (request) => this.#ports.range({ ...request, revision }, { signal }),
+    });
+    try {
+      return await this.#probe.isKept(key, value, this.#damage?.roots);
+    } catch (error) {
+      this.#probe = undefined;
+      this.#unreadable.add(`its owner is unknown: ${explainError(error)}`);
+      return false;
+    }
   }
 
   #fits({ key, value, modRevision }: ScannedKey): KeyMatch | undefined {
@@ -248,18 +261,9 @@ export class KeySearch {
   }
 
   #countIfUnreadable(key: ByteString, value: Uint8Array | undefined): void {
-    const reason = value === undefined ? undefined : explainHiddenText(bufferOf(value));
+    const reason = value === undefined ? undefined : explainOpaqueValue(value);
     if (reason !== undefined && this.#matches(key) !== undefined) {
       this.#unreadable.add(reason);
     }
   }
-}
-
-/** Says why the stored bytes prove nothing about the text of an object. It decodes no field. */
-function explainHiddenText(value: Buffer): string | undefined {
-  if (isKubernetesProtobuf(value)) {
-    return typeof readEnvelope(value) === 'string' ? 'damaged protobuf' : undefined;
-  }
-  const encryption = value[0] === 0x6b ? readEncryption(value) : undefined;
-  return encryption && explainEncryption(encryption);
 }

@@ -132,6 +132,10 @@ export class DamageFinder {
     this.#roots = new Set([...knownRoots, ...roots]);
   }
 
+  get roots(): ReadonlySet<string> {
+    return this.#roots;
+  }
+
   /** Says why the value of a key is damaged, as the end of a sentence. Undefined when it is intact. */
   find(key: string, value: Uint8Array): string | undefined {
     const damage = findDamage(value);
@@ -142,7 +146,7 @@ export class DamageFinder {
     if (object !== undefined) {
       this.#roots.add(object.root);
     }
-    const isPlace = [...this.#roots].some((root) => isObjectPlace(root, key));
+    const isPlace = object !== undefined || [...this.#roots].some((root) => isObjectPlace(root, key));
     return isPlace ? findForeignValue(bufferOf(value)) : undefined;
   }
 }

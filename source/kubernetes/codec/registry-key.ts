@@ -1,6 +1,7 @@
+import { isKubernetesProtobuf, readEncryption } from './envelope.js';
 import { groupOf, isBuiltInGroup, kindDirectory, pluralOf } from './kind-path.js';
 import { isInternalDirectory, isKindDirectory } from './registry-children.js';
-import { knownRoots } from './resources.js';
+import { defaultRoot, knownRoots } from './resources.js';
 import { type StoredType, storedType } from './stored-type.js';
 
 /** The Kubernetes object that a key is for. */
@@ -88,13 +89,47 @@ function lastParts(key: string): readonly string[] {
   return key.slice(start + 1).split('/');
 }
 
-function rootOf(key: string, value: Uint8Array | undefined): string | undefined {
-  const usual = knownRoots.find((each) => key.startsWith(each));
-  if (usual !== undefined || value === undefined) {
-    return usual;
+/** The parts at the beginning of a path that would name its kind. */
+export function splitKindParts(path: string): readonly string[] {
+  const parts = path.split('/', 2);
+  return parts.slice(0, countKindParts(parts[0] ?? ''));
+}
+
+const customKind = /^[a-z0-9-]+(?:\.[a-z0-9-]+)+\/[a-z][a-z0-9-]*$/u;
+
+/** Returns the parts of the directory that a key is in, if that can be a kind's: `pods`, or `acme.io` and `widgets`. */
+export function findKindDirectory(root: string, key: string): readonly string[] | undefined {
+  const parts = splitKindParts(key.slice(root.length));
+  const path = parts.join('/');
+  const isKind =
+    parts.length === 1
+      ? isKindDirectory(path) || isInternalDirectory(path)
+      : Object.hasOwn(renamed, path) || customKind.test(path);
+  return isKind && key[root.length + path.length] === '/' ? parts : undefined;
+}
+
+/** True for a value that only an API server writes, or an object that is where an API server would keep it. */
+export function isStoredObject(key: string, value: Uint8Array): boolean {
+  if (value[0] === 0x6b) {
+    return isKubernetesProtobuf(value) || readEncryption(value) !== undefined;
   }
   const stored = storedType(value);
-  return stored && findRoot(key, stored);
+  return stored !== undefined && findRoot(key, stored) !== undefined;
+}
+
+/** True when the key and its value alone prove an API server. `RegistryProbe` judges the other keys. */
+export function isApiServerKey(key: string, value: Uint8Array | undefined): boolean {
+  const isNamed = knownRoots.some((root) => root !== defaultRoot && key.startsWith(root));
+  return key === 'compact_rev_key' || isNamed || (value !== undefined && isStoredObject(key, value));
+}
+
+function rootOf(key: string, value: Uint8Array | undefined): string | undefined {
+  const usual = knownRoots.find((each) => key.startsWith(each));
+  if (usual !== undefined && (usual !== defaultRoot || findKindDirectory(usual, key) !== undefined)) {
+    return usual;
+  }
+  const stored = value && storedType(value);
+  return stored && (findRoot(key, stored) ?? (value[0] === 0x6b ? usual : undefined));
 }
 
 /**
@@ -122,7 +157,7 @@ function keyBelow(root: string, key: string): RegistryKey | undefined {
 
 /** True when a registry with this root keeps an object under this key. */
 export const isObjectPlace = (root: string, key: string): boolean =>
-  key.startsWith(root) && keyBelow(root, key) !== undefined;
+  key.startsWith(root) && findKindDirectory(root, key) !== undefined && keyBelow(root, key) !== undefined;
 
 /** Guesses the object of a key from its path alone, whatever the root of the registry is. */
 export function likelyRegistryKey(key: string): RegistryKey | undefined {
@@ -131,8 +166,8 @@ export function likelyRegistryKey(key: string): RegistryKey | undefined {
 }
 
 /**
- * True for keys that belong to an API server, whether they hold an object or its internal data. `value` is
- * that of `registryKey`.
+ * True for keys that are named like those of an API server, whether they hold an object or its internal data. That
+ * is enough to label a key, but not to blame or refuse it. `value` is that of `registryKey`.
  */
 export function isRegistryKey(key: string, value?: Uint8Array): boolean {
   return key === 'compact_rev_key' || rootOf(key, value) !== undefined;

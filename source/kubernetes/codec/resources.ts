@@ -39,10 +39,13 @@ export const resources: readonly Resource[] = [
 export const openShiftKubernetesRoot = '/kubernetes.io/';
 export const openShiftRoot = '/openshift.io/';
 
-/** The default root of an API server, and that of OpenShift. Any other prefix can be configured. */
-export const usualRoots: readonly string[] = ['/registry/', openShiftKubernetesRoot];
+/** The default root of an API server. Other programs keep keys there, too. */
+export const defaultRoot = '/registry/';
 
-/** Roots below which every key belongs to an API server. */
+/** The default root of an API server, and that of OpenShift. Any other prefix can be configured. */
+export const usualRoots: readonly string[] = [defaultRoot, openShiftKubernetesRoot];
+
+/** Roots that need no configuration to be known. */
 export const knownRoots: readonly string[] = [...usualRoots, openShiftRoot];
 
 /**

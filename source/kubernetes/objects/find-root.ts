@@ -1,6 +1,8 @@
-import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { registrySign } from '../codec/registry-children.js';
+import { isStoredObject } from '../codec/registry-key.js';
+import { RegistryProbe } from './registry-probe.js';
 
 /**
  * Returns the first of these roots below which an API server keeps its objects. It costs a key for each root.
@@ -13,11 +15,18 @@ export async function findObjectsRoot(
   signal: AbortSignal,
   revision = 0,
 ): Promise<ByteString | undefined> {
+  const probe = new RegistryProbe({
+    range: (request) => client.kv.range({ ...request, revision }, { signal }),
+  });
   for (const root of roots) {
     const sign = registrySign(root);
     const range = { key: rangeStart(sign), rangeEnd: rangeEnd(prefixEnd(sign)) };
-    const request = { ...range, limit: 1, keysOnly: true, serializable: true, revision };
-    if ((await client.kv.range(request, { signal })).kvs.length > 0) {
+    const [kv] = (await client.kv.range({ ...range, limit: 1, serializable: true, revision }, { signal }))
+      .kvs;
+    if (
+      kv !== undefined &&
+      (isStoredObject(fromBytes(kv.key), kv.value) || (await probe.hasApiServer(root)))
+    ) {
       return root;
     }
   }

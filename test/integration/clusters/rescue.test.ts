@@ -104,7 +104,7 @@ test('a snapshot of Kubernetes gets a higher revision than any before, and the o
   }
   const { etcd, host, client, data, peerUrl, run, configure, powerOff, start } = await startHost(t, '3.6', 1);
   const backup = join(host.root, 'backup.db');
-  await etcd.etcdctl('put', '/registry/namespaces/default', 'x');
+  await etcd.etcdctl('put', '/registry/namespaces/default', '{"apiVersion":"v1","kind":"Namespace"}');
   await etcd.etcdctl('put', '/registry/ranges/serviceips', 'x');
   await run('snapshot', 'save', backup);
   const { header } = await client.kv.put({ key: Buffer.from('later') });

@@ -39,7 +39,7 @@ test('a report holds what helps, and no secret from any place', async (t) => {
   const etcd = await startEtcd({ version: '3.6', auth: { rootPassword } });
   t.after(etcd.stop);
   const [url = ''] = etcd.endpoints;
-  await etcd.etcdctl('put', '/registry/namespaces/kube-system', '{}');
+  await etcd.etcdctl('put', '/registry/namespaces/kube-system', '{"apiVersion":"v1","kind":"Namespace"}');
   await etcd.etcdctl('put', '/registry/events/kube-system/etcd-m1.1', eventOf('etcd-m1', Date.now()));
   await etcd.etcdctl('put', `/registry/secrets/kube-system/token-${secret}`, secret);
   await etcd.etcdctl('put', `/registry/pods/kube-system/${secret}`, secret);

@@ -29,13 +29,13 @@ describe('a refused change', () => {
       'Kubernetes manages this key: use kubectl -n default delete widgets.acme.io w.',
     );
     assert.equal(
-      reasonOf('put', { key: bytes('/registry/minions/n1'), value: undefined }, false),
+      reasonOf('put', { key: bytes('/registry/minions/n1'), value: undefined, isKept: true }, false),
       'Kubernetes manages this key: use kubectl edit nodes n1.',
     );
   });
 
   test('names the API server when kubectl has no command for it', () => {
-    const books = { key: bytes('/registry/ranges/serviceips'), value: undefined };
+    const books = { key: bytes('/registry/ranges/serviceips'), value: undefined, isKept: true };
     assert.match(reasonOf('put', books, false) ?? '', /^Kubernetes manages this key: /u);
     assert.match(
       reasonOf('delete', { key: bytes('compact_rev_key'), value: bytes('41') }, false) ?? '',
@@ -77,7 +77,7 @@ describe('a refused change', () => {
   test('quotes names that a shell would split', () => {
     const key = bytes("/registry/pods/default/a'; rm -rf $HOME");
     assert.match(
-      reasonOf('edit', { key, value: undefined }, false) ?? '',
+      reasonOf('edit', { key, value: undefined, isKept: true }, false) ?? '',
       /kubectl -n default edit pods 'a'\\''; rm -rf \$HOME'/u,
     );
   });
