@@ -5,6 +5,7 @@ import { maskSecrets } from '../../kubernetes/codec/mask.js';
 import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
+import { explainStoredForm } from '../../kubernetes/objects/conversion.js';
 import { type DescribedPart, describeObject } from '../../kubernetes/objects/describe-object.js';
 import type { ObjectRange, ObjectSource } from '../../kubernetes/objects/object-source.js';
 import { formatAge } from '../../kubernetes/objects/tables/age.js';
@@ -110,7 +111,13 @@ async function describe(
   const parts = describeObject(kind, removeManagedFields(shown.tree), io.now());
   const unchecked = new UnreadableTally();
   const events = await describeEvents(read, source, unchecked, io);
-  return { text: parts.map(formatPart).join('') + events, isComplete: unchecked.count === 0 };
+  const remarks = [read.problem, explainStoredForm(kind, object.tree)].flatMap((text) =>
+    text === undefined ? [] : [`\nNote: ${safeText(text)}\n`],
+  );
+  return {
+    text: [...parts.map(formatPart), events, ...remarks].join(''),
+    isComplete: unchecked.count === 0 && read.problem === undefined,
+  };
 }
 
 function formatPart({ title, rows }: DescribedPart): string {

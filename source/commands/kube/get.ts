@@ -4,6 +4,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { isSecretKind } from '../../kubernetes/codec/mask.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
+import { explainStoredForm } from '../../kubernetes/objects/conversion.js';
 import type { ObjectRange, ObjectSource } from '../../kubernetes/objects/object-source.js';
 import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
 import { networkPluginCatalog } from '../../kubernetes/objects/tables/network-plugins.js';
@@ -67,7 +68,12 @@ export async function findRanges(
   }
   const builtIn = new KindCatalog();
   const catalog = areBuiltIn(targets, builtIn) ? builtIn : await readCatalog(source, io.signal);
-  return resolveTargets(targets, catalog, namespace);
+  const ranges = resolveTargets(targets, catalog, namespace);
+  await write(
+    io.stderr,
+    catalog.gap === undefined ? '' : `Kinds may be missing, because ${safeText(catalog.gap)}\n`,
+  );
+  return ranges;
 }
 
 /** Objects of one range, with their first page read ahead. */
@@ -84,6 +90,7 @@ class Listing {
   readonly #source: ObjectSource;
   readonly #problems = new Map<string, number>();
   readonly #unchecked = new UnreadableTally();
+  readonly #storedForms = new Set<string>();
   readonly #unsorted: ReadObject[] = [];
   #printed = 0;
   #hasSecrets = false;
@@ -164,7 +171,11 @@ class Listing {
   }
 
   async #print(objects: readonly ReadObject[], printer: ObjectPrinter): Promise<void> {
-    for (const { kind, problem } of objects) {
+    for (const { kind, object, problem } of objects) {
+      const form = object && explainStoredForm(kind, object.tree);
+      if (form !== undefined) {
+        this.#storedForms.add(safeText(form));
+      }
       this.#hasSecrets ||= isSecretKind(kind.kind);
       if (problem !== undefined) {
         const what = `${kind.plural}: ${problem}`;
@@ -187,6 +198,7 @@ class Listing {
     const lines = [
       ...(isPartial ? [describeUnchecked(this.#unchecked)] : []),
       ...[...this.#problems].map(([what, count]) => `${safeText(what)} (${formatCount(count, 'object')})`),
+      ...this.#storedForms,
       ...(this.#hasSecrets && !this.#isSummary && !showsSecrets ? [maskedHint] : []),
       ...(isEmpty && output.kind === 'table' ? [describeNothing(ranges)] : []),
     ];

@@ -5,7 +5,7 @@ import type { FieldSelection } from '../../kubernetes/codec/field-selection.js';
 import type { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
 import type { ObjectRange, ObjectSource, StoredObject } from '../../kubernetes/objects/object-source.js';
-import { readStoredObject } from '../../kubernetes/objects/read-stored-object.js';
+import { explainPartialObject, readStoredObject } from '../../kubernetes/objects/read-stored-object.js';
 import { matchUnreadable, type Selector } from '../../kubernetes/objects/selectors.js';
 
 /** An object that was read, or the key of one whose value cannot be decoded. */
@@ -13,8 +13,8 @@ export interface ReadObject {
   readonly kind: ObjectKind;
   readonly stored: StoredObject;
   readonly object: KubeObject | undefined;
-  /** Why the value cannot be decoded. */
-  readonly problem?: string;
+  /** Why the value cannot be decoded, or only in part. */
+  readonly problem?: string | undefined;
 }
 
 export interface ReadPage {
@@ -35,7 +35,7 @@ export function readObject(
   const reading = readStoredObject(kind, stored, selection);
   return reading.object === undefined
     ? { kind, stored, object: undefined, problem: reading.problem }
-    : { kind, stored, object: reading.object };
+    : { kind, stored, object: reading.object, problem: explainPartialObject(reading.object) };
 }
 
 /** A batch takes a few milliseconds to decode. It is printed before the next one, which bounds memory. */
@@ -86,7 +86,7 @@ export function isSelected(
   }
   const verdict = matchUnreadable(selectors, stored);
   if (verdict === undefined) {
-    unchecked.add(object === undefined ? problem : `damaged: ${object.problems[0]}`);
+    unchecked.add(problem);
   }
   return verdict === true;
 }

@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
-import type { ObjectKind } from '../../kubernetes/objects/kind.js';
+import { type ObjectKind, qualifiedPlural } from '../../kubernetes/objects/kind.js';
 import type { ObjectRange } from '../../kubernetes/objects/object-source.js';
 import { networkPluginCatalog } from '../../kubernetes/objects/tables/network-plugins.js';
 import { UsageError } from '../shared/command.js';
@@ -43,7 +43,7 @@ export function parseTargets(words: readonly string[]): Targets {
   return { form: 'kinds', kinds, names: others };
 }
 
-type Kinds = Pick<KindCatalog, 'find' | 'listCategory'>;
+type Kinds = Pick<KindCatalog, 'find' | 'listCategory'> & { readonly gap?: string | undefined };
 
 const typedKinds = (targets: Targets): readonly string[] =>
   targets.form === 'kinds' ? targets.kinds : targets.objects.map(([kind]) => kind);
@@ -88,6 +88,17 @@ export function resolveTargets(
     : kinds.flatMap((kind) => targets.names.map((name) => toRange(kind, name)));
 }
 
+function explainUnknownKind(word: string, catalog: Kinds): string {
+  const typed = safeText(JSON.stringify(word));
+  const kind = catalog.find(word.replace(/\.v\d+(?:(?:alpha|beta)\d+)?(?=\.)/u, ''));
+  if (kind !== undefined) {
+    return `etcdscope cannot convert objects to ${typed}; ask for ${safeText(qualifiedPlural(kind))}, which it shows in ${safeText(kind.version)}`;
+  }
+  return catalog.gap === undefined
+    ? `this cluster has no resource type ${typed}; "etcdscope kube get crd" lists those that were added to it`
+    : `the resource type ${typed} is unknown, but ${safeText(catalog.gap)}`;
+}
+
 function findKinds(word: string, catalog: Kinds): readonly ObjectKind[] {
   const category = catalog.listCategory(word);
   const kind = catalog.find(word);
@@ -95,9 +106,7 @@ function findKinds(word: string, catalog: Kinds): readonly ObjectKind[] {
     throw new UsageError(`${word} is not in the registry of Kubernetes: request it in a separate command`);
   }
   if (kind === undefined && category.length === 0) {
-    throw new ExpectedError(
-      `this cluster has no resource type ${safeText(JSON.stringify(word))}; "etcdscope kube get crd" lists those that were added to it`,
-    );
+    throw new ExpectedError(explainUnknownKind(word, catalog));
   }
   return kind === undefined ? category : [kind];
 }

@@ -1,14 +1,19 @@
 import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
+import type { UnreadableTally } from '../codec/unreadable-tally.js';
 import { builtInKinds } from './built-in-kinds.js';
+import { hasConversionWebhook } from './conversion.js';
 import type { ObjectKind } from './kind.js';
 
 /** The kinds of one cluster: built-in ones, and those that its CustomResourceDefinitions add. */
 export class KindCatalog {
   readonly kinds: readonly ObjectKind[];
+  /** Says how many definitions could not be read, and why: their kinds are missing. Undefined when all were. */
+  readonly gap: string | undefined;
   readonly #byName = new Map<string, ObjectKind>();
 
   /** @param definitions CustomResourceDefinitions, in v1 or v1beta1 */
-  constructor(definitions: readonly KubeMap[] = []) {
+  constructor(definitions: readonly KubeMap[] = [], unreadable?: UnreadableTally) {
+    this.gap = unreadable?.count ? unreadable.describe('CustomResourceDefinition') : undefined;
     this.kinds = [...builtInKinds, ...definitions.flatMap(readDefinition)];
     // Full names come first: a custom kind may not take the place of a built-in one.
     for (const names of [listFullNames, listPlainNames]) {
@@ -70,9 +75,12 @@ function readDefinition(definition: KubeMap): readonly ObjectKind[] {
   const names = mapAt(definition, 'spec', 'names');
   const [kind, plural] = [textAt(names, 'kind'), textAt(names, 'plural')];
   const served = listAt(definition, 'spec', 'versions').filter((each) => valueAt(each, 'served') === true);
-  const version =
+  const preferred =
     preferredVersion(served.map((each) => textAt(each, 'name'))) || textAt(definition, 'spec', 'version');
-  if (group === '' || kind === '' || plural === '' || version === '') {
+  // Only the webhook knows the fields of another version.
+  const storage = listAt(definition, 'spec', 'versions').find((each) => valueAt(each, 'storage') === true);
+  const version = (hasConversionWebhook(definition) && textAt(storage, 'name')) || preferred;
+  if (group === '' || kind === '' || plural === '' || preferred === '') {
     return [];
   }
   const texts = (name: string) => listAt(names, name).filter((each) => typeof each === 'string');
@@ -80,6 +88,7 @@ function readDefinition(definition: KubeMap): readonly ObjectKind[] {
     {
       group,
       version,
+      ...(version === preferred ? {} : { preferredVersion: preferred }),
       kind,
       plural,
       singular: textAt(names, 'singular') || kind.toLowerCase(),

@@ -6,6 +6,8 @@ export interface ObjectKind {
   readonly group: string;
   /** The version that is served; objects may be stored in an older one. */
   readonly version: string;
+  /** The version that an API server would serve instead, through a conversion webhook. */
+  readonly preferredVersion?: string;
   /** `Pod` */
   readonly kind: string;
   /** `pods`, as in paths and for `kubectl get`. */
@@ -24,4 +26,9 @@ export interface ObjectKind {
 /** `apps/v1`, or `v1` for the core group. */
 export function apiVersionOf({ group, version }: Pick<ObjectKind, 'group' | 'version'>): string {
   return group === '' ? version : `${group}/${version}`;
+}
+
+/** `deployments.apps`, or `pods` for the core group. */
+export function qualifiedPlural({ group, plural }: Pick<ObjectKind, 'group' | 'plural'>): string {
+  return group === '' ? plural : `${plural}.${group}`;
 }

@@ -1,21 +1,25 @@
-import { describeValue } from '../codec/describe.js';
+import { UnreadableTally } from '../codec/unreadable-tally.js';
 import { KindCatalog } from './catalog.js';
 import type { ObjectSource } from './object-source.js';
+import { readStoredObject } from './read-stored-object.js';
 
 /** All kinds of a cluster. Reads its CustomResourceDefinitions, a few hundred kilobytes in a usual one. */
 export async function readCatalog(source: ObjectSource, signal?: AbortSignal): Promise<KindCatalog> {
   const definitions = new KindCatalog().findServed('apiextensions.k8s.io', 'customresourcedefinitions');
   const trees = [];
+  const unreadable = new UnreadableTally();
   if (definitions !== undefined) {
     const options = { signal };
     for await (const { objects } of source.readPages({ kind: definitions }, options)) {
-      for (const { value } of objects) {
-        const described = describeValue(value);
-        if (described.kind === 'object') {
-          trees.push(described.tree);
+      for (const stored of objects) {
+        const reading = readStoredObject(definitions, stored);
+        if (reading.object === undefined) {
+          unreadable.add(reading.problem);
+        } else {
+          trees.push(reading.object.tree);
         }
       }
     }
   }
-  return new KindCatalog(trees);
+  return new KindCatalog(trees, unreadable);
 }

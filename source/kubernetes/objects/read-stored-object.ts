@@ -36,6 +36,10 @@ export function readStoredObject(
   return tree === undefined ? toUnreadable(value) : { object: nameObject(kind, stored, tree) };
 }
 
+/** Says why an object lacks the fields after its damage. Undefined for an intact one. */
+export const explainPartialObject = ({ problems }: KubeObject): string | undefined =>
+  problems.length === 0 ? undefined : `damaged: ${problems[0]}`;
+
 function toUnreadable(value: Exclude<KubeValue, KubeObject>): UnreadableObject {
   return value.kind === 'encrypted'
     ? { object: undefined, problem: explainEncryption(value), isDamaged: false }

@@ -1,11 +1,12 @@
 import type { KubeObject } from '../codec/describe.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt } from '../codec/tree.js';
+import { needsConversion } from './conversion.js';
 import { apiVersionOf, type ObjectKind } from './kind.js';
 import type { StoredObject } from './object-source.js';
 
 /**
  * An object as an API server returns it, from what it stores: with its `resourceVersion`, and in the version that is
- * served. Custom resources with a conversion webhook keep the form of their stored version.
+ * served. An object that needs a conversion keeps its stored `apiVersion` and fields.
  */
 export function toServedObject(
   kind: ObjectKind,
@@ -14,7 +15,7 @@ export function toServedObject(
 ): KubeMap {
   const served = new Map([
     ...convertForm(kind, tree),
-    ['apiVersion', apiVersionOf(kind)],
+    ['apiVersion', needsConversion(kind, tree) ? textAt(tree, 'apiVersion') : apiVersionOf(kind)],
     ['kind', kind.kind],
   ]);
   served.set('metadata', new Map([...mapAt(tree, 'metadata'), ['resourceVersion', String(revision)]]));

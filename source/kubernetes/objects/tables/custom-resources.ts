@@ -1,11 +1,19 @@
 /** The columns of custom resources, from `additionalPrinterColumns`. */
 
 import { goJson } from '../../codec/print-json.js';
-import { isList, isMap, type KubeMap, type KubeTree, listAt, textAt } from '../../codec/tree.js';
+import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt } from '../../codec/tree.js';
+import { needsConversion } from '../conversion.js';
 import { type JsonPath, JsonPathError, parseJsonPath } from '../json-path.js';
-import type { ObjectKind } from '../kind.js';
+import { apiVersionOf, type ObjectKind } from '../kind.js';
 import { formatAge } from './age.js';
-import { type Cell, isColumnType, nameOf, type ObjectTable, type TableColumn } from './object-table.js';
+import {
+  type Cell,
+  isColumnType,
+  nameOf,
+  type ObjectTable,
+  type TableColumn,
+  unconverted,
+} from './object-table.js';
 import { findCondition, isDeletionLate, numberAt } from './read-fields.js';
 
 interface CustomColumn {
@@ -32,6 +40,21 @@ const defaultColumns: readonly KubeMap[] = [
 /** The table that the definition of a custom kind declares for the version that is served. */
 export function customResourceTable(kind: ObjectKind, definition: KubeMap): ObjectTable {
   const columns = declaredColumns(kind, definition).flatMap(readColumn);
+  const byVersion = new Map(
+    listAt(definition, 'spec', 'versions').map((each) => {
+      const version = { ...kind, version: textAt(each, 'name') };
+      return [apiVersionOf(version), declaredColumns(version, definition).flatMap(readColumn)] as const;
+    }),
+  );
+  // An object of an earlier storage version fills the columns that its own version declares under the same name.
+  const unconvertedCell = ({ column, find }: CustomColumn, object: KubeMap, nowMs: number): Cell => {
+    const own = byVersion.get(textAt(object, 'apiVersion'))?.find((each) => each.column.name === column.name);
+    const ofMetadata = find(new Map([['metadata', mapAt(object, 'metadata')]]))[0];
+    if (own !== undefined) {
+      return toCell(own.column.type, own.find(object)[0], nowMs);
+    }
+    return ofMetadata === undefined ? unconverted : toCell(column.type, ofMetadata, nowMs);
+  };
   return {
     columns: [nameColumn, ...columns.map(({ column }) => column)],
     // Custom resources are stored as JSON, which is always decoded whole.
@@ -39,7 +62,9 @@ export function customResourceTable(kind: ObjectKind, definition: KubeMap): Obje
     narrowSelection: undefined,
     cells: (object, nowMs) => [
       nameOf(object),
-      ...columns.map(({ column, find }) => toCell(column.type, find(object)[0], nowMs)),
+      ...(needsConversion(kind, object)
+        ? columns.map((each) => unconvertedCell(each, object, nowMs))
+        : columns.map(({ column, find }) => toCell(column.type, find(object)[0], nowMs))),
     ],
     isHealthy: (object, nowMs) =>
       !isDeletionLate(object, nowMs) && textAt(findCondition(object, 'Ready'), 'status') !== 'False',

@@ -6,6 +6,9 @@ import { isDeletionLate } from './read-fields.js';
 
 export type Cell = string | number | boolean | null;
 
+/** The cell whose field only a conversion of the object would give. */
+export const unconverted = '<unconverted>';
+
 export interface TableColumn {
   readonly name: string;
   readonly type: 'string' | 'integer' | 'date' | 'boolean' | 'number';

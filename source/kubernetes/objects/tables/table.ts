@@ -1,3 +1,4 @@
+import { needsConversion } from '../conversion.js';
 import type { ObjectKind } from '../kind.js';
 import { ageOf } from './age.js';
 import { configurationTables } from './configuration.js';
@@ -7,7 +8,7 @@ import { eventTable } from './events.js';
 import { networkTables } from './network.js';
 import { networkPluginTable } from './network-plugins.js';
 import { nodeTable } from './nodes.js';
-import { defineTable, nameOf, type ObjectTable } from './object-table.js';
+import { defineTable, nameOf, type ObjectTable, unconverted } from './object-table.js';
 import { podTable } from './pods.js';
 import { storageTables } from './storage.js';
 import { workloadTables } from './workloads.js';
@@ -33,10 +34,31 @@ const ageTable: ObjectTable = defineTable({
   cells: (object, nowMs) => [nameOf(object), ageOf(object, nowMs)],
 });
 
+/** Columns whose fields have other names in older versions, by plural. */
+const renamedColumns: Readonly<Record<string, string>> = {
+  horizontalpodautoscalers: 'Targets',
+  prioritylevelconfigurations: 'NominalConcurrencyShares',
+};
+
+function markUnconverted(kind: ObjectKind, table: ObjectTable): ObjectTable {
+  const renamed = renamedColumns[kind.plural];
+  if (renamed === undefined) {
+    return table;
+  }
+  const at = table.columns.findIndex(({ name }) => name === renamed);
+  return {
+    ...table,
+    cells: (object, nowMs) => {
+      const cells = table.cells(object, nowMs);
+      return needsConversion(kind, object) ? cells.with(at, unconverted) : cells;
+    },
+  };
+}
+
 /** The columns and cells of a kind, as `kubectl get` prints them. */
 export function tableOf(kind: ObjectKind): ObjectTable {
   const { group, plural, definition } = kind;
   return definition === undefined
-    ? (networkPluginTable(kind) ?? tables[`${group}/${plural}`] ?? ageTable)
+    ? (networkPluginTable(kind) ?? markUnconverted(kind, tables[`${group}/${plural}`] ?? ageTable))
     : customResourceTable(kind, definition);
 }
