@@ -33,16 +33,22 @@ interface GroupVersions {
   readonly versions: ReadonlyMap<string, readonly ObjectKind[]>;
 }
 
-export function listGroups({ kinds }: KindCatalog): readonly GroupVersions[] {
+/** A version that only `aliases` have is never the preferred one. */
+export function listGroups({ kinds }: KindCatalog, aliases: readonly ObjectKind[]): readonly GroupVersions[] {
   const groups = new Map<string, Map<string, ObjectKind[]>>();
-  for (const kind of kinds) {
+  for (const kind of [...kinds, ...aliases]) {
     const versions = groups.get(kind.group) ?? new Map<string, ObjectKind[]>();
     groups.set(kind.group, versions);
     versions.set(kind.version, [...(versions.get(kind.version) ?? []), kind]);
   }
+  const isAlias = ([first]: readonly ObjectKind[]): number => Number(aliases.some((each) => each === first));
   return [...groups].map(([group, versions]) => ({
     group,
-    versions: new Map([...versions].toSorted(([one], [other]) => one.length - other.length)),
+    versions: new Map(
+      [...versions].toSorted(
+        ([one, ofOne], [other, ofOther]) => isAlias(ofOne) - isAlias(ofOther) || one.length - other.length,
+      ),
+    ),
   }));
 }
 

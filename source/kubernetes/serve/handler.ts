@@ -5,14 +5,15 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { selectFields } from '../codec/field-selection.js';
 import { compactJson } from '../codec/print-json.js';
-import type { KubeMap } from '../codec/tree.js';
 import type { KindCatalog } from '../objects/catalog.js';
-import { apiVersionOf, type ObjectKind } from '../objects/kind.js';
+import { explainStoredForm } from '../objects/conversion.js';
+import { apiVersionOf, type ObjectKind, qualifiedPlural } from '../objects/kind.js';
 import type { ObjectRange, ObjectSource } from '../objects/object-source.js';
 import { readCatalog } from '../objects/read-catalog.js';
-import { parseFieldSelector, parseLabelSelector, SelectorError } from '../objects/selectors.js';
-import { withStoredNames } from '../objects/served-form.js';
-import { accessReview, rulesReview } from './access-review.js';
+import { SelectorError } from '../objects/selectors.js';
+import { authorize, describeAccess } from './authorization/authorize.js';
+import { readImpersonation } from './authorization/identity.js';
+import { review } from './authorization/reviews.js';
 import {
   chooseDiscoveryForm,
   coreVersions,
@@ -25,12 +26,16 @@ import {
 } from './discovery.js';
 import { openList } from './list-objects.js';
 import { LiveObjects } from './live-objects.js';
+import { ObjectFilter } from './object-filter.js';
 import { createListWriter, createTableWriter, type ObjectWriter } from './object-writer.js';
+import { findProblem } from './read-object.js';
 import { parseRoute, type Route } from './route.js';
 import { schemaDocument, schemaIndex } from './schemas.js';
-import { ApiError, notFound, statusJson } from './status.js';
+import { sendList } from './send-list.js';
+import { ApiError, addWarning, notFound, statusJson } from './status.js';
+import { type KindAlias, listWebhookAliases, readBuiltInAliases } from './stored-versions.js';
 import { parseRowObject } from './table-response.js';
-import { addedEvent, initialEventsEnd, watchObjects } from './watch-objects.js';
+import { addedEvent, errorEvent, initialEventsEnd, watchObjects } from './watch-objects.js';
 
 export interface ApiOptions {
   readonly source: ObjectSource;
@@ -66,6 +71,7 @@ export class ApiHandler {
   readonly #options: ApiOptions;
   readonly #live: LiveObjects;
   #catalog: { readonly catalog: Promise<KindCatalog>; readonly readMs: number } | undefined;
+  #builtInAliases: Promise<readonly KindAlias[]> | undefined;
 
   constructor(options: ApiOptions) {
     this.#options = options;
@@ -99,14 +105,24 @@ export class ApiHandler {
       throw new ApiError(401, 'Unauthorized', 'Use the kubeconfig that etcdscope kube serve wrote.');
     }
     const route = parseRoute(url.pathname);
-    if (request.method === 'POST' && route.kind === 'objects' && route.group === 'authorization.k8s.io') {
-      const isReview = route.plural === 'selfsubjectaccessreviews';
-      sendJson(response, isReview ? accessReview(await readBody(request)) : rulesReview, { status: 201 });
-      return;
-    }
-    if (request.method !== 'GET') {
+    const { method = '' } = request;
+    const isReview = method === 'POST' && route.kind === 'objects' && route.group === 'authorization.k8s.io';
+    if (method !== 'GET' && !isReview) {
       const subresource = route.kind === 'objects' ? route.subresource : '';
       throw new ApiError(405, 'MethodNotAllowed', refusals[subresource] ?? readOnly);
+    }
+    const { source } = this.#options;
+    const identity = readImpersonation(request);
+    if (identity !== undefined) {
+      await authorize(source, identity, describeAccess(method, route, url), signal);
+    }
+    if (isReview) {
+      const warn = (text: string) => addWarning(response, text);
+      const body = await readBody(request);
+      sendJson(response, await review({ source, plural: route.plural, body, identity, warn, signal }), {
+        status: 201,
+      });
+      return;
     }
     if (route.kind === 'objects') {
       await this.#serveObjects(route, url.searchParams, request, response, signal);
@@ -117,6 +133,7 @@ export class ApiHandler {
 
   async #serveDiscovery(route: Route, request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (route.kind === 'healthy') {
+      addWarning(response, 'this is etcdscope, and no API server was checked: run etcdscope kube triage');
       response.end('ok');
       return;
     }
@@ -131,7 +148,10 @@ export class ApiHandler {
       return;
     }
     const catalog = await this.#readCatalog();
-    const groups = listGroups(catalog);
+    if (catalog.gap !== undefined) {
+      addWarning(response, `Kinds are missing, because ${catalog.gap}`);
+    }
+    const groups = listGroups(catalog, await this.#readAliases(catalog));
     const kindsOf = ({ group, version }: { readonly group: string; readonly version: string }) =>
       groups.find((each) => each.group === group)?.versions.get(version);
     switch (route.kind) {
@@ -181,10 +201,7 @@ export class ApiHandler {
     response: ServerResponse,
     signal: AbortSignal,
   ): Promise<void> {
-    const kind = (await this.#readCatalog()).findServed(route.group, route.plural);
-    if (kind === undefined || kind.version !== route.version) {
-      throw notFound('the server could not find the requested resource');
-    }
+    const kind = await this.#findKind(route, response);
     if (route.subresource === 'log') {
       sendLogNotice(response, this.#options.nowMs());
       return;
@@ -193,13 +210,13 @@ export class ApiHandler {
       throw new ApiError(405, 'MethodNotAllowed', refusals[route.subresource] ?? readOnly);
     }
     const range = { kind, namespace: route.namespace, name: route.name };
-    const filter = parseFilter(kind, parameters);
+    const filter = new ObjectFilter(kind, parameters);
     const writer = this.#createWriter(kind, parameters, request.headers.accept ?? '', filter.isSet);
     if (route.name !== undefined) {
       await this.#serveObject(range, writer, response, signal);
       return;
     }
-    const list = { range, matches: filter.matches, writer, signal };
+    const list = { range, filter, writer, signal };
     if (parameters.get('watch') === 'true' || parameters.get('watch') === '1') {
       await this.#serveWatch(list, parameters, response);
       return;
@@ -208,24 +225,12 @@ export class ApiHandler {
     const token = parameters.get('continue') ?? '';
     const { text, silentSinceMs } = await openList(
       { source: this.#options.source, live: this.#live },
-      { ...list, limit, token },
+      { ...list, matches: filter.matches, limit, token },
     );
     if (silentSinceMs !== undefined) {
-      response.setHeader('Warning', `299 - "${describeSilence(silentSinceMs)}"`);
+      addWarning(response, describeSilence(silentSinceMs));
     }
-    response.setHeader('Content-Type', 'application/json');
-    for await (const part of text) {
-      if (!response.write(part)) {
-        await new Promise<void>((resolve) => {
-          response.once('drain', resolve);
-          response.once('close', resolve);
-        });
-      }
-      if (signal.aborted) {
-        return;
-      }
-    }
-    response.end();
+    await sendList(text, filter, response, signal);
   }
 
   #createWriter(
@@ -248,24 +253,27 @@ export class ApiHandler {
     signal: AbortSignal,
   ): Promise<void> {
     for await (const { objects } of this.#options.source.readPages(range, { signal })) {
-      for (const object of objects) {
+      for (const object of objects.map((stored) => writer.read(stored))) {
+        const warning = findProblem(object) ?? explainStoredForm(range.kind, object);
+        if (warning !== undefined) {
+          addWarning(response, warning);
+        }
         response.setHeader('Content-Type', 'application/json');
-        response.end(writer.single(writer.read(object)));
+        response.end(writer.single(object));
         return;
       }
     }
     const { kind, name = '' } = range;
-    const qualified = kind.group === '' ? kind.plural : `${kind.plural}.${kind.group}`;
     const details = { name, group: kind.group, kind: kind.plural };
-    throw notFound(`${qualified} ${JSON.stringify(name)} not found`, details);
+    throw notFound(`${qualifiedPlural(kind)} ${JSON.stringify(name)} not found`, details);
   }
 
   async #serveWatch(
-    list: Pick<Parameters<typeof watchObjects>[0], 'range' | 'matches' | 'writer' | 'signal'>,
+    list: Pick<Parameters<typeof watchObjects>[0], 'range' | 'filter' | 'writer' | 'signal'>,
     parameters: URLSearchParams,
     response: ServerResponse,
   ): Promise<void> {
-    const { range, matches, writer, signal } = list;
+    const { range, filter, writer, signal } = list;
     const { source } = this.#options;
     const wantsInitial = parameters.get('sendInitialEvents') === 'true';
     let revision = Number(parameters.get('resourceVersion') ?? '') || 0;
@@ -278,9 +286,13 @@ export class ApiHandler {
       revision = 0;
       for await (const page of source.readPages(range, { signal })) {
         ({ revision } = page);
-        for (const object of page.objects.map((stored) => writer.read(stored)).filter(matches)) {
+        for (const object of page.objects.map((stored) => writer.read(stored)).filter(filter.matches)) {
           send(addedEvent(writer, object));
         }
+      }
+      if (filter.failure !== undefined) {
+        response.end(errorEvent(filter.failure));
+        return;
       }
       if (wantsInitial) {
         send(initialEventsEnd(writer, revision));
@@ -290,7 +302,38 @@ export class ApiHandler {
     const seconds = Math.min(watchSeconds, Number(parameters.get('timeoutSeconds')) || watchSeconds);
     const timer = setTimeout(() => response.end(), seconds * 1000);
     signal.addEventListener('abort', () => clearTimeout(timer), { once: true });
-    watchObjects({ source, range, matches, writer, revision, send, end: () => response.end(), signal });
+    watchObjects({ source, range, filter, writer, revision, send, end: () => response.end(), signal });
+  }
+
+  async #findKind({ group, version, plural }: ObjectsRoute, response: ServerResponse): Promise<ObjectKind> {
+    const catalog = await this.#readCatalog();
+    const kind = catalog.findServed(group, plural);
+    if (kind?.version === version) {
+      return kind;
+    }
+    const alias = (await this.#readAliases(catalog)).find(
+      (each) => each.group === group && each.plural === plural && each.version === version,
+    );
+    if (alias !== undefined) {
+      addWarning(response, `${qualifiedPlural(alias)} are shown as stored, and not converted to ${version}`);
+      return alias.original;
+    }
+    if (kind !== undefined) {
+      throw notFound(
+        `etcdscope serves ${qualifiedPlural(kind)} only in ${kind.version}, and cannot convert them to ${version}.`,
+      );
+    }
+    throw catalog.gap === undefined
+      ? notFound('the server could not find the requested resource')
+      : new ApiError(500, 'InternalError', `The kind is unknown, but ${catalog.gap}`);
+  }
+
+  async #readAliases({ kinds }: KindCatalog): Promise<readonly KindAlias[]> {
+    this.#builtInAliases ??= readBuiltInAliases(this.#options.source).catch((error: unknown) => {
+      this.#builtInAliases = undefined;
+      throw error;
+    });
+    return [...(await this.#builtInAliases), ...listWebhookAliases(kinds)];
   }
 
   #readCatalog(): Promise<KindCatalog> {
@@ -304,25 +347,6 @@ export class ApiHandler {
     }
     return this.#catalog.catalog;
   }
-}
-
-function parseFilter(
-  kind: ObjectKind,
-  parameters: URLSearchParams,
-): { readonly isSet: boolean; readonly matches: (object: KubeMap) => boolean } {
-  const labels = parameters.get('labelSelector') ?? '';
-  const fields = parameters.get('fieldSelector') ?? '';
-  if (labels === '' && fields === '') {
-    return { isSet: false, matches: () => true };
-  }
-  const selectors = [parseLabelSelector(labels), parseFieldSelector(fields, kind)];
-  return {
-    isSet: true,
-    matches: (object) => {
-      const named = withStoredNames(kind, object);
-      return selectors.every((selector) => selector.matches(named));
-    },
-  };
 }
 
 function toApiError(error: unknown): ApiError {

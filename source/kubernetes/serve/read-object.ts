@@ -1,14 +1,20 @@
 import type { KubeObject } from '../codec/describe.js';
 import type { FieldSelection } from '../codec/field-selection.js';
 import { isSecretKind } from '../codec/mask.js';
-import { isMap, type KubeMap, type KubeTree, mapAt } from '../codec/tree.js';
+import { isMap, type KubeMap, type KubeTree, mapAt, textAt } from '../codec/tree.js';
 import { apiVersionOf, type ObjectKind } from '../objects/kind.js';
 import type { StoredObject } from '../objects/object-source.js';
-import { readStoredObject } from '../objects/read-stored-object.js';
+import { explainPartialObject, readStoredObject } from '../objects/read-stored-object.js';
 import { toServedObject } from '../objects/served-form.js';
 
 /** The annotation that tells a client why an object could not be read. */
-export const problemAnnotation = 'etcdscope/problem';
+const problemAnnotation = 'etcdscope/problem';
+
+/** Says why a served object has only its name. A stored object has a `uid`, whatever its annotations are. */
+export function findProblem(served: KubeMap): string | undefined {
+  const problem = textAt(served, 'metadata', 'annotations', problemAnnotation);
+  return problem === '' || textAt(served, 'metadata', 'uid') !== '' ? undefined : problem;
+}
 
 /**
  * An object as an API server serves it. One that is encrypted or damaged is served with its name and the reason, so
@@ -21,7 +27,10 @@ export function readObject(
   selection?: FieldSelection,
 ): KubeMap {
   const reading = readStoredObject(kind, stored, selection);
-  const object = reading.object ?? createStandIn(kind, stored, reading.problem);
+  const damage = reading.object && explainPartialObject(reading.object);
+  const read = reading.object ?? createStandIn(kind, stored, reading.problem);
+  // A client would take the fields before the damage for the whole object.
+  const object = damage === undefined ? read : createStandIn(kind, stored, damage);
   const served = toServedObject(kind, stored, object);
   return showsSecrets || !isSecretKind(object.objectKind) ? served : maskData(served);
 }

@@ -1,3 +1,4 @@
+import type { ServerResponse } from 'node:http';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 
 /** An error response. Kubernetes clients print its message. */
@@ -32,4 +33,15 @@ export function statusJson({ code, reason, message, details }: ApiError): string
 
 export function notFound(message: string, details: Readonly<Record<string, string>> = {}): ApiError {
   return new ApiError(404, 'NotFound', message, details);
+}
+
+const warningMax = 1_000;
+
+/** Adds a warning, which kubectl prints on stderr. The text may be hostile: a header takes printable ASCII. */
+export function addWarning(response: ServerResponse, text: string): void {
+  const printable = text
+    .slice(0, warningMax)
+    .replaceAll('…', '...')
+    .replace(/[^ -~]/gu, '?');
+  response.appendHeader('Warning', `299 - ${JSON.stringify(printable)}`);
 }

@@ -2,13 +2,14 @@
 
 import type { KubeMap, KubeTree } from '../codec/tree.js';
 import type { ObjectChange, ObjectRange, ObjectSource, StoredObject } from '../objects/object-source.js';
+import type { ObjectFilter } from './object-filter.js';
 import type { ObjectWriter } from './object-writer.js';
 import { ApiError, statusJson } from './status.js';
 
 export interface ObjectWatch {
   readonly source: ObjectSource;
   readonly range: ObjectRange;
-  readonly matches: (object: KubeMap) => boolean;
+  readonly filter: ObjectFilter;
   readonly writer: ObjectWriter;
   /** Changes after this revision are sent. */
   readonly revision: number;
@@ -21,6 +22,8 @@ export interface ObjectWatch {
 
 const eventJson = (type: string, object: string): string => `{"type":"${type}","object":${object}}\n`;
 
+export const errorEvent = (error: ApiError): string => eventJson('ERROR', statusJson(error));
+
 /** Ends the initial events of a client that asked for them. */
 export const initialEventsEnd = (writer: ObjectWriter, revision: number): string =>
   eventJson('BOOKMARK', writer.initialEnd(revision));
@@ -30,7 +33,7 @@ export function addedEvent(writer: ObjectWriter, object: KubeMap): string {
 }
 
 /** Events of one change for a client that sees only objects that match: some begin to match, and some cease to. */
-function toEvent({ matches, writer }: ObjectWatch, change: ObjectChange): string | undefined {
+function toEvent({ filter: { matches }, writer }: ObjectWatch, change: ObjectChange): string | undefined {
   const { previous } = change;
   const before = previous && readMatching(previous, matches, writer);
   if (change.kind === 'deleted') {
@@ -80,6 +83,13 @@ export function watchObjects(watch: ObjectWatch): void {
         case 'changes':
           for (const change of message.changes) {
             const event = toEvent(watch, change);
+            // An object that became unreadable has not left the selection.
+            const { failure } = watch.filter;
+            if (failure !== undefined) {
+              send(errorEvent(failure));
+              end();
+              return;
+            }
             if (event !== undefined && !send(event)) {
               end();
               return;
@@ -87,11 +97,11 @@ export function watchObjects(watch: ObjectWatch): void {
           }
           return;
         case 'lost':
-          send(eventJson('ERROR', statusJson(expired)));
+          send(errorEvent(expired));
           end();
           return;
         case 'refused':
-          send(eventJson('ERROR', statusJson(new ApiError(403, 'Forbidden', message.error.message))));
+          send(errorEvent(new ApiError(403, 'Forbidden', message.error.message)));
           end();
           return;
         case 'progress':
