@@ -4,11 +4,12 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
 import { changeJson } from '../../keyspace/watch/change-json.js';
-import { judgeEntry, type WatchFilter } from '../../keyspace/watch/filter.js';
+import { explainUnreadChange, judgeEntry, type WatchFilter } from '../../keyspace/watch/filter.js';
 import { readChange } from '../../keyspace/watch/incremental-filter.js';
 import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
 import { toLoggedChange } from '../../keyspace/watch/logged-change.js';
 import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
+import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withDecryptingClient } from '../shared/decrypting-connection.js';
 import { type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range.js';
@@ -102,6 +103,7 @@ class Tail {
   readonly #options: TailOptions;
   readonly #printer: Printer;
   readonly #folded = new Map<string, number>();
+  readonly #unchecked = new UnreadableTally();
   #left: number;
   #nextRevision: number | undefined;
   #isDecoded = true;
@@ -140,7 +142,9 @@ class Tail {
       }
       this.#wasSetUp ||= message.kind === 'created';
       await this.#switchDecoding(behind <= decodedBehindMax);
+      const wasChecked = this.#unchecked.count === 0;
       await this.#print(message);
+      await write(this.#invocation.io.stderr, wasChecked ? linesText(this.#describeUnchecked()) : '');
       this.#nextRevision = nextRevisionAfter(message) ?? this.#nextRevision;
       if (this.#left <= 0) {
         break;
@@ -226,7 +230,16 @@ class Tail {
     if (verdict === 'folded' && change.noise !== undefined) {
       this.#folded.set(change.noise, (this.#folded.get(change.noise) ?? 0) + 1);
     }
+    if (verdict === 'unchecked') {
+      this.#unchecked.add(explainUnreadChange(change) ?? '');
+    }
     return verdict === 'shown';
+  }
+
+  #describeUnchecked(): readonly string[] {
+    return this.#unchecked.count === 0
+      ? []
+      : [`The filter may hide matches, because ${safeText(this.#unchecked.describe('change'))}`];
   }
 
   /** Prints the folded changes and how to resume. Uses stderr, because a program may read stdout. */
@@ -236,7 +249,10 @@ class Tail {
       io.signal.aborted && this.#nextRevision !== undefined
         ? [`to resume: ${formatResumeCommand(operands, flags, this.#nextRevision)}`]
         : [];
-    await write(io.stderr, linesText([...foldedLines(this.#folded), ...resume])).catch(() => undefined);
+    await write(
+      io.stderr,
+      linesText([...foldedLines(this.#folded), ...this.#describeUnchecked(), ...resume]),
+    ).catch(() => undefined);
   }
 }
 

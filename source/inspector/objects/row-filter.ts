@@ -20,6 +20,7 @@ export function createFilter({ filter, onlyUnhealthy }: RowFilter): (row: Object
     .split(/\s+/u)
     .filter((word) => word !== '' && word !== '-');
   return (row) =>
+    row.isUndecided !== true &&
     (!onlyUnhealthy || !row.isHealthy) &&
     words.every((word) =>
       word.startsWith('-') ? !textOf(row).includes(word.slice(1)) : textOf(row).includes(word),

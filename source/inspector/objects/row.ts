@@ -11,6 +11,8 @@ export interface ObjectRow {
   /** The fields that the table reads. Undefined if the value cannot be read; `problem` says why. */
   readonly object: KubeMap | undefined;
   readonly problem: string | undefined;
+  /** True when the value does not tell whether the object belongs in the table. It is counted, and not shown. */
+  readonly isUndecided?: true;
   /** The cells when the object was read. Ages have grown since. */
   readonly cells: readonly Cell[];
   /** When they were made, in wall milliseconds. */

@@ -4,7 +4,7 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import { mergeSelections, selectFields } from '../../kubernetes/codec/field-selection.js';
 import type { KubeMap } from '../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
-import { readStoredObject } from '../../kubernetes/objects/read-stored-object.js';
+import { explainPartialObject, readStoredObject } from '../../kubernetes/objects/read-stored-object.js';
 import type { Cell, ObjectTable } from '../../kubernetes/objects/tables/table.js';
 import { belongingFields, createBelongingTest, type ObjectsQuery } from './query.js';
 import type { ObjectRow } from './row.js';
@@ -36,7 +36,9 @@ export function createRowReader({ kind, belonging, search }: ObjectsQuery, table
     toRow: (stored, nowMs) => {
       const reading = readStoredObject(kind, stored, selection);
       const object = reading.object?.tree;
-      if (belongs !== undefined && (object === undefined || !belongs(object))) {
+      const damage = reading.object && explainPartialObject(reading.object);
+      const isForeign = belongs !== undefined && (object === undefined || !belongs(object));
+      if (isForeign && object !== undefined && damage === undefined) {
         return undefined;
       }
       const { key, namespace, name, revision } = stored;
@@ -54,12 +56,16 @@ export function createRowReader({ kind, belonging, search }: ObjectsQuery, table
               cells: table.cells(reading.object.tree, nowMs),
               ...judge(table, reading.object.tree, nowMs),
             }),
+        ...(damage === undefined ? {} : { problem: damage, isHealthy: false, mayTurn: false }),
+        ...(isForeign ? { isUndecided: true } : {}),
         readMs: nowMs,
         changedMs: 0,
         changedCells: [],
       };
-      // A row that may turn is kept: nothing reads it again when it does.
-      return isFound === undefined || row.mayTurn || isFound(row) ? row : undefined;
+      // A row that may turn is kept: nothing reads it again when it does. An unreadable one is kept to be counted.
+      return isFound === undefined || row.mayTurn || row.problem !== undefined || isFound(row)
+        ? row
+        : undefined;
     },
   };
 }

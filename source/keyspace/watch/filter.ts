@@ -1,6 +1,8 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { explainOpaqueValue } from '../../kubernetes/codec/explain-unreadable.js';
 import { findNoiseRule, type NoiseRule, noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import { likelyRegistryKey } from '../../kubernetes/codec/registry-key.js';
+import { storedType } from '../../kubernetes/codec/stored-type.js';
 import type { ChangeReader, FilterTerm } from './filter-terms.js';
 import type { LogEntry, LoggedChange } from './log-entry.js';
 
@@ -61,12 +63,12 @@ export function isFolded(noise: LoggedChange['noise'], filter: WatchFilter): boo
   return noise !== undefined && isFolding(filter) && filter.folds.has(noise);
 }
 
-/** Decides whether an entry is shown, folded as noise, or hidden by the filter. */
+/** Decides whether an entry is shown, folded as noise, or hidden by the filter. `unchecked` hides it, too. */
 export function judgeEntry(
   entry: LogEntry,
   filter: WatchFilter,
   read: ChangeReader,
-): 'shown' | 'folded' | 'filtered' {
+): 'shown' | 'folded' | 'filtered' | 'unchecked' {
   if (entry.kind !== 'change') {
     return 'shown';
   }
@@ -80,5 +82,20 @@ export function judgeEntry(
   if (types !== 'all' && (entry.type === 'deleted') !== (types === 'deletes')) {
     return 'filtered';
   }
-  return terms.every(({ holds }) => holds(entry, read)) ? 'shown' : 'filtered';
+  const failed = terms.find(({ holds }) => !holds(entry, read));
+  if (failed === undefined) {
+    return 'shown';
+  }
+  // A negated term fails on what it has found. Another one fails on what it has not.
+  const needsValues = failed.readsValues && !failed.source.startsWith('-');
+  return needsValues && explainUnreadChange(entry) !== undefined ? 'unchecked' : 'filtered';
+}
+
+/** Says why the values of a change tell no writer and no words. Undefined when they can be read. */
+export function explainUnreadChange({ size, head, before, after }: LoggedChange): string | undefined {
+  const reason = [after, before]
+    .map((value) => value && explainOpaqueValue(value))
+    .find((each) => each !== undefined);
+  const isCut = size !== undefined && after === undefined && storedType(head) !== undefined;
+  return reason ?? (isCut ? 'too large to be kept' : undefined);
 }

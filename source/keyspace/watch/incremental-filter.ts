@@ -7,7 +7,7 @@ import type { WatchLogView } from './watch-log.js';
 
 /** Applies a filter to the log a part at a time, so that the keyboard never waits for it. */
 
-const marks = { shown: 1, filtered: 2, folded: 3 } as const;
+const marks = { shown: 1, filtered: 2, folded: 3, unchecked: 4 } as const;
 
 /**
  * The most that one pass over the log may cost, in bytes read and steps of patterns. That is about 5 ms. The
@@ -59,6 +59,7 @@ export class IncrementalFilter {
   #first: number;
   #cost = 0;
   #filtered = 0;
+  #unchecked = 0;
   #unseen = 0;
 
   constructor(log: WatchLogView, filter: WatchFilter) {
@@ -93,6 +94,11 @@ export class IncrementalFilter {
     return this.#filtered;
   }
 
+  /** The number of entries in the log that are hidden because the filter needs values that cannot be read. */
+  get unchecked(): number {
+    return this.#unchecked;
+  }
+
   isShown(number: number): boolean {
     return number >= this.#log.first && number < this.#log.next && this.#markOf(number) === marks.shown;
   }
@@ -117,6 +123,8 @@ export class IncrementalFilter {
       const mark = this.#marks[number % this.#marks.length];
       if (mark === marks.filtered) {
         this.#filtered -= 1;
+      } else if (mark === marks.unchecked) {
+        this.#unchecked -= 1;
       }
     }
     if (first > this.#high) {
@@ -138,6 +146,8 @@ export class IncrementalFilter {
     this.#marks[number % this.#marks.length] = marks[verdict];
     if (verdict === 'filtered') {
       this.#filtered += 1;
+    } else if (verdict === 'unchecked') {
+      this.#unchecked += 1;
     }
     this.#cost += entryCost + (this.#patternWork() - before);
   }

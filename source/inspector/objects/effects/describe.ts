@@ -5,10 +5,12 @@ import { describeValue } from '../../../kubernetes/codec/describe.js';
 import { removeManagedFields } from '../../../kubernetes/codec/managed-fields.js';
 import { maskSecrets } from '../../../kubernetes/codec/mask.js';
 import { type KubeMap, textAt } from '../../../kubernetes/codec/tree.js';
+import { UnreadableTally } from '../../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { type DescribedPart, describeObject } from '../../../kubernetes/objects/describe-object.js';
 import { EtcdObjects, placeOf } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
+import { readStoredObject } from '../../../kubernetes/objects/read-stored-object.js';
 import { formatAge } from '../../../kubernetes/objects/tables/age.js';
 import {
   type EventSubject,
@@ -68,26 +70,31 @@ interface Subject extends EventSubject {
   readonly namespace: string;
 }
 
-async function readEvents(
-  source: EtcdObjects,
-  subject: Subject,
-  signal: AbortSignal,
-): Promise<readonly KubeMap[]> {
+interface FoundEvents {
+  readonly about: readonly KubeMap[];
+  /** Says which events were not checked, one clause each. */
+  readonly gaps: readonly string[];
+}
+
+async function readEvents(source: EtcdObjects, subject: Subject, signal: AbortSignal): Promise<FoundEvents> {
   if (events === undefined) {
-    return [];
+    return { about: [], gaps: [] };
   }
   // Events about objects without a namespace are in `default`.
   const range = { kind: events, namespace: subject.namespace || 'default' };
   const isLarge = (await source.count(range, signal)) > eventsMax;
   const found: KubeMap[] = [];
+  const unreadable = new UnreadableTally();
   // An event's name begins with that of its object.
   const start = `${source.root}events/${range.namespace}/${subject.name}.`;
   const options = isLarge ? { signal, limit: eventsMax, after: start } : { signal };
   for await (const { objects } of source.readPages(range, options)) {
-    for (const { value } of objects) {
-      const event = describeValue(value, eventTable.selection);
-      if (event.kind === 'object' && isEventAbout(event.tree, subject)) {
-        found.push(event.tree);
+    for (const stored of objects) {
+      const event = readStoredObject(events, stored, eventTable.selection);
+      if (event.object === undefined) {
+        unreadable.add(event.problem);
+      } else if (isEventAbout(event.object.tree, subject)) {
+        found.push(event.object.tree);
       }
     }
     await new Promise((resolve) => setImmediate(resolve));
@@ -95,15 +102,19 @@ async function readEvents(
       break;
     }
   }
-  return found;
+  const gaps = [
+    ...(isLarge ? ['this namespace has many events: only those named after the object were read'] : []),
+    ...(unreadable.count === 0 ? [] : [unreadable.describe('event')]),
+  ];
+  return { about: found, gaps };
 }
 
 /** The latest event first. */
-function describeEvents(found: readonly KubeMap[], nowMs: number): DescribedPart['rows'] {
-  if (found.length === 0) {
+function describeEvents({ about, gaps }: FoundEvents, nowMs: number): DescribedPart['rows'] {
+  if (about.length === 0 && gaps.length === 0) {
     return [['', 'none are stored; API servers drop events after an hour']];
   }
-  return found
+  const rows = about
     .map((event) => ({ event, times: readEventTimes(event) }))
     .toSorted((one, other) => Date.parse(other.times.last) - Date.parse(one.times.last))
     .map(({ event, times: { first, last, count } }) => {
@@ -115,4 +126,5 @@ function describeEvents(found: readonly KubeMap[], nowMs: number): DescribedPart
         `${type}${textAt(event, 'reason')}: ${message}${often} · ${eventSource(event)}`,
       ] as const;
     });
+  return [...rows, ...gaps.map((gap) => ['', `▲ ${gap}`] as const)];
 }

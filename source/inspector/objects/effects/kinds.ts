@@ -1,6 +1,8 @@
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { describeValue } from '../../../kubernetes/codec/describe.js';
+import { explainUnreadable } from '../../../kubernetes/codec/explain-unreadable.js';
 import type { KubeMap } from '../../../kubernetes/codec/tree.js';
+import { UnreadableTally } from '../../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
@@ -39,6 +41,7 @@ export async function readKinds(
 ): Promise<KindCatalog> {
   const definitions = builtIn.findServed('apiextensions.k8s.io', 'customresourcedefinitions');
   const trees: KubeMap[] = [];
+  const unreadable = new UnreadableTally();
   if (definitions !== undefined) {
     for await (const { objects } of new EtcdObjects(getDecryptingClient(services), root).readPages(
       { kind: definitions },
@@ -48,12 +51,14 @@ export async function readKinds(
         const described = describeValue(withoutSchemas(value));
         if (described.kind === 'object') {
           trees.push(described.tree);
+        } else {
+          unreadable.add(explainUnreadable(described));
         }
         await new Promise((resolve) => setImmediate(resolve));
       }
     }
   }
-  return new KindCatalog(trees);
+  return new KindCatalog(trees, unreadable);
 }
 
 export const findBuiltInKind = (name: string): ObjectKind | undefined => builtIn.find(name);

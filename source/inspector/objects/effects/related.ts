@@ -1,11 +1,14 @@
 /** Finds the table that shows an object's owner, its pods, or what it owns. */
 
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import { formatCount } from '../../../base/text/quantities.js';
 import { describeValue } from '../../../kubernetes/codec/describe.js';
+import { explainOpaqueValue, explainUnreadable } from '../../../kubernetes/codec/explain-unreadable.js';
 import { selectFields } from '../../../kubernetes/codec/field-selection.js';
 import { groupOf } from '../../../kubernetes/codec/kind-path.js';
 import { type OwnerReference, ownersOf } from '../../../kubernetes/codec/owners.js';
 import { type KubeMap, listAt, textAt } from '../../../kubernetes/codec/tree.js';
+import { UnreadableTally } from '../../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { EtcdObjects, keysOf, placeOf } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
@@ -49,8 +52,8 @@ const searchedMax = 5_000;
 /** Returns the table, or a sentence that says why there is none. */
 export async function findRelated(services: Services, search: RelatedSearch): Promise<FoundTable | string> {
   const subject = await readSubject(services, search);
-  if (subject === undefined) {
-    return 'The object does not exist any more.';
+  if (typeof subject === 'string') {
+    return subject;
   }
   switch (search.relation) {
     case 'owner':
@@ -62,15 +65,18 @@ export async function findRelated(services: Services, search: RelatedSearch): Pr
   }
 }
 
-async function readSubject(services: Services, search: RelatedSearch): Promise<Subject | undefined> {
+async function readSubject(services: Services, search: RelatedSearch): Promise<Subject | string> {
   const { key, root, kind, revision = 0, signal } = search;
   const { kvs } = await getDecryptingClient(services).kv.range(
     { key: toBytes(key), serializable: true, revision },
     { signal },
   );
   const value = kvs[0] && describeValue(kvs[0].value);
-  if (value?.kind !== 'object') {
-    return undefined;
+  if (value === undefined) {
+    return 'The object does not exist any more.';
+  }
+  if (value.kind !== 'object') {
+    return `The object cannot be read: ${explainUnreadable(value)}.`;
   }
   const place = placeOf(key, root, kind);
   return { object: value.tree, text: `${kind.singular} ${place.name}`, ...place };
@@ -87,7 +93,8 @@ async function findOwner(
   }
   const kind = findOwnerKind(builtIn, owner) ?? findOwnerKind(await search.readKinds(), owner);
   if (kind === undefined) {
-    return `The owner is ${owner.kind} ${owner.name}, but this cluster has no such kind any more.`;
+    const { gap = 'this cluster has no such kind any more' } = await search.readKinds();
+    return `The owner is ${owner.kind} ${owner.name}, but ${gap}.`;
   }
   const { root, revision = 0, signal } = search;
   const scope = kind.isNamespaced ? namespace : undefined;
@@ -138,21 +145,37 @@ async function findOwned(
   const uid = textAt(object, 'metadata', 'uid');
   const source = new EtcdObjects(getDecryptingClient(services), root, revision);
   const scope = kind.isNamespaced ? namespace : undefined;
+  const unreadable = new UnreadableTally();
+  let unread = 0;
   for (const name of ownedKinds) {
     const owned = builtIn.find(name);
     if (owned === undefined || uid === '') {
       continue;
     }
     const range = { kind: owned, namespace: scope };
-    for await (const { objects } of source.readPages(range, { signal, limit: searchedMax })) {
+    let left = 0;
+    for await (const { objects, total = 0 } of source.readPages(range, { signal, limit: searchedMax })) {
+      left = Math.max(left, total - searchedMax);
       if (objects.some(({ value }) => isOwnedBy(value, uid))) {
         const belonging = { to: text, test: { kind: 'owner', uid } } as const;
         return { query: { root, kind: owned, namespace: scope, belonging }, selected: undefined };
       }
+      for (const reason of objects.flatMap(({ value }) => explainOpaqueValue(value) ?? [])) {
+        unreadable.add(reason);
+      }
       await new Promise((resolve) => setImmediate(resolve));
     }
+    unread += left;
   }
-  return `${text} owns no workloads and no pods.`;
+  const gaps = [
+    ...(unread === 0
+      ? []
+      : [`${formatCount(unread, 'object')} beyond the limit of this search were not read`]),
+    ...(unreadable.count === 0 ? [] : [unreadable.describe('object')]),
+  ];
+  return gaps.length === 0
+    ? `${text} owns no workloads and no pods.`
+    : `Nothing was found that ${text} owns, but ${gaps.join(', and ')}.`;
 }
 
 function isOwnedBy(value: Uint8Array, uid: string): boolean {

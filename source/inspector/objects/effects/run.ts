@@ -121,9 +121,13 @@ class ObjectsRuns {
         return findRelated(this.#services, { ...target, root, revision, signal, readKinds: readAll });
       case 'name': {
         const kind = findBuiltInKind(target.name) ?? (await readAll()).find(target.name);
-        return kind === undefined
+        if (kind !== undefined) {
+          return this.#openNamed({ root, kind, argument: target.argument, revision }, signal);
+        }
+        const { gap } = await readAll();
+        return gap === undefined
           ? `This cluster has no kind ${target.name}.`
-          : this.#openNamed({ root, kind, argument: target.argument, revision }, signal);
+          : `The kind ${target.name} is unknown, but ${gap}.`;
       }
       case 'directory': {
         const { directory } = target;

@@ -29,6 +29,8 @@ const explainAllRead = ({ open }: ObjectsState): string | undefined => {
       return undefined;
     case 'reading':
       return 'Objects are being read.';
+    case 'failed':
+      return 'Reading failed. Press r to try again.';
     default:
       return 'All objects are read.';
   }

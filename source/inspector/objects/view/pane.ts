@@ -5,6 +5,7 @@ import { byteSize, duration, formatCount, formatNumber } from '../../../base/tex
 import type { Row, Span } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { UnreadableTally } from '../../../kubernetes/codec/unreadable-tally.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import { titleRoom } from '../../components/title-room.js';
@@ -58,7 +59,9 @@ function freshnessSpans({ moment, isFile }: ObjectsState, { following, reading }
 function titleRow(state: ObjectsState, open: OpenTable, columns: number): Row {
   const { filter, onlyUnhealthy } = open.arrangement;
   const status = [separator, ...freshnessSpans(state, open)];
+  const { preferredVersion, version } = open.query.kind;
   const filters: Row = [
+    ...(preferredVersion === undefined ? [] : [separator, span(`as stored, in ${safeText(version)}`, 'dim')]),
     ...(onlyUnhealthy ? [separator, span('only what is unhealthy', 'accent')] : []),
     ...(filter === '' || open.isTyping ? [] : [separator, span(`/${safeText(filter)}`, 'accent')]),
   ];
@@ -70,6 +73,9 @@ function titleRow(state: ObjectsState, open: OpenTable, columns: number): Row {
 
 /** Says how much is not read yet, and what reading on costs, estimated from the mean size so far. */
 function restText({ query, reading, cost, arrangement }: OpenTable): string | undefined {
+  if (reading.kind === 'failed') {
+    return '✖ reading failed: r reads again';
+  }
   if (reading.kind !== 'paused') {
     return undefined;
   }
@@ -95,14 +101,33 @@ function searchText({ reading, cost: { objects, bytes } }: OpenTable): string {
 const chooseRow = (rows: readonly Row[], room: number): Row =>
   rows.find((row) => rowWidth(row) <= room) ?? rows.at(-1) ?? [];
 
+/** Counts the objects that are left out although their values could not be read. */
+function tallyHidden({ rows, shown }: OpenTable): UnreadableTally {
+  const tally = new UnreadableTally();
+  if (shown.length < rows.length) {
+    const listed = new Set(shown.filter(({ problem }) => problem !== undefined).map(({ key }) => key));
+    for (const { key, problem } of rows) {
+      if (problem !== undefined && !listed.has(key)) {
+        tally.add(problem);
+      }
+    }
+  }
+  return tally;
+}
+
 function noteRow(open: OpenTable, columns: number): Row {
   const { rows, shown, cost } = open;
   const all = formatNumber(rows.length);
   const count = span(shown.length === rows.length ? all : `${formatNumber(shown.length)} of ${all}`, 'dim');
   const dot = span(' · ', 'dim');
   const unhealthy = rows.reduce((sum, { isHealthy }) => sum + (isHealthy ? 0 : 1), 0);
-  const counts =
-    unhealthy === 0 ? [count] : [span(`▲ ${formatNumber(unhealthy)} unhealthy`, 'warning'), dot, count];
+  const warn = (amount: number, what: string): Row =>
+    amount === 0 ? [] : [span(`▲ ${formatNumber(amount)} ${what}`, 'warning'), dot];
+  const counts = [
+    ...warn(tallyHidden(open).count, 'hidden and unreadable'),
+    ...warn(unhealthy, 'unhealthy'),
+    count,
+  ];
   const rest = restText(open);
   if (rest !== undefined) {
     const end = span(rest, 'warning');
@@ -125,6 +150,7 @@ const unreadText = ({ reading }: OpenTable): string =>
 /** Explains why there are no rows, and what to do. */
 function emptyLines(open: OpenTable, columns: number): readonly PaneLine[] {
   const { reading, rows, arrangement } = open;
+  const hidden = tallyHidden(open);
   const say = (text: string, tone?: Span['tone']): readonly PaneLine[] =>
     wrap(text, columns - 2).map((line, index) => ({ key: `empty-${index}`, row: [span(`  ${line}`, tone)] }));
   switch (reading.kind) {
@@ -134,8 +160,18 @@ function emptyLines(open: OpenTable, columns: number): readonly PaneLine[] {
       return say('reading …', 'dim');
     case 'done':
     case 'paused':
+      if (hidden.count > 0) {
+        return say(
+          `▲ No row so far, but ${safeText(hidden.describe('object'))}.${unreadText(open)}`,
+          'warning',
+        );
+      }
+      if (rows.length === 0 && open.query.search !== undefined) {
+        return say(`The search found no row.${unreadText(open)}`, 'dim');
+      }
       if (rows.length === 0) {
-        return say(`There are no ${kindText(open)}${placeText(open)}.`, 'dim');
+        const none = reading.kind === 'done' ? 'There are no' : 'So far there are no';
+        return say(`${none} ${kindText(open)}${placeText(open)}.${unreadText(open)}`, 'dim');
       }
       return arrangement.onlyUnhealthy && arrangement.filter === ''
         ? say(

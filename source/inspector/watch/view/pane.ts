@@ -130,7 +130,9 @@ function noteRow(state: WatchState): Row {
     ...(changes === 0 ? [] : [`${formatNumber(changes)} folded`]),
     ...(filtered === 0 ? [] : [`${formatNumber(filtered)} filtered`]),
   ];
-  return [span(parts.join(' · '), 'dim')];
+  const unchecked = incrementalFilter?.unchecked ?? 0;
+  const unread = `▲ ${formatNumber(unchecked)} hidden unread: encrypted, damaged or too large · `;
+  return [...(unchecked === 0 ? [] : [span(unread, 'warning')]), span(parts.join(' · '), 'dim')];
 }
 
 /**

@@ -293,6 +293,30 @@ describe('tables of objects', () => {
     });
   });
 
+  test('count the unreadable objects that a filter, a relation or the events leave out', async () => {
+    const sealed = 'k8s:enc:aescbc:v1:key1:abcdef';
+    const keys = {
+      ...objectsCluster.keys,
+      '/registry/pods/shop/locked': sealed,
+      '/registry/events/shop/web.1': sealed,
+    };
+    await withScreen(
+      { client: new FakeClient({ ...objectsCluster, keys }).up(), columns: 120, rows: 40 },
+      async (screen) => {
+        await run(screen, 'deploy');
+        await screen.press('d');
+        assert.match(screen.frame, /1 event could not be read: encrypted/);
+        assert.doesNotMatch(screen.frame, /none are stored/);
+        await screen.press('escape');
+        await run(screen, 'pods');
+        await screen.type('/node-z');
+        await screen.press('return');
+        assert.match(screen.frame, /No row so far, but 1 object could not be read: encrypted/);
+        assert.match(screen.frame, /1 hidden and unreadable/);
+      },
+    );
+  });
+
   test('say why objects cannot be read', async () => {
     await onScreen(async (screen, client) => {
       const refusal = new EtcdError('permission-denied', 'User ann may not read this.', 'denied');

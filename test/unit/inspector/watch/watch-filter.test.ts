@@ -227,3 +227,12 @@ describe('a sieve', () => {
     assert.deepEqual(findLastShown(incrementalFilter, 24, 10), [15, 17, 19, 21, 23]);
   });
 });
+
+test('a filter that needs an encrypted value does not count its change as a mismatch', () => {
+  const value = Buffer.from('k8s:enc:aescbc:v1:key1:abcdef');
+  const sealed: LogEntry = { ...change('/registry/pods/shop/web', 5), head: value, after: value };
+  const verdicts = ['by:kubelet', 'Running', 'web', '-web', 'ns:other Running'].map((text) =>
+    judgeEntry(sealed, filterOf(text), readChange),
+  );
+  assert.deepEqual(verdicts, ['unchecked', 'unchecked', 'shown', 'filtered', 'filtered']);
+});
