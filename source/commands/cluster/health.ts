@@ -9,6 +9,7 @@ import { withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Result } from '../shared/output/printer.js';
 import { rightAligned } from '../shared/output/table.js';
+import { write } from '../shared/output/write.js';
 
 export const healthCommand: Command = {
   name: 'health',
@@ -34,11 +35,16 @@ interface EndpointHealth {
   readonly healthy: boolean;
   readonly tookMs: number;
   readonly error: string;
+  /** True when the user may not list alarms. */
+  readonly areAlarmsUnchecked?: boolean;
 }
 
 async function showHealth(client: EtcdClient, { flags, io }: Invocation): Promise<number> {
   const results = await Promise.all(client.endpoints.map((endpoint) => checkEndpoint(client, endpoint, io)));
   await createPrinter({ flags, io }).print(describeHealth(results));
+  if (results.some(({ areAlarmsUnchecked }) => areAlarmsUnchecked)) {
+    await write(io.stderr, 'alarms were not checked, because this user may not list them: use --user root\n');
+  }
   return results.every((result) => result.healthy) ? 0 : 1;
 }
 
@@ -62,26 +68,21 @@ async function checkEndpoint(
     await client.kv
       .range({ key: Buffer.from('health') }, { endpoint, signal: io.signal })
       .catch(ignoreRefusal);
-    const { alarms } = await client.maintenance
-      .alarm({}, { endpoint, signal: io.signal })
-      .catch(assumeNoAlarms);
-    const raised = alarms.map(({ alarm }) => (alarm === AlarmType.NOSPACE ? 'NOSPACE' : 'CORRUPT'));
+    const listed = await client.maintenance.alarm({}, { endpoint, signal: io.signal }).catch(ignoreRefusal);
+    if (listed === undefined) {
+      return { ...createResult(''), areAlarmsUnchecked: true };
+    }
+    const raised = listed.alarms.map(({ alarm }) => (alarm === AlarmType.NOSPACE ? 'NOSPACE' : 'CORRUPT'));
     return createResult(raised.length === 0 ? '' : `alarm raised: ${[...new Set(raised)].join(', ')}`);
   } catch (error) {
     return createResult(explainError(error));
   }
 }
 
-function ignoreRefusal(error: unknown): void {
+function ignoreRefusal(error: unknown): undefined {
   if (!(error instanceof EtcdError && error.kind === 'permission-denied')) {
     throw error;
   }
-}
-
-/** A user who may not list alarms still gets the result of the read. */
-function assumeNoAlarms(error: unknown): { alarms: readonly { alarm: number }[] } {
-  ignoreRefusal(error);
-  return { alarms: [] };
 }
 
 const describeHealth = (results: readonly EndpointHealth[]): Result => ({

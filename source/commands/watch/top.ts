@@ -183,6 +183,7 @@ class Counter {
       this.#failure.reject(end);
     } else if (message.kind === 'created') {
       this.#wasSetUp = true;
+      this.#interruption = undefined;
     } else if (message.kind === 'interrupted') {
       this.#isGap = true;
       this.#interruption = message.error;
@@ -203,10 +204,11 @@ class Counter {
     return this.#wasSetUp ? undefined : this.#interruption;
   }
 
-  /** Returns true when the watch was interrupted since the last call. */
+  /** Returns true when the watch was interrupted at any time since the last call. */
   takeGap(): boolean {
     const isGap = this.#isGap;
-    this.#isGap = false;
+    // The client reports an interruption once, however long it lasts.
+    this.#isGap = this.#interruption !== undefined;
     return isGap;
   }
 }
