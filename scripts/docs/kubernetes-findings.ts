@@ -37,7 +37,8 @@ const topics: Readonly<Record<Exclude<KubernetesRule, 'coverage' | 'reading'>, T
   },
   values: {
     title: 'Damaged values',
-    about: 'Values of all kinds that an API server lists. `etcdscope damaged` also checks all other keys.',
+    about:
+      'Values of all kinds that an API server lists. `etcdscope damaged` also checks its internal data, and objects of kinds that are gone.',
   },
   floods: {
     title: 'Floods',
