@@ -121,14 +121,14 @@ async function estimateValueBytes(
   const query = { by: 'prefix', prefix, separator: defaultSeparator, depth, revision, isPast } as const;
   const survey = await surveyUsage(query, ports);
   const sampler = new UsageSampler(
-    { revision: survey.revision, isPast, values: sampledValues },
+    { revision: survey.revision, isPast, values: sampledValues, keysPerPart: survey.keys },
     ports,
     ports.signal,
   );
   const largest = [...survey.groups, survey.rest].toSorted((one, other) => other.keys - one.keys);
   const sum = { keys: 0, bytes: 0 };
   for (const group of largest.slice(0, sampledDirectories)) {
-    const { keys, bytes } = await sampler.estimate(group);
+    const { keys, bytes } = await sampler.estimate(group.spans, group.keys);
     sum.keys += keys;
     sum.bytes += bytes;
   }
