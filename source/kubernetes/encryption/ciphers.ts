@@ -57,14 +57,14 @@ const beginsAsObject = (bytes: Uint8Array): boolean =>
 const gcmNonceBytes = 12;
 const tagBytes = 16;
 
-/** Decrypts nonce, ciphertext and tag. The key has 16, 24 or 32 bytes. Node is many times slower with a Buffer as key. */
-export function decryptGcm(key: KeyObject, data: Uint8Array, aad: Uint8Array): Buffer | undefined {
+/** Decrypts nonce, ciphertext and tag. The key has 16, 24 or 32 bytes; a text is hexadecimal. A Buffer would be slow. */
+export function decryptGcm(key: KeyObject | string, data: Uint8Array, aad: Uint8Array): Buffer | undefined {
   if (data.length < gcmNonceBytes + tagBytes) {
     return undefined;
   }
-  const bytes = key.symmetricKeySize;
+  const bytes = typeof key === 'string' ? key.length / 2 : key.symmetricKeySize;
   const cipher = bytes === 32 ? 'aes-256-gcm' : bytes === 24 ? 'aes-192-gcm' : 'aes-128-gcm';
-  const decipher = createDecipheriv(cipher, key, data.subarray(0, gcmNonceBytes));
+  const decipher = createDecipheriv(cipher, key, data.subarray(0, gcmNonceBytes), { encoding: 'hex' });
   decipher.setAAD(aad).setAuthTag(data.subarray(-tagBytes));
   const plaintext = decipher.update(data.subarray(gcmNonceBytes, -tagBytes));
   try {

@@ -1,12 +1,13 @@
 /** Decrypts the values of KMS providers. Each carries its data key, wrapped by the plugin. */
 
-import { createHmac, createSecretKey, type KeyObject, randomUUID } from 'node:crypto';
+import { type KeyObject, randomUUID } from 'node:crypto';
 import { newWriter } from '../../../../proto/wire.js';
 import { bufferOf } from '../../../base/bytes/buffer-of.js';
 import { FieldScanner } from '../../codec/wire.js';
 import { type Attempt, aesKeyLengths, createDecipher, decryptGcm, type KeyDecipher } from '../ciphers.js';
 import type { KmsProvider } from '../configuration.js';
 import { KmsPlugin, type PluginPorts } from './plugin.js';
+import { createExpander, infoBytes } from './seed.js';
 
 /** A stored value in its parts. */
 interface Sealed {
@@ -132,9 +133,13 @@ function createV2Request(data: Buffer): Uint8Array {
   return writer.finish();
 }
 
-const infoBytes = 32;
-const firstBlock = Buffer.of(1);
+const expanders = new WeakMap<KeyObject, ReturnType<typeof createExpander>>();
 
-/** HKDF-Expand with SHA-256, for 32 bytes. Node's `hkdf` would also extract. */
-const expandSeed = (seed: KeyObject, info: Buffer): KeyObject =>
-  createSecretKey(createHmac('sha256', seed).update(info).update(firstBlock).digest());
+function expandSeed(seed: KeyObject, info: Buffer): string {
+  let expand = expanders.get(seed);
+  if (expand === undefined) {
+    expand = createExpander(seed.export());
+    expanders.set(seed, expand);
+  }
+  return expand(info);
+}

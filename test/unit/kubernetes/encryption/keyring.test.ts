@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
+import { createHash, createHmac, randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
 import { readEncryption } from '../../../../source/kubernetes/codec/envelope.js';
 import { textAt } from '../../../../source/kubernetes/codec/tree.js';
+import { createExpander } from '../../../../source/kubernetes/encryption/kms/seed.js';
 import { eventually } from '../../../support/eventually.js';
 import { tree } from '../../../support/hosts/searching.js';
 import {
@@ -171,4 +172,12 @@ test('a plugin that does not run is named with its socket', async (t) => {
   plugin.stop();
   const decryption = await (await openGiven({ secrets: [plugin] })).decrypt(secretKey, encryptV1(plugin));
   assert.match(decryption.kind === 'failed' ? decryption.explanation : '', /kms\.sock does not listen/u);
+});
+
+test('a key is derived as HMAC does, from a seed of any length', () => {
+  for (const length of [32, 64, 65, 200]) {
+    const [seed, info] = [randomBytes(length), randomBytes(32)];
+    const expected = createHmac('sha256', seed).update(info).update(Buffer.of(1)).digest('hex');
+    assert.equal(createExpander(seed)(info), expected);
+  }
 });
