@@ -91,6 +91,12 @@ export const fileShapes: readonly Shape[] = [
       ['tookMs', 'number', 'duration of the drill'],
       ...digest('file', 'what the file holds'),
       ...digest('restored', 'what the server returned'),
+      [
+        'encryption',
+        oneOf('plain', 'readable', 'unreadable', 'unknown'),
+        'whether the given keys, or those of this host, read the values of Kubernetes; it changes neither `good` nor the exit code',
+      ],
+      ['encryptionDetails', 'prose[]', 'the kinds, keys and reasons'],
     ],
   },
   {

@@ -5,10 +5,12 @@ import { clusterShapes } from './cluster.js';
 import { fileShapes } from './files.js';
 import { keyShapes } from './keys.js';
 import type { FieldType, Shape } from './shape.js';
+import { storageShape } from './storage.js';
 
 export const shapes: readonly Shape[] = [
   ...clusterShapes,
   ...keyShapes,
+  storageShape,
   ...actionShapes,
   ...fileShapes,
   auditShape,

@@ -42,15 +42,15 @@ const getFlags: readonly FlagSpec[] = [
     type: 'string',
     placeholder: 'FORM',
     description:
-      'output format: wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=TITLE:PATH,…; for triage json or table',
-    actions: ['get', 'triage'],
+      'output format: wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=TITLE:PATH,…; for triage json or table; for storage json',
+    actions: ['get', 'triage', 'storage'],
   },
   {
     name: 'watch',
     short: 'w',
     type: 'boolean',
     description: 'then follow the changes, and print each changed object; triage -w json means -o json',
-    actions: ['get', 'triage'],
+    actions: ['get', 'triage', 'storage'],
   },
   {
     name: 'sort-by',
@@ -78,7 +78,8 @@ const getFlags: readonly FlagSpec[] = [
   {
     name: 'yes',
     type: 'boolean',
-    description: 'accept the cost of reading a very large kind without asking',
+    description: 'accept the cost of a very large read without asking',
+    actions: ['get', 'storage'],
   },
 ].map((flag): FlagSpec => ({ actions: ['get'], ...flag }) as FlagSpec);
 
@@ -102,11 +103,12 @@ const serveFlags: readonly FlagSpec[] = [
 export const kubeCommand: Command = {
   name: 'kube',
   summary: 'show Kubernetes objects as kubectl does, without an API server',
-  operands: 'get KIND [NAME...] | describe KIND [NAME...] | triage | serve',
+  operands: 'get KIND [NAME...] | describe KIND [NAME...] | triage | storage | serve',
   actionSummaries: {
     get: 'list objects, or print them as YAML or JSON, as kubectl get does',
     describe: 'show objects in words, with their conditions and events',
     triage: "diagnose the control plane from etcd and this host's files",
+    storage: 'show how each kind is stored: sizes, API versions and encryption keys',
     serve: 'serve the objects as a read-only Kubernetes API, for kubectl, k9s and helm',
   },
   minOperands: 1,
@@ -135,6 +137,13 @@ export const kubeCommand: Command = {
       description: 'also list the checks that passed, one line each',
       actions: ['triage'],
     },
+    {
+      name: 'backups',
+      type: 'string',
+      placeholder: 'DIR',
+      actions: ['storage'],
+      description: 'also read which keys these backups need; the directory of snapshot save --dir is known',
+    },
     fileFlag,
     ...keyringFlags,
     ...momentFlags,
@@ -142,6 +151,7 @@ export const kubeCommand: Command = {
   ],
   exitCodes: [
     ...triageExitCodes.map((each) => ({ ...each, action: 'triage' })),
+    { code: 2, action: 'storage', meaning: 'not all objects were read' },
     { code: 2, action: 'get', meaning: 'a selector or the output needs values that cannot be read' },
     { code: 2, action: 'describe', meaning: 'an object or an event cannot be read' },
   ],
@@ -167,6 +177,14 @@ export const kubeCommand: Command = {
       line: 'etcdscope kube triage',
       does: 'diagnose Kubernetes, also without an API server',
     },
+    {
+      line: 'etcdscope kube storage',
+      does: 'see whether all Secrets are encrypted, and what an upgrade will not read',
+    },
+    {
+      line: 'etcdscope kube storage --backups /var/backups/etcd',
+      does: 'see whether an old key may be removed',
+    },
   ],
   run: runKube,
 };
@@ -177,6 +195,7 @@ const actions: ReadonlyMap<string, () => Promise<RunAction>> = new Map([
   ['get', async () => (await import('./get.js')).runGet],
   ['describe', async () => (await import('./describe.js')).runDescribe],
   ['serve', async () => (await import('./serve.js')).runServe],
+  ['storage', async () => (await import('./storage/run.js')).runKubeStorage],
   ['triage', async () => (await import('./triage.js')).runKubeTriage],
 ]);
 

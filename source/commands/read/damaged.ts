@@ -35,6 +35,7 @@ import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
 import { confirmExtent, reportSearchFailure, searchToEnd, unfinishedExitCode } from './run-key-search.js';
+import { prepareTypeCheck, type UnreadableType } from './unreadable-types.js';
 
 const limitDefault = 100;
 
@@ -78,7 +79,10 @@ export const damagedCommand: Command = {
     ),
 };
 
-type DamagedValue = KeyMatch & { readonly soundRevision: number | undefined };
+type DamagedValue = KeyMatch & {
+  readonly soundRevision: number | undefined;
+  readonly remedy: UnreadableType | undefined;
+};
 
 async function findDamaged(
   client: EtcdClient,
@@ -88,16 +92,26 @@ async function findDamaged(
   const { operands, flags, io } = invocation;
   const roots = likelyRoots(target.registryRoot);
   const kept = parseCountFlag(flags, 'limit', limitDefault, 1);
+  const reads = createPacedReads(client, io);
+  const findUnreadableType = await prepareTypeCheck(client, reads, target, io);
+  // The remedies of the matches of one page.
+  const unreadableTypes = new Map<string, UnreadableType>();
+  const findMore = (key: string, value: Uint8Array): string | undefined => {
+    const found = findUnreadableType(key, value);
+    if (found !== undefined) {
+      unreadableTypes.set(key, found);
+    }
+    return found?.problem;
+  };
   const options: SearchOptions = {
     prefix: fromBytes(parseKeyOperand(operands[0] ?? '', flags.has('hex'))),
     mode: 'exact',
     pattern: '',
     value: undefined,
-    damage: { roots },
+    damage: { roots, findMore },
     revision: undefined,
     kept,
   };
-  const reads = createPacedReads(client, io);
   const search = new KeySearch(options, await confirmExtent(options, reads, invocation), reads);
   boundHeap();
   const line = new ProgressLine(io);
@@ -115,11 +129,14 @@ async function findDamaged(
   let shown = 0;
   const printMatches = async (matches: readonly KeyMatch[], report: SearchReport): Promise<void> => {
     for (const match of matches.slice(0, kept - shown)) {
-      const soundRevision = await findSoundRevision(client, match, finder, io.signal);
+      const remedy = unreadableTypes.get(match.path);
+      const soundRevision =
+        remedy === undefined ? await findSoundRevision(client, match, finder, io.signal) : undefined;
       line.end();
-      await list.add([{ ...match, soundRevision }]);
+      await list.add([{ ...match, soundRevision, remedy }]);
       shown += 1;
     }
+    unreadableTypes.clear();
     line.show(`${describeSearched(report)}, ${formatNumber(report.matchCount)} damaged`);
   };
   const failure = await searchToEnd(search, printMatches, io.signal);
@@ -185,7 +202,7 @@ async function findSoundRevision(
 }
 
 function matchText(
-  { path, damage = '', modRevision = 0, soundRevision: sound }: DamagedValue,
+  { path, damage = '', modRevision = 0, soundRevision: sound, remedy }: DamagedValue,
   { commandFlags }: ConnectionTarget,
 ): string {
   const key = toBytes(path);
@@ -194,10 +211,14 @@ function matchText(
   const operand = isTyped ? [name] : [Buffer.from(key).toString('hex'), '--hex'];
   const formatCommand = (...words: readonly string[]): string =>
     commandText(etcdscopeCommand(...words, '--bypass-kubernetes'), commandFlags);
-  const next =
+  const repair =
     sound === undefined
       ? `no intact earlier revision was found: restore the key from a backup, or delete it so that it is created again: ${formatCommand('del', ...operand)}`
       : `restore the value of rev ${formatNumber(sound)}: ${formatCommand('put', ...operand, '--from-revision', String(sound))}`;
+  const next =
+    remedy === undefined
+      ? repair
+      : [remedy.next, ...remedy.commands.map((command) => commandText(command, commandFlags))].join('\n    ');
   return `${name}\n  ${safeText(damage)}; written at rev ${formatNumber(modRevision)}\n  ${next}\n`;
 }
 

@@ -9,6 +9,7 @@ import type { CommandIo, Invocation } from '../shared/command.js';
 import { createPrinter, type Result } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
+import { checkKeys, type KeyCheck } from './drill-keys.js';
 import { withSnapshot } from './open-snapshot.js';
 import { verifySnapshot } from './verify.js';
 
@@ -19,6 +20,7 @@ const notTried = 3;
 interface Outcome extends Trial {
   readonly tookMs: number;
   readonly expected: Digest;
+  readonly keyCheck: KeyCheck;
 }
 
 /**
@@ -38,11 +40,11 @@ export async function runDrill(invocation: Invocation, path: string): Promise<nu
         throw new ArchiveError(lack);
       }
       hasBegun = true;
-      const expected = await readFile(file, invocation);
+      const { expected, keyCheck } = await readFile(file, invocation);
       const trial = await withProgress(io, (task) =>
         tryRestore(file, { ...task, etcd, revision: expected.revision }),
       );
-      return { ...trial, tookMs: io.now() - startedMs, expected };
+      return { ...trial, tookMs: io.now() - startedMs, expected, keyCheck };
     });
   } catch (error) {
     return hasBegun || (error instanceof Error && error.cause instanceof DamagedPackingError)
@@ -60,18 +62,31 @@ async function reportFailure(error: unknown, what: string, code: number, io: Com
 }
 
 /** Reads all of the file, and what a server should serve from it. */
-async function readFile(file: SnapshotFile, invocation: Invocation): Promise<Digest> {
+async function readFile(
+  file: SnapshotFile,
+  invocation: Invocation,
+): Promise<Pick<Outcome, 'expected' | 'keyCheck'>> {
   const { totalKey } = await verifySnapshot(file, invocation);
-  const digest = await withProgress(invocation.io, (task) =>
-    withServedData(file.path, {}, task, (client, { revision }) => {
+  return withProgress(invocation.io, (task) =>
+    withServedData(file.path, {}, task, async (client, { revision }) => {
       task.onProgress('hashing the keys of the file');
-      return readDigest(client, revision, task.signal);
+      const digest = await readDigest(client, revision, task.signal);
+      return { expected: { ...digest, keys: totalKey }, keyCheck: await checkKeys(client, invocation, task) };
     }),
   );
-  return { ...digest, keys: totalKey };
 }
 
-function describeDrill(path: string, { server, tookMs, expected, restored }: Outcome): Result {
+const keySigns = { plain: '', readable: '✔', unreadable: '✖', unknown: '?' };
+
+const successes = {
+  plain: 'This backup brings the cluster back.',
+  readable: 'This backup brings the cluster back.',
+  unreadable:
+    'This backup brings etcd back, but Kubernetes cannot read it with these keys: keep the configuration of its time.',
+  unknown: 'This backup brings etcd back; whether Kubernetes can read it is not known.',
+};
+
+function describeDrill(path: string, { server, tookMs, expected, restored, keyCheck }: Outcome): Result {
   const isGood = isSameDigest(expected, restored);
   const compare = (what: string, want: string, have: string): string =>
     want === have ? `  ✔ ${what} ${want}` : `  ✖ ${what} ${have}, and the file has ${want}`;
@@ -80,12 +95,22 @@ function describeDrill(path: string, { server, tookMs, expected, restored }: Out
     compare('revision', formatNumber(expected.revision), formatNumber(restored.revision)),
     compare('keys', formatNumber(expected.keys), formatNumber(restored.keys)),
     compare('HashKV', String(expected.hash), String(restored.hash)),
+    ...keyCheck.details.map((detail) => `  ${keySigns[keyCheck.result]} ${detail}`),
     isGood
-      ? `This backup brings the cluster back. The drill took ${duration(tookMs)}, and its data is removed.`
+      ? `${successes[keyCheck.result]} The drill took ${duration(tookMs)}, and its data is removed.`
       : 'This backup would not bring the cluster back: use another one. The data of the drill is removed.',
   ];
   return {
-    json: () => ({ path, good: isGood, server, tookMs, file: { ...expected }, restored: { ...restored } }),
+    json: () => ({
+      path,
+      good: isGood,
+      server,
+      tookMs,
+      file: { ...expected },
+      restored: { ...restored },
+      encryption: keyCheck.result,
+      encryptionDetails: keyCheck.details,
+    }),
     text: () => linesText(lines),
   };
 }

@@ -25,7 +25,13 @@ export interface SearchOptions {
   /** Bytes that the stored value must contain, too. undefined: any value. */
   readonly value: Buffer | undefined;
   /** Finds only damaged values. `roots` are the known roots of registries. undefined: any value. */
-  readonly damage?: { readonly roots: readonly string[] } | undefined;
+  readonly damage?:
+    | {
+        readonly roots: readonly string[];
+        /** Finds a further problem of a value that decodes. */
+        readonly findMore?: (key: ByteString, value: Uint8Array) => string | undefined;
+      }
+    | undefined;
   /** The past revision to search; undefined: now. */
   readonly revision: number | undefined;
   /** Number of best matches to keep. */
@@ -253,7 +259,8 @@ export class KeySearch {
     if (this.#damage === undefined) {
       return { path: key, score };
     }
-    const damage = this.#damage.find(key, value ?? new Uint8Array());
+    const bytes = value ?? new Uint8Array();
+    const damage = this.#damage.find(key, bytes) ?? this.#options.damage?.findMore?.(key, bytes);
     if (damage === undefined && value !== undefined && isEncrypted(value)) {
       this.#countIfUnreadable(key, value);
     }

@@ -31,8 +31,8 @@ export interface KindStorage {
   readonly types: readonly Counted<ValueType>[];
   readonly protections: readonly Counted<Protection>[];
   readonly damage: readonly Counted<{ readonly problem: string }>[];
-  /** The key with which an API server writes this kind. Undefined without a configuration. */
-  readonly writeKey: ConfiguredKey | undefined;
+  /** The configured keys of this kind; an API server writes with the first. Undefined when they are not known. */
+  readonly keys: readonly ConfiguredKey[] | undefined;
   /** The writers of an even sample, the most frequent first. */
   readonly writers: readonly Counted<Writer>[];
 }

@@ -54,6 +54,7 @@ const others = '(others)';
 /** Adds up the values of one kind. It keeps no value. */
 export class KindTally {
   readonly #keyring: Keyring;
+  readonly #skipsContent: boolean;
   readonly #sampleStep: number;
   readonly #types = new Groups<ValueType>(() => ({ apiVersion: others, kind: others }));
   readonly #protections = new Groups<Protection>((facts) => ({
@@ -69,8 +70,12 @@ export class KindTally {
   #bytes = 0;
 
   /** @param expected the number of values that will be added at most */
-  constructor(keyring: Keyring, expected: number) {
+  constructor(
+    { keyring, skipsContent = false }: { readonly keyring: Keyring; readonly skipsContent?: boolean },
+    expected: number,
+  ) {
     this.#keyring = keyring;
+    this.#skipsContent = skipsContent;
     this.#sampleStep = Math.max(1, Math.ceil(expected / writersSampled));
   }
 
@@ -90,7 +95,7 @@ export class KindTally {
   }
 
   add(key: ByteString, stored: Uint8Array, decryption: Decryption): void {
-    const plaintext = findPlaintext(stored, decryption);
+    const plaintext = this.#skipsContent ? undefined : findPlaintext(stored, decryption);
     this.#protections.add(key, describeProtection(this.#keyring, key, stored, decryption));
     this.#addSize(key, stored.length, plaintext);
     if (plaintext !== undefined) {

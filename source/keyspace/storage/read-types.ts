@@ -18,6 +18,8 @@ export interface RegistryPorts extends UsagePorts {
   readonly pastRevision?: number | undefined;
   /** The reads must deliver the stored bytes. */
   readonly keyring: Keyring;
+  /** True if only sizes and encryption matter. No value is decoded then. */
+  readonly skipsContent?: boolean;
   /** The image of the API server, if this host has its manifest. */
   readonly apiServerImage?: string | undefined;
 }

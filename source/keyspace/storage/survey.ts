@@ -59,7 +59,7 @@ class Surveyor {
   readonly #spent = { read: 0, values: 0, bytes: 0 };
 
   constructor({ kinds, revision }: CountedKinds, budget: SurveyBudget, ports: RegistryPorts) {
-    const { root, pastRevision, keyring } = ports;
+    const { root, pastRevision } = ports;
     // A stream for each kind would hold the server's memory while the other kinds are read.
     const { stream: _, ...paged } = ports;
     const start = { revision, isPast: pastRevision !== undefined, withValues: true };
@@ -70,7 +70,7 @@ class Surveyor {
     this.#readings = kinds.map((kind) => ({
       kind,
       scan: new KeyScan({ ...start, prefix: root + kind.directory, total: kind.count }, paged),
-      tally: new KindTally(keyring, Math.min(kind.count, budget.values)),
+      tally: new KindTally(ports, Math.min(kind.count, budget.values)),
       spent: 0,
       isCut: false,
       problem: undefined,
@@ -85,8 +85,8 @@ class Surveyor {
       const { facts } = tally;
       // After a compaction the scan continues at a later revision, which has other keys.
       const count = scan.done && !isCut && scan.shifts.length > 0 ? facts.read : kind.count;
-      const writeKey = keyring.keysFor(toBytes(facts.largest[0]?.key ?? root + kind.directory))?.[0];
-      return { ...kind, ...facts, count, problem, writeKey };
+      const keys = keyring.keysFor(toBytes(facts.largest[0]?.key ?? root + kind.directory));
+      return { ...kind, ...facts, count, problem, keys };
     });
   }
 

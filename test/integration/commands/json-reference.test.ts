@@ -150,6 +150,15 @@ async function readKeys({ run, start, finish, client }: Stage): Promise<void> {
   await run('diff of a prefix', 'diff --prefix / --from 4');
   await run('undelete', 'undelete --prefix /registry/configmaps/ --rev 13 --dry-run');
   await run('triage', 'kube triage');
+  await client.kv.put({
+    key: bytes('/registry/cronjobs/shop/old'),
+    value: bytes('{"apiVersion":"batch/v2alpha1","kind":"CronJob"}'),
+  });
+  await client.kv.put({
+    key: bytes('/registry/secrets/shop/sealed'),
+    value: bytes('k8s:enc:aesgcm:v1:key1:…'),
+  });
+  await run('kube storage', 'kube storage --backups /nonexistent');
   const top = start('top --interval 1s');
   await top.see('\n');
   await client.kv.put({ key: bytes('/busy'), value: bytes('1') });

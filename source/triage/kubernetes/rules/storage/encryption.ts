@@ -1,4 +1,4 @@
-import { formatCount } from '../../../../base/text/quantities.js';
+import { formatCount, formatNumber } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import {
   type Counted,
@@ -23,6 +23,25 @@ type Group = Counted<Protection> & { readonly kind: KindStorage };
 export const formatKey = ({ provider, name }: ConfiguredKey): string => safeText(`${name} (${provider})`);
 
 const formatDistinct = (names: readonly string[]): string => formatNames([...new Set(names)]);
+
+const refusals: Partial<Record<Obstacle, string>> = {
+  'no-identity': 'the configuration has no identity provider for them',
+  'other-resource': 'the configuration has this key only for other resources',
+};
+
+/** Returns a clause for each group of values that the configuration does not read. Safe text. */
+export function describeObstacles(kinds: readonly KindStorage[]): readonly string[] {
+  return kinds.flatMap((kind) =>
+    kind.protections.flatMap(({ obstacle, count, explanation, ...key }) => {
+      const form = isPlain(key) ? 'in plain' : `with ${formatKey(key)}`;
+      return obstacle === undefined
+        ? []
+        : [
+            `${formatNumber(count)} of the ${formatResource(kind)} ${form} cannot be read: ${safeText(refusals[obstacle] ?? explanation)}`,
+          ];
+    }),
+  );
+}
 
 /** Judges whether an API server with the known configuration can read each value. */
 export function judgeEncryption({ storage, host }: KubernetesEvidence): readonly Verdict[] {
@@ -81,7 +100,7 @@ function reportObstacle(
         ? 'the API server reads only what it has cached, and after a restart nothing of these kinds; most controllers stop then'
         : 'an API server that has loaded this configuration fails the whole list for one such object: kubectl fails for the kind, and most controllers stop',
     evidence: `${formatAtLeast(kinds)}${formatCount(count, 'object')}: ${formatKeys(keys, count)}; ${evidence}`,
-    next: `${next}. The objects are whole: do not delete them. Afterwards, check all of them`,
+    next: `${next}. Do not delete the objects. Afterwards, check all of them`,
     commands: [etcdscopeCommand('kube', 'storage')],
   };
 }

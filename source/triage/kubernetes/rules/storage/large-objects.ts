@@ -19,7 +19,7 @@ const dataKinds: readonly string[] = ['configmaps', 'secrets'];
 const findWarningBytes = (resource: string): number =>
   dataKinds.includes(resource) ? 0.9 * mebibyte : 0.75 * requestLimit;
 
-export const describeLargeObject = ({ key, bytes, writer }: LargeObject): string =>
+const describeLargeObject = ({ key, bytes, writer }: LargeObject): string =>
   `${keyText(toBytes(key))} (${byteSize(bytes)}${writer === '' ? '' : `, written by ${safeText(writer)}`})`;
 
 /** Warns of objects that will soon be too large to be written. */

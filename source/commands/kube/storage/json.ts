@@ -1,0 +1,53 @@
+import { toBytes } from '../../../base/bytes/byte-string.js';
+import { bytesField, type Json } from '../../../base/text/json-output.js';
+import { isReadWhole, type KindStorage, sumCounts } from '../../../keyspace/storage/kind-storage.js';
+import type { StorageReport } from './report.js';
+
+export function storageJson({ survey, keys, oldVersions, backups = [] }: StorageReport): Json {
+  const { minor, isExact } = survey.types.release;
+  return {
+    revision: survey.revision,
+    complete: survey.kinds.every(isReadWhole),
+    kubernetes: `1.${minor}`,
+    kubernetesExact: isExact,
+    kinds: survey.kinds.map(kindJson),
+    keys: keys.map(({ provider, name, isConfigured, isWriting, objects, backups: needing, removable }) => ({
+      provider,
+      name,
+      configured: isConfigured,
+      writing: isWriting,
+      objects,
+      backups: needing,
+      removable,
+    })),
+    backups: backups.map(({ path, problem }) => ({ path, problem: problem ?? null })),
+    oldVersions: oldVersions.map(({ resource, apiVersion, count, isUnreadable, problem }) => ({
+      resource,
+      apiVersion,
+      count,
+      unreadable: isUnreadable,
+      problem,
+    })),
+  };
+}
+
+function kindJson(kind: KindStorage): Json {
+  const { resource, count, read, bytes, problem } = kind;
+  return {
+    resource,
+    count,
+    read,
+    bytes,
+    damaged: sumCounts(kind.damage),
+    problem: problem ?? null,
+    largest: kind.largest.map(({ key, ...object }) => ({ ...bytesField('key', toBytes(key)), ...object })),
+    versions: kind.types.map(({ apiVersion, count: objects }) => ({ apiVersion, count: objects })),
+    keys: kind.protections.map(({ provider, name, keyId, count: objects, obstacle }) => ({
+      provider,
+      name,
+      keyId: keyId ?? null,
+      count: objects,
+      obstacle: obstacle ?? null,
+    })),
+  };
+}

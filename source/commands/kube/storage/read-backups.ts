@@ -1,0 +1,123 @@
+import { stat } from 'node:fs/promises';
+import { basename, resolve } from 'node:path';
+import { explainError } from '../../../base/errors/explain-error.js';
+import { byteSize, formatCount } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { listSnapshots } from '../../../etcd/snapshots/list-snapshots.js';
+import type { BackupSurvey } from '../../../keyspace/storage/key-use.js';
+import { isReadWhole } from '../../../keyspace/storage/kind-storage.js';
+import { createKeyring } from '../../../kubernetes/encryption/create-keyring.js';
+import type { Keyring } from '../../../kubernetes/encryption/keyring.js';
+import { withServedData } from '../../../local/served-data.js';
+import { collectEvidence } from '../../../triage/collect/evidence.js';
+import { addHostReport } from '../../../triage/collect/host-report.js';
+import { LocalEvidence } from '../../../triage/host/local-evidence.js';
+import { waitAtMost } from '../../../triage/host/wait-at-most.js';
+import type { CommandIo, Invocation } from '../../shared/command.js';
+import { write } from '../../shared/output/write.js';
+import { withProgress } from '../../shared/progress.js';
+import { surveyFile } from '../../shared/survey-file.js';
+import { parseTextFlag } from '../../shared/text-flag.js';
+import type { OpenObjects } from '../open-objects.js';
+
+/** More than this is read only with `--yes`. */
+const freeBytes = 1_000_000_000;
+const listingMs = 60_000;
+
+interface Found {
+  readonly path: string;
+  readonly bytes: number;
+  readonly problem?: string;
+}
+
+/** Reads which keys the kept backups need. Undefined when no place of backups is known. */
+export async function readBackups(
+  objects: OpenObjects,
+  keyring: Keyring,
+  invocation: Invocation,
+): Promise<readonly BackupSurvey[] | undefined> {
+  const { flags, io } = invocation;
+  const places = await findPlaces(objects, invocation);
+  if (places.length === 0) {
+    return undefined;
+  }
+  const found: Found[] = [];
+  for (const path of places) {
+    const listing = listPlace(path, io.signal).catch((error) => [refuse(path, explainError(error))]);
+    found.push(...(await waitAtMost(listing, [refuse(path, 'it does not respond')], listingMs)));
+  }
+  const bytes = found.reduce((sum, each) => sum + each.bytes, 0);
+  const isAgreed = bytes <= freeBytes || flags.has('yes');
+  await write(
+    io.stderr,
+    isAgreed && bytes > 0 ? `Reading ${formatCount(found.length, 'backup')}, ${byteSize(bytes)}.\n` : '',
+  );
+  // Values name their key, so no KMS has to be asked.
+  const byName = { ...keyring, decrypt: createKeyring({ kind: 'none' }).decrypt };
+  const surveys: BackupSurvey[] = [];
+  for (const {
+    path,
+    problem = isAgreed ? undefined : `add --yes to read ${byteSize(bytes)} of backups`,
+  } of found) {
+    surveys.push(
+      problem === undefined
+        ? await readBackup(path, byName, objects.source.root, io)
+        : { path, kinds: [], problem },
+    );
+  }
+  return surveys;
+}
+
+const refuse = (path: string, problem: string): Found => ({ path, bytes: 0, problem });
+
+/** The given place, the directory that `snapshot save --dir` has used, and that of the distribution. */
+async function findPlaces(
+  { client, target }: OpenObjects,
+  { flags, io }: Invocation,
+): Promise<readonly string[]> {
+  const given = parseTextFlag(flags, 'backups');
+  const named = given === undefined ? [] : [resolve(given)];
+  if (target.file !== undefined) {
+    return named;
+  }
+  const probed = await collectEvidence(client, undefined, io.now, io.signal);
+  const local = new LocalEvidence({ environment: io.env, endpoints: client.endpoints });
+  const { backups = [] } = await local.add(await addHostReport(probed, undefined, target.readHost));
+  return [...new Set([...named, ...backups.map(({ path }) => path)])];
+}
+
+async function listPlace(place: string, signal: AbortSignal): Promise<readonly Found[]> {
+  const stats = await stat(place);
+  if (!stats.isDirectory()) {
+    return [{ path: place, bytes: stats.size }];
+  }
+  const files = await listSnapshots(place, signal);
+  // A restored cluster has a new id and its old keys, so the backups of other ids count, too.
+  return files
+    .filter(({ kind }) => kind !== 'foreign')
+    .map((file) => (file.kind === 'broken' ? refuse(file.path, file.reason) : file));
+}
+
+async function readBackup(
+  path: string,
+  keyring: Keyring,
+  root: string,
+  io: CommandIo,
+): Promise<BackupSurvey> {
+  try {
+    return await withProgress(io, ({ signal, onProgress }) => {
+      const task = {
+        signal,
+        onProgress: (text: string) => onProgress(`${safeText(basename(path))}: ${text}`),
+      };
+      return withServedData(path, {}, task, async (client, { salvage }) => {
+        const kinds = await surveyFile(client, async () => keyring, { ...task, io }, root);
+        const isWhole = salvage === undefined && kinds.every(isReadWhole);
+        return { path, kinds, problem: isWhole ? undefined : 'only a part of it can be read' };
+      });
+    });
+  } catch (error) {
+    io.signal.throwIfAborted();
+    return { path, kinds: [], problem: explainError(error) };
+  }
+}

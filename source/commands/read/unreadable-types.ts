@@ -1,0 +1,72 @@
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { findRegistry } from '../../keyspace/search/find-registry.js';
+import { countKinds, readTypes } from '../../keyspace/storage/read-types.js';
+import { type ListingPorts, UnreadableRangeError } from '../../keyspace/tree/listing.js';
+import { countKindParts, resourceName } from '../../kubernetes/codec/registry-key.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { createKeyring } from '../../kubernetes/encryption/create-keyring.js';
+import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
+import {
+  type ReadableTypes,
+  readValueType,
+  type TypeFault,
+} from '../../kubernetes/objects/versions/readable-types.js';
+import { adviseOnType } from '../../triage/kubernetes/rules/storage/versions.js';
+import { readApiServerImage } from '../shared/api-server-image.js';
+import type { CommandIo } from '../shared/command.js';
+import type { ConnectionTarget } from '../shared/connection.js';
+import { write } from '../shared/output/write.js';
+
+export type UnreadableType = ReturnType<typeof adviseOnType> & Pick<TypeFault, 'problem'>;
+
+/** Finds an object that is whole, but of a version or kind that its API server cannot decode. */
+export type FindUnreadableType = (key: ByteString, value: Uint8Array) => UnreadableType | undefined;
+
+/**
+ * Reads what the cluster's API server can decode. A user who may not read that gets a note, and no such check.
+ * @param reads these decrypt, as `client` does
+ */
+export async function prepareTypeCheck(
+  client: EtcdClient,
+  reads: ListingPorts,
+  target: ConnectionTarget,
+  io: CommandIo,
+): Promise<FindUnreadableType> {
+  const { signal } = io;
+  try {
+    const root =
+      (await findObjectsRoot(client, likelyRoots(target.registryRoot), signal)) ??
+      (await findRegistry(undefined, reads, signal));
+    if (root !== undefined) {
+      const apiServerImage = await readApiServerImage(target, io);
+      const ports = { ...reads, root, signal, apiServerImage, keyring: createKeyring({ kind: 'none' }) };
+      const types = await readTypes(await countKinds(ports), ports);
+      return (key, value) => (key.startsWith(root) ? findUnreadableType(types, root, key, value) : undefined);
+    }
+  } catch (error) {
+    if (signal.aborted || !(error instanceof EtcdError || error instanceof UnreadableRangeError)) {
+      throw error;
+    }
+    await write(io.stderr, `Stored API versions are not checked: ${error.message}\n`);
+  }
+  return () => undefined;
+}
+
+function findUnreadableType(
+  types: ReadableTypes,
+  root: ByteString,
+  key: ByteString,
+  value: Uint8Array,
+): UnreadableType | undefined {
+  const parts = key.slice(root.length).split('/');
+  const kindParts = parts.splice(0, countKindParts(parts[0] ?? ''));
+  const type = readValueType(value);
+  const fault = type && types.findFault(`${kindParts.join('/')}/`, type);
+  if (fault?.isCertain !== true) {
+    return undefined;
+  }
+  const place = { resource: resourceName(kindParts), key, path: parts.join('/') };
+  return { problem: fault.problem, ...adviseOnType(fault, place) };
+}
