@@ -182,6 +182,14 @@ function compareContent(
     const { document, isSecret } = comparePair(key, pair);
     return { ...shown, document, nature: { ...shown.nature, isSecret } };
   }
+  // The thread gets copies of the values, and so does not know how they are stored.
+  if (
+    pair.before !== undefined &&
+    pair.after !== undefined &&
+    Buffer.compare(pair.before, pair.after) === 0
+  ) {
+    return withLines(shown, diffLines(diffValues(pair.before, pair.after)));
+  }
   if (!isSamePair(pair, comparison) || comparison === undefined) {
     const [old, now] = [pair.before, pair.after].map((value) => byteSize(value?.length ?? 0));
     return withLines(shown, [`comparing ${old} with ${now} …`]);
