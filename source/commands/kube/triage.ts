@@ -2,6 +2,7 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
+import type { UsageProgress } from '../../keyspace/search/usage.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findLostOutput } from '../../process-io.js';
@@ -20,6 +21,7 @@ import { describeFindings } from '../shared/output/findings.js';
 import { createPrinter, type OutputFormat, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
+import { ProgressLine } from '../shared/progress.js';
 import { uncheckedExitCode } from '../shared/triage-exit-codes.js';
 import { reportEtcdOutage } from './etcd-outage.js';
 import { type OpenObjects, openObjects } from './open-objects.js';
@@ -92,10 +94,13 @@ async function showFindings(
   const { client, target } = objects;
   const { root, revision } = objects.source;
   const dataTimeMs = flags.has('at') ? undefined : await findDataTime(objects, io.now());
+  const line = new ProgressLine(io);
+  const progress = (step: UsageProgress): void =>
+    line.show(step.kind === 'reading' ? `read ${formatCount(step.keys, 'object')}` : 'counting objects');
   const evidence = await collectKubernetesEvidence({
     source: new EtcdObjects(createDecryptingClient(client, target.openKeyring), root, revision),
     probeStorage: createStorageProbe(
-      { ...createPacedReads(client, io), root, pastRevision: revision, signal: io.signal },
+      { ...createPacedReads(client, io), root, pastRevision: revision, signal: io.signal, progress },
       () => target.openKeyring(client),
     ),
     host: target.file === undefined ? machineHostFiles(io.env['ETCDSCOPE_ROOT'] || '/') : undefined,
@@ -106,7 +111,7 @@ async function showFindings(
     isHostOfCluster: (await target.readHost?.())?.certificateFiles !== undefined,
     nowMs: dataTimeMs === undefined ? nowMs : () => dataTimeMs,
     signal: io.signal,
-  });
+  }).finally(() => line.end());
   const findings = judgeKubernetes(evidence);
   const cost = `${formatCount(evidence.objectsRead, 'object')}, ${byteSize(evidence.bytesRead)}`;
   const view = {

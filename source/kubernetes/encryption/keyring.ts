@@ -34,6 +34,9 @@ export type KeyringOrigin =
 /** `wrong-key` may be damage, too: a cipher cannot tell them apart. */
 export type FailureReason = 'no-configuration' | 'no-such-key' | 'wrong-key' | 'plugin-failed';
 
+/** Part of the explanation when the socket of a KMS plugin refuses this user. */
+export const pluginForbidden = 'may not be used by this user: run with sudo';
+
 export interface Decrypted {
   readonly kind: 'decrypted';
   readonly plaintext: Uint8Array;

@@ -2,6 +2,7 @@ import { createSecretKey, type KeyObject } from 'node:crypto';
 import { Client, credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { FieldScanner } from '../../codec/wire.js';
 import type { KmsProvider } from '../configuration.js';
+import { pluginForbidden } from '../keyring.js';
 
 export interface PluginPorts {
   /** Returns the path of a socket for this process. */
@@ -113,7 +114,7 @@ function describeError({ code, details }: ServiceError, timeoutMs: number): stri
     return `did not respond within ${timeoutMs / 1_000} s`;
   }
   if (code === status.UNAVAILABLE && /\bconnect (?:EACCES|EPERM)\b/u.test(details)) {
-    return 'may not be used by this user: run with sudo';
+    return pluginForbidden;
   }
   return code === status.UNAVAILABLE && /\bconnect E[A-Z]+\b/u.test(details)
     ? 'does not listen: start it, or run this where it runs'

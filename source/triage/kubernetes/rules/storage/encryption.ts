@@ -9,7 +9,11 @@ import {
   type Protection,
   sumCounts,
 } from '../../../../keyspace/storage/kind-storage.js';
-import type { ConfiguredKey, KeyringOrigin } from '../../../../kubernetes/encryption/keyring.js';
+import {
+  type ConfiguredKey,
+  type KeyringOrigin,
+  pluginForbidden,
+} from '../../../../kubernetes/encryption/keyring.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../../etcd/finding.js';
 import { etcdscopeCommand } from '../../../etcd/typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
@@ -62,8 +66,12 @@ export function judgeEncryption({ storage, host }: KubernetesEvidence): readonly
   if (!isOfCluster) {
     return [reportUnchecked(blocked)];
   }
-  return [...Map.groupBy(blocked, ({ obstacle }) => obstacle ?? 'no-such-key')].map(([obstacle, alike]) =>
-    reportObstacle(obstacle, alike, origin, subject),
+  // A plugin that is on another host, or that this user may not call, is not a dead one.
+  const isOutOfReach = ({ obstacle, explanation }: Group): boolean =>
+    obstacle === 'plugin-failed' && (host === undefined || explanation.includes(pluginForbidden));
+  return [...Map.groupBy(blocked, (each) => (isOutOfReach(each) ? undefined : each.obstacle))].map(
+    ([obstacle, alike]) =>
+      obstacle === undefined ? reportUnchecked(alike) : reportObstacle(obstacle, alike, origin, subject),
   );
 }
 

@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type BackupSurvey, listKeyUses } from '../../../../source/keyspace/storage/key-use.js';
+import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
+import { masterFiles } from '../../../support/kubernetes/example-faults.js';
+import { type FakeKubernetes, judgeFake, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
+import { kubernetesWith, nowMs } from '../../../support/kubernetes/objects.js';
+
+const object = (apiVersion: string, kind: string): string => JSON.stringify({ apiVersion, kind });
+
+const many = (directory: string, count: number, value: string) =>
+  Object.fromEntries(Array.from({ length: count }, (_, at) => [`/registry/${directory}/shop/${at}`, value]));
+
+const listProblems = async (kubernetes: FakeKubernetes) =>
+  (await judgeFake(kubernetes, nowMs)).filter(({ severity }) => severity !== 'ok');
+
+test('large kinds do not use up the budget of a small one, and the rest is unknown', async () => {
+  const keys = {
+    ...many('configmaps', 900, object('v1', 'ConfigMap')),
+    ...many('events', 900, object('v1', 'Event')),
+    ...many('statefulsets', 20, object('apps/v1', 'StatefulSet')),
+    '/registry/statefulsets/zoo/last': 'not an object',
+  };
+  const budget = { values: 300, bytes: 1e9, ms: 1 };
+  const [damage, rest, ...others] = await listProblems(kubernetesWith([], { keys, budget }));
+  assert.match(damage?.evidence ?? '', /statefulsets\/zoo\/last/u);
+  assert.equal(rest?.severity, 'unknown');
+  assert.match(rest?.evidence ?? '', /of 900 configmaps and \d+ of 900 events/u);
+  assert.deepEqual(others, []);
+});
+
+test('leftovers that no API server lists are no fault', async () => {
+  const keys = {
+    '/registry/flowschemas/exempt': object('flowcontrol.apiserver.k8s.io/v1', 'FlowSchema'),
+    '/registry/podsecuritypolicy/old': object('extensions/v1beta1', 'PodSecurityPolicy'),
+    '/registry/acme.io/widgets/shop/blue': object('acme.io/v1alpha1', 'Widget'),
+    '/registry/my-app/settings/a': 'text',
+  };
+  assert.deepEqual(await listProblems(kubernetesWith([], { keys })), []);
+});
+
+const [oldKey, newKey] = [testKey('aescbc', 'old'), testKey('secretbox', 'new')];
+const secretKey = '/registry/secrets/shop/db';
+const sealed = (key: typeof oldKey) => ({
+  [secretKey]: encryptValue(key, secretKey, Buffer.from(object('v1', 'Secret'))),
+});
+
+test('encrypted values are unknown without the keys of their own cluster', async () => {
+  const keys = sealed(oldKey);
+  // The second has a configuration, on a host that is no master of this cluster.
+  for (const more of [{ files: masterFiles }, { encryption: { secrets: [newKey] } }]) {
+    const problems = await listProblems(kubernetesWith([], { keys, ...more }));
+    assert.deepEqual(
+      problems.map(({ rule, severity }) => [rule, severity]),
+      [['encryption', 'unknown']],
+    );
+  }
+});
+
+test('a KMS plugin is called dead only on a master of the cluster', async () => {
+  const kms = { apiVersion: 'v2', name: 'vault', endpoint: 'unix:///kms.sock', timeout: '3s' } as const;
+  const cluster = { keys: { [secretKey]: 'k8s:enc:kms:v2:vault:…' }, encryption: { secrets: [{ kms }] } };
+  const [onMaster] = await listProblems(kubernetesWith([], { ...cluster, files: masterFiles }));
+  assert.match(onMaster?.title ?? '', /^secrets cannot be decrypted: the KMS plugin vault/u);
+  const [elsewhere] = await listProblems(kubernetesWith([], cluster));
+  assert.equal(elsewhere?.severity, 'unknown');
+});
+
+test('a key may be removed only if all objects and all backups were read', async () => {
+  const survey = async (key: typeof oldKey) => {
+    const cluster = kubernetesWith([], { keys: sealed(key), encryption: { secrets: [newKey, oldKey] } });
+    const { storage } = await lookAtFake(cluster, nowMs);
+    assert.ok(storage.survey);
+    return storage.survey;
+  };
+  const [before, after] = [await survey(oldKey), await survey(newKey)];
+  const judge = (now: typeof after, ...backups: readonly Partial<BackupSurvey>[]) =>
+    listKeyUses(
+      now,
+      backups.map((each) => ({ path: 'a.db', kinds: [], problem: undefined, ...each })),
+    )[1]?.removable;
+  assert.equal(judge(before), 'no');
+  assert.equal(judge(after, after), 'yes');
+  assert.equal(judge(after, after, before), 'keep-copy');
+  assert.equal(judge(after, after, { problem: 'damaged' }), 'unknown');
+  assert.equal(
+    judge({ ...after, kinds: after.kinds.map((kind) => ({ ...kind, count: kind.count + 1 })) }),
+    'unknown',
+  );
+  assert.equal(listKeyUses(after, undefined)[1]?.removable, 'unknown');
+});
