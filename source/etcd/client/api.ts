@@ -34,6 +34,8 @@ export interface WatchOptions {
   readonly startRevision?: number;
   readonly prevKv?: boolean;
   readonly filters?: readonly etcd.WatchCreateRequest_FilterType[];
+  /** True for a watch that reads the past, and is cancelled at the present. It gets `progress` as soon as it is there. */
+  readonly isReplay?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -88,7 +88,10 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     listMembers: (at) => probes.listMembers(at),
   });
   const caller = new Caller({ pool, identities, user, commandTimeoutMs, environment, closed });
-  const watches = new WatchHub({ pool, caller, environment, haveUser: user !== undefined, closed });
+  const hubParts = { pool, caller, environment, haveUser: user !== undefined, closed };
+  const watches = new WatchHub(hubParts);
+  // Replays have a stream of their own: etcd sends no progress while any watch waits for a future revision.
+  const replays = new WatchHub({ ...hubParts, isReplay: true });
   return {
     endpoints,
     isPrivate: options.socketPath !== undefined,
@@ -103,7 +106,8 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     cluster: clusterApi(caller, pool.cluster),
     maintenance: maintenanceApi(caller, (snapshotOptions) => streamSnapshot(caller, snapshotOptions)),
     auth: authApi(caller),
-    watch: (watchOptions, listener) => watches.watch(watchOptions, listener),
+    watch: (watchOptions, listener) =>
+      (watchOptions.isReplay === true ? replays : watches).watch(watchOptions, listener),
     servedCertificate: (endpoint, signal) => dialer.servedCertificate(endpoint, signal),
     openBulkConnection: async (endpoint, signal) => {
       const token = await caller.tokens.getToken(await pool.pick({ endpoint, signal }));
@@ -115,6 +119,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     close: () => {
       closing.abort();
       watches.close();
+      replays.close();
       pool.close();
     },
   };

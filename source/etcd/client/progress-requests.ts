@@ -2,10 +2,18 @@
  * Returns true when the response to a progress request can be trusted. Before 3.5.8 etcd could send it ahead of
  * events up to its revision (etcd issue 15220). In 3.4 this is fixed by 3.4.26 at the latest.
  */
-export function sendsProgressInOrder(version: string): boolean {
+export const sendsProgressInOrder = (version: string): boolean => hasFix(version, 26, 8);
+
+/**
+ * Returns true when a watch that has caught up gets progress for each request. Before 3.4.31 and 3.5.13, a request that
+ * came too early blocked all later ones until the next event (etcd issue 17507).
+ */
+export const sendsProgressReliably = (version: string): boolean => hasFix(version, 31, 13);
+
+function hasFix(version: string, patchOf34: number, patchOf35: number): boolean {
   const [major = 0, minor = 0, patch = 0] = version.split('.').map((part) => Number.parseInt(part, 10));
   if (major !== 3 || minor > 5) {
     return major >= 3;
   }
-  return minor === 5 ? patch >= 8 : minor === 4 && patch >= 26;
+  return minor === 5 ? patch >= patchOf35 : minor === 4 && patch >= patchOf34;
 }

@@ -21,7 +21,13 @@ export interface WatchHubParts {
   readonly haveUser: boolean;
   /** Aborted when the client is closed. */
   readonly closed: AbortSignal;
+  /** True for the hub of the watches with `isReplay`. */
+  readonly isReplay?: boolean;
 }
+
+const progressEveryMs = 30_000;
+/** etcd serves the watches that lag behind at this interval. */
+const replayProgressEveryMs = 100;
 
 const firstPauseMs = 100;
 const longestPauseMs = 2_000;
@@ -178,8 +184,11 @@ export class WatchHub {
     const status = await this.#parts.caller
       .callUnary(MaintenanceService.status, {}, localReadPolicy('status'), options)
       .catch(() => undefined);
-    if (status !== undefined && sendsProgressInOrder(status.version) && this.#stream === stream) {
-      stream.requestProgress();
+    const { isReplay = false } = this.#parts;
+    // Only recent versions of etcd deny their status to a user.
+    const isInOrder = status === undefined ? isReplay : sendsProgressInOrder(status.version);
+    if (isInOrder && this.#stream === stream) {
+      stream.requestProgress(isReplay ? replayProgressEveryMs : progressEveryMs);
     }
   }
 

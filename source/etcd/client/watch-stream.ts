@@ -57,7 +57,6 @@ interface Live {
 }
 
 const noWatchId = -1n;
-const progressEveryMs = 30_000;
 
 /**
  * One gRPC stream with many watches. They are created one by one, because a refusal does not name its watch.
@@ -116,13 +115,13 @@ export class WatchStream {
   /**
    * Asks regularly up to which revision all changes were sent. Call this only where `sendsProgressInOrder`.
    */
-  requestProgress(): void {
-    this.#stopTimer = this.#parts.environment.after(progressEveryMs, () => {
+  requestProgress(everyMs: number): void {
+    this.#stopTimer = this.#parts.environment.after(everyMs, () => {
       if (this.#live.size > 0) {
         this.#progressRequests += 1;
         this.#send({ progressRequest: WatchProgressRequest.create() });
       }
-      this.requestProgress();
+      this.requestProgress(everyMs);
     });
   }
 
