@@ -195,11 +195,13 @@ export const actionShapes: readonly Shape[] = [
       '`etcdscope undelete --dry-run` for Kubernetes objects. For other keys, and with `--keys`, it prints a [plan](#plan).',
     fields: [
       ['revision', 'number', 'revision that the objects come from', 'it is one revision for all'],
+      ['complete', 'boolean', 'false if etcd did not confirm that it has sent every deletion'],
       ['deleted', 'object[]', 'what was deleted'],
       ['deleted[].key', 'bytes', 'the key'],
       ['deleted[].modRevision', 'number', 'revision of its last value'],
       ['deleted[].sizeBytes', 'number', 'size of that value'],
       ['deleted[].restored', 'boolean', 'whether the object would be in the output'],
+      ['deleted[].problem', 'string', 'why the value cannot be read', 'it cannot be read'],
       ['existsAgain', 'object[]', 'keys that were created again, and are left alone'],
       ['existsAgain[].key', 'bytes', 'the key'],
       [

@@ -22,6 +22,8 @@ export interface UndeleteFacts {
   readonly objects: number;
   /** Objects that were already marked for deletion, by their keys. Safe text. */
   readonly marked: readonly string[];
+  /** The keys of encrypted values that the API server may not, or does not, read. Safe text. */
+  readonly encrypted: { readonly unchecked: readonly string[]; readonly unreadable: readonly string[] };
   /** The namespaces of these objects that Kubernetes is still deleting. */
   readonly terminating: readonly string[];
   /** The number of keys that exist again. They are left as they are. */
@@ -51,7 +53,7 @@ export function planUndelete(facts: UndeleteFacts): PlanResult {
       title: `Restore ${keys.length === 1 ? keyText(first.key) : formatCount(keys.length, 'deleted key')}`,
       happens: describeEffects(facts),
       sameAs: [],
-      checks: [...checkWrite(evidence, false), ...checkObjects(facts)],
+      checks: [...checkWrite(evidence, false), ...checkObjects(facts), ...checkEncryption(facts)],
       undo: keys.length === 1 ? 'Delete the key again.' : 'Delete the keys again.',
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
@@ -106,6 +108,24 @@ function checkObjects({ objects, marked, terminating }: UndeleteFacts): readonly
       : [
           failCheck(
             `${formatCount(marked.length, 'object')} would come back in the Terminating state, such as ${first}: choose an earlier moment`,
+          ),
+        ]),
+  ];
+}
+
+function checkEncryption({ encrypted: { unchecked, unreadable } }: UndeleteFacts): readonly PlanCheck[] {
+  const name = (keys: readonly string[]) =>
+    `${formatCount(keys.length, 'encrypted value')}, such as ${keys[0]}`;
+  const harm = 'one value that it cannot decrypt makes each list of that kind fail';
+  return [
+    ...(unchecked.length === 0
+      ? []
+      : [cautionCheck(`the API server must still have the keys of ${name(unchecked)}: ${harm}`)]),
+    ...(unreadable.length === 0
+      ? []
+      : [
+          failCheck(
+            `the EncryptionConfiguration of this host does not decrypt ${name(unreadable)}: add the old key to it first, because each list of that kind would fail`,
           ),
         ]),
   ];

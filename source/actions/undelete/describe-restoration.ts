@@ -1,8 +1,9 @@
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
-import { formatCount } from '../../base/text/quantities.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { NeedlessReason } from '../../kubernetes/objects/made-again.js';
 import { countKinds } from './apply-file.js';
+import type { FoundKeys } from './find-lost.js';
 import type { Restoration } from './restore-objects.js';
 
 /** Says what a restoration leaves out or changes. All texts are safe for a terminal. */
@@ -25,8 +26,9 @@ function listNames(keys: readonly ByteString[]): string {
 /** Returns one sentence for each group of objects that is left out. */
 export function describeLeftOut({ needless, again, unreadable }: Restoration): readonly string[] {
   const reasons = [...new Set(needless.map(({ reason }) => reason))];
-  const different = again.filter(({ differs }) => differs !== false).map(({ key }) => key);
-  const same = again.length - different.length;
+  const different = again.filter(({ differs }) => differs === true).map(({ key }) => key);
+  const uncompared = again.filter(({ differs }) => differs === undefined).map(({ key }) => key);
+  const same = again.length - different.length - uncompared.length;
   const problems = [...new Set(unreadable.map(({ problem }) => problem))];
   return [
     ...reasons.map((reason) => {
@@ -36,14 +38,26 @@ export function describeLeftOut({ needless, again, unreadable }: Restoration): r
     ...(different.length === 0
       ? []
       : [`Not touched, but now different from what was deleted: ${listNames(different)}.`]),
+    ...(uncompared.length === 0
+      ? []
+      : [`Not touched, and not compared with what was deleted: ${listNames(uncompared)}.`]),
     ...(same === 0
       ? []
       : [`${same === 1 ? 'Exists' : 'Exist'} again as before: ${formatCount(same, 'key')}.`]),
     ...problems.map((problem) => {
       const keys = unreadable.filter((each) => each.problem === problem).map(({ key }) => key);
-      return `No YAML for ${listNames(keys)}: ${safeText(problem)}. It can only be written back as it was.`;
+      return `${formatCount(keys.length, 'object')} could not be read, so there is no YAML for ${listNames(keys)}: ${safeText(problem)}.`;
     }),
   ];
+}
+
+/** Says that deletions may be missing. Empty when all of the history was read. */
+export function describeGap({ isComplete, since }: Extract<FoundKeys, { kind: 'found' }>): readonly string[] {
+  return isComplete
+    ? []
+    : [
+        `Deletions may be missing: etcd did not confirm that it has sent all since rev ${formatNumber(since)}. Name a moment before the deletion to be sure.`,
+      ];
 }
 
 /** Returns what somebody should know before the objects are created again, one line each. */

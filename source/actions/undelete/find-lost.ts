@@ -1,24 +1,16 @@
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
-import type { EtcdClient } from '../../etcd/client/api.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findProbeKey } from '../../etcd/client/probe-key.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
-import { describeEnd } from '../../keyspace/history/describe-end.js';
-import { KeyHistory } from '../../keyspace/history/key-history.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
-import type { ListingPorts } from '../../keyspace/tree/listing.js';
-import { compareMoments, findDeletions, type KeyRanges, surveyHistory } from './deletions.js';
-import { findLastRevisions } from './last-revisions.js';
-import {
-  createEmptyKeys,
-  KeysAtRevision,
-  type PastKeys,
-  readRanges,
-  readStoredKeys,
-  type StoredKey,
-} from './past-keys.js';
+import { compareMoments, type KeyRanges } from './deletions.js';
+import { findLastDeletion } from './last-deletion.js';
+import { readLastValues } from './last-values.js';
+import { createEmptyKeys, KeysAtRevision, type PastKeys, readRanges, type StoredKey } from './past-keys.js';
+import type { UndeletePorts } from './ports.js';
+import { describeReplayCost, replayDeletions } from './replay-deletions.js';
 import { findTerminating } from './terminating.js';
 
 /** The keys to look for. */
@@ -39,7 +31,7 @@ export interface LostRequest {
   readonly past: PastKeys | undefined;
   /** True for keys that the revision after that moment deleted, and no others. */
   readonly isNextOnly?: boolean;
-  /** True when the cost of a large comparison is accepted. */
+  /** True when the cost of a large search is accepted. */
   readonly isAgreed: boolean;
 }
 
@@ -61,20 +53,14 @@ export type FoundKeys =
       readonly revision: number | undefined;
       /** The oldest revision that was searched. */
       readonly since: number;
+      /** False when etcd did not confirm that it has sent every deletion. */
+      readonly isComplete: boolean;
     }
-  /** So many keys have to be compared that somebody should agree first. */
-  | { readonly kind: 'costly'; readonly keys: number }
+  /** The search loads etcd so much that somebody should agree first. `cost` is a sentence. */
+  | { readonly kind: 'costly'; readonly cost: string }
   /** `reason` is a safe sentence. */
   | { readonly kind: 'refused'; readonly reason: string };
 
-export interface LostPorts {
-  readonly client: Pick<EtcdClient, 'kv'>;
-  readonly reads: ListingPorts;
-  readonly signal: AbortSignal;
-}
-
-/** The names of all moments that are compared. */
-const historyNamesMax = 200_000;
 /** More is not held in memory. */
 const valuesBytesMax = 256_000_000;
 /** Values of more keys that exist again are not compared. */
@@ -85,11 +71,11 @@ const refuse = (reason: string): FoundKeys => ({ kind: 'refused', reason });
 const snapshotAdvice = 'a snapshot may still have it: etcdscope undelete --file SNAPSHOT';
 
 /** Rejects with an EtcdError, except when the history is compacted, which is a refusal. */
-export async function findLostKeys(request: LostRequest, ports: LostPorts): Promise<FoundKeys> {
+export async function findLostKeys(request: LostRequest, ports: UndeletePorts): Promise<FoundKeys> {
   try {
-    const { scope, past } = request;
+    const { scope, past, isAgreed } = request;
     return scope.kind === 'key' && past === undefined
-      ? await findLastLife(scope.key, ports)
+      ? await findLastLife(scope.key, isAgreed, ports)
       : await compareRanges(request, ports);
   } catch (error) {
     if (!isCompacted(error)) {
@@ -105,33 +91,30 @@ export async function findLostKeys(request: LostRequest, ports: LostPorts): Prom
   }
 }
 
-/** A search for one deletion takes at most about a hundred requests. */
-const historyRequestsMax = 200;
-
-async function findLastLife(key: ByteString, { reads, signal }: LostPorts): Promise<FoundKeys> {
-  const history = new KeyHistory({ key, requestsMax: historyRequestsMax }, reads);
-  const newest = await history.next(signal);
+async function findLastLife(key: ByteString, isAgreed: boolean, ports: UndeletePorts): Promise<FoundKeys> {
+  const last = await findLastDeletion(key, isAgreed, ports);
   const name = keyText(toBytes(key));
-  if (newest?.kind === 'written') {
+  if (last.kind === 'exists') {
     return refuse(
       `${name} exists; for an earlier value: etcdscope history, then etcdscope put --from-revision`,
     );
   }
-  const last = newest && (await history.next(signal));
-  if (last?.kind !== 'written') {
-    const end = history.end === undefined ? '' : ` (${describeEnd(history.end)})`;
-    const below = key.endsWith('/') ? '; for the keys below it, add --prefix' : '';
-    const mayHide = history.end?.kind === 'created' && history.end.unseen > 0;
-    const verdict = mayHide ? 'was found' : 'is left';
-    const moment = mayHide ? '; if you know a revision at which it existed, add --rev N' : '';
-    return refuse(`no earlier value of ${name} ${verdict}${end}${below}${moment}; ${snapshotAdvice}`);
+  if (last.kind === 'costly') {
+    return { kind: 'costly', cost: last.cost };
   }
-  const { value, lease, createRevision, modRevision } = last.kv;
-  const lost = [{ key, value, lease, createRevision, modRevision }];
-  return { kind: 'found', lost, leaving: [], again: [], revision: undefined, since: modRevision };
+  const { revision, since, isComplete } = last;
+  if (revision === undefined) {
+    const verdict = isComplete
+      ? `is left in the history, which is kept since rev ${formatNumber(since)}`
+      : 'was found, but etcd did not confirm that it has sent every deletion; if you know a revision at which it existed, add --rev N';
+    const below = key.endsWith('/') ? '; for the keys below it, add --prefix' : '';
+    return refuse(`no earlier value of ${name} ${verdict}${below}; ${snapshotAdvice}`);
+  }
+  const lost = (await collectKeys(readLastValues([{ key, revision: revision - 1 }], since, ports))) ?? [];
+  return { kind: 'found', lost, leaving: [], again: [], revision: undefined, since, isComplete };
 }
 
-async function compareRanges(request: LostRequest, ports: LostPorts): Promise<FoundKeys> {
+async function compareRanges(request: LostRequest, ports: UndeletePorts): Promise<FoundKeys> {
   const { client, reads, signal } = ports;
   const { revision: newest } = await findProbeKey(client, signal);
   const present = new KeysAtRevision(newest, reads);
@@ -140,10 +123,10 @@ async function compareRanges(request: LostRequest, ports: LostPorts): Promise<Fo
     request.past === undefined
       ? await searchHistory(request, newest, ports)
       : await searchMoment(request, request.past, isLeaving ? createEmptyKeys(newest) : present, ports);
-  if ('names' in searched) {
-    return { kind: 'costly', keys: searched.names };
+  if ('cost' in searched) {
+    return { kind: 'costly', cost: searched.cost };
   }
-  const { deleted, readPast, since } = searched;
+  const { deleted, readPast, since, isComplete } = searched;
   if (request.scope.kind === 'key' && deleted.length === 0) {
     const name = keyText(toBytes(request.scope.key));
     const existed = ((await collectKeys(readPast([request.scope.key]))) ?? []).length > 0;
@@ -174,24 +157,26 @@ async function compareRanges(request: LostRequest, ports: LostPorts): Promise<Fo
     }),
     revision: request.past?.revision,
     since,
+    isComplete,
   };
 }
 
-async function isTerminating(scope: LostScope, ports: LostPorts): Promise<boolean> {
+async function isTerminating(scope: LostScope, ports: UndeletePorts): Promise<boolean> {
   const namespace = scope.kind === 'ranges' ? scope.namespace : undefined;
   return (
     namespace !== undefined && (await findTerminating(namespace.root, [namespace.name], ports)).length > 0
   );
 }
 
-/** Deleted keys and their values, or how many names have to be listed to find them. */
+/** Deleted keys and their values, or what it costs to find them. */
 type Searched =
   | {
       readonly deleted: readonly ByteString[];
       readonly since: number;
+      readonly isComplete: boolean;
       readPast(keys: readonly ByteString[]): AsyncIterable<readonly StoredKey[]>;
     }
-  | { readonly names: number };
+  | { readonly cost: string };
 
 const toRanges = ({ scope }: LostRequest): KeyRanges =>
   scope.kind === 'key' ? { prefixes: [], keys: [scope.key] } : scope;
@@ -201,45 +186,40 @@ async function searchMoment(
   request: LostRequest,
   past: PastKeys,
   present: PastKeys,
-  { reads, signal }: LostPorts,
+  { reads, signal }: UndeletePorts,
 ): Promise<Searched> {
   const ranges = toRanges(request);
   const names = await past.countKeys(ranges.prefixes, signal);
   if (names > unaskedKeysMax && !request.isAgreed) {
-    return { names };
+    return {
+      cost: `${formatNumber(names)} keys have to be compared: etcd lists their names at two revisions`,
+    };
   }
   const later = request.isNextOnly === true ? new KeysAtRevision(past.revision + 1, reads) : present;
-  const { gone, again } = await compareMoments(past, later, ranges, signal);
   return {
-    deleted: [...gone, ...again].map(({ key }) => key).toSorted(compareKeys),
+    deleted: (await compareMoments(past, later, ranges, signal)).toSorted(compareKeys),
+    isComplete: true,
     since: past.revision,
     readPast: (keys) => past.readKeys(keys, signal),
   };
 }
 
 /** Finds deletions in all of the history that is kept. Values are those before each deletion. */
-async function searchHistory(
-  request: LostRequest,
-  newest: number,
-  { client, reads, signal }: LostPorts,
-): Promise<Searched> {
-  const oldest = await findOldestReadableRevision(client, newest, signal);
-  const ranges = toRanges(request);
-  const { moments, names } = await surveyHistory(ranges, { oldest, newest }, reads, signal);
-  if (names > historyNamesMax && !request.isAgreed) {
-    return { names };
+async function searchHistory(request: LostRequest, newest: number, ports: UndeletePorts): Promise<Searched> {
+  const oldest = await findOldestReadableRevision(ports.client, newest, ports.signal);
+  const span = { after: oldest, newest };
+  const cost = describeReplayCost(span);
+  if (cost !== undefined && !request.isAgreed) {
+    return { cost };
   }
-  const deletions = await findDeletions(moments, ranges, signal);
-  const last = new Map(
-    (await findLastRevisions(deletions, reads, signal)).map(({ key, revision }) => [key, revision]),
-  );
+  const { deletions, since, isComplete } = await replayDeletions(toRanges(request), span, ports);
   const readPast = (keys: readonly ByteString[]) =>
-    readStoredKeys(
-      keys.map((key) => ({ key, revision: last.get(key) ?? oldest })),
-      reads,
-      signal,
+    readLastValues(
+      keys.map((key) => ({ key, revision: (deletions.get(key) ?? newest) - 1 })),
+      since,
+      ports,
     );
-  return { deleted: [...last.keys()].toSorted(compareKeys), since: oldest, readPast };
+  return { deleted: [...deletions.keys()].toSorted(compareKeys), since, isComplete, readPast };
 }
 
 /** Keys are in byte order, which is that of their characters. */
@@ -248,7 +228,7 @@ const compareKeys = (one: ByteString, other: ByteString): number => (one < other
 async function findExisting(
   keys: readonly ByteString[],
   revision: number,
-  { reads, signal }: LostPorts,
+  { reads, signal }: UndeletePorts,
 ): Promise<ReadonlySet<ByteString>> {
   const requests = keys.map((key) => ({ key: toBytes(key), revision, countOnly: true }));
   const responses = await readRanges(requests, reads, signal);

@@ -1,11 +1,12 @@
 /** Finds the keys of a Kubernetes namespace, which are spread over the directories of all kinds. */
 
-import type { ByteString } from '../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { KeyHistory } from '../../keyspace/history/key-history.js';
-import { EtcdObjects, keysOf } from '../../kubernetes/objects/etcd-objects.js';
-import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
-import type { LostPorts, LostScope } from './find-lost.js';
-import type { PresentPorts } from './present-objects.js';
+import { builtInKinds } from '../../kubernetes/objects/built-in-kinds.js';
+import { definitionsDirectory } from '../../kubernetes/objects/versions/definition.js';
+import type { LostScope } from './find-lost.js';
+import { findLastDeletion } from './last-deletion.js';
+import type { UndeletePorts } from './ports.js';
 import { isMarkedForDeletion, namespaceKey } from './terminating.js';
 
 /** @param revision the kinds are those that the cluster had then; the current ones when undefined */
@@ -13,17 +14,35 @@ export async function findNamespaceScope(
   root: ByteString,
   namespace: string,
   revision: number | undefined,
-  { client, signal }: Pick<PresentPorts, 'client' | 'signal'>,
+  ports: UndeletePorts,
 ): Promise<LostScope> {
-  const { kinds } = await readCatalog(new EtcdObjects(client, root, revision), signal);
-  const namespaced = kinds.filter(({ isNamespaced }) => isNamespaced);
-  const prefixes = new Set(namespaced.map((kind) => keysOf(root, { kind, namespace }).from));
+  const directories = new Set([
+    ...builtInKinds.filter(({ isNamespaced }) => isNamespaced).map(({ directory }) => directory),
+    ...(await listCustomDirectories(root, revision, ports)),
+  ]);
+  const name = fromBytes(Buffer.from(namespace));
   return {
     kind: 'ranges',
-    prefixes: [...prefixes],
+    prefixes: Array.from(directories, (directory) => `${root}${directory}${name}/`),
     keys: [namespaceKey(root, namespace)],
     namespace: { root, name: namespace },
   };
+}
+
+/** A definition is named `<plural>.<group>`, so one that cannot be read hides no objects. */
+async function listCustomDirectories(
+  root: ByteString,
+  revision: number | undefined,
+  { client, signal }: UndeletePorts,
+): Promise<readonly ByteString[]> {
+  const prefix = root + definitionsDirectory;
+  const range = { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) };
+  const request = { ...range, revision: revision ?? 0, keysOnly: true, serializable: true };
+  const { kvs } = await client.kv.range(request, { signal });
+  return kvs.map(({ key }) => {
+    const [plural, ...group] = fromBytes(key).slice(prefix.length).split('.');
+    return `${group.join('.')}/${plural}/`;
+  });
 }
 
 /** Changes of a Namespace while it is deleted: a few conditions, and the end of its finalizers. */
@@ -37,9 +56,16 @@ const requestsMax = 200;
 export async function findRevisionBeforeDeletion(
   root: ByteString,
   namespace: string,
-  { reads, signal }: LostPorts,
+  ports: UndeletePorts,
 ): Promise<number | undefined> {
-  const history = new KeyHistory({ key: namespaceKey(root, namespace), requestsMax }, reads);
+  const { reads, signal } = ports;
+  const key = namespaceKey(root, namespace);
+  const last = await findLastDeletion(key, false, ports);
+  const revision = last.kind === 'exists' ? 0 : last.revision;
+  if (revision === undefined) {
+    return undefined;
+  }
+  const history = new KeyHistory({ key, revision, requestsMax }, reads);
   let deletedFrom: number | undefined;
   for (let count = 0; count < stepsMax; count += 1) {
     const step = await history.next(signal);

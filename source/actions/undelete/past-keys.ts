@@ -12,11 +12,15 @@ import {
 import { ResponseSize } from '../../etcd/client/response-size.js';
 import { KeysAt, type KeyVersion, type SortedKeys } from '../../keyspace/history/keys-diff.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
+import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 
 /** A key with the value that it had at some moment. */
 export interface StoredKey {
   readonly key: ByteString;
+  /** The bytes that etcd had. Only these may be written to etcd. */
   readonly value: Uint8Array;
+  /** The decrypted value, or `value` itself. */
+  readonly content: Uint8Array;
   /** 0 without a lease. */
   readonly lease: bigint;
   readonly createRevision: number;
@@ -206,7 +210,8 @@ export async function* readStoredKeys(
     at += responses.length;
     yield kvs.map(({ key, value, lease, createRevision, modRevision }) => ({
       key: fromBytes(key),
-      value,
+      value: storedBytesOf(value),
+      content: value,
       lease,
       createRevision,
       modRevision,

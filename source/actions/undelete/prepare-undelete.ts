@@ -2,19 +2,23 @@ import { toBytes } from '../../base/bytes/byte-string.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { covers } from '../../etcd/client/grants.js';
+import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
+import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { planUndelete, type UndeleteFacts } from '../plans/undelete-plan.js';
 import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan.js';
 import type { StoredKey } from './past-keys.js';
-import { isMarkedForDeletion } from './terminating.js';
+import { isMarkedObject } from './terminating.js';
+
+type KeyWritingPorts = PlanningPorts & { readonly openKeyring?: OpenKeyring | undefined };
 
 /** More leases are taken for gone, because each costs a request. */
 const leasesMax = 100;
 
 /** Probes the cluster, and plans to write the keys back. Rejects with an EtcdError. */
 export async function prepareUndelete(
-  ports: PlanningPorts,
+  ports: KeyWritingPorts,
   lost: readonly StoredKey[],
   found: Pick<UndeleteFacts, 'revision' | 'again' | 'terminating'>,
   contextName: string,
@@ -38,8 +42,9 @@ export async function prepareUndelete(
     keys,
     livingLeases,
     ...found,
-    objects: lost.filter(({ key, value }) => isRegistryKey(key, value)).length,
-    marked: lost.filter(isMarked).map(({ key }) => keyText(toBytes(key))),
+    encrypted: await checkEncrypted(lost, ports),
+    objects: lost.filter(({ key, content }) => isRegistryKey(key, content)).length,
+    marked: lost.filter(isMarkedObject).map(({ key }) => keyText(toBytes(key))),
   });
 }
 
@@ -56,7 +61,21 @@ async function findLivingLeases(
   return new Set(ids.filter((_, index) => (responses[index]?.ttl ?? 0) > 0));
 }
 
-/** An object that was marked for deletion is deleted again as soon as it is back. */
-function isMarked({ key, value }: StoredKey): boolean {
-  return isRegistryKey(key, value) && isMarkedForDeletion(value);
+/** Only this host's configuration is known to be that of the cluster. A given one may belong to a backup. */
+async function checkEncrypted(
+  lost: readonly StoredKey[],
+  { client, openKeyring }: KeyWritingPorts,
+): Promise<UndeleteFacts['encrypted']> {
+  const encrypted = lost.filter(({ value }) => isEncrypted(value));
+  const keyring = encrypted.length === 0 ? undefined : await openKeyring?.(client);
+  const [unchecked, unreadable]: [string[], string[]] = [[], []];
+  for (const { key: name, value } of encrypted) {
+    const key = toBytes(name);
+    const isRead =
+      keyring?.origin.kind === 'host' ? keyring.wouldRead(key, await keyring.decrypt(key, value)) : undefined;
+    if (isRead !== true) {
+      (isRead === false ? unreadable : unchecked).push(keyText(key));
+    }
+  }
+  return { unchecked, unreadable };
 }

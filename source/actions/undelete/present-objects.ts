@@ -1,7 +1,6 @@
 /** Reads what deleted objects refer to, as far as it exists now. */
 
-import type { ByteString } from '../../base/bytes/byte-string.js';
-import type { ListingPorts } from '../../keyspace/tree/listing.js';
+import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { describeValue, type KubeObject } from '../../kubernetes/codec/describe.js';
 import { selectFields } from '../../kubernetes/codec/field-selection.js';
 import { groupOf } from '../../kubernetes/codec/kind-path.js';
@@ -10,13 +9,10 @@ import { type KubeTree, listAt, textAt, valueAt } from '../../kubernetes/codec/t
 import type { PresentObjects } from '../../kubernetes/objects/apply-form.js';
 import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import { EtcdObjects, keysOf } from '../../kubernetes/objects/etcd-objects.js';
+import { isStableVersion } from '../../kubernetes/objects/versions/lifetime.js';
+import { readRelease } from '../../kubernetes/objects/versions/release.js';
 import { readStoredKeys, type StoredKey } from './past-keys.js';
-
-export interface PresentPorts {
-  readonly client: ConstructorParameters<typeof EtcdObjects>[0];
-  readonly reads: ListingPorts;
-  readonly signal: AbortSignal;
-}
+import type { UndeletePorts } from './ports.js';
 
 /** By key. One that is still there does not count as present, because it goes with its namespace. */
 type DeletedObjects = ReadonlyMap<ByteString, KubeObject>;
@@ -25,19 +21,37 @@ export async function readPresentObjects(
   root: ByteString,
   catalog: KindCatalog,
   objects: DeletedObjects,
-  ports: PresentPorts,
+  ports: UndeletePorts,
 ): Promise<Omit<PresentObjects, 'returningVolumes'>> {
-  const [owners, volumes, services] = await Promise.all([
+  const [owners, volumes, services, minor] = await Promise.all([
     findOwners(root, catalog, objects, ports),
     findVolumes(root, catalog, objects, ports),
     readServices(root, catalog, objects, ports),
+    readMinor(root, objects, ports),
   ]);
-  return { owners, volumes, ...services };
+  return { owners, volumes, ...services, minor };
+}
+
+/** Only an object of an alpha or beta version needs the version of Kubernetes. */
+async function readMinor(
+  root: ByteString,
+  objects: DeletedObjects,
+  { client, signal }: UndeletePorts,
+): Promise<number> {
+  if ([...objects.values()].every(({ apiVersion }) => isStableVersion(apiVersion))) {
+    return 0;
+  }
+  const readFirst = async (prefix: string, limit: number) => {
+    const range = { key: rangeStart(root + prefix), rangeEnd: rangeEnd(prefixEnd(root + prefix)) };
+    const { kvs } = await client.kv.range({ ...range, limit, serializable: true }, { signal });
+    return kvs.map(({ value }) => value);
+  };
+  return (await readRelease(readFirst, undefined)).minor;
 }
 
 export async function readNow(
   keys: Iterable<ByteString>,
-  { reads, signal }: Omit<PresentPorts, 'client'>,
+  { reads, signal }: UndeletePorts,
 ): Promise<readonly StoredKey[]> {
   const found: StoredKey[] = [];
   for await (const page of readStoredKeys(
@@ -55,7 +69,7 @@ async function findOwners(
   root: ByteString,
   catalog: KindCatalog,
   objects: DeletedObjects,
-  ports: PresentPorts,
+  ports: UndeletePorts,
 ): Promise<ReadonlyMap<string, string>> {
   const wanted = new Map<string, ByteString>();
   for (const { tree, namespace } of objects.values()) {
@@ -68,7 +82,7 @@ async function findOwners(
     }
   }
   const found = await readNow(new Set([...wanted.values()].filter((key) => !objects.has(key))), ports);
-  const uids = new Map(found.map(({ key, value }) => [key, findStoredUid(value)]));
+  const uids = new Map(found.map(({ key, content }) => [key, findStoredUid(content)]));
   return new Map(
     Array.from(wanted, ([old, key]) => [old, uids.get(key)] as const).filter(
       (pair): pair is readonly [string, string] => pair[1] !== undefined,
@@ -80,7 +94,7 @@ async function findVolumes(
   root: ByteString,
   catalog: KindCatalog,
   objects: DeletedObjects,
-  ports: PresentPorts,
+  ports: UndeletePorts,
 ): Promise<PresentObjects['volumes']> {
   const kind = catalog.findServed('', 'persistentvolumes');
   if (kind === undefined) {
@@ -90,7 +104,7 @@ async function findVolumes(
   const names = claims.map(({ tree }) => textAt(tree, 'spec', 'volumeName')).filter((name) => name !== '');
   const keys = new Map(names.map((name) => [keysOf(root, { kind, name }).from, name]));
   const found = await readNow(keys.keys(), ports);
-  return new Map(found.map(({ key, value }) => [keys.get(key) ?? '', readReclaimPolicy(value)]));
+  return new Map(found.map(({ key, content }) => [keys.get(key) ?? '', readReclaimPolicy(content)]));
 }
 
 function readReclaimPolicy(value: Uint8Array): string {
@@ -110,7 +124,7 @@ async function readServices(
   root: ByteString,
   catalog: KindCatalog,
   objects: DeletedObjects,
-  { client, signal }: PresentPorts,
+  { client, signal }: UndeletePorts,
 ): Promise<Pick<PresentObjects, 'addresses' | 'nodePorts'>> {
   const addresses = new Set<string>();
   const nodePorts = new Set<number>();

@@ -2,6 +2,8 @@
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { describeValue, type KubeObject, type KubeValue } from '../../kubernetes/codec/describe.js';
+import { isEncrypted } from '../../kubernetes/codec/envelope.js';
+import { explainEncryption } from '../../kubernetes/codec/explain-unreadable.js';
 import { groupOf } from '../../kubernetes/codec/kind-path.js';
 import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
@@ -16,7 +18,8 @@ import { findNeedlessReason, type NeedlessReason } from '../../kubernetes/object
 import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
 import type { FoundKeys, RecreatedKey } from './find-lost.js';
 import type { StoredKey } from './past-keys.js';
-import { type PresentPorts, readPresentObjects } from './present-objects.js';
+import type { UndeletePorts } from './ports.js';
+import { readPresentObjects } from './present-objects.js';
 import { findTerminating } from './terminating.js';
 
 export interface RestoredObject {
@@ -26,6 +29,8 @@ export interface RestoredObject {
   readonly name: string;
   /** In the form for `kubectl apply`. */
   readonly object: KubeObject;
+  /** True if etcd had it encrypted. */
+  readonly isDecrypted: boolean;
   /** Phrases about differences to the deleted object. Not safe text. */
   readonly remarks: readonly string[];
 }
@@ -35,7 +40,7 @@ export interface Restoration {
   readonly objects: readonly RestoredObject[];
   /** Objects that are left out, because nobody misses them. */
   readonly needless: readonly { readonly reason: NeedlessReason; readonly kind: ObjectKind }[];
-  /** Objects that only their keys can restore, such as encrypted ones. `problem` is not safe text. */
+  /** Objects that only their keys can restore, such as those whose encryption key is missing. `problem` is not safe text. */
   readonly unreadable: readonly { readonly key: ByteString; readonly problem: string }[];
   /** Deleted objects that exist again. `differs` is undefined when they were not compared. */
   readonly again: readonly { readonly key: ByteString; readonly differs: boolean | undefined }[];
@@ -64,7 +69,7 @@ const decodedAtOnce = 50;
 /** Rejects with an EtcdError. */
 export async function restoreObjects(
   { lost: gone, leaving, again: recreated }: Extract<FoundKeys, { kind: 'found' }>,
-  ports: PresentPorts,
+  ports: UndeletePorts,
   { withNeedless }: RestoreOptions,
 ): Promise<Restoration> {
   const lost = [...gone, ...leaving];
@@ -73,17 +78,19 @@ export async function restoreObjects(
     lost.filter((_, index) => keepers[index] === keeper),
   );
   const internal = own.map(({ key }) => key);
-  const root = kept.map(({ key, value }) => registryKey(key, value)?.root).find((each) => each !== undefined);
+  const root = kept
+    .map(({ key, content }) => registryKey(key, content)?.root)
+    .find((each) => each !== undefined);
   if (root === undefined) {
     const again = recreated.map(compareBytes);
     return { objects: [], needless: [], unreadable: [], again, internal, plain, terminating: [] };
   }
   const described: (readonly [ByteString, KubeValue])[] = [];
-  for (const [index, { key, value }] of kept.entries()) {
+  for (const [index, { key, content }] of kept.entries()) {
     if (index % decodedAtOnce === 0) {
       await ports.reads.pause?.();
     }
-    described.push([key, describePrintable(value)]);
+    described.push([key, describePrintable(content)]);
   }
   const catalog = await readKinds(root, described, ports);
   const found = described.flatMap(([key, value]) =>
@@ -99,11 +106,12 @@ export async function restoreObjects(
     findNeedlessReason(kind, object.tree, (uid) => existing.owners.has(uid) || returning.has(uid));
   const isWanted = (each: FoundObject): boolean => withNeedless || reasonOf(each) === undefined;
   const volumes = found.filter((each) => each.object.objectKind === 'PersistentVolume' && isWanted(each));
+  const decrypted = new Set(kept.filter(({ value, content }) => value !== content).map(({ key }) => key));
   const present = { ...existing, returningVolumes: new Set(volumes.map(({ object }) => object.name)) };
   return {
     objects: found
       .filter(isWanted)
-      .map((each) => restoreObject(each, present))
+      .map((each) => restoreObject(each, present, decrypted.has(each.key)))
       .toSorted((one, other) => creationRank(one.kind) - creationRank(other.kind)),
     needless: found.flatMap((each) => {
       const reason = isWanted(each) ? undefined : reasonOf(each);
@@ -111,7 +119,7 @@ export async function restoreObjects(
     }),
     unreadable,
     again: recreated
-      .filter(({ key, values }) => findKeeper({ key, value: values?.past.value }) !== 'server')
+      .filter(({ key, values }) => findKeeper({ key, content: values?.past.content }) !== 'server')
       .flatMap((each) => compareAgain(each, { catalog, root, present, reasonOf })),
     internal,
     plain,
@@ -126,15 +134,15 @@ const namespaceOf = ({ object }: FoundObject): string | readonly never[] =>
 /** Says whether a key holds an object of an API server, the server's own data, or neither. */
 function findKeeper({
   key,
-  value,
+  content,
 }: {
   readonly key: ByteString;
-  readonly value: Uint8Array | undefined;
+  readonly content: Uint8Array | undefined;
 }): 'nobody' | 'object' | 'server' {
-  if (!isRegistryKey(key, value)) {
+  if (!isRegistryKey(key, content)) {
     return 'nobody';
   }
-  const place = registryKey(key, value);
+  const place = registryKey(key, content);
   return place === undefined || isInternalDirectory(place.resource) ? 'server' : 'object';
 }
 
@@ -174,7 +182,7 @@ export function chooseKeys(
 async function readKinds(
   root: ByteString,
   described: readonly (readonly [ByteString, KubeValue])[],
-  { client, signal }: PresentPorts,
+  { client, signal }: UndeletePorts,
 ): Promise<KindCatalog> {
   const now = await readCatalog(new EtcdObjects(client, root), signal);
   const deleted = described.flatMap(([, value]) =>
@@ -211,10 +219,25 @@ function findKind(
   };
 }
 
-function restoreObject({ key, kind, object }: FoundObject, present: PresentObjects): RestoredObject {
+function restoreObject(
+  { key, kind, object }: FoundObject,
+  present: PresentObjects,
+  isDecrypted: boolean,
+): RestoredObject {
   const { tree, remarks } = toApplyForm(kind, object, present);
-  const { namespace, name } = object;
-  return { key, kind, namespace, name, remarks, object: { ...object, tree } };
+  const { namespace, name, problems } = object;
+  const gaps = problems
+    .slice(0, 1)
+    .map((problem) => `may lack fields, because its value is damaged: ${problem}`);
+  return {
+    key,
+    kind,
+    namespace,
+    name,
+    isDecrypted,
+    remarks: [...gaps, ...remarks],
+    object: { ...object, tree },
+  };
 }
 
 function explainUnreadable(key: ByteString, value: KubeValue): Restoration['unreadable'] {
@@ -224,7 +247,7 @@ function explainUnreadable(key: ByteString, value: KubeValue): Restoration['unre
         ? []
         : [{ key, problem: `${value.apiVersion} ${value.objectKind} is not a kind that can be decoded` }];
     case 'encrypted':
-      return [{ key, problem: `encrypted at rest with ${value.provider}, key ${value.keyName}` }];
+      return [{ key, problem: explainEncryption(value) }];
     case 'malformed':
       return [{ key, problem: value.reason }];
     case 'json':
@@ -234,10 +257,15 @@ function explainUnreadable(key: ByteString, value: KubeValue): Restoration['unre
   }
 }
 
-const compareBytes = ({ key, values }: RecreatedKey): Restoration['again'][number] => ({
-  key,
-  differs: values && Buffer.compare(values.past.value, values.present.value) !== 0,
-});
+/** The same content is encrypted to other bytes each time. */
+function compareBytes({ key, values }: RecreatedKey): Restoration['again'][number] {
+  if (values === undefined) {
+    return { key, differs: undefined };
+  }
+  const [past, present] = [values.past.content, values.present.content];
+  const differs = Buffer.compare(past, present) !== 0;
+  return { key, differs: differs && (isEncrypted(past) || isEncrypted(present)) ? undefined : differs };
+}
 
 /** Two objects differ when `kubectl apply` would change something, and not only by their uid. */
 function compareAgain(
@@ -255,7 +283,7 @@ function compareAgain(
   },
 ): Restoration['again'] {
   const { key, values } = recreated;
-  const [past, now] = [values?.past, values?.present].map((each) => each && describeValue(each.value));
+  const [past, now] = [values?.past, values?.present].map((each) => each && describeValue(each.content));
   if (past?.kind !== 'object' || now?.kind !== 'object') {
     return [compareBytes(recreated)];
   }

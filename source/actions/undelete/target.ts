@@ -2,7 +2,7 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { LostRequest } from './find-lost.js';
 import { findNamespaceScope, findRevisionBeforeDeletion } from './namespace-scope.js';
 import { KeysAtRevision } from './past-keys.js';
-import type { PresentPorts } from './present-objects.js';
+import type { UndeletePorts } from './ports.js';
 
 /** The deleted keys that an operator wants back. */
 export type UndeleteTarget =
@@ -20,7 +20,7 @@ export type UndeleteTarget =
 export async function resolveTarget(
   target: UndeleteTarget,
   revision: number | undefined,
-  ports: PresentPorts,
+  ports: UndeletePorts,
 ): Promise<Omit<LostRequest, 'isAgreed'>> {
   const openPast = (at: number | undefined) =>
     at === undefined ? undefined : new KeysAtRevision(at, ports.reads);

@@ -19,9 +19,9 @@ export interface FoundDeletion {
 
 export type UndeleteDialog =
   | { readonly kind: 'choosing'; readonly choices: readonly UndeleteChoice[]; readonly cursor: number }
-  | { readonly kind: 'searching'; readonly choice: UndeleteChoice }
-  /** So many keys have to be compared that the operator should agree first. */
-  | { readonly kind: 'costly'; readonly choice: UndeleteChoice; readonly keys: number }
+  | { readonly kind: 'searching'; readonly choice: UndeleteChoice; readonly progress?: string }
+  /** The search loads etcd so much that the operator should agree first. */
+  | { readonly kind: 'costly'; readonly choice: UndeleteChoice; readonly cost: string }
   | { readonly kind: 'refused'; readonly choice: UndeleteChoice; readonly reason: string }
   | ShownDialog
   /** The operator types the name of the file. */
@@ -53,8 +53,9 @@ export type UndeleteEvent =
   | { readonly type: 'cursor-moved'; readonly by: number }
   /** The chosen keys are looked for, or a large search is agreed to. */
   | { readonly type: 'search-wanted' }
+  | { readonly type: 'search-progressed'; readonly choice: UndeleteChoice; readonly progress: string }
   | { readonly type: 'keys-found'; readonly choice: UndeleteChoice; readonly deletion: FoundDeletion }
-  | { readonly type: 'cost-found'; readonly choice: UndeleteChoice; readonly keys: number }
+  | { readonly type: 'cost-found'; readonly choice: UndeleteChoice; readonly cost: string }
   | { readonly type: 'search-failed'; readonly choice: UndeleteChoice; readonly reason: string }
   | { readonly type: 'secrets-toggled' }
   | { readonly type: 'copy-wanted' }
@@ -116,6 +117,7 @@ export const reduceUndelete: Reduce<UndeleteState, UndeleteEvent, UndeleteEffect
         : step(state);
     case 'search-wanted':
       return beginSearch(state);
+    case 'search-progressed':
     case 'keys-found':
     case 'cost-found':
     case 'search-failed':
@@ -152,17 +154,22 @@ function beginSearch(state: UndeleteState): UndeleteStep {
 /** Shows the result of the search, unless the operator has left it. */
 function showResult(
   state: UndeleteState,
-  event: Extract<UndeleteEvent, { type: 'keys-found' | 'cost-found' | 'search-failed' }>,
+  event: Extract<
+    UndeleteEvent,
+    { type: 'search-progressed' | 'keys-found' | 'cost-found' | 'search-failed' }
+  >,
 ): UndeleteStep {
   const { choice } = event;
   if (state.dialog?.kind !== 'searching' || state.dialog.choice !== choice) {
     return step(state);
   }
   switch (event.type) {
+    case 'search-progressed':
+      return showDialog(state, { kind: 'searching', choice, progress: event.progress });
     case 'keys-found':
       return showDialog(state, { kind: 'shown', choice, deletion: event.deletion, showsSecrets: false });
     case 'cost-found':
-      return showDialog(state, { kind: 'costly', choice, keys: event.keys });
+      return showDialog(state, { kind: 'costly', choice, cost: event.cost });
     case 'search-failed':
       return showDialog(state, { kind: 'refused', choice, reason: event.reason });
   }
@@ -188,6 +195,7 @@ type ShownEvent = Exclude<
         | 'undelete-wanted'
         | 'cursor-moved'
         | 'search-wanted'
+        | 'search-progressed'
         | 'keys-found'
         | 'cost-found'
         | 'search-failed'

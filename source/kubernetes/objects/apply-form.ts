@@ -1,7 +1,9 @@
 import type { KubeObject } from '../codec/describe.js';
 import { kubectlLine } from '../codec/kubectl.js';
 import { isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
-import { apiVersionOf, type ObjectKind } from './kind.js';
+import { toAppliedVersion } from './applied-version.js';
+import { changeAt, changeItems, removeAt, replaceMember, withoutMembers } from './change-tree.js';
+import type { ObjectKind } from './kind.js';
 import { toServedObject } from './served-form.js';
 
 /** The objects that a deleted one refers to, as far as they exist now. */
@@ -18,6 +20,8 @@ export interface PresentObjects {
   /** Cluster IPs and node ports that Services have now. */
   readonly addresses: ReadonlySet<string>;
   readonly nodePorts: ReadonlySet<number>;
+  /** The cluster runs at least this minor version of Kubernetes. */
+  readonly minor: number;
 }
 
 /** An object as `kubectl apply` takes it. */
@@ -52,24 +56,9 @@ export function toApplyForm(kind: ObjectKind, object: KubeObject, present: Prese
   const metadata = cleanMetadata(mapAt(served, 'metadata'), present, remarks);
   const rest = [...served].filter(([name]) => name !== 'status' && name !== 'metadata');
   const tree = new Map<string, KubeTree>([...rest, ['metadata', metadata]]);
-  tree.set('apiVersion', chooseApiVersion(kind, object));
-  return { tree: cleanKind(kind, tree, present, remarks), remarks };
-}
-
-/**
- * The stored version is one that the API server serves, which the preferred one of a newer Kubernetes may not be.
- * CustomResourceDefinitions are stored in a version that is no longer served.
- */
-function chooseApiVersion(kind: ObjectKind, { apiVersion }: KubeObject): string {
-  const preferred = apiVersionOf(kind);
-  const version = apiVersion.slice(apiVersion.indexOf('/') + 1);
-  if (kind.group === 'apiextensions.k8s.io' || apiVersionOf({ group: kind.group, version }) !== apiVersion) {
-    return preferred;
-  }
-  const isUnserved = listAt(kind.definition, 'spec', 'versions').some(
-    (each) => textAt(each, 'name') === version && valueAt(each, 'served') !== true,
-  );
-  return isUnserved ? preferred : apiVersion;
+  const applied = toAppliedVersion(kind, object, tree, present.minor);
+  const cleaned = cleanKind(kind, applied.tree, present, remarks);
+  return { tree: cleaned, remarks: [...remarks, ...applied.remarks] };
 }
 
 function cleanMetadata(metadata: KubeMap, present: PresentObjects, remarks: string[]): KubeMap {
@@ -94,49 +83,21 @@ function cleanMetadata(metadata: KubeMap, present: PresentObjects, remarks: stri
   return kept;
 }
 
+/** Kubernetes' finalizers outside of `kubernetes.io`. */
+const ownFinalizers: ReadonlySet<string> = new Set([
+  'orphan',
+  'foregroundDeletion',
+  'kubernetes',
+  'customresourcecleanup.apiextensions.k8s.io',
+  'networking.k8s.io/service-cidr-finalizer',
+]);
+
 /**
  * Kubernetes sets its own finalizers again when it has to. Those of other controllers may come from the author of
- * the object.
+ * the object, as Argo CD's `resources-finalizer.argocd.argoproj.io` does.
  */
 const isOwnFinalizer = (name: string): boolean =>
-  !name.includes('/') || /^[^/]*\bkubernetes\.io\//u.test(name);
-
-function replaceMember(map: Map<string, KubeTree>, name: string, value: KubeTree | undefined): void {
-  if (value === undefined) {
-    map.delete(name);
-  } else {
-    map.set(name, value);
-  }
-}
-
-const withoutMembers = (map: KubeMap, names: ReadonlySet<string>): KubeMap =>
-  new Map([...map].filter(([name]) => !names.has(name)));
-
-/** Returns the tree with the value at a path changed; undefined removes it. A missing path stays missing. */
-function changeAt(
-  tree: KubeMap,
-  path: readonly string[],
-  change: (value: KubeTree) => KubeTree | undefined,
-): KubeMap {
-  const [name = '', ...rest] = path;
-  const value = tree.get(name);
-  if (value === undefined || (rest.length > 0 && !isMap(value))) {
-    return tree;
-  }
-  const changed = new Map(tree);
-  replaceMember(
-    changed,
-    name,
-    rest.length > 0 && isMap(value) ? changeAt(value, rest, change) : change(value),
-  );
-  return changed;
-}
-
-const removeAt = (tree: KubeMap, ...path: readonly string[]): KubeMap =>
-  changeAt(tree, path, () => undefined);
-
-const changeItems = (change: (item: KubeMap) => KubeMap) => (list: KubeTree) =>
-  Array.isArray(list) ? list.map((item: KubeTree) => (isMap(item) ? change(item) : item)) : list;
+  ownFinalizers.has(name) || /^(?:[^/]*\.)?kubernetes\.io\//u.test(name);
 
 function cleanKind(kind: ObjectKind, tree: KubeMap, present: PresentObjects, remarks: string[]): KubeMap {
   switch (`${kind.group}/${kind.plural}`) {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { randomInt } from 'node:crypto';
 import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +9,9 @@ import { undeleteCommand } from '../../../source/commands/change/undelete/comman
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { bytes, connect, text } from '../../support/etcd/connect.js';
 import { type EtcdVersion, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { randomFrom } from '../../support/etcd/fake-range.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { encryptValue, testKey, writeConfiguration } from '../../support/kubernetes/encryption.js';
 import { field, stored } from '../../support/kubernetes/wire-writer.js';
 import { runCommandWith } from '../../support/program/run-command.js';
 
@@ -52,6 +55,8 @@ async function openStage(t: TestContext, version: EtcdVersion): Promise<Stage> {
 
 const object = (kind: string, metadata: object, spec?: object) =>
   JSON.stringify({ apiVersion: 'v1', kind, metadata, spec });
+
+const seed = Number(process.env['ETCDSCOPE_SEED'] ?? randomInt(2 ** 31));
 
 for (const version of etcdVersions) {
   describe(`etcd ${version}: undelete`, () => {
@@ -111,6 +116,81 @@ for (const version of etcdVersions) {
       await del('/app/8');
       await undelete('--prefix', '/app/', '--rev', String(then), '--yes');
       assert.equal((await read())['/app/8'], 'old');
+    });
+
+    test(`finds the last value of every deleted key, however short its life (seed ${seed})`, async (t) => {
+      if (!haveEtcd(t, version)) {
+        return;
+      }
+      const { client, put, del, read, undelete } = await openStage(t, version);
+      const random = randomFrom(seed);
+      const expected: Record<string, string> = {};
+      const live = async (key: string, value: string) => {
+        await put(key, value);
+        await del(key);
+        expected[key] = value;
+      };
+      const fill = (count: number) =>
+        Promise.all(Array.from({ length: count }, (_, index) => put('/app/busy', String(index))));
+      await put('/app/compacted', 'gone');
+      await client.kv.compact({ revision: await del('/app/compacted') });
+      await live('/app/first', 'right after the compaction');
+      await put('/twice', 'a long life');
+      // etcd sends a thousand revisions at a time.
+      for (let round = 0; round < 30; round += 1) {
+        await fill(40 + Math.floor(random() * 40));
+        await live(`/app/${Math.floor(random() * 20)}`, `round ${round}`);
+        if (round === 10 || round === 17) {
+          await live('/twice', `round ${round}`);
+        }
+      }
+      await live('/apple', 'not below');
+      await fill(Math.floor(random() * 3));
+      await undelete('/twice', '--yes');
+      await undelete('--prefix', '/app/', '--yes');
+      const { '/app/busy': _busy, ...restored } = await read();
+      const { '/apple': _apple, ...below } = expected;
+      assert.deepEqual(restored, below);
+      await assert.rejects(undelete('/never', '--yes'), /no earlier value of \/never is left/u);
+    });
+
+    test('takes an object from before its finalizers were removed', async (t) => {
+      if (!haveEtcd(t, version)) {
+        return;
+      }
+      const { put, del, undelete } = await openStage(t, version);
+      const key = '/registry/configmaps/shop/a';
+      const metadata = { name: 'a', namespace: 'shop', finalizers: ['acme.io/one', 'acme.io/two'] };
+      const marked = { ...metadata, deletionTimestamp: '2026-03-01T12:00:00Z' };
+      for (const each of [metadata, marked, { ...marked, finalizers: ['acme.io/two'] }]) {
+        await put(key, object('ConfigMap', each));
+      }
+      await del(key);
+      assert.match((await undelete(key)).stdout, /acme.io\/one\n.*acme.io\/two/u);
+    });
+
+    test('decrypts a Secret only for those who ask, and writes back the stored bytes', async (t) => {
+      if (!haveEtcd(t, version)) {
+        return;
+      }
+      const { client, directory, put, del, undelete } = await openStage(t, version);
+      const key = '/registry/secrets/shop/password';
+      const metadata = field(1, field(1, 'password'), field(3, 'shop'));
+      const secret = stored('v1', 'Secret', metadata, field(2, field(1, 'word'), field(2, 'horse')));
+      const sealed = encryptValue(testKey('aesgcm'), key, secret);
+      const flag = await writeConfiguration(join(directory, 'keys.json'), { secrets: [testKey('aesgcm')] });
+      await put(key, sealed);
+      await del(key);
+      const piped = await undelete(key, flag);
+      assert.deepEqual([piped.code, piped.stdout], [1, '']);
+      assert.match(piped.stderr, /Not printed: 1 Secret.*--save FILE or --show-secrets/u);
+      assert.match((await undelete(key, flag, '--show-secrets')).stdout, /word: aG9yc2U=/u);
+      const written = await undelete(key, flag, '--keys', '--yes');
+      assert.match(written.stdout + written.stderr, /must still have the keys of 1 encrypted value/u);
+      const [kv] = (await client.kv.range({ key: bytes(key) })).kvs;
+      assert.deepEqual(kv && Buffer.from(kv.value), sealed);
+      const log = await readFile(join(directory, 'etcdscope', 'audit.log'), 'utf8');
+      assert.doesNotMatch(piped.stderr + written.stdout + written.stderr + log, /horse|aG9yc2U/u);
     });
 
     test('restores only what one revision deleted', async (t) => {
@@ -253,9 +333,10 @@ for (const version of etcdVersions) {
       const sealed = 'k8s:enc:aescbc:v1:one:0123456789';
       await put('/registry/secrets/shop/password', sealed);
       await del('/registry/secrets/shop/password');
-      const { stdout, stderr } = await undelete('/registry/secrets/shop/password');
-      assert.equal(stdout, '');
-      assert.match(stderr, /encrypted at rest with aescbc, key one.*--keys/su);
+      assert.equal((await undelete('-n', 'shop', '--dry-run')).code, 1);
+      const { code, stdout, stderr } = await undelete('/registry/secrets/shop/password');
+      assert.deepEqual([code, stdout], [1, '']);
+      assert.match(stderr, /1 object could not be read.*encrypted at rest with aescbc, key one.*--keys/su);
       await undelete('/registry/secrets/shop/password', '--keys', '--yes');
       assert.deepEqual(await read(), { '/registry/secrets/shop/password': sealed });
     });

@@ -12,6 +12,7 @@ import {
   type RunningApiServer,
   startApiServer,
 } from '../../support/kubernetes/api-server.js';
+import { testKey, writeConfiguration } from '../../support/kubernetes/encryption.js';
 import { runCommandWith } from '../../support/program/run-command.js';
 import { runProgram } from '../../support/program/run-program.js';
 import { startControllers, startShopCluster } from './shop-cluster.js';
@@ -86,10 +87,12 @@ spec:
 {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed, namespace: shop}, spec: {podSelector: {}}}
 ---
 {apiVersion: acme.io/v1, kind: Shop, metadata: {name: main, namespace: shop}, size: 3}
+---
+{apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: gpu, namespace: shop}, spec: {devices: {requests: [{name: one, exactly: {deviceClassName: gpu}}]}}}
 `;
 
 const kinds =
-  'cm,secret,sa,role,rolebinding,limits,quota,pvc,svc,deploy,sts,job,cj,pod,hpa,pdb,ing,netpol,shops.acme.io';
+  'cm,secret,sa,role,rolebinding,limits,quota,pvc,svc,deploy,sts,job,cj,pod,hpa,pdb,ing,netpol,resourceclaims,shops.acme.io';
 
 interface ServedObject {
   readonly kind: string;
@@ -128,10 +131,11 @@ const readPhase = ({ kubectl }: RunningApiServer): Promise<string> =>
 
 async function startCluster(
   t: TestContext,
+  flags: readonly string[] = [],
 ): Promise<{ readonly etcd: RunningEtcd; readonly api: RunningApiServer }> {
   const etcd = await startEtcd({ version: '3.6' });
   t.after(() => etcd.stop());
-  const api = await startApiServer(etcd.endpoints[0] ?? '');
+  const api = await startApiServer(etcd.endpoints[0] ?? '', flags);
   t.after(() => api.stop());
   t.after(startControllers(api));
   await api.kubectl(['apply', '-f', '-'], definition);
@@ -151,17 +155,43 @@ async function startCluster(
   return { etcd, api };
 }
 
-test('a deleted namespace comes back through kubectl apply as it was', async (t) => {
+test('a deleted namespace of an encrypted cluster comes back through kubectl apply as it was', async (t) => {
   if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
     return;
   }
-  const { etcd, api } = await startCluster(t);
+  const state = await mkdtemp(join(tmpdir(), 'etcdscope-undelete-'));
+  t.after(() => rm(state, { recursive: true, force: true }));
+  const keys = await writeConfiguration(join(state, 'keys.json'), {
+    secrets: [testKey('aescbc')],
+    '*.*': [testKey('aesgcm')],
+  });
+  const { etcd, api } = await startCluster(t, [keys]);
+  const undelete = (...argv: readonly string[]) =>
+    runCommandWith({ XDG_STATE_HOME: state }, undeleteCommand, etcd, keys, ...argv);
+  const backup = join(state, 'backup.db');
+  await etcd.etcdctl('snapshot', 'save', backup);
   const before = await readShop(api);
   assert.ok(Object.keys(before).length >= 20, Object.keys(before).join(' '));
   await api.kubectl(['delete', 'namespace', 'shop']);
   const file = join(api.directory, 'shop.yaml');
-  const env = { XDG_STATE_HOME: api.directory };
-  const { stderr } = await runCommandWith(env, undeleteCommand, etcd, '-n', 'shop', '--save', file);
+  const locked = await runCommandWith({ XDG_STATE_HOME: state }, undeleteCommand, etcd, '-n', 'shop');
+  assert.deepEqual([locked.code, locked.stdout], [1, '']);
+  assert.match(locked.stderr, /\d+ objects could not be read/u);
+  const fromBackup = join(state, 'from-backup.yaml');
+  const saved = await runProgram([
+    'undelete',
+    '-n',
+    'shop',
+    keys,
+    '--file',
+    backup,
+    '--save',
+    fromBackup,
+    '--endpoints',
+    etcd.endpoints[0] ?? '',
+  ]);
+  assert.equal(saved.code, 0, saved.stderr);
+  const { stderr } = await undelete('-n', 'shop', '--save', file);
   t.diagnostic(stderr);
   assert.match(stderr, /Left out: .*replicaset.*Kubernetes recreates them/u);
   await api.kubectl(['apply', '-f', file]);
@@ -175,12 +205,12 @@ test('a deleted namespace comes back through kubectl apply as it was', async (t)
     const names = await api.kubectl(['get', 'pods', '-n', 'shop', '-o', 'name']);
     return ['pod/web-', 'pod/store-0', 'pod/report-'].every((name) => names.includes(name));
   });
-  const again = await runCommandWith(env, undeleteCommand, etcd, '-n', 'shop', '--dry-run');
+  const again = await undelete('-n', 'shop', '--dry-run');
   assert.match(again.stderr, /no object to create again/u);
 
   await api.kubectl(['delete', 'configmap', 'settings', '-n', 'shop']);
   const key = '/registry/configmaps/shop/settings';
-  const { stdout: list } = await runCommandWith(env, undeleteCommand, etcd, key, '-w', 'json');
+  const { stdout: list } = await undelete(key, '-w', 'json');
   await api.kubectl(['apply', '-f', '-'], list);
   assert.deepEqual(await readShop(api), before);
 
@@ -188,7 +218,7 @@ test('a deleted namespace comes back through kubectl apply as it was', async (t)
   await api.kubectl(['delete', 'crd', 'shops.acme.io']);
   const kinds = join(api.directory, 'kinds.yaml');
   const argv = ['--prefix', '/registry/a', '--save', kinds];
-  const custom = await runCommandWith(env, undeleteCommand, etcd, ...argv);
+  const custom = await undelete(...argv);
   assert.match(custom.stderr, /1 customresourcedefinition, 1 shop;.*\n.*run the command again/u);
   await eventually('kubectl knows the new kind', () =>
     api.kubectl(['apply', '-f', kinds]).then(
@@ -196,6 +226,10 @@ test('a deleted namespace comes back through kubectl apply as it was', async (t)
       () => false,
     ),
   );
+  assert.deepEqual(await readShop(api), before);
+
+  await api.kubectl(['delete', 'secret,cm,resourceclaims,shops.acme.io', '--all', '-n', 'shop']);
+  await api.kubectl(['apply', '-f', fromBackup]);
   assert.deepEqual(await readShop(api), before);
 });
 
@@ -219,7 +253,7 @@ test('a whole registry that was deleted at once comes back with its old identity
   assert.equal(await readIds(restored), before);
 });
 
-test('an empty cluster accepts the objects of every kind from the backup of another one', async (t) => {
+test('an empty cluster without beta APIs accepts the objects of every kind from the backup of another one', async (t) => {
   if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
     return;
   }
@@ -229,10 +263,7 @@ test('an empty cluster accepts the objects of every kind from the backup of anot
   assert.equal(saved.code, 0, saved.stderr);
   const etcd = await startEtcd({ version: '3.6' });
   t.after(() => etcd.stop());
-  const empty = await startApiServer(etcd.endpoints[0] ?? '', [
-    '--runtime-config=api/all=true',
-    '--allow-privileged',
-  ]);
+  const empty = await startApiServer(etcd.endpoints[0] ?? '', ['--allow-privileged']);
   t.after(() => empty.stop());
   const yaml = join(api.directory, 'all.yaml');
   const argv = ['--prefix', '/registry/', '--file', file, '--save', yaml];
@@ -244,7 +275,10 @@ test('an empty cluster accepts the objects of every kind from the backup of anot
       () => true,
       (error: Error) => {
         // Only the objects of new kinds may have to wait for the next run.
-        assert.doesNotMatch(error.message, /invalid|forbidden|already/iu);
+        assert.doesNotMatch(
+          error.message,
+          /invalid|forbidden|already|no matches for kind "\w+" in version "[\w.]+k8s\.io/iu,
+        );
         return false;
       },
     ),

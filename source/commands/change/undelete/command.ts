@@ -1,8 +1,8 @@
 import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
-import { describeLeftOut } from '../../../actions/undelete/describe-restoration.js';
+import { describeGap, describeLeftOut } from '../../../actions/undelete/describe-restoration.js';
 import { type FoundKeys, findLostKeys } from '../../../actions/undelete/find-lost.js';
+import { createUndeletePorts, type UndeletePorts } from '../../../actions/undelete/ports.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
-import type { PresentPorts } from '../../../actions/undelete/present-objects.js';
 import { chooseKeys, restoreObjects } from '../../../actions/undelete/restore-objects.js';
 import { resolveTarget, type UndeleteTarget } from '../../../actions/undelete/target.js';
 import { fromBytes } from '../../../base/bytes/byte-string.js';
@@ -14,12 +14,13 @@ import { type Command, type FlagSpec, type Invocation, UsageError } from '../../
 import { type ConnectionTarget, withClient } from '../../shared/connection.js';
 import { fileFlag } from '../../shared/file-flag.js';
 import { parseKeyOperand } from '../../shared/key-range.js';
-import { keyringFlags } from '../../shared/keyring-flags.js';
+import { keyringFlags, tokenFlag } from '../../shared/keyring-flags.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../../shared/moment-flags.js';
 import { parseCountFlag } from '../../shared/numbers.js';
 import { formatFlag } from '../../shared/output/format.js';
 import { linesText, write } from '../../shared/output/write.js';
 import { createPacedReads } from '../../shared/paced-reads.js';
+import { withProgress } from '../../shared/progress.js';
 import { confirmCost } from '../../shared/read-cost.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';
 import { listFound, printRestoration } from './print.js';
@@ -71,7 +72,8 @@ const undeleteFlags: readonly FlagSpec[] = [
   {
     name: 'show-secrets',
     type: 'boolean',
-    description: 'also print the contents of Secrets on a terminal; a file or a pipe always has them',
+    description:
+      'also print the contents of Secrets on a terminal, and those of encrypted Secrets into a pipe; the file of --save always has them',
   },
   { name: 'hex', type: 'boolean', description: 'KEY is hexadecimal' },
   registryFlag,
@@ -118,8 +120,9 @@ export const undeleteCommand: Command = {
   ],
   run: (invocation) => {
     validateArguments(invocation);
-    // Only the old values come from the file. All other flags are about the cluster.
-    const flags = new Map([...invocation.flags].filter(([name]) => name !== fileFlag.name));
+    // Only the old values come from the file, and a token opens its keys. All other flags are about the cluster.
+    const ofFile = invocation.flags.has(fileFlag.name) ? [fileFlag.name, tokenFlag.name] : [];
+    const flags = new Map([...invocation.flags].filter(([name]) => !ofFile.includes(name)));
     return withClient({ ...invocation, flags }, (client, target) => undelete(client, target, invocation));
   },
 };
@@ -159,10 +162,10 @@ async function undelete(
   invocation: Invocation,
 ): Promise<number> {
   const { flags, io } = invocation;
-  const ports = { client, reads: createPacedReads(client, io), signal: io.signal };
-  const found = await findKeys({ target, ports }, invocation);
+  const cluster = openSource(client, target, invocation);
+  const found = await findKeys(cluster, invocation);
   const options = { withNeedless: flags.has('all') };
-  const restoration = await restoreObjects(found, ports, options);
+  const restoration = await restoreObjects(found, cluster.ports, options);
   const isDirect = flags.has('keys') || (restoration.objects.length === 0 && restoration.plain.length > 0);
   if (!isDirect) {
     return flags.has('dry-run')
@@ -170,9 +173,9 @@ async function undelete(
       : printRestoration(found, restoration, invocation);
   }
   const leftOut = options.withNeedless ? [] : describeLeftOut(restoration);
-  await write(io.stderr, linesText(leftOut));
+  await write(io.stderr, linesText([...describeGap(found), ...leftOut]));
   const planned = await prepareUndelete(
-    { client, signal: io.signal, nowMs: io.now },
+    { client, signal: io.signal, nowMs: io.now, openKeyring: target.openKeyring },
     chooseKeys(found.lost, restoration, options),
     { revision: found.revision, again: found.again.length, terminating: restoration.terminating },
     target.contextName,
@@ -183,7 +186,14 @@ async function undelete(
 /** A cluster, or a file that is served like one. */
 interface Source {
   readonly target: ConnectionTarget;
-  readonly ports: PresentPorts & { readonly client: EtcdClient };
+  /** It delivers the stored bytes. */
+  readonly client: EtcdClient;
+  readonly ports: UndeletePorts;
+}
+
+function openSource(client: EtcdClient, target: ConnectionTarget, { io }: Invocation): Source {
+  const stored = { client, reads: createPacedReads(client, io), signal: io.signal };
+  return { target, client, ports: createUndeletePorts(stored, target.openKeyring) };
 }
 
 /** Compares the cluster with its own history, or with the file of `--file`. */
@@ -192,35 +202,38 @@ function findKeys(cluster: Source, invocation: Invocation): Promise<Extract<Foun
     return searchSource(cluster, cluster, invocation);
   }
   const flags = new Map([...invocation.flags].filter(([name]) => name !== 'endpoints' && name !== 'context'));
-  return withClient({ ...invocation, flags }, (client, target) => {
-    const { io } = invocation;
-    const ports = { client, reads: createPacedReads(client, io), signal: io.signal };
-    return searchSource({ target, ports }, cluster, invocation);
-  });
+  return withClient({ ...invocation, flags }, (client, target) =>
+    searchSource(openSource(client, target, invocation), cluster, invocation),
+  );
 }
 
 async function searchSource(
-  { target, ports }: Source,
+  { target, client, ports }: Source,
   cluster: Source,
   invocation: Invocation,
 ): Promise<Extract<FoundKeys, { kind: 'found' }>> {
   const { flags, io } = invocation;
-  const chosen = await findRevision(parseMomentFlags(flags, io.now()), ports.client, io, target);
+  const chosen = await findRevision(parseMomentFlags(flags, io.now()), client, io, target);
   const revision = chosen || target.file?.revision;
   const wanted = await parseRequest(target, ports.client, revision, invocation);
-  const request = await resolveTarget(wanted, revision, ports);
+  const request = await withProgress(io, ({ onProgress }) =>
+    resolveTarget(wanted, revision, { ...ports, onProgress }),
+  );
   if (revision === undefined && request.past !== undefined && wanted.kind === 'namespace') {
     const before = formatNumber(request.past.revision);
     await write(io.stderr, `as of rev ${before}, before the deletion of the namespace began\n`);
   }
-  let found = await findLostKeys({ ...request, isAgreed: false }, cluster.ports);
+  const find = (isAgreed: boolean) =>
+    withProgress(io, ({ onProgress }) =>
+      findLostKeys({ ...request, isAgreed }, { ...cluster.ports, onProgress }),
+    );
+  let found = await find(false);
   if (found.kind === 'costly') {
-    const cost = `${formatNumber(found.keys)} keys have to be compared: etcd lists their names at two revisions`;
-    await confirmCost(cost, flags.has('yes'), io);
-    found = await findLostKeys({ ...request, isAgreed: true }, cluster.ports);
+    await confirmCost(found.cost, flags.has('yes'), io);
+    found = await find(true);
   }
   if (found.kind !== 'found') {
-    throw new ExpectedError(found.kind === 'refused' ? found.reason : 'there are too many keys to compare');
+    throw new ExpectedError(found.kind === 'refused' ? found.reason : found.cost);
   }
   return found;
 }

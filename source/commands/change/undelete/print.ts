@@ -1,12 +1,14 @@
 import { resolve } from 'node:path';
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { applyCommand, countKinds, printObjects } from '../../../actions/undelete/apply-file.js';
-import { describeLeftOut, describeRemarks } from '../../../actions/undelete/describe-restoration.js';
+import {
+  describeGap,
+  describeLeftOut,
+  describeRemarks,
+} from '../../../actions/undelete/describe-restoration.js';
 import type { FoundKeys } from '../../../actions/undelete/find-lost.js';
-import type { Restoration } from '../../../actions/undelete/restore-objects.js';
+import type { Restoration, RestoredObject } from '../../../actions/undelete/restore-objects.js';
+import { saveApplyFile } from '../../../actions/undelete/save-apply-file.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
-import { errorCode } from '../../../base/files/error-code.js';
-import { writeFileAtomically } from '../../../base/files/write-atomically.js';
 import { bytesField } from '../../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
@@ -26,18 +28,23 @@ export async function printRestoration(
   restoration: Restoration,
   { flags, io }: Invocation,
 ): Promise<number> {
-  const { objects } = restoration;
   const file = flags.get('save');
-  const isMasked = file === undefined && io.stdout.isTTY === true && !flags.has('show-secrets');
+  const isAsked = file !== undefined || flags.has('show-secrets');
+  const isMasked = !isAsked && io.stdout.isTTY === true;
+  // A pipe gets no mask, because kubectl would refuse it or store it.
+  const isWithheld = ({ isDecrypted, object }: RestoredObject): boolean =>
+    !isAsked && !isMasked && isDecrypted && maskSecrets(object) !== object;
+  const objects = restoration.objects.filter((each) => !isWithheld(each));
+  const withheld = restoration.objects.length - objects.length;
   const documents = createPrinter({ flags, io }).formatManifests({
-    json: () => [listText(restoration, isMasked)],
+    json: () => [listText(objects, isMasked)],
     yaml: () => [...printObjects(objects, { showsSecrets: !isMasked })],
   });
-  if (objects.length === 0) {
-    await write(io.stderr, `${describeSearch(found)}\n`);
+  if (restoration.objects.length === 0) {
+    await write(io.stderr, `${describeSearch(found, restoration)}\n`);
   } else if (typeof file === 'string') {
-    await saveFile(resolve(file), documents);
-  } else {
+    await saveApplyFile(resolve(file), documents);
+  } else if (objects.length > 0) {
     for (const document of documents) {
       await write(io.stdout, document);
     }
@@ -48,14 +55,24 @@ export async function printRestoration(
   const next = target === 'FILE' ? `add --save FILE, then: ${command}` : `create them again with: ${command}`;
   const lines = [
     ...(objects.length === 0 ? [] : [`${countKinds(objects.map(({ kind }) => kind))}; ${next}`]),
+    ...(withheld === 0
+      ? []
+      : [
+          `Not printed: ${formatCount(withheld, 'Secret')} that etcd had encrypted. Add --save FILE or --show-secrets.`,
+        ]),
+    ...describeGap(found),
     ...describeRemarks(restoration),
     ...describeLeftOut(restoration),
     ...describeOtherKeys(restoration),
     ...(isMasked && hasSecrets ? [maskedHint] : []),
   ];
   await write(io.stderr, linesText(lines));
-  return 0;
+  return withheld > 0 ? 1 : chooseExitCode(found, restoration);
 }
+
+/** A script must not take a part of what was deleted for all of it. */
+const chooseExitCode = ({ isComplete }: Found, { unreadable }: Restoration): number =>
+  isComplete && unreadable.length === 0 ? 0 : 1;
 
 /** Names the keys that are not in the YAML, and how to bring them back. */
 function describeOtherKeys({ unreadable, plain }: Restoration): readonly string[] {
@@ -71,7 +88,13 @@ function describeOtherKeys({ unreadable, plain }: Restoration): readonly string[
 }
 
 /** Says why there is nothing to create. What is left out is named after it. */
-function describeSearch({ lost, again, revision, since }: Found): string {
+function describeSearch(
+  { lost, again, revision, since, isComplete }: Found,
+  { unreadable }: Restoration,
+): string {
+  if (unreadable.length > 0 || !isComplete) {
+    return 'no YAML: not everything could be read';
+  }
   if (lost.length > 0) {
     return 'no object to create again';
   }
@@ -84,7 +107,7 @@ function describeSearch({ lost, again, revision, since }: Found): string {
 }
 
 /** A list that `kubectl apply` also takes. */
-function listText({ objects }: Restoration, isMasked: boolean): string {
+function listText(objects: readonly RestoredObject[], isMasked: boolean): string {
   const items = objects.map(({ object }) => (isMasked ? maskSecrets(object) : object).tree);
   return kubectlJson(
     new Map<string, KubeTree>([
@@ -95,26 +118,6 @@ function listText({ objects }: Restoration, isMasked: boolean): string {
   );
 }
 
-const reasons: Readonly<Record<string, string>> = {
-  EEXIST: 'it exists already; name a new file',
-  ENOENT: 'its directory does not exist',
-  EACCES: 'this user may not write there',
-  ENOSPC: 'the disk is full',
-};
-
-async function saveFile(path: string, documents: readonly string[]): Promise<void> {
-  try {
-    await writeFileAtomically(path, 'new', async (file) => {
-      for (const document of documents) {
-        await file.writeFile(document);
-      }
-    });
-  } catch (error) {
-    const code = errorCode(error) ?? String(error);
-    throw new ExpectedError(`${safeText(path)} cannot be written: ${reasons[code] ?? code}`);
-  }
-}
-
 /** Lists what was deleted, with what happens to each key. */
 export async function listFound(
   found: Found,
@@ -123,14 +126,17 @@ export async function listFound(
 ): Promise<number> {
   const { objects, again } = restoration;
   const restored = new Set(objects.map(({ key }) => key));
+  const problems = new Map(restoration.unreadable.map(({ key, problem }) => [key, problem]));
   await createPrinter(invocation).print({
     json: () => ({
       revision: found.revision,
+      complete: found.isComplete,
       deleted: found.lost.map(({ key, value, modRevision }) => ({
         ...bytesField('key', toBytes(key)),
         modRevision,
         sizeBytes: value.length,
         restored: restored.has(key),
+        problem: problems.get(key),
       })),
       existsAgain: again.map(({ key, differs }) => ({ ...bytesField('key', toBytes(key)), differs })),
     }),
@@ -138,12 +144,13 @@ export async function listFound(
     notes: () =>
       linesText([
         objects.length === 0
-          ? describeSearch(found)
+          ? describeSearch(found, restoration)
           : `${countKinds(objects.map(({ kind }) => kind))} would be in the YAML`,
+        ...describeGap(found),
         ...describeRemarks(restoration),
         ...describeLeftOut(restoration),
         ...describeOtherKeys(restoration),
       ]),
   });
-  return 0;
+  return chooseExitCode(found, restoration);
 }

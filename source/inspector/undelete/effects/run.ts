@@ -2,12 +2,14 @@
 
 import { applyCommand, printObjects } from '../../../actions/undelete/apply-file.js';
 import { findLostKeys } from '../../../actions/undelete/find-lost.js';
+import { createUndeletePorts } from '../../../actions/undelete/ports.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
 import { chooseKeys, restoreObjects } from '../../../actions/undelete/restore-objects.js';
+import { saveApplyFile } from '../../../actions/undelete/save-apply-file.js';
 import { resolveTarget } from '../../../actions/undelete/target.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { resolveUserPath, writePrivateFile } from '../../effects/private-file.js';
+import { resolveUserPath } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { RunEffect } from '../../state/step.js';
@@ -53,7 +55,9 @@ async function findDeleted(
   const stop = new AbortController();
   searches.set(services, stop);
   const signal = AbortSignal.any([stop.signal, services.signal]);
-  const ports = { client: services.client, reads: getListingPorts(services), signal };
+  const onProgress = (progress: string) => dispatch({ type: 'search-progressed', choice, progress });
+  const stored = { client: services.client, reads: getListingPorts(services), signal, onProgress };
+  const ports = createUndeletePorts(stored, services.openKeyring);
   try {
     const request = await resolveTarget(choice.target, choice.revision, ports);
     const found = await findLostKeys({ ...request, isAgreed }, ports);
@@ -64,7 +68,7 @@ async function findDeleted(
         return;
       }
       case 'costly':
-        dispatch({ type: 'cost-found', choice, keys: found.keys });
+        dispatch({ type: 'cost-found', choice, cost: found.cost });
         return;
       case 'refused':
         dispatch({ type: 'search-failed', choice, reason: found.reason });
@@ -88,7 +92,7 @@ async function saveObjects(
   const path = resolveUserPath(file, environment);
   try {
     const documents = printAll(deletion);
-    await writePrivateFile(path, documents);
+    await saveApplyFile(path, documents);
     dispatch({ type: 'file-saved', file: path, command: applyCommand(path, documents) });
   } catch (error) {
     dispatch({ type: 'file-failed', reason: safeText(explainError(error)) });

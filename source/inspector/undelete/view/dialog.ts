@@ -1,5 +1,9 @@
 import { countKinds, printObjects } from '../../../actions/undelete/apply-file.js';
-import { describeLeftOut, describeRemarks } from '../../../actions/undelete/describe-restoration.js';
+import {
+  describeGap,
+  describeLeftOut,
+  describeRemarks,
+} from '../../../actions/undelete/describe-restoration.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { cutEnd, cutMiddle } from '../../../base/text/cells.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
@@ -111,7 +115,11 @@ export function undeleteDialog(
         lines: [
           ...paragraph(dialog.choice.name, columns),
           [],
-          [span('Comparing the history that is kept with the present…', 'dim')],
+          ...paragraph(
+            `${dialog.progress ?? 'Comparing the history that is kept with the present'}…`,
+            columns,
+            'dim',
+          ),
         ],
         bindings: [createLeaveBinding('stop')],
       };
@@ -119,10 +127,7 @@ export function undeleteDialog(
       return {
         title,
         tone: 'warning',
-        lines: paragraph(
-          `${formatNumber(dialog.keys)} keys have to be compared: etcd lists their names at two revisions, in pages. Other requests continue meanwhile.`,
-          columns,
-        ),
+        lines: paragraph(`${dialog.cost}.`, columns),
         bindings: [createSearchBinding('continue'), createLeaveBinding('cancel')],
       };
     case 'refused':
@@ -202,8 +207,12 @@ function shownView(
     tone: 'plain',
     lines: [
       ...(canApply ? describeWays(deletion, isWritable, columns) : []),
-      ...describeRemarks(restoration).flatMap((text) => paragraph(text, columns, 'warning')),
-      ...describeLeftOut(restoration).flatMap((text) => paragraph(text, columns, 'dim')),
+      ...[...describeGap(found), ...describeRemarks(restoration)].flatMap((text) =>
+        paragraph(text, columns, 'warning'),
+      ),
+      ...describeLeftOut(restoration).flatMap((text) =>
+        paragraph(text, columns, unreadable.length > 0 ? 'warning' : 'dim'),
+      ),
       ...(canApply && plain.length > 0
         ? paragraph(`${formatCount(plain.length, 'other key')} can only be written back.`, columns, 'dim')
         : []),
@@ -239,10 +248,11 @@ function nothingView({ found, restoration }: FoundDeletion, columns: number): Un
       ? `No deletion was found in the history, which is kept since rev ${formatNumber(found.since)}. A snapshot may have older keys.`
       : `Nothing that existed at rev ${formatNumber(found.revision)} is missing now.`;
   return {
-    title: [span('Undelete: nothing is missing')],
+    title: [span(found.isComplete ? 'Undelete: nothing is missing' : 'Undelete: nothing was found')],
     tone: 'plain',
     lines: [
       ...paragraph(text, columns),
+      ...describeGap(found).flatMap((line) => paragraph(line, columns, 'warning')),
       ...describeLeftOut(restoration).flatMap((line) => paragraph(line, columns, 'dim')),
     ],
     bindings: [createLeaveBinding('close')],

@@ -31,6 +31,7 @@ const nothing: PresentObjects = {
   returningVolumes: new Set(),
   addresses: new Set(),
   nodePorts: new Set(),
+  minor: 16,
 };
 
 /** Returns the form for `kubectl apply` as plain JSON. */
@@ -39,6 +40,8 @@ function apply(json: Readonly<Record<string, unknown>>, present: Partial<Present
   const { tree, remarks } = toApplyForm(kindOf(object.objectKind), object, { ...nothing, ...present });
   return { tree: JSON.parse(kubectlJson(tree)), remarks: remarks.join('; ') };
 }
+
+const foreignFinalizers = ['acme.io/cleanup', 'resources-finalizer.argocd.argoproj.io', 'my-kubernetes.io/a'];
 
 const identity = {
   uid: '7f8a',
@@ -67,7 +70,13 @@ describe('a deleted object for kubectl apply', () => {
           'deployment.kubernetes.io/revision': '3',
           owner: 'ann',
         },
-        finalizers: ['foregroundDeletion', 'kubernetes.io/pvc-protection', 'acme.io/cleanup'],
+        finalizers: [
+          'foregroundDeletion',
+          'orphan',
+          'kubernetes.io/pvc-protection',
+          'batch.kubernetes.io/job-tracking',
+          ...foreignFinalizers,
+        ],
       },
       spec: { replicas: 2 },
       status: { replicas: 2 },
@@ -80,7 +89,7 @@ describe('a deleted object for kubectl apply', () => {
         namespace: 'shop',
         labels: { app: 'web' },
         annotations: { owner: 'ann' },
-        finalizers: ['acme.io/cleanup'],
+        finalizers: foreignFinalizers,
       },
       spec: { replicas: 2 },
     });
@@ -277,5 +286,64 @@ describe('an object that nobody misses', () => {
     assert.equal(judge(account), 'made-again');
     assert.equal(judge({ ...account, imagePullSecrets: [{ name: 'registry' }] }), undefined);
     assert.equal(judge({ ...account, metadata: { name: 'robot' } }), undefined);
+  });
+});
+
+describe('the version for kubectl apply', () => {
+  const writtenAs = (apiVersion: string) => ({ name: 'a', managedFields: [{ apiVersion }] });
+  const [beta, stable] = ['resource.k8s.io/v1beta1', 'resource.k8s.io/v1'];
+  const request = { deviceClassName: 'gpu', allocationMode: 'ExactCount', count: 2 };
+  const claim = {
+    apiVersion: beta,
+    kind: 'ResourceClaim',
+    metadata: writtenAs(beta),
+    spec: { devices: { requests: [{ name: 'one', ...request }] } },
+  };
+
+  test('is the beta version that clients wrote, until the cluster has the stable one', () => {
+    const old = apply(claim, { minor: 33 });
+    assert.deepEqual([old.tree.apiVersion, old.tree.spec], [beta, claim.spec]);
+    assert.match(old.remarks, /1\.34 and newer may serve only resource\.k8s\.io\/v1$/u);
+    const { tree, remarks } = apply(claim, { minor: 34 });
+    assert.deepEqual(
+      [tree.apiVersion, tree.spec.devices.requests, remarks],
+      [stable, [{ name: 'one', exactly: request }], ''],
+    );
+  });
+
+  test('keeps the meaning of an empty selector of a PodDisruptionBudget', () => {
+    const budget = { apiVersion: 'policy/v1beta1', kind: 'PodDisruptionBudget', spec: { selector: {} } };
+    const { tree } = apply(budget, { minor: 34 });
+    assert.deepEqual([tree.apiVersion, tree.spec], ['policy/v1', {}]);
+  });
+
+  test('stays, with a remark, when a field has no known place in the served version', () => {
+    const apiVersion = 'discovery.k8s.io/v1beta1';
+    const slice = { apiVersion, kind: 'EndpointSlice', endpoints: [{ topology: { rack: '1' } }] };
+    const { tree, remarks } = apply(slice, { minor: 34 });
+    assert.deepEqual([tree.apiVersion, tree.endpoints], [apiVersion, slice.endpoints]);
+    assert.match(remarks, /has no field endpoints\.topology/u);
+  });
+
+  test('stays, with a remark, when only a webhook can convert a custom resource', () => {
+    const { tree: definition } = objectOf({
+      apiVersion: 'apiextensions.k8s.io/v1beta1',
+      kind: 'CustomResourceDefinition',
+      spec: {
+        group: 'acme.io',
+        names: { kind: 'Shop', plural: 'shops' },
+        conversion: { strategy: 'Webhook' },
+        versions: [{ name: 'v1' }, { name: 'v2', served: true, storage: true }],
+      },
+    });
+    const kind = new KindCatalog([definition]).find('shops');
+    assert.ok(kind);
+    const { tree, remarks } = toApplyForm(
+      kind,
+      objectOf({ apiVersion: 'acme.io/v1', kind: 'Shop' }),
+      nothing,
+    );
+    assert.equal(tree.get('apiVersion'), 'acme.io/v1');
+    assert.match(remarks.join(), /not served, and only its webhook can convert it/u);
   });
 });

@@ -1,0 +1,29 @@
+import type { EtcdClient } from '../../etcd/client/api.js';
+import type { ListingPorts } from '../../keyspace/tree/listing.js';
+import { RangeBatch } from '../../keyspace/tree/range-batch.js';
+import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
+import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
+
+/** The ports of the search for deleted keys. They only read. */
+export interface UndeletePorts {
+  readonly client: EtcdClient;
+  /** Delivers stored bytes. A replay needs no values, so it must not wait for a KMS. */
+  readonly watch: EtcdClient['watch'];
+  readonly reads: ListingPorts;
+  readonly signal: AbortSignal;
+  readonly onProgress?: ((text: string) => void) | undefined;
+}
+
+/** Makes `client` and `reads` decrypt. The reads keep their budget. */
+export function createUndeletePorts(
+  stored: Omit<UndeletePorts, 'watch'>,
+  openKeyring: OpenKeyring | undefined,
+): UndeletePorts {
+  const client = createDecryptingClient(stored.client, openKeyring);
+  const reads: ListingPorts = {
+    ...stored.reads,
+    range: (request, options) => client.kv.range(request, options),
+    batch: new RangeBatch(client.kv),
+  };
+  return { ...stored, client, reads, watch: (options, listener) => stored.client.watch(options, listener) };
+}
