@@ -1,12 +1,12 @@
 /** Builds the hosts of a scenario, and starts a healthy cluster on them. */
 
 import { basename, dirname } from 'node:path';
-import { findEtcd } from '../../support/etcd/etcd-binaries.js';
+import { type EtcdBinaries, type EtcdVersion, findEtcd } from '../../support/etcd/etcd-binaries.js';
 import { encode, Gateway } from './checks/gateway.js';
 import { Host } from './hosts/host.js';
 import { createBridge, plugIn } from './hosts/network.js';
 import type { Supervisor } from './hosts/supervisor.js';
-import { etcdPki } from './layouts/kubeadm.js';
+import { readEtcdCertificate } from './layouts/kubeadm.js';
 import { waitUntil } from './limits.js';
 import type { Scenario } from './scenario.js';
 
@@ -24,7 +24,11 @@ export interface Machine {
   readonly isLearner: boolean;
 }
 
-async function createHost(number: number, mounts: Record<string, string>, program: string): Promise<Host> {
+export async function createHost(
+  number: number,
+  mounts: Record<string, string>,
+  program: string,
+): Promise<Host> {
   const host = await Host.create(number, {
     ...mounts,
     '/usr/local/bin/node': process.execPath,
@@ -35,13 +39,18 @@ async function createHost(number: number, mounts: Record<string, string>, progra
   return host;
 }
 
-/** Creates the machines and adds them to `machines` one by one, so that a failure can show their logs. */
-export async function startCluster(scenario: Scenario, program: string, machines: Machine[]): Promise<void> {
-  const { layout, version, voters, hasLearner, isDataMounted, takesSnapshots } = scenario;
+export function requireEtcd(version: EtcdVersion): EtcdBinaries {
   const etcd = findEtcd(version);
   if (etcd === undefined) {
     throw new Error(`etcd ${version} is not installed; scripts/build-etcd.sh builds it`);
   }
+  return etcd;
+}
+
+/** Creates the machines and adds them to `machines` one by one, so that a failure can show their logs. */
+export async function startCluster(scenario: Scenario, program: string, machines: Machine[]): Promise<void> {
+  const { layout, version, voters, hasLearner, isDataMounted, takesSnapshots } = scenario;
+  const etcd = requireEtcd(version);
   await createBridge();
   const mounts = { ...layout.listMounts(etcd), '/usr/local/bin/etcdctl': etcd.etcdctl };
   const hosts = await Promise.all(
@@ -60,11 +69,7 @@ export async function startCluster(scenario: Scenario, program: string, machines
     const setup = { etcd, cluster, takesSnapshots, isJoining: index >= founders, first: hosts[0] ?? host };
     const supervisor = await layout.install(host, setup);
     await scenario.fault.prepare?.(host, scenario);
-    const read = (name: string): string => host.read(`${etcdPki}/${name}`);
-    const certificate =
-      layout.scheme === 'https'
-        ? { ca: read('ca.crt'), cert: read('healthcheck-client.crt'), key: read('healthcheck-client.key') }
-        : undefined;
+    const certificate = layout.scheme === 'https' ? readEtcdCertificate(host) : undefined;
     machines.push({
       host,
       supervisor,
@@ -80,14 +85,14 @@ export async function startCluster(scenario: Scenario, program: string, machines
   }
 }
 
-async function insist<T>(what: string, attempt: () => Promise<T | undefined>): Promise<T> {
+export async function insist<T>(what: string, attempt: () => Promise<T | undefined>): Promise<T> {
   let result: T | undefined;
   await waitUntil(setupLimitMs, async () => {
     result = await attempt();
     return result !== undefined;
   });
   if (result === undefined) {
-    throw new Error(`the cluster could not be set up: ${what} failed`);
+    throw new Error(`${what} failed`);
   }
   return result;
 }

@@ -3,7 +3,6 @@
 import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 
-const pollMs = 50;
 const largestFactor = 5;
 
 /** Stretches a limit that suits a quiet machine: with three busy processes a core, it is three times as long. */
@@ -13,7 +12,11 @@ export function stretch(quietMs: number): number {
 }
 
 /** Returns false if the condition is still not met after the stretched limit. */
-export async function waitUntil(quietMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
+export async function waitUntil(
+  quietMs: number,
+  isMet: () => boolean | Promise<boolean>,
+  pollMs = 50,
+): Promise<boolean> {
   const start = performance.now();
   while (!(await isMet())) {
     if (performance.now() - start > stretch(quietMs)) {

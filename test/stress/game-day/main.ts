@@ -1,8 +1,25 @@
+import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { campaignOptions } from '../../support/campaign-options.js';
 import { bundle } from '../../support/program/bundle.js';
+import { controlPlaneFaults } from './control-plane/faults/fault-list.js';
+import { choosePlan, describePlan } from './control-plane/plan.js';
 import { faults } from './faults/fault-list.js';
-import { defaultJobs, findObstacle, formatResult, hasFailed, runSeeds } from './run-seeds.js';
+import { defaultJobs, findObstacle, formatResult, type Game, hasFailed, runSeeds } from './run-seeds.js';
+import { chooseScenario, describeScenario } from './scenario.js';
+
+const etcdGame: Game = {
+  entry: new URL('play.ts', import.meta.url),
+  command: 'npm run game-day --',
+  describe: (seed, fault) => describeScenario(chooseScenario(seed, fault)),
+};
+const controlPlaneGame: Game = {
+  entry: new URL('control-plane/play.ts', import.meta.url),
+  command: 'npm run game-day -- --control-plane',
+  describe: (seed, fault) => describePlan(choosePlan(seed, fault)),
+};
+const isControlPlane = process.argv.includes('--control-plane');
+const game = isControlPlane ? controlPlaneGame : etcdGame;
 
 const options = campaignOptions({
   command: 'npm run game-day --',
@@ -12,12 +29,28 @@ const options = campaignOptions({
   counts: {
     seeds: { what: 'number of seeds', defaultValue: 12 },
     seed: { what: 'the first seed', defaultValue: 1 },
-    jobs: { what: 'seeds that run at the same time', defaultValue: defaultJobs },
+    jobs: {
+      what: 'seeds that run at the same time',
+      defaultValue: isControlPlane ? availableParallelism() : defaultJobs,
+    },
   },
   texts: { program: 'etcdscope.mjs of another build, in place of dist/' },
-  choices: { fault: { what: 'the fault of all seeds', names: faults.map(({ name }) => name) } },
-  switches: { verbose: 'also print the transcripts of clean seeds' },
-  examples: ['--seeds 200', '--seeds 1 --seed 17 --verbose', '--seeds 20 --fault stale-database'],
+  choices: {
+    fault: {
+      what: 'the fault of all seeds',
+      names: (isControlPlane ? controlPlaneFaults : faults).map(({ name }) => name),
+    },
+  },
+  switches: {
+    'control-plane': ' break a Kubernetes control plane in place of etcd, and judge kube triage',
+    verbose: 'also print the transcripts of clean seeds',
+  },
+  examples: [
+    '--seeds 200',
+    '--seeds 1 --seed 17 --verbose',
+    '--seeds 20 --fault stale-database',
+    '--control-plane --seeds 30',
+  ],
 });
 const obstacle = findObstacle();
 if (obstacle !== undefined) {
@@ -26,6 +59,7 @@ if (obstacle !== undefined) {
 }
 const seeds = Array.from({ length: options.count('seeds') }, (_, index) => options.count('seed') + index);
 const campaign = {
+  game,
   program: resolve(options.text('program') ?? bundle),
   fault: options.text('fault'),
   jobs: options.count('jobs'),

@@ -1,9 +1,5 @@
-/**
- * Plays one seed, and prints its `SeedResult` as JSON. It changes the network and the mounts, so it runs only in the
- * namespaces that `run-seeds.ts` makes.
- */
+/** Plays one seed of the game that breaks etcd. */
 
-import { readlinkSync } from 'node:fs';
 import { Diagnoses } from './checks/diagnoses.js';
 import { KeptWrites } from './checks/kept-writes.js';
 import { Referee } from './checks/referee.js';
@@ -13,20 +9,15 @@ import { Sabotage } from './faults/sabotage.js';
 import { waitUntil } from './limits.js';
 import { Operator } from './operator/operator.js';
 import { Typist } from './operator/typist.js';
-import type { SeedResult } from './run-seeds.js';
 import { chooseScenario, type Scenario } from './scenario.js';
+import { readSeedArguments, reportSeed } from './seed-process.js';
 import { Transcript } from './transcript.js';
 
 /** The operator gives up on a host whose member still does not work after this many careful rounds there. */
 const visitsPerHost = 2;
 const restartLimitMs = 10_000;
-const seedLimitMs = 480_000;
-const logLines = 12;
 
-const [seed, program = '', outerNetwork, faultName] = process.argv.slice(2);
-if (outerNetwork === undefined || outerNetwork === readlinkSync('/proc/self/ns/net')) {
-  throw new Error('play.ts needs namespaces of its own; run "npm run game-day"');
-}
+const { seed, program, faultName } = readSeedArguments();
 const transcript = new Transcript();
 const diagnoses = new Diagnoses(transcript);
 const allMachines: Machine[] = [];
@@ -113,27 +104,8 @@ async function play(scenario: Scenario): Promise<readonly string[]> {
 
 function quoteLogs(): void {
   for (const { host, supervisor } of allMachines.filter((each) => each.host.link !== 'gone')) {
-    const lines = supervisor.output.trimEnd().split('\n').slice(-logLines);
-    transcript.note(`the end of etcd's log on ${host.name}:`);
-    transcript.quote(lines.map((line) => line.slice(0, 300)).join('\n'));
+    transcript.quoteLog(`etcd's log on ${host.name}`, supervisor.output);
   }
 }
 
-async function failLate(): Promise<never> {
-  await waitUntil(seedLimitMs, () => false);
-  throw new Error('the seed did not end');
-}
-
-const outcome = await Promise.race([play(chooseScenario(Number(seed), faultName)), failLate()]).then(
-  (leftDown) => ({ leftDown }),
-  (error: unknown) => ({
-    leftDown: [],
-    error: error instanceof Error ? (error.stack ?? error.message) : String(error),
-  }),
-);
-if ('error' in outcome || transcript.violations.length > 0) {
-  quoteLogs();
-}
-const result: SeedResult = { ...outcome, violations: transcript.violations, transcript: transcript.lines };
-// The exit ends the pid namespace, and with it all hosts.
-process.stdout.write(JSON.stringify(result), () => process.exit(0));
+await reportSeed(play(chooseScenario(seed, faultName)), transcript, quoteLogs);

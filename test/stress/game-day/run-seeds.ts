@@ -9,7 +9,7 @@ import { findEtcd } from '../../support/etcd/etcd-binaries.js';
 import { kubernetesBinary } from '../../support/kubernetes/api-server.js';
 import { sourceFlags } from '../../support/program/source-flags.js';
 import { unitPath } from './hosts/unit-file.js';
-import { chooseScenario, describeScenario, versions } from './scenario.js';
+import { versions } from './scenario.js';
 import type { Violation } from './transcript.js';
 
 export interface SeedResult {
@@ -21,7 +21,17 @@ export interface SeedResult {
   readonly transcript: readonly string[];
 }
 
+/** A kind of seed. */
+export interface Game {
+  /** The module that plays one seed. */
+  readonly entry: URL;
+  /** The command line that chooses this game. */
+  readonly command: string;
+  describe(seed: number, fault: string | undefined): string;
+}
+
 export interface Campaign {
+  readonly game: Game;
   readonly program: string;
   /** The name of the fault of all seeds. Undefined if each seed chooses one. */
   readonly fault: string | undefined;
@@ -52,12 +62,11 @@ export function findObstacle(): string | undefined {
 }
 
 /** All processes of the seed end with this one, however it ends. */
-async function playSeed(seed: number, { program, fault }: Campaign): Promise<SeedResult> {
-  const entry = fileURLToPath(new URL('play.ts', import.meta.url));
+async function playSeed(seed: number, { game, program, fault }: Campaign): Promise<SeedResult> {
   const node = [
     process.execPath,
     ...sourceFlags,
-    entry,
+    fileURLToPath(game.entry),
     String(seed),
     program,
     readlinkSync('/proc/self/ns/net'),
@@ -107,18 +116,18 @@ export const hasFailed = ({ violations, error }: SeedResult): boolean =>
   violations.length > 0 || error !== undefined;
 
 /** One line for a clean seed. A failure also has its reasons, the transcript and the command that repeats it. */
-export function formatResult(seed: number, result: SeedResult, { fault, isVerbose }: Campaign): string {
+export function formatResult(seed: number, result: SeedResult, { game, fault, isVerbose }: Campaign): string {
   const { violations, error, leftDown, transcript } = result;
   const isFailure = hasFailed(result);
   const remark = leftDown.length > 0 && !isFailure ? `; nothing was offered for ${leftDown.join(', ')}` : '';
   return [
-    `${isFailure ? '✖' : '✔'} seed ${seed}: ${describeScenario(chooseScenario(seed, fault))}${remark}`,
+    `${isFailure ? '✖' : '✔'} seed ${seed}: ${game.describe(seed, fault)}${remark}`,
     ...violations.map(({ invariant, text }) => `  ✖ ${invariant}: ${text}`),
     ...(error === undefined ? [] : [`  ✖ the game itself failed: ${error}`]),
     ...(isFailure || isVerbose ? transcript : []),
     ...(isFailure
       ? [
-          `  Repeat it with: npm run game-day -- --seeds 1 --seed ${seed}${fault === undefined ? '' : ` --fault ${fault}`}`,
+          `  Repeat it with: ${game.command} --seeds 1 --seed ${seed}${fault === undefined ? '' : ` --fault ${fault}`}`,
         ]
       : []),
   ].join('\n');

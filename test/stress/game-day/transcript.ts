@@ -1,12 +1,21 @@
 /** The record of one seed: the faults, what the operator typed and saw, and the invariants that broke. */
 
 export type Invariant =
-  'one-cluster' | 'no-harm' | 'no-loss' | 'commands-end' | 'honest-health' | 'right-cause' | 'progress';
+  | 'one-cluster'
+  | 'no-harm'
+  | 'no-loss'
+  | 'commands-end'
+  | 'honest-health'
+  | 'right-cause'
+  | 'progress'
+  | 'no-leak';
 
 export interface Violation {
   readonly invariant: Invariant;
   readonly text: string;
 }
+
+const logLines = 12;
 
 export class Transcript {
   readonly lines: string[] = [];
@@ -20,6 +29,12 @@ export class Transcript {
   quote(output: string): void {
     const lines = output.split('\n').filter((line) => line.trim() !== '');
     this.lines.push(...lines.map((line) => `         | ${line}`));
+  }
+
+  quoteLog(name: string, log: string): void {
+    const lines = log.trimEnd().split('\n').slice(-logLines);
+    this.note(`the end of ${name}:`);
+    this.quote(lines.map((line) => line.slice(0, 300)).join('\n'));
   }
 
   violate(invariant: Invariant, text: string): void {

@@ -28,6 +28,8 @@ interface Range {
 interface Responses {
   'kv/range': Range;
   'kv/txn': { readonly responses: readonly { readonly response_range?: Range }[] };
+  'kv/put': object;
+  'kv/deleterange': object;
   'kv/compaction': object;
   'cluster/member/list': { readonly members: readonly ListedMember[] };
   'cluster/member/add': { readonly member: ListedMember };
@@ -41,7 +43,7 @@ export interface ClientCertificate {
   readonly key: string;
 }
 
-export const encode = (text: string): string => Buffer.from(text).toString('base64');
+export const encode = (text: string | Buffer): string => Buffer.from(text).toString('base64');
 
 export class Gateway {
   readonly #address: string;

@@ -1,4 +1,4 @@
-/** The log files of etcd's container, as the kubelet names them and containerd writes them. */
+/** The log files of a static pod's container, as the kubelet names them and containerd writes them. */
 
 import { createHash } from 'node:crypto';
 import { appendFileSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
@@ -8,11 +8,15 @@ import type { Manifest } from './static-pod.js';
 /** containerd's `max_container_log_line_size`. */
 const longestLine = 16_384;
 
-/** Begins the file of the next run. Returns the function that adds a line of etcd's output. */
-export function openPodLog(host: Host, { text }: Manifest): (line: string, stream: string) => void {
-  // The uid of a static pod is a hash of its manifest.
-  const uid = createHash('md5').update(text).digest('hex');
-  const directory = host.locate(`/var/log/pods/kube-system_etcd-${host.name}_${uid}/etcd`);
+/** Begins the file of the next run. Returns the function that adds a line of output. */
+export function openPodLog(
+  host: Host,
+  { path, text, pod }: Manifest,
+): (line: string, stream: string) => void {
+  // The uid of a static pod is a hash of its manifest and the file's name.
+  const uid = createHash('md5').update(path).update(text).digest('hex');
+  const { name: container } = pod.metadata;
+  const directory = host.locate(`/var/log/pods/kube-system_${container}-${host.name}_${uid}/${container}`);
   mkdirSync(directory, { recursive: true });
   const restarts = Math.max(-1, ...readdirSync(directory).map((name) => Number.parseInt(name, 10))) + 1;
   // The kubelet keeps one dead container, and removes the logs of the others.

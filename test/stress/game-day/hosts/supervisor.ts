@@ -1,4 +1,4 @@
-import type { EtcdProcess } from './etcd-process.js';
+import type { ServerProcess } from './server-process.js';
 
 export interface ToolResult {
   readonly code: number;
@@ -7,7 +7,7 @@ export interface ToolResult {
 
 /** The stand-in that runs etcd on one host: the kubelet or systemd. */
 export interface Supervisor {
-  readonly process: EtcdProcess | undefined;
+  readonly process: ServerProcess | undefined;
   /** The output of all runs of etcd. */
   readonly output: string;
   /** True if it starts a crashed etcd again by itself, after some minutes. */

@@ -2,9 +2,9 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { waitUntil } from '../limits.js';
-import { EtcdProcess, failingProgram } from './etcd-process.js';
 import type { Host } from './host.js';
 import { Journal } from './journal.js';
+import { failingProgram, ServerProcess } from './server-process.js';
 import { type Supervisor, succeed, type ToolResult } from './supervisor.js';
 import { buildCommand, findSetting, readUnit, type Unit } from './unit-file.js';
 
@@ -14,7 +14,7 @@ const startLimitMs = { unattended: 90_000, attended: 6_000 };
 const restartMs = 100;
 
 export class Systemd implements Supervisor {
-  process: EtcdProcess | undefined;
+  process: ServerProcess | undefined;
   output = '';
   readonly retriesForever = false;
   readonly isRestarting = false;
@@ -24,8 +24,8 @@ export class Systemd implements Supervisor {
   readonly #variables = new Map<string, string>();
   #unit: Unit;
   #isWanted = false;
-  #timedOut: EtcdProcess | undefined;
-  #stopped: EtcdProcess | undefined;
+  #timedOut: ServerProcess | undefined;
+  #stopped: ServerProcess | undefined;
   #stop = Promise.resolve();
 
   constructor(host: Host) {
@@ -59,7 +59,7 @@ export class Systemd implements Supervisor {
   #launch(): void {
     const { program, variables } = buildCommand(this.#host, this.#unit, this.#variables);
     this.#journal.beginRun();
-    const process = new EtcdProcess(this.#host, {
+    const process = new ServerProcess(this.#host, {
       program: this.willFailOnce ? failingProgram : program,
       variables,
       onLine: (line) => {
@@ -74,7 +74,7 @@ export class Systemd implements Supervisor {
   }
 
   /** Returns true if etcd has become ready. Otherwise the start has failed, and the process has ended. */
-  async #awaitStart(process: EtcdProcess, limitMs: number): Promise<boolean> {
+  async #awaitStart(process: ServerProcess, limitMs: number): Promise<boolean> {
     const isNotify = findSetting(this.#unit, 'Type') === 'notify';
     if (!(await waitUntil(limitMs, () => !isNotify || process.isReady || process.hasExited))) {
       this.#timedOut = process;
@@ -83,7 +83,7 @@ export class Systemd implements Supervisor {
     return !process.hasExited;
   }
 
-  async #supervise(process: EtcdProcess): Promise<void> {
+  async #supervise(process: ServerProcess): Promise<void> {
     const code = await process.exit;
     this.#journal.endRun(code, this.#stopped === process);
     const isAbnormal = this.#timedOut === process || code === undefined;

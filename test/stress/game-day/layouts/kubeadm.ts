@@ -2,6 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { kubernetesBinary } from '../../../support/kubernetes/api-server.js';
+import type { ClientCertificate } from '../checks/gateway.js';
 import type { Host } from '../hosts/host.js';
 import { Kubelet } from '../hosts/kubelet.js';
 import { imageDirectory, manifestDirectory } from '../hosts/static-pod.js';
@@ -10,6 +11,11 @@ import { type Layout, listClusterFlags, type Setup } from './layout.js';
 
 export const etcdPki = '/etc/kubernetes/pki/etcd';
 
+export function readEtcdCertificate(host: Host): ClientCertificate {
+  const read = (name: string): string => host.read(`${etcdPki}/${name}`);
+  return { ca: read('ca.crt'), cert: read('healthcheck-client.crt'), key: read('healthcheck-client.key') };
+}
+
 const kubeadm = '/opt/kubeadm';
 
 /** The operator gets only the commands of kubeadm that need no API server. */
@@ -17,7 +23,7 @@ const offlineKubeadm = `#!/bin/sh
 case "$*" in
   'certs '* | 'init phase certs '* | 'config print '* | version*) exec ${kubeadm} "$@" ;;
 esac
-echo "kubeadm: the game day has no API server" >&2
+echo "kubeadm: the game day has only its offline commands" >&2
 exit 1
 `;
 
@@ -48,7 +54,7 @@ function formatConfiguration(host: Host, setup: Setup): string {
     .join('\n---\n');
 }
 
-async function runPhases(host: Host, setup: Setup, phases: readonly string[]): Promise<Kubelet> {
+export async function runPhases(host: Host, setup: Setup, phases: readonly string[]): Promise<Kubelet> {
   for (const file of host === setup.first ? [] : ['ca.crt', 'ca.key']) {
     host.write(`${etcdPki}/${file}`, setup.first.read(`${etcdPki}/${file}`), 0o600);
   }

@@ -34,11 +34,11 @@ export interface Outcome {
 }
 
 export class Typist {
-  readonly #referee: Referee;
+  readonly #referee: Pick<Referee, 'noteConfirmation'>;
   readonly #transcript: Transcript;
   readonly #servers: Terminal[] = [];
 
-  constructor(referee: Referee, transcript: Transcript) {
+  constructor(referee: Pick<Referee, 'noteConfirmation'>, transcript: Transcript) {
     this.#referee = referee;
     this.#transcript = transcript;
   }

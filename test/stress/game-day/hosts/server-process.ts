@@ -1,4 +1,4 @@
-/** One run of etcd on a host, from its start to its exit. */
+/** One run of etcd or an API server on a host, from its start to its exit. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
@@ -24,7 +24,7 @@ export const failingProgram: readonly string[] = [
   'echo "listen tcp: bind: address already in use" >&2; exit 1',
 ];
 
-export class EtcdProcess {
+export class ServerProcess {
   /** Resolves to the exit code, or to undefined after a signal. */
   readonly exit: Promise<number | undefined>;
   isReady = false;
