@@ -7,6 +7,7 @@ import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import { explainStoredForm } from '../../kubernetes/objects/conversion.js';
 import { type DescribedPart, describeObject } from '../../kubernetes/objects/describe-object.js';
+import { describeHelmHistory } from '../../kubernetes/objects/helm-history.js';
 import type { ObjectRange, ObjectSource } from '../../kubernetes/objects/object-source.js';
 import { formatAge } from '../../kubernetes/objects/tables/age.js';
 import {
@@ -15,6 +16,7 @@ import {
   isEventAbout,
   readEventTimes,
 } from '../../kubernetes/objects/tables/events.js';
+import { helmReleases } from '../../kubernetes/objects/tables/helm.js';
 import { isOfNetworkPlugin } from '../../kubernetes/objects/tables/network-plugins.js';
 import type { Invocation } from '../shared/command.js';
 import { kubectlStyle, tableText } from '../shared/output/table.js';
@@ -110,7 +112,10 @@ async function describe(
   const shown = flags.has('show-secrets') ? object : maskSecrets(object);
   const parts = describeObject(kind, removeManagedFields(shown.tree), io.now());
   const unchecked = new UnreadableTally();
-  const events = await describeEvents(read, source, unchecked, io);
+  const events =
+    kind === helmReleases
+      ? formatPart(await describeHelmHistory(source, read.stored, io.signal))
+      : await describeEvents(read, source, unchecked, io);
   const remarks = [read.problem, explainStoredForm(kind, object.tree)].flatMap((text) =>
     text === undefined ? [] : [`\nNote: ${safeText(text)}\n`],
   );

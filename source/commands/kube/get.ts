@@ -7,6 +7,7 @@ import { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import { explainStoredForm } from '../../kubernetes/objects/conversion.js';
 import type { ObjectRange, ObjectSource } from '../../kubernetes/objects/object-source.js';
 import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
+import { helmRevisions } from '../../kubernetes/objects/tables/helm.js';
 import { networkPluginCatalog } from '../../kubernetes/objects/tables/network-plugins.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { maskedHint } from '../shared/output/stored-value.js';
@@ -104,7 +105,7 @@ class Listing {
   async print(ranges: readonly ObjectRange[]): Promise<number> {
     const { flags, io } = this.#invocation;
     const { print, sortBy } = this.#request;
-    const isOne = ranges.length === 1 && ranges[0]?.name !== undefined;
+    const isOne = ranges.length === 1 && ranges[0]?.name !== undefined && ranges[0].kind !== helmRevisions;
     const arrangement = isOne ? 'one' : 'list';
     const reader = createPrinter(print, arrangement, false);
     const readings = await Promise.all(ranges.map((range) => this.#open(range, reader)));

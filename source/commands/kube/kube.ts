@@ -167,6 +167,7 @@ export const kubeCommand: Command = {
       line: 'etcdscope kube describe pod web-1 -n shop',
       does: 'describe a pod: its containers, conditions and events',
     },
+    { line: 'etcdscope kube get helm -A', does: "Helm's releases, with their status and chart" },
     {
       line: 'etcdscope kube get network',
       does: 'pools, blocks, subnets and nodes that Calico, flannel and Cilium keep in etcd themselves',

@@ -2,6 +2,7 @@
 
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { clampIndex, listWindow } from '../../base/text/list-window.js';
+import { isOfHelm } from '../../kubernetes/objects/tables/helm.js';
 import { tableOf } from '../../kubernetes/objects/tables/table.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -150,8 +151,14 @@ function showSelected(state: ObjectsState): ObjectsStep {
   if (key === undefined || key === state.shownKey) {
     return step(state);
   }
-  return step({ ...state, shownKey: key }, [], [{ type: 'show-key', key: toBytes(key), format: 'yaml' }]);
+  return step(
+    { ...state, shownKey: key },
+    [],
+    [{ type: 'show-key', key: toBytes(key), format: offerFormat(state) }],
+  );
 }
+
+const offerFormat = ({ open }: ObjectsState) => (open && isOfHelm(open.query.kind) ? 'helm' : 'yaml');
 
 function addRead(state: ObjectsState, open: OpenTable, event: EventOf<'objects-read'>): ObjectsStep {
   const { rows, isAfresh, reading, cost, nowMs } = event;
@@ -416,7 +423,7 @@ function reduceOpen(state: ObjectsState, open: OpenTable, event: OpenEvent): Obj
     }
     case 'object-entered':
       return sendSelected(state, (key) => [
-        { type: 'show-key', key, format: 'yaml' },
+        { type: 'show-key', key, format: offerFormat(state) },
         { type: 'focus', pane: 'value' },
       ]);
     case 'object-watched':

@@ -29,7 +29,7 @@ export type Intent =
       readonly type: 'show-key';
       readonly key: Uint8Array | undefined;
       /** The format for this value, unless the user chose another one. */
-      readonly format?: 'yaml';
+      readonly format?: 'yaml' | 'helm';
     }
   /** Select a key in the tree, and open the directories above it. */
   | { readonly type: 'reveal-key'; readonly key: Uint8Array }

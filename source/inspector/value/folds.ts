@@ -1,6 +1,6 @@
 // Folding blocks of JSON and YAML by the indentation of their lines.
 
-import { lineText, type TextDocument, type ValueDocument } from '../../keyspace/values/document.js';
+import { isYaml, lineText, type TextDocument, type ValueDocument } from '../../keyspace/values/document.js';
 import { countUpTo } from './finder.js';
 
 /**
@@ -37,7 +37,7 @@ function levelOf({ text, starts, format }: TextDocument, line: number): number {
   if (code === lineFeed || Number.isNaN(code)) {
     return Number.POSITIVE_INFINITY;
   }
-  const isItem = format === 'yaml' && code === dash && text.charCodeAt(at + 1) === space;
+  const isItem = isYaml(format) && code === dash && text.charCodeAt(at + 1) === space;
   return 2 * (at - start) + (isItem ? 1 : 0);
 }
 
@@ -233,7 +233,7 @@ export function managedFieldsLine(document: ValueDocument): number | undefined {
 }
 
 export function canFold(document: ValueDocument): document is TextDocument {
-  return document.kind === 'text' && (document.format === 'json' || document.format === 'yaml');
+  return document.kind === 'text' && (document.format === 'json' || isYaml(document.format));
 }
 
 /** Also folds the managed fields of an object. */

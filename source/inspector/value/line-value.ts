@@ -4,7 +4,7 @@ import { jsonTokens } from '../../base/text/json-text.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { isPlainText } from '../../base/text/safe-text.js';
 import { yamlTokens } from '../../base/text/yaml-text.js';
-import { lineText, type TextDocument } from '../../keyspace/values/document.js';
+import { isYaml, lineText, type TextDocument } from '../../keyspace/values/document.js';
 import { clipboardBytesMax } from '../ui/clipboard.js';
 import { blockEnd } from './folds.js';
 
@@ -78,7 +78,7 @@ function blockOf(document: TextDocument, line: number, last: number): LineValue 
 /** The value of a line: the value of its member, the block that begins there, or the whole line. */
 export function lineValue(document: TextDocument, line: number): LineValue {
   const text = lineText(document, line);
-  const isNested = document.format === 'json' || document.format === 'yaml';
+  const isNested = document.format === 'json' || isYaml(document.format);
   // A longer line is refused without being parsed.
   if (!isNested || text.length > 2 * clipboardBytesMax) {
     return { text, description: 'the line', isCut: false };

@@ -8,6 +8,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { isCbor } from '../../kubernetes/codec/cbor.js';
 import { describeValue, type KubeObject, type KubeValue } from '../../kubernetes/codec/describe.js';
 import { isKubernetesProtobuf, readEncryption } from '../../kubernetes/codec/envelope.js';
+import { decodeRelease, isHelmRecord } from '../../kubernetes/codec/helm-release.js';
 import { JsonError, parseJson } from '../../kubernetes/codec/json.js';
 import { objectYaml } from '../../kubernetes/codec/object-text.js';
 import { type Owners, ownersOf } from '../../kubernetes/codec/owners.js';
@@ -18,8 +19,11 @@ import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import type { KubeTree } from '../../kubernetes/codec/tree.js';
 
-export type TextFormat = 'yaml' | 'json' | 'text';
+/** `helm` is the release that a Secret or ConfigMap of Helm holds, as YAML. */
+export type TextFormat = 'helm' | 'yaml' | 'json' | 'text';
 export type ValueFormat = TextFormat | 'hex' | 'base64';
+
+export const isYaml = (format: ValueDocument['format']): boolean => format === 'yaml' || format === 'helm';
 
 export type TextDocument = Extract<ValueDocument, { kind: 'text' }>;
 export type BytesDocument = Extract<ValueDocument, { kind: 'bytes' }>;
@@ -28,7 +32,7 @@ export type BytesDocument = Extract<ValueDocument, { kind: 'bytes' }>;
 export type ValueDocument =
   | {
       readonly kind: 'text';
-      readonly format: 'yaml' | 'json' | 'text' | 'diff';
+      readonly format: TextFormat | 'diff';
       readonly text: string;
       /** The index at which each line begins. */
       readonly starts: Uint32Array;
@@ -55,6 +59,8 @@ export interface ValueNature {
    * broken one.
    */
   readonly kube: KubeValue | undefined;
+  /** For a record of Helm: a sentence that holds no secret, and the release unless it is damaged. */
+  readonly helm?: { readonly summary: string; readonly release?: KubeObject } | undefined;
   /** The owners of the object. They are not known for large JSON. */
   readonly owners: Owners;
   /** True if the value may be a secret. */
@@ -111,27 +117,39 @@ function treeOf(text: string): KubeTree | undefined {
   }
 }
 
+function readHelm(record: KubeObject): ValueNature['helm'] {
+  const release = decodeRelease(record, true);
+  if (typeof release === 'string') {
+    return { summary: `This ${record.objectKind} is damaged: ${release}.` };
+  }
+  const [revision, status, chart] = ['revision', 'status', 'chart'].map((name) => release.tree.get(name));
+  const summary = `Helm release ${release.name}, revision ${revision}: ${status}, chart ${chart}.`;
+  return { summary: summary.slice(0, aboutCharactersMax), release };
+}
+
 export function detectNature(key: ByteString, value: Uint8Array): ValueNature {
   const text = plainText(value);
   const kube = kubeOf(value);
+  const helm = kube?.kind === 'object' && isHelmRecord(kube) ? readHelm(kube) : undefined;
   return {
     text,
     json: jsonOf(text),
     kube,
+    helm,
     owners: ownersOf(kube?.kind === 'object' ? kube.tree : customTree(key, value, text)),
-    isSecret: isSecretValue(key, value),
+    isSecret: helm !== undefined || isSecretValue(key, value),
   };
 }
 
 const asBytes = ['hex', 'base64'] as const;
 
 /** Returns the formats of a value, the best one first. */
-export function listFormats({ text, json, kube, documents }: ValueNature): readonly ValueFormat[] {
+export function listFormats({ text, json, kube, helm, documents }: ValueNature): readonly ValueFormat[] {
   if (documents !== undefined) {
     return [...documents.keys(), ...asBytes];
   }
   if (kube?.kind === 'object') {
-    return ['yaml', 'json', ...asBytes];
+    return [...(helm?.release === undefined ? [] : ['helm' as const]), 'yaml', 'json', ...asBytes];
   }
   if (text === undefined || text === '') {
     return asBytes;
@@ -186,7 +204,7 @@ function describeBytes(kube: KubeValue | undefined): readonly string[] {
 /** Returns undefined if the text would be too large. */
 function objectText(object: KubeObject, format: ValueFormat): string | undefined {
   try {
-    return format === 'yaml' ? objectYaml(object) : kubectlJson(object.tree);
+    return isYaml(format) ? objectYaml(object) : kubectlJson(object.tree);
   } catch (error) {
     if (error instanceof TooLargeError) {
       return undefined;
@@ -210,14 +228,14 @@ function yamlOf(text: string): string | undefined {
 
 /** Returns undefined if the value does not have this format. */
 function formatValue(
-  { text, json, kube, documents }: ValueNature,
+  { text, json, kube, helm, documents }: ValueNature,
   format: TextFormat,
 ): TextDocument | undefined {
   if (documents !== undefined) {
     return documents.get(format);
   }
   if (kube?.kind === 'object') {
-    return toTextDocument(objectText(kube, format), format);
+    return toTextDocument(objectText(format === 'helm' ? (helm?.release ?? kube) : kube, format), format);
   }
   if (format === 'json') {
     return json;
@@ -314,7 +332,8 @@ export function buildTextDocuments(nature: ValueNature): TextDocuments {
 export function dropTexts(nature: ValueNature): ValueNature {
   const { kube } = nature;
   const bare = kube?.kind === 'object' ? { ...kube, tree: new Map() } : kube;
-  return { ...nature, text: undefined, json: undefined, kube: bare, documents: new Map() };
+  const helm = nature.helm && { summary: nature.helm.summary };
+  return { ...nature, text: undefined, json: undefined, kube: bare, helm, documents: new Map() };
 }
 
 /** The nature of a value that could not be decoded. It counts as a secret, because it may be one. */

@@ -42,10 +42,12 @@ const loneSurrogate = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\
 class Parser {
   readonly #text: string;
   readonly #isVerbatim: boolean;
+  readonly #valuesMax: number;
   #at = 0;
   #values = 0;
 
-  constructor(text: string, isVerbatim: boolean) {
+  constructor(text: string, isVerbatim: boolean, valuesMax = isVerbatim ? verbatimValuesMax : Infinity) {
+    this.#valuesMax = valuesMax;
     this.#text = text;
     this.#isVerbatim = isVerbatim;
   }
@@ -92,8 +94,8 @@ class Parser {
       throw new JsonError(`the JSON is nested deeper than ${depthMax} levels`);
     }
     this.#values += 1;
-    if (this.#isVerbatim && this.#values > verbatimValuesMax) {
-      throw new JsonError(`the JSON has more than ${verbatimValuesMax} values`);
+    if (this.#values > this.#valuesMax) {
+      throw new JsonError(`the JSON has more than ${this.#valuesMax} values`);
     }
     this.#blanks();
     const start = this.#at;
@@ -198,10 +200,10 @@ class Parser {
 /**
  * Parses JSON and keeps every integer exact, which JSON.parse would round. If a name occurs twice, the last
  * value counts.
- * @throws JsonError when the text is not JSON, or is nested too deep.
+ * @throws JsonError when the text is not JSON, is nested too deep, or has more than `valuesMax` values.
  */
-export function parseJson(text: string): KubeTree {
-  return new Parser(text, false).parseDocument();
+export function parseJson(text: string, valuesMax?: number): KubeTree {
+  return new Parser(text, false, valuesMax).parseDocument();
 }
 
 /**

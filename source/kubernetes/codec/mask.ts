@@ -5,11 +5,20 @@ import { isList, isMap, type KubeMap, type KubeTree } from './tree.js';
 /** The annotation in which `kubectl apply` keeps a copy of its input. */
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
+/** The kind of a decoded release of Helm. No kind of Kubernetes has a blank. */
+export const helmReleaseKind = 'Helm release';
+
 /**
  * Kinds whose objects hold secrets. Those of OpenShift have field numbers in place of names when they are
  * stored as protobuf.
  */
-const secretKinds = ['Secret', 'OAuthClient', 'OAuthAccessToken', 'OAuthAuthorizeToken'] as const;
+const secretKinds = [
+  'Secret',
+  'OAuthClient',
+  'OAuthAccessToken',
+  'OAuthAuthorizeToken',
+  helmReleaseKind,
+] as const;
 const secretKind = new RegExp(`^(?:${secretKinds.join('|')})(?:List)?$`, 'u');
 /** Matches these kinds in JSON text. */
 export const secretKindInJson = new RegExp(`"kind"\\s*:\\s*"(?:${secretKinds.join('|')})(?:List)?"`, 'u');
@@ -21,6 +30,9 @@ const secretMembers = [
   'additionalSecrets',
   'authorizeToken',
   'refreshToken',
+  'values',
+  'notes',
+  'manifest',
   ...[2, 3, 8, 9].map(unknownFieldName),
 ];
 

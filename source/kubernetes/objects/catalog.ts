@@ -3,6 +3,7 @@ import type { UnreadableTally } from '../codec/unreadable-tally.js';
 import { builtInKinds } from './built-in-kinds.js';
 import { hasConversionWebhook } from './conversion.js';
 import type { ObjectKind } from './kind.js';
+import { helmKinds } from './tables/helm.js';
 
 /** The kinds of one cluster: built-in ones, and those that its CustomResourceDefinitions add. */
 export class KindCatalog {
@@ -17,7 +18,7 @@ export class KindCatalog {
     this.kinds = [...builtInKinds, ...definitions.flatMap(readDefinition)];
     // Full names come first: a custom kind may not take the place of a built-in one.
     for (const names of [listFullNames, listPlainNames]) {
-      for (const kind of this.kinds) {
+      for (const kind of [...this.kinds, ...helmKinds]) {
         for (const name of names(kind)) {
           if (!this.#byName.has(name)) {
             this.#byName.set(name, kind);
@@ -27,7 +28,7 @@ export class KindCatalog {
     }
   }
 
-  /** The kind that people mean by `po`, `pods`, `Pod`, `deployments.apps` or `deployments.v1.apps`. */
+  /** The kind that people mean by `po`, `pods`, `Pod`, `deployments.apps` or `deployments.v1.apps`; also Helm's kinds. */
   find(typed: string): ObjectKind | undefined {
     return this.#byName.get(typed.toLowerCase());
   }

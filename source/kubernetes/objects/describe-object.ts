@@ -3,6 +3,7 @@ import { yamlText } from '../codec/print-yaml.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
 import { apiVersionOf, type ObjectKind } from './kind.js';
 import { formatAge } from './tables/age.js';
+import { isOfHelm } from './tables/helm.js';
 import { isSet, numberAt } from './tables/read-fields.js';
 import { tableOf } from './tables/table.js';
 
@@ -18,11 +19,12 @@ export interface DescribedPart {
 export function describeObject(kind: ObjectKind, object: KubeMap, nowMs: number): readonly DescribedPart[] {
   const metadata = mapAt(object, 'metadata');
   const members = [...object].filter(([name]) => !shownMembers.has(name));
-  const hasParts = (value: KubeTree): boolean => isMap(value) || isList(value);
+  const hasParts = (name: string, value: KubeTree): boolean =>
+    isMap(value) || isList(value) || (isOfHelm(kind) && (name === 'notes' || name === 'manifest'));
   const cells = describeCells(kind, object, nowMs);
-  const shown = new Set(cells.map(([name]) => name));
+  const shown = new Set(cells.map(([name]) => name.replaceAll(' ', '')));
   const texts = members
-    .filter(([name, value]) => !hasParts(value) && isSet(value) && !shown.has(capitalize(name)))
+    .filter(([name, value]) => !hasParts(name, value) && isSet(value) && !shown.has(capitalize(name)))
     .map(([name, value]) => [capitalize(name), String(value)] as const);
   const parts = [
     { title: '', rows: [...describeIdentity(kind, object, nowMs), ...cells, ...texts] },
@@ -32,7 +34,7 @@ export function describeObject(kind: ObjectKind, object: KubeMap, nowMs: number)
     { title: 'Labels', rows: describeTexts(mapAt(metadata, 'labels')) },
     { title: 'Annotations', rows: describeTexts(withoutCopy(mapAt(metadata, 'annotations'))) },
     ...members
-      .filter(([, value]) => hasParts(value))
+      .filter(([name, value]) => hasParts(name, value))
       .map(([name, value]) => ({ title: capitalize(name), rows: describeTree(value) })),
     { title: 'Status', rows: describeTree(withoutShownStatus(mapAt(object, 'status'))) },
   ];
@@ -158,9 +160,9 @@ const shownStatus = /^(?:conditions|(?:init|ephemeral)?[cC]ontainerStatuses)$/u;
 const withoutShownStatus = (status: KubeMap): KubeMap =>
   new Map([...status].filter(([name]) => !shownStatus.test(name)));
 
-/** As YAML. Templates have no time of creation, which is decoded as null. */
+/** A text as it is, all else as YAML. Templates have no time of creation, which is decoded as null. */
 function describeTree(value: KubeTree): DescribedPart['rows'] {
-  const isEmpty = isMap(value) ? value.size === 0 : isList(value) && value.length === 0;
-  const lines = isEmpty ? [] : yamlText(value).trimEnd().split('\n');
+  const isEmpty = isMap(value) ? value.size === 0 : isList(value) ? value.length === 0 : value === '';
+  const lines = isEmpty ? [] : (typeof value === 'string' ? value : yamlText(value)).trimEnd().split('\n');
   return lines.filter((line) => line.trim() !== 'creationTimestamp: null').map((line) => ['', line] as const);
 }

@@ -12,6 +12,7 @@ import {
   toBytes,
 } from '../../base/bytes/byte-string.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
+import { findRecord, readRecordPages, recordDirectories } from './helm-records.js';
 import type { ObjectKind } from './kind.js';
 import type {
   ObjectChange,
@@ -22,6 +23,7 @@ import type {
   ReadObjectsOptions,
   StoredObject,
 } from './object-source.js';
+import { isOfHelm } from './tables/helm.js';
 import { ValuePages } from './value-pages.js';
 
 /** The keys of a range: one key, or everything with a prefix. */
@@ -52,6 +54,11 @@ export class EtcdObjects implements ObjectSource {
   }
 
   async *readPages(range: ObjectRange, options: ReadObjectsOptions = {}): AsyncGenerator<ObjectPage, void> {
+    if (isOfHelm(range.kind)) {
+      const revision = options.revision ?? this.revision ?? 0;
+      yield* readRecordPages(this.#client.kv, this.root, range, { ...options, revision });
+      return;
+    }
     const { after, limit = Number.POSITIVE_INFINITY, signal } = options;
     const { from, to } = keysOf(this.root, range);
     const pages = new ValuePages(this.#client.kv, {
@@ -96,14 +103,19 @@ export class EtcdObjects implements ObjectSource {
     if (this.revision !== undefined) {
       return;
     }
-    const { from, to } = keysOf(this.root, range);
-    const options = { ...requestOf(from, to), startRevision: revision + 1, prevKv: true, signal };
-    this.#client.watch(options, (message) => {
-      const translated = this.#translate(range, message);
-      if (translated !== undefined) {
-        listener(translated);
-      }
-    });
+    const { kind, namespace } = range;
+    const watched = isOfHelm(kind)
+      ? recordDirectories.map((directory) => ({ kind: { ...kind, directory }, namespace }))
+      : [range];
+    for (const { from, to } of watched.map((each) => keysOf(this.root, each))) {
+      const options = { ...requestOf(from, to), startRevision: revision + 1, prevKv: true, signal };
+      this.#client.watch(options, (message) => {
+        const translated = this.#translate(range, message);
+        if (translated !== undefined) {
+          listener(translated);
+        }
+      });
+    }
   }
 
   #range(request: Partial<RangeRequest>, signal: AbortSignal | undefined) {
@@ -116,7 +128,10 @@ export class EtcdObjects implements ObjectSource {
       case 'events': {
         const changes = message.events.flatMap(({ type, kv, prevKv }): readonly ObjectChange[] => {
           const previous = prevKv && this.#toObject(range, prevKv);
-          if (kv === undefined) {
+          if (
+            kv === undefined ||
+            (isOfHelm(range.kind) && !findRecord(fromBytes(kv.key), this.root, range))
+          ) {
             return [];
           }
           return type === Event_EventType.DELETE
@@ -148,8 +163,13 @@ export class EtcdObjects implements ObjectSource {
 export function placeOf(
   key: ByteString,
   root: ByteString,
-  { directory, isNamespaced }: ObjectKind,
+  kind: ObjectKind,
 ): Pick<StoredObject, 'namespace' | 'name'> {
+  const record = isOfHelm(kind) ? findRecord(key, root, { kind }) : undefined;
+  if (record !== undefined) {
+    return { namespace: record.namespace, name: record.name };
+  }
+  const { directory, isNamespaced } = kind;
   const path = toText(key.slice(root.length + directory.length));
   const slash = isNamespaced ? path.indexOf('/') : -1;
   return { namespace: slash < 0 ? '' : path.slice(0, slash), name: path.slice(slash + 1) };

@@ -63,7 +63,7 @@ export interface ObjectSource {
   readonly root: ByteString;
   /** The past revision that is shown; undefined for a live cluster. */
   readonly revision: number | undefined;
-  /** Objects in the order of their keys. Rejects with an EtcdError. */
+  /** Objects in the order of their keys, but the revisions of one Helm release by number. Rejects with an EtcdError. */
   readPages(range: ObjectRange, options?: ReadObjectsOptions): AsyncIterable<ObjectPage>;
   /** How many there are; costs no values. */
   count(range: ObjectRange, signal?: AbortSignal): Promise<number>;

@@ -2,9 +2,11 @@ import { preload } from '../../base/bytes/preload.js';
 import { describeValue, type KubeObject, type KubeValue } from '../codec/describe.js';
 import { explainEncryption, explainUnreadable } from '../codec/explain-unreadable.js';
 import type { FieldSelection } from '../codec/field-selection.js';
+import { decodeRelease } from '../codec/helm-release.js';
 import { isMap, type KubeMap, type KubeTree, mapAt } from '../codec/tree.js';
 import { apiVersionOf, type ObjectKind } from './kind.js';
 import type { StoredObject } from './object-source.js';
+import { isOfHelm } from './tables/helm.js';
 import { isOfNetworkPlugin } from './tables/network-plugins.js';
 
 /** An object, or the reason that its value cannot be read. */
@@ -28,6 +30,9 @@ export function readStoredObject(
   selection?: FieldSelection,
 ): StoredReading {
   preload(stored.value);
+  if (isOfHelm(kind)) {
+    return readRelease(stored, selection === undefined);
+  }
   const value = describeValue(stored.value, selection);
   if (value.kind === 'object') {
     return { object: value };
@@ -39,6 +44,17 @@ export function readStoredObject(
 /** Says why an object lacks the fields after its damage. Undefined for an intact one. */
 export const explainPartialObject = ({ problems }: KubeObject): string | undefined =>
   problems.length === 0 ? undefined : `damaged: ${problems[0]}`;
+
+function readRelease(stored: StoredObject, hasContents: boolean): StoredReading {
+  const record = describeValue(stored.value);
+  if (record.kind !== 'object') {
+    return toUnreadable(record);
+  }
+  const object = decodeRelease(record, hasContents);
+  return typeof object === 'string'
+    ? { object: undefined, problem: `damaged: ${object}`, isDamaged: true }
+    : { object };
+}
 
 function toUnreadable(value: Exclude<KubeValue, KubeObject>): UnreadableObject {
   return value.kind === 'encrypted'

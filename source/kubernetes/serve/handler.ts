@@ -29,6 +29,7 @@ import { LiveObjects } from './live-objects.js';
 import { ObjectFilter } from './object-filter.js';
 import { createListWriter, createTableWriter, type ObjectWriter } from './object-writer.js';
 import { findProblem } from './read-object.js';
+import { refuseHelm } from './refuse-helm.js';
 import { parseRoute, type Route } from './route.js';
 import { schemaDocument, schemaIndex } from './schemas.js';
 import { sendList } from './send-list.js';
@@ -211,6 +212,9 @@ export class ApiHandler {
     }
     const range = { kind, namespace: route.namespace, name: route.name };
     const filter = new ObjectFilter(kind, parameters);
+    if (!this.#options.showsSecrets) {
+      refuseHelm(range, parameters.get('labelSelector') ?? '', request.headers);
+    }
     const writer = this.#createWriter(kind, parameters, request.headers.accept ?? '', filter.isSet);
     if (route.name !== undefined) {
       await this.#serveObject(range, writer, response, signal);

@@ -6,8 +6,10 @@ import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { haveKubernetes, runKubectl, startApiServer } from '../../support/kubernetes/api-server.js';
 import { startKmsPlugin, testKey, writeConfiguration } from '../../support/kubernetes/encryption.js';
+import { haveHelm, installReleases } from '../../support/kubernetes/helm.js';
 import { runProgram, startProgram } from '../../support/program/run-program.js';
 import { emptyFolder } from '../../support/program/whole-program.js';
+import { askHelm, checkHelmReleases } from './helm-releases.js';
 
 const definitions = `
 {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
@@ -54,7 +56,7 @@ const withoutAges = (text: string): string =>
   text.replace(/ +/gu, ' ').replace(/\b(?:\d+[ydhms])+\b/gu, 'AGE');
 
 test('an encrypted cluster reads as kubectl shows it', async (t) => {
-  if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
+  if (!haveKubernetes(t) || !haveHelm(t) || !haveEtcd(t, '3.6')) {
     return;
   }
   const home = await emptyFolder(t);
@@ -96,6 +98,8 @@ test('an encrypted cluster reads as kubectl shows it', async (t) => {
     await api.kubectl('get secret rewritten -n shop -o json'.split(' ')),
   );
   const wanted = await Promise.all(lines.map(async (line) => withoutAges(await api.kubectl(line))));
+  await installReleases({ kubeconfig: api.kubeconfig, home });
+  const helmOutputs = await askHelm({ kubeconfig: api.kubeconfig, home });
   await api.stop();
 
   const backup = join(home, 'backup.db');
@@ -142,6 +146,8 @@ test('an encrypted cluster reads as kubectl shows it', async (t) => {
     const ours = await Promise.all(lines.map((line) => runKubectl({ kubeconfig, home }, line)));
     assert.deepEqual(ours.map(withoutAges), wanted);
   });
+
+  await checkHelmReleases(t, { home, live, backup, keys }, helmOutputs);
 
   await t.test('the rewrite of a rotation reads as a re-encryption', async () => {
     const history = await run('history', '/registry/secrets/shop/rewritten', live);

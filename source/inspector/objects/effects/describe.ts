@@ -2,6 +2,7 @@ import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Moment } from '../../../keyspace/history/moment.js';
 import { describeValue } from '../../../kubernetes/codec/describe.js';
+import { decodeRelease } from '../../../kubernetes/codec/helm-release.js';
 import { removeManagedFields } from '../../../kubernetes/codec/managed-fields.js';
 import { maskSecrets } from '../../../kubernetes/codec/mask.js';
 import { type KubeMap, textAt } from '../../../kubernetes/codec/tree.js';
@@ -9,6 +10,7 @@ import { UnreadableTally } from '../../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { type DescribedPart, describeObject } from '../../../kubernetes/objects/describe-object.js';
 import { EtcdObjects, placeOf } from '../../../kubernetes/objects/etcd-objects.js';
+import { describeHelmHistory } from '../../../kubernetes/objects/helm-history.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import { readStoredObject } from '../../../kubernetes/objects/read-stored-object.js';
 import { formatAge } from '../../../kubernetes/objects/tables/age.js';
@@ -19,6 +21,7 @@ import {
   isEventAbout,
   readEventTimes,
 } from '../../../kubernetes/objects/tables/events.js';
+import { isOfHelm } from '../../../kubernetes/objects/tables/helm.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { shownTimeMs } from '../state.js';
@@ -53,9 +56,17 @@ export async function describeKey(
     return 'The value cannot be read as an object. ⏎ shows it.';
   }
   const nowMs = shownTimeMs(moment, services.nowMs());
-  const parts = describeObject(kind, removeManagedFields(maskSecrets(value).tree), nowMs);
+  const object = isOfHelm(kind) ? decodeRelease(value, true) : value;
+  if (typeof object === 'string') {
+    return `The value is damaged: ${object}.`;
+  }
+  const parts = describeObject(kind, removeManagedFields(maskSecrets(object).tree), nowMs);
+  const source = new EtcdObjects(client, root, moment?.revision);
   const about = { ...placeOf(key, root, kind), kind: kind.kind, uid: textAt(value.tree, 'metadata', 'uid') };
-  const found = await readEvents(new EtcdObjects(client, root, moment?.revision), about, signal);
+  if (isOfHelm(kind)) {
+    return insertEvents(parts, await describeHelmHistory(source, about, signal));
+  }
+  const found = await readEvents(source, about, signal);
   return insertEvents(parts, { title: 'Events', rows: describeEvents(found, nowMs) });
 }
 

@@ -9,7 +9,9 @@ import { bytesOfVisit } from '../../../etcd/client/response-size.js';
 import type { Moment } from '../../../keyspace/history/moment.js';
 import type { Budget } from '../../../keyspace/tree/budget.js';
 import { EtcdObjects, keysOf, placeOf } from '../../../kubernetes/objects/etcd-objects.js';
+import { findRecord } from '../../../kubernetes/objects/helm-records.js';
 import type { ObjectPage, StoredObject } from '../../../kubernetes/objects/object-source.js';
+import { isOfHelm } from '../../../kubernetes/objects/tables/helm.js';
 import { tableOf } from '../../../kubernetes/objects/tables/table.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
@@ -231,6 +233,14 @@ export class TableRun {
   }
 
   #collect(events: readonly Event[]): void {
+    const { root, kind, namespace } = this.#options.query;
+    if (isOfHelm(kind)) {
+      // A new revision replaces the row of another key, and a deleted one brings an older row back.
+      if (events.some(({ kv }) => kv && findRecord(fromBytes(kv.key), root, { kind, namespace }))) {
+        void this.readPart(true);
+      }
+      return;
+    }
     const { from, to } = this.#keys;
     for (const event of events) {
       const key = event.kv === undefined ? '' : fromBytes(event.kv.key);

@@ -37,6 +37,7 @@ const formatNames: Readonly<Record<ValueFormat, string>> = {
   yaml: 'YAML',
   json: 'JSON',
   text: 'text',
+  helm: 'Helm release',
   hex: 'hex',
   base64: 'base64',
 };
@@ -143,7 +144,8 @@ function maskedText({ stored, nature }: PresentContent): string {
   const kind = nature.kube?.kind === 'object' ? `${nature.kube.objectKind} ` : '';
   const failure = explainFailedDecryption(stored.value);
   const encryption = failure === undefined ? '' : ` It is ${safeText(failure)}.`;
-  return `This may be a secret: ${safeText(kind)}${byteSize(storedBytesOf(stored.value).length)}, masked. Press m to show it on this screen.${encryption}`;
+  const release = nature.helm === undefined ? '' : `${safeText(nature.helm.summary)} `;
+  return `${release}This may be a secret: ${safeText(kind)}${byteSize(storedBytesOf(stored.value).length)}, masked. Press m to show it on this screen.${encryption}`;
 }
 
 function presentLines(state: ValueState, content: PresentContent, viewport: Viewport): readonly PaneLine[] {

@@ -11,6 +11,7 @@ import {
   type BytesDocument,
   bytesPerLine,
   hexBytesPerLine,
+  isYaml,
   lineText,
   type TextDocument,
   type ValueDocument,
@@ -113,7 +114,7 @@ function tokensOf(text: string, format: TextDocument['format']): readonly Token[
   if (format === 'json') {
     return jsonTokens(text);
   }
-  return format === 'yaml' ? yamlTokens(text) : undefined;
+  return isYaml(format) ? yamlTokens(text) : undefined;
 }
 
 /** Tones of a diff by the first character of a line. */

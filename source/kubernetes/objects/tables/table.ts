@@ -5,6 +5,7 @@ import { configurationTables } from './configuration.js';
 import { controlTables } from './control.js';
 import { customResourceTable } from './custom-resources.js';
 import { eventTable } from './events.js';
+import { helmTable } from './helm.js';
 import { networkTables } from './network.js';
 import { networkPluginTable } from './network-plugins.js';
 import { nodeTable } from './nodes.js';
@@ -18,6 +19,8 @@ export type { Cell, ObjectTable, TableColumn } from './object-table.js';
 /** By group and plural, as in `apps/deployments`. */
 const tables: Readonly<Record<string, ObjectTable>> = {
   '/events': eventTable,
+  '/helm-releases': helmTable,
+  '/helm-revisions': helmTable,
   '/nodes': nodeTable,
   '/pods': podTable,
   'events.k8s.io/events': eventTable,

@@ -1,5 +1,6 @@
 import { resources } from '../../../../kubernetes/codec/resources.js';
 import type { KindCatalog } from '../../../../kubernetes/objects/catalog.js';
+import { helmKinds } from '../../../../kubernetes/objects/tables/helm.js';
 import { findRegistryRoots } from '../../../keys/registries.js';
 import type { ObjectRow } from '../../../objects/row.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
@@ -66,7 +67,10 @@ const createKindCommand = ({ name, shortNames, isNamespaced }: NamedKind): Comma
 });
 
 /** Commands such as `:pods`, `:po`, `:deploy kube-system` and `:ns default`, as in k9s. */
-export const kindCommands: readonly Command[] = resources.map(createKindCommand);
+export const kindCommands: readonly Command[] = [
+  ...resources,
+  ...helmKinds.map((kind) => ({ ...kind, name: kind.plural })),
+].map(createKindCommand);
 
 const commonNames: ReadonlySet<string> = new Set(
   kindCommands.flatMap(({ name, aliases = [] }) => [name, ...aliases]),
