@@ -1,6 +1,7 @@
 /** Helm keeps each revision of a release in a Secret or a ConfigMap: JSON, compressed with gzip, in base64. */
 
-import { gunzipSync } from 'node:zlib';
+import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { gunzipIfCompressed } from '../../base/bytes/gunzip.js';
 import { byteSize } from '../../base/text/quantities.js';
 import type { KubeObject } from './describe.js';
 import { JsonError, parseJson } from './json.js';
@@ -43,11 +44,9 @@ function unpack({ objectKind, tree }: KubeObject): KubeMap | string {
   if (base64 === '') {
     return 'is missing';
   }
-  const bytes = Buffer.from(base64, 'base64');
   try {
     // Helm also accepts JSON that is not compressed.
-    const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
-    const json = isGzip ? gunzipSync(bytes, { maxOutputLength: expandedBytesMax }) : bytes;
+    const json = gunzipIfCompressed(Buffer.from(base64, 'base64'), expandedBytesMax);
     const release = parseJson(json.toString(), jsonValuesMax);
     return isMap(release) && isMap(release.get('info')) ? release : 'has no status';
   } catch (error) {
@@ -55,7 +54,7 @@ function unpack({ objectKind, tree }: KubeObject): KubeMap | string {
       return `expands to more than ${byteSize(expandedBytesMax)}`;
     }
     const step = error instanceof JsonError ? 'parsed' : 'decompressed';
-    return `cannot be ${step}: ${error instanceof Error ? error.message : error}`;
+    return `cannot be ${step}: ${errorMessage(error)}`;
   }
 }
 
