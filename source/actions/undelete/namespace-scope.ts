@@ -2,6 +2,7 @@
 
 import { type ByteString, fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { KeyHistory } from '../../keyspace/history/key-history.js';
+import { describeValue } from '../../kubernetes/codec/describe.js';
 import { builtInKinds } from '../../kubernetes/objects/built-in-kinds.js';
 import { definitionsDirectory } from '../../kubernetes/objects/versions/definition.js';
 import type { LostScope } from './find-lost.js';
@@ -51,7 +52,7 @@ const requestsMax = 200;
 
 /**
  * Finds the last revision before somebody began to delete the namespace. Everything in it was still there then.
- * Undefined when the namespace was not deleted, or when that revision is compacted.
+ * Undefined when the namespace was not deleted, when that revision is compacted, or when the Namespace cannot be read.
  */
 export async function findRevisionBeforeDeletion(
   root: ByteString,
@@ -77,6 +78,8 @@ export async function findRevisionBeforeDeletion(
         return undefined;
       }
       deletedFrom = step.revision;
+    } else if (describeValue(step.kv.value).kind !== 'object') {
+      return undefined;
     } else if (isMarkedForDeletion(step.kv.value)) {
       deletedFrom = step.kv.modRevision;
     } else {

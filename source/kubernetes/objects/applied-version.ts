@@ -7,6 +7,7 @@ import type { KubeObject } from '../codec/describe.js';
 import { groupOf } from '../codec/kind-path.js';
 import { kindMessage, messageFacts } from '../codec/schema.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, textAt, valueAt } from '../codec/tree.js';
+import { hasConversionWebhook } from './conversion.js';
 import { apiVersionOf, type ObjectKind } from './kind.js';
 import { convertFields } from './versions/convert-fields.js';
 import { isStableVersion, listLifetimes } from './versions/lifetime.js';
@@ -114,8 +115,9 @@ function findForeignField(
 
 /** Without a conversion webhook, an API server converts a custom resource by changing its `apiVersion` alone. */
 function toCustomVersion(kind: ObjectKind, from: string, tree: KubeMap): AppliedVersion {
-  const spec = valueAt(kind.definition, 'spec');
-  const served = listAt(spec, 'versions').filter((each) => valueAt(each, 'served') === true);
+  const served = listAt(kind.definition, 'spec', 'versions').filter(
+    (each) => valueAt(each, 'served') === true,
+  );
   const nameOf = (version: KubeTree) => `${kind.group}/${textAt(version, 'name')}`;
   const best =
     served.find((each) => valueAt(each, 'storage') === true) ??
@@ -125,7 +127,7 @@ function toCustomVersion(kind: ObjectKind, from: string, tree: KubeMap): Applied
     return withVersion(tree, from);
   }
   const to = nameOf(best);
-  return textAt(spec, 'conversion', 'strategy') === 'Webhook'
+  return hasConversionWebhook(kind.definition)
     ? withVersion(
         tree,
         from,
