@@ -159,6 +159,10 @@ async function readKeys({ run, start, finish, client }: Stage): Promise<void> {
     value: bytes('k8s:enc:aesgcm:v1:key1:…'),
   });
   await run('kube storage', 'kube storage --backups /nonexistent');
+  const locked = bytes('/registry/secrets/shop/locked');
+  await client.kv.put({ key: locked, value: bytes('k8s:enc:aesgcm:v1:key1:…') });
+  await client.kv.deleteRange({ key: locked });
+  await run('undelete', 'undelete /registry/secrets/shop/locked --dry-run');
   const top = start('top --interval 1s');
   await top.see('\n');
   await client.kv.put({ key: bytes('/busy'), value: bytes('1') });
