@@ -14,14 +14,7 @@ type Directories = KeyTree['directories'];
 /** At the usual roots, and in any directory whose children are named like kinds. */
 function findLoadedRoots(directories: Directories): readonly ByteString[] {
   const top = directories.get('');
-  // A listed directory without namespaces is an application's.
-  const isForeign = (path: ByteString): boolean => {
-    const directory = directories.get(path);
-    return directory?.reading.kind === 'done' && directory.children.find(`${path}namespaces`) === undefined;
-  };
-  const usual = usualRoots.filter(
-    (path) => top?.children.find(path.slice(0, -1)) !== undefined && !isForeign(path),
-  );
+  const usual = usualRoots.filter((path) => top?.children.find(path.slice(0, -1)) !== undefined);
   const others = [...directories].filter(([path, { children }]) =>
     isRegistry((name) => children.find(path + name) !== undefined),
   );

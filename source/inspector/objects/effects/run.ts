@@ -1,11 +1,13 @@
 import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { keyText } from '../../../base/text/safe-text.js';
+import { EtcdError } from '../../../etcd/client/errors.js';
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
 import { definitionsDirectory } from '../../../kubernetes/codec/owners.js';
 import type { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { EtcdObjects, keysOf } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
+import { type ProbeOptions, RegistryProbe } from '../../../kubernetes/objects/registry-probe.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { perSession } from '../../effects/per-session.js';
@@ -84,7 +86,11 @@ class ObjectsRuns {
     const isOver = (): boolean => opening.signal.aborted || this.#services.signal.aborted;
     const refuse = (reason: string): void => dispatch({ type: 'objects-refused', run, reason });
     try {
-      const found = await this.#find(effect, opening.signal, dispatch);
+      const table = await this.#find(effect, opening.signal, dispatch);
+      const isChecked = typeof table === 'string' || effect.target.by === 'query';
+      const found = isChecked
+        ? table
+        : ((await this.#explainForeign(table.query, effect, opening.signal)) ?? table);
       if (isOver()) {
         return;
       }
@@ -104,6 +110,36 @@ class ObjectsRuns {
       if (!isOver()) {
         refuse(explainError(error));
       }
+    }
+  }
+
+  /** Says why the keys of a table are an application's, which it would call damaged. The table reports a failed read. */
+  async #explainForeign(
+    { root, kind }: FoundTable['query'],
+    { moment }: OpenEffect,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const { client } = this.#services;
+    const revision = moment?.revision;
+    const { from } = keysOf(root, { kind });
+    const range: ProbeOptions['range'] = (request) =>
+      client.kv.range({ ...request, revision: revision ?? 0 }, { signal });
+    try {
+      const isKept = await new RegistryProbe({ range, isDenialEvidence: true }).isKept(
+        `${from}x`,
+        undefined,
+        [root],
+      );
+      return isKept ||
+        root === '' ||
+        (await new EtcdObjects(client, root, revision).count({ kind }, signal)) === 0
+        ? undefined
+        : `No API server keeps ${keyText(toBytes(from))}. In Keys, → opens it.`;
+    } catch (error) {
+      if (error instanceof EtcdError) {
+        return undefined;
+      }
+      throw error;
     }
   }
 

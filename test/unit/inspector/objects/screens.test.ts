@@ -317,6 +317,14 @@ describe('tables of objects', () => {
     );
   });
 
+  test("do not take an application's keys for damaged objects", async () => {
+    const keys = { '/registry/namespaces/team': 'ann', '/registry/jobs/nightly': 'done' };
+    await withScreen({ client: new FakeClient({ ...objectsCluster, keys }).up() }, async (screen) => {
+      await run(screen, 'jobs');
+      assert.match(screen.frame, /No API server keeps \/registry\/jobs\//);
+    });
+  });
+
   test('say why objects cannot be read', async () => {
     await onScreen(async (screen, client) => {
       const refusal = new EtcdError('permission-denied', 'User ann may not read this.', 'denied');

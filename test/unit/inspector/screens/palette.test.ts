@@ -45,7 +45,8 @@ describe('the command palette', () => {
   });
 
   test('says that an object is not there, and stays where it was', async () => {
-    const keys = { '/registry/namespaces/default': '{}', '/registry/pods/default/web': '{}' };
+    const namespace = '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"default"}}';
+    const keys = { '/registry/namespaces/default': namespace, '/registry/pods/default/web': '{}' };
     const client = new FakeClient({ ...demoCluster, keys }).up();
     await withScreen({ client, columns: 80, rows: 24 }, async (screen) => {
       await screen.type(':ns nope');

@@ -6,8 +6,13 @@ import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, type Screen, withScreen } from '../../../support/inspector/harness.js';
 
-const onScreen = (use: (screen: Screen) => Promise<void>) =>
-  withScreen({ client: new FakeClient(demoCluster).up() }, use);
+const storedObject = (kind: string): string =>
+  JSON.stringify({ apiVersion: 'v1', kind, metadata: { name: 'a' } });
+
+const onScreen = (use: (screen: Screen) => Promise<void>) => {
+  const keys = { ...demoCluster.keys, '/registry/configmaps/default/settings': storedObject('ConfigMap') };
+  return withScreen({ client: new FakeClient({ ...demoCluster, keys }).up() }, use);
+};
 
 async function run(screen: Screen, line: string): Promise<void> {
   await screen.type(`:${line}`);
@@ -31,8 +36,9 @@ describe('going to places', () => {
   });
 
   test('finds kinds below any other root that is open, the one that the cursor is in', async () => {
-    const kinds = ['namespaces/shop', 'pods/shop/web-1', 'configmaps/shop/one'];
-    const ofRoot = (root: string) => kinds.map((path) => [`${root}${path}`, '{}'] as const);
+    const kinds = { Namespace: 'namespaces/shop', Pod: 'pods/shop/web-1', ConfigMap: 'configmaps/shop/one' };
+    const ofRoot = (root: string) =>
+      Object.entries(kinds).map(([kind, path]) => [`${root}${path}`, storedObject(kind)] as const);
     const keys = Object.fromEntries([...ofRoot('/a/k8s/'), ...ofRoot('/registry/')]);
     const client = new FakeClient({ ...demoCluster, keys }).up();
     await withScreen({ client }, async (screen) => {
