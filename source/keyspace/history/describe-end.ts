@@ -36,8 +36,8 @@ function createdTexts({
   }
   const left = describeUnseen(unseen);
   return [
-    `${since}; no earlier generation found, ${left}`,
-    isWhole ? `history is complete, except for ${left}` : `${short}; ${left}`,
+    `${isWhole ? '' : `${since}; `}no earlier generation found, ${left}; undelete checks all`,
+    isWhole ? `nothing earlier found; ${left}` : `${short}; ${left}`,
     isWhole ? left : `${short}; ${formatNumber(unseen)} unseen`,
   ];
 }
