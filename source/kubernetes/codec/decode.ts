@@ -336,38 +336,42 @@ class MessageDecoder implements SpecialContext {
     return items;
   }
 
-  /** Decodes a map. In each entry, field 1 is the key and field 2 the value. */
   #map(field: FieldPlan, found: readonly WireField[]): KubeTree {
-    const { scalar } = field;
     const entries = new Map<string, KubeTree>();
-    const wanted = scalar === undefined ? 2 : wireTypes[scalar];
     for (const entry of found) {
-      let key = '';
-      let value = scalar === undefined ? null : zeroValue(scalar);
-      const messages: WireField[] = [];
-      const scanner = new FieldScanner(this.bytes, entry.start, entry.end);
-      while (scanner.next()) {
-        if (scanner.number === 1 && scanner.wireType === 2) {
-          key = textOf(this.bytes, scanner);
-        } else if (scanner.number !== 2 || scanner.wireType !== wanted) {
-          this.addProblem(`unknown field #${scanner.number} in an entry`);
-        } else if (scalar === undefined) {
-          messages.push(copyField(scanner));
-        } else {
-          value = this.#scalar(scalar, scanner);
-        }
-      }
-      if (scanner.problem !== undefined) {
-        this.addProblem(scanner.problem);
-      }
-      if (scalar === undefined) {
-        this.#path.push(key.slice(0, 80));
-        value = this.#message(field, messages);
-        this.#path.pop();
-      }
-      entries.set(key, value);
+      this.#addEntry(entries, field, entry);
     }
     return entries;
+  }
+
+  /** In an entry of a map, field 1 is the key and field 2 the value. */
+  #addEntry(entries: Map<string, KubeTree>, field: FieldPlan, entry: Range): void {
+    const { scalar } = field;
+    const wanted = scalar === undefined ? 2 : wireTypes[scalar];
+    let key = '';
+    let value = scalar === undefined ? null : zeroValue(scalar);
+    const messages: WireField[] = [];
+    const scanner = new FieldScanner(this.bytes, entry.start, entry.end);
+    while (scanner.next()) {
+      if (scanner.number === 1 && scanner.wireType === 2) {
+        key = textOf(this.bytes, scanner);
+      } else if (scanner.number !== 2 || scanner.wireType !== wanted) {
+        this.addProblem(`unknown field #${scanner.number} in an entry`);
+      } else if (scalar === undefined) {
+        messages.push(copyField(scanner));
+      } else if (!field.skipsValues) {
+        value = this.#scalar(scalar, scanner);
+      }
+    }
+    if (scanner.problem !== undefined) {
+      this.addProblem(scanner.problem);
+    }
+    if (scalar === undefined) {
+      this.#path.push(key.slice(0, 80));
+      value = this.#message(field, messages);
+      this.#path.pop();
+    }
+    entries.set(key, value);
   }
 
   #scalar(scalar: ScalarType, range: Range): KubeTree {

@@ -19,6 +19,9 @@ export interface MoreFields {
   isNeeded(object: KubeMap): boolean;
 }
 
+/** The last step of a path to a map, for a reader of all its keys. Values may then be empty. */
+export const onlyKeys = '<keys>';
+
 /**
  * Selects by paths, such as `status.containerStatuses.ready`. Lists do not count as a step of a path. A step into a map
  * selects the entries whose keys begin with it: `metadata.labels.app` also has the label `app.kubernetes.io/name`.

@@ -1,4 +1,4 @@
-import type { FieldSelection } from './field-selection.js';
+import { type FieldSelection, onlyKeys } from './field-selection.js';
 import { type FieldFacts, indexByNumber, messageFacts, type ScalarType } from './schema.js';
 import { isStringList, type SpecialRule, specialRule } from './special-rules.js';
 import { type FieldPositions, fieldNumberMax, type WireType } from './wire.js';
@@ -45,6 +45,8 @@ export class FieldPlan {
   readonly rule: SpecialRule | undefined;
   /** Beginnings of the keys that are decoded in a map; undefined for all. */
   readonly keys: readonly Buffer[] | undefined;
+  /** True for a map of scalars whose values are not needed. */
+  readonly skipsValues: boolean;
   readonly #selection: FieldSelection | undefined;
   #content: MessagePlan | undefined;
 
@@ -63,7 +65,9 @@ export class FieldPlan {
     this.rule = specialRule(message);
     this.isOneMessage = shape === 'one' && scalar === undefined && !isInline && !this.omitsEmptyList;
     const isMap = shape === 'map';
-    this.keys = isMap && selection !== undefined ? Array.from(selection.fields.keys(), toBytes) : undefined;
+    const steps = isMap ? selection?.fields : undefined;
+    this.keys = steps === undefined || steps.has(onlyKeys) ? undefined : Array.from(steps.keys(), toBytes);
+    this.skipsValues = steps?.size === 1 && steps.has(onlyKeys);
     this.#selection = isMap ? undefined : selection;
     this.nulls = isInline
       ? (this.content?.fields ?? []).flatMap(({ nulls }) => nulls)

@@ -1,3 +1,4 @@
+import { onlyKeys } from '../../codec/field-selection.js';
 /** kubectl's columns for the kinds that hold configuration. */
 
 import { type KubeMap, listAt, textAt, valueAt } from '../../codec/tree.js';
@@ -97,7 +98,7 @@ function podCertificateState(object: KubeMap): string {
 
 const secrets = defineTable({
   columns: 'Name, Type, Data, Age',
-  reads: ['type', 'data'],
+  reads: ['type', `data.${onlyKeys}`],
   cells: (object, nowMs) => [
     nameOf(object),
     textAt(object, 'type'),
@@ -108,7 +109,7 @@ const secrets = defineTable({
 
 const configMaps = defineTable({
   columns: 'Name, Data, Age',
-  reads: ['data', 'binaryData'],
+  reads: [`data.${onlyKeys}`, `binaryData.${onlyKeys}`],
   cells: (object, nowMs) => [
     nameOf(object),
     numberOfMembers(object, 'data') + numberOfMembers(object, 'binaryData'),
