@@ -16,11 +16,14 @@ export interface DecryptionFailure {
   readonly explanation: string;
 }
 
-const storedForms = new WeakMap<Uint8Array, StoredForm>();
+/** A hidden property of the plaintext. A WeakMap with thousands of entries slows each garbage collection. */
+const storedForm = Symbol('stored form');
+type Delivered = Uint8Array & { readonly [storedForm]?: StoredForm };
+
 const failures = new WeakMap<Uint8Array, DecryptionFailure>();
 
 export function recordStoredForm(plaintext: Uint8Array, form: StoredForm): void {
-  storedForms.set(plaintext, form);
+  Object.defineProperty(plaintext, storedForm, { value: form, configurable: true });
 }
 
 export function recordFailure(stored: Uint8Array, failure: DecryptionFailure): void {
@@ -28,16 +31,16 @@ export function recordFailure(stored: Uint8Array, failure: DecryptionFailure): v
 }
 
 /** Undefined for a value that is stored as it was delivered. */
-export const findStoredForm = (value: Uint8Array): StoredForm | undefined => storedForms.get(value);
+export const findStoredForm = (value: Delivered): StoredForm | undefined => value[storedForm];
 
 /** Returns the bytes that etcd has for a delivered value. */
-export const storedBytesOf = (value: Uint8Array): Uint8Array => storedForms.get(value)?.stored ?? value;
+export const storedBytesOf = (value: Uint8Array): Uint8Array => findStoredForm(value)?.stored ?? value;
 
 export type SavedRecord = StoredForm | DecryptionFailure;
 
 /** Saves the record of a value for a copy of it. The result does not keep the value's response in memory. */
 export function saveRecord(value: Uint8Array): SavedRecord | undefined {
-  const form = storedForms.get(value);
+  const form = findStoredForm(value);
   return form === undefined ? failures.get(value) : { ...form, stored: new Uint8Array(form.stored) };
 }
 
