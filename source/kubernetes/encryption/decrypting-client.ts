@@ -5,6 +5,7 @@ import type { EtcdClient, KvApi, WatchMessage } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { recordFailure, recordStoredForm } from '../codec/decryption-record.js';
 import { isEncrypted } from '../codec/envelope.js';
+import { recordRangeSteps } from '../objects/range-steps.js';
 import type { Decryption, Keyring, OpenKeyring } from './keyring.js';
 
 type Open = () => Promise<Keyring>;
@@ -33,6 +34,7 @@ export function createDecryptingClient(client: EtcdClient, openKeyring: OpenKeyr
       };
     },
   };
+  recordRangeSteps(own.kv, { kv: client.kv, decrypt: (kvs, signal) => decryptPage(kvs, open, signal) });
   return new Proxy(client, {
     get(target, name) {
       const value: unknown = Reflect.get(Object.hasOwn(own, name) ? own : target, name);
@@ -104,6 +106,20 @@ async function decryptInPlace(kvs: readonly KeyValue[], open: Open, signal?: Abo
   }
   await Promise.all(waiting);
   throwIfCancelled(signal);
+}
+
+/** So many values take a few milliseconds. */
+const valuesAtOnce = 200;
+
+/** Pauses between parts, so that the next page is requested and received meanwhile. */
+async function decryptPage(kvs: readonly KeyValue[], open: Open, signal: AbortSignal): Promise<void> {
+  for (let at = 0; at < kvs.length; at += valuesAtOnce) {
+    const part = kvs.slice(at, at + valuesAtOnce);
+    if (part.some(hasEncryptedValue)) {
+      await new Promise((resolve) => setImmediate(resolve));
+      await decryptInPlace(part, open, signal);
+    }
+  }
 }
 
 function throwIfCancelled(signal: AbortSignal | undefined): void {

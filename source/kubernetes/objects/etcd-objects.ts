@@ -23,6 +23,7 @@ import type {
   ReadObjectsOptions,
   StoredObject,
 } from './object-source.js';
+import { findRangeSteps } from './range-steps.js';
 import { isOfHelm } from './tables/helm.js';
 import { ValuePages } from './value-pages.js';
 
@@ -61,7 +62,8 @@ export class EtcdObjects implements ObjectSource {
     }
     const { after, limit = Number.POSITIVE_INFINITY, signal } = options;
     const { from, to } = keysOf(this.root, range);
-    const pages = new ValuePages(this.#client.kv, {
+    const { kv, decrypt } = findRangeSteps(this.#client.kv);
+    const pages = new ValuePages(kv, {
       from: after === undefined ? from : keyAfter(after),
       to,
       revision: options.revision ?? this.revision ?? 0,
@@ -78,7 +80,8 @@ export class EtcdObjects implements ObjectSource {
           next = pages.read(signals);
           next.catch(() => undefined);
         }
-        yield { objects: kvs.map((kv) => this.#toObject(range, kv)), revision, total };
+        await decrypt(kvs, signals);
+        yield { objects: kvs.map((each) => this.#toObject(range, each)), revision, total };
         if (isLast) {
           return;
         }

@@ -1,0 +1,19 @@
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
+import type { KvApi } from '../../etcd/client/api.js';
+
+/** The two steps of a decrypting client's `range`, for a reader that requests its next page between them. */
+export interface RangeSteps {
+  /** Delivers the stored bytes. */
+  readonly kv: Pick<KvApi, 'range'>;
+  /** Replaces the values in place. */
+  decrypt(kvs: readonly KeyValue[], signal: AbortSignal): Promise<void>;
+}
+
+const recorded = new WeakMap<KvApi, RangeSteps>();
+
+export function recordRangeSteps(kv: KvApi, steps: RangeSteps): void {
+  recorded.set(kv, steps);
+}
+
+/** For any other client, the first step is its whole `range`. */
+export const findRangeSteps = (kv: KvApi): RangeSteps => recorded.get(kv) ?? { kv, decrypt: async () => {} };
