@@ -114,6 +114,7 @@ async function buildParts() {
     ...settings,
     define: {
       ...settings.define,
+      __ETCDSCOPE_HAS_PARTS__: 'true',
       __ETCDSCOPE_BCRYPT_WORKER__: JSON.stringify(bcryptWorker.outputFiles[0].text),
       __ETCDSCOPE_INDEX_WORKER__: JSON.stringify(indexWorker.outputFiles[0].text),
       __ETCDSCOPE_VALUE_WORKER__: JSON.stringify(valueWorker.outputFiles[0].text),

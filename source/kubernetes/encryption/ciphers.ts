@@ -1,10 +1,8 @@
 import { createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto';
-import { poly1305 } from '@noble/ciphers/_poly1305.js';
-import { xsalsa20 } from '@noble/ciphers/salsa.js';
-import { equalBytes } from '@noble/ciphers/utils.js';
 import { isCbor } from '../codec/cbor.js';
 import { isKubernetesProtobuf } from '../codec/envelope.js';
 import type { LocalKey } from './configuration.js';
+import { createSecretboxDecipher } from './secretbox.js';
 
 /** Decrypts the bytes after a value's prefix. Undefined for another key, and for damage that the cipher detects. */
 type Decipher = (data: Uint8Array, etcdKey: Uint8Array) => Uint8Array | undefined;
@@ -20,7 +18,7 @@ export function createDecipher({ provider, secret }: Omit<LocalKey, 'name'>): De
     return createCbcDecipher(secret);
   }
   if (provider === 'secretbox') {
-    return (data) => openSecretbox(secret, data);
+    return createSecretboxDecipher(secret);
   }
   const key = createSecretKey(secret);
   return (data, etcdKey) => decryptGcm(key, data, etcdKey);
@@ -73,27 +71,4 @@ export function decryptGcm(key: KeyObject | string, data: Uint8Array, aad: Uint8
   } catch {
     return undefined;
   }
-}
-
-const secretboxNonceBytes = 24;
-
-const macKeyBytes = 32;
-
-/**
- * NaCl's secretbox: the key stream's first bytes are the key of the tag, and the rest decrypts. The library's own
- * composition starts the stream twice, and takes twice the time.
- */
-function openSecretbox(secret: Uint8Array, data: Uint8Array): Uint8Array | undefined {
-  const tagEnd = secretboxNonceBytes + tagBytes;
-  if (data.length < tagEnd) {
-    return undefined;
-  }
-  const ciphertext = data.subarray(tagEnd);
-  const stream = Buffer.allocUnsafe(macKeyBytes + ciphertext.length).fill(0, 0, macKeyBytes);
-  stream.set(ciphertext, macKeyBytes);
-  xsalsa20(secret, data.subarray(0, secretboxNonceBytes), stream, stream);
-  const tag = poly1305(ciphertext, stream.subarray(0, macKeyBytes));
-  return equalBytes(tag, data.subarray(secretboxNonceBytes, tagEnd))
-    ? stream.subarray(macKeyBytes)
-    : undefined;
 }

@@ -71,6 +71,24 @@ test('damage never throws, and an authenticated cipher never yields other bytes'
   }
 });
 
+test('secretbox opens and authenticates each of many values, before and after libsodium takes over', async () => {
+  const seed = testSeed();
+  const random = seededRandom(seed);
+  const key = testKey('secretbox');
+  const keyring = await openGiven({ secrets: [key] });
+  const prefixBytes = `k8s:enc:secretbox:v1:${key.name}:`.length;
+  for (let round = 0; round < 200; round += 1) {
+    const plaintext = randomBytes(round % 20 === 0 ? 0 : random.below(2_000));
+    const value = encryptValue(key, `${secretKey}`, plaintext);
+    const sound = await keyring.decrypt(secretKey, value);
+    assert.deepEqual(sound.kind === 'decrypted' && sound.plaintext, plaintext, `TEST_SEED=${seed}`);
+    const at = prefixBytes + random.below(value.length - prefixBytes);
+    for (const damaged of [value.subarray(0, at), value.with(at, value.readUInt8(at) ^ 1)]) {
+      assert.equal(outcomeOf(await keyring.decrypt(secretKey, damaged)), 'wrong-key', `TEST_SEED=${seed}`);
+    }
+  }
+});
+
 test('aescbc with another secret fails, also where the padding happens to be valid', async () => {
   const keyring = await openGiven({ secrets: [testKey('aescbc')] });
   const prefix = Buffer.from('k8s:enc:aescbc:v1:key1:');
