@@ -100,7 +100,7 @@ module.exports = {
       { path: '^(source|node-core|proto)/' },
       { dependencyTypes: ['npm-no-pkg', 'npm-unknown', 'undetermined'] },
     ),
-    forbid('every import resolves', {}, { couldNotResolve: true }),
+    forbid('every import resolves', {}, { couldNotResolve: true, pathNot: '^native:' }),
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
