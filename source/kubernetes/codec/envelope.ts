@@ -1,3 +1,4 @@
+import { beginsWith } from '../../base/bytes/begins-with.js';
 import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { findFailure } from './decryption-record.js';
@@ -172,11 +173,10 @@ function kmsKeyId(value: Uint8Array, start: number): string | undefined {
   return keyId === undefined ? undefined : plainText(bytes.subarray(keyId.start, keyId.end));
 }
 
-const encryptionMark = [...Buffer.from('k8s:enc:')];
+const encryptionMark = Buffer.from('k8s:enc:');
 
 /** True for the values that an API server's `identity` provider refuses. */
-export const isEncrypted = (value: Uint8Array): boolean =>
-  value[3] === encryptionMark[3] && encryptionMark.every((byte, index) => value[index] === byte);
+export const isEncrypted = (value: Uint8Array): boolean => beginsWith(value, encryptionMark);
 
 /** The name that k3s and RKE2 give a key at a rotation: `aescbckey-2025-03-09T09:46:54Z`. */
 const nameWithTime = /^[^:]*T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)(?=:)/;

@@ -55,14 +55,14 @@ const beginsAsObject = (bytes: Uint8Array): boolean =>
 const gcmNonceBytes = 12;
 const tagBytes = 16;
 
-/** Decrypts nonce, ciphertext and tag. The key has 16, 24 or 32 bytes; a text is hexadecimal. A Buffer would be slow. */
+/** Decrypts nonce, ciphertext and tag. The key has 16, 24 or 32 bytes; a text is Latin-1. A Buffer would be slow. */
 export function decryptGcm(key: KeyObject | string, data: Uint8Array, aad: Uint8Array): Buffer | undefined {
   if (data.length < gcmNonceBytes + tagBytes) {
     return undefined;
   }
-  const bytes = typeof key === 'string' ? key.length / 2 : key.symmetricKeySize;
+  const bytes = typeof key === 'string' ? key.length : key.symmetricKeySize;
   const cipher = bytes === 32 ? 'aes-256-gcm' : bytes === 24 ? 'aes-192-gcm' : 'aes-128-gcm';
-  const decipher = createDecipheriv(cipher, key, data.subarray(0, gcmNonceBytes), { encoding: 'hex' });
+  const decipher = createDecipheriv(cipher, key, data.subarray(0, gcmNonceBytes), { encoding: 'latin1' });
   decipher.setAAD(aad).setAuthTag(data.subarray(-tagBytes));
   const plaintext = decipher.update(data.subarray(gcmNonceBytes, -tagBytes));
   try {

@@ -1,4 +1,4 @@
-import { bufferOf } from '../../base/bytes/buffer-of.js';
+import { beginsWith } from '../../base/bytes/begins-with.js';
 import { isEncrypted, readEncryption } from '../codec/envelope.js';
 import { type Attempt, createDecipher, type KeyDecipher } from './ciphers.js';
 import type { ConfigurationEntry, KmsProvider, ProviderKey } from './configuration.js';
@@ -19,6 +19,7 @@ interface KeyOrder {
 const plain: Decryption = { kind: 'plain' };
 const identity: Key = { provider: 'identity', name: '', prefix: Buffer.alloc(0), decipher: () => undefined };
 const directoriesMax = 10_000;
+const slash = 0x2f;
 
 const withoutSecret = ({ provider, name }: ConfiguredKey): ConfiguredKey => ({ provider, name });
 
@@ -72,9 +73,7 @@ function indexKeys(
     return { own, all: [...new Set([...(own ?? []), ...all])].filter((key) => key !== identity) };
   };
   const byDirectory = new Map<string, KeyOrder>();
-  return (etcdKey) => {
-    const key = bufferOf(etcdKey).toString('latin1');
-    const directory = key.slice(0, key.lastIndexOf('/') + 1);
+  const findOrder = (directory: string): KeyOrder => {
     let order = byDirectory.get(directory);
     if (order === undefined) {
       if (byDirectory.size === directoriesMax) {
@@ -84,6 +83,19 @@ function indexKeys(
       byDirectory.set(directory, order);
     }
     return order;
+  };
+  // Neighbours in a list have the same directory.
+  let last: { readonly directory: Uint8Array; readonly order: KeyOrder } | undefined;
+  return (etcdKey) => {
+    let end = etcdKey.length;
+    while (end > 0 && etcdKey[end - 1] !== slash) {
+      end -= 1;
+    }
+    if (last?.directory.length !== end || !beginsWith(etcdKey, last.directory)) {
+      const directory = Buffer.from(etcdKey.subarray(0, end));
+      last = { directory, order: findOrder(directory.toString('latin1')) };
+    }
+    return last.order;
   };
 }
 
@@ -127,14 +139,6 @@ function tryKeys(task: Task, from: number, failed?: FailedAttempt): Decryption |
   };
   const attempt = key.decipher(value.subarray(key.prefix.length), etcdKey);
   return attempt instanceof Promise ? attempt.then(conclude) : conclude(attempt);
-}
-
-function beginsWith(value: Uint8Array, prefix: Uint8Array): boolean {
-  let at = prefix.length - 1;
-  while (at >= 0 && value[at] === prefix[at]) {
-    at -= 1;
-  }
-  return at < 0;
 }
 
 function explainFailure({ origin, value }: Task, failed: FailedAttempt | undefined): Decryption {

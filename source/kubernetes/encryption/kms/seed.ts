@@ -5,7 +5,7 @@ const blockBytes = 64;
 const digestBytes = 32;
 
 /**
- * Returns a function that derives the AES-256 key of a value from its `info`, in hexadecimal. That is one block of
+ * Returns a function that derives the AES-256 key of a value from its `info`, as Latin-1 text. That is one block of
  * HKDF-Expand with SHA-256: the HMAC of `info` and the byte 1. Node's `hkdf` would also extract, and its `Hmac` objects
  * take several times as long as these two hashes.
  */
@@ -17,7 +17,7 @@ export function createExpander(seed: Buffer): (info: Uint8Array) => string {
   inner[blockBytes + infoBytes] = 1;
   return (info) => {
     inner.set(info, blockBytes);
-    outer.write(hash('sha256', inner), blockBytes, 'hex');
-    return hash('sha256', outer);
+    outer.write(hash('sha256', inner, 'binary'), blockBytes, 'latin1');
+    return hash('sha256', outer, 'binary');
   };
 }

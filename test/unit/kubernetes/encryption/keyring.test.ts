@@ -195,7 +195,7 @@ test('a plugin that does not run is named with its socket', async (t) => {
 test('a key is derived as HMAC does, from a seed of any length', () => {
   for (const length of [32, 64, 65, 200]) {
     const [seed, info] = [randomBytes(length), randomBytes(32)];
-    const expected = createHmac('sha256', seed).update(info).update(Buffer.of(1)).digest('hex');
-    assert.equal(createExpander(seed)(info), expected);
+    const expected = createHmac('sha256', seed).update(info).update(Buffer.of(1)).digest();
+    assert.deepEqual(Buffer.from(createExpander(seed)(info), 'latin1'), expected);
   }
 });
