@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
-import { mergeSelections, selectFields } from '../../../../source/kubernetes/codec/field-selection.js';
+import {
+  mergeSelections,
+  onlyKeys,
+  selectFields,
+} from '../../../../source/kubernetes/codec/field-selection.js';
 import { isMap, type KubeTree, listAt, valueAt } from '../../../../source/kubernetes/codec/tree.js';
 import { encodeObject } from '../../../support/kubernetes/encode-object.js';
 import { field, stored } from '../../../support/kubernetes/wire-writer.js';
@@ -100,4 +104,13 @@ test('the bytes after the last selected field are checked only for a reader who 
   };
   assert.equal(problemsOf(false), 0);
   assert.equal(problemsOf(true), 1);
+});
+
+test('the keys of a map are read without its values, unless another path wants one', () => {
+  const map = encodeObject('v1', 'ConfigMap', { metadata: { name: 'web' }, data: { a: 'one', b: 'two' } });
+  const dataOf = (...more: string[]) => valueAt(treeOf(map, [`data.${onlyKeys}`, ...more]), 'data');
+  assert.deepEqual(dataOf(), new Map(Object.entries({ a: '', b: '' })));
+  for (const path of ['data', 'data.a']) {
+    assert.deepEqual(dataOf(path), new Map(Object.entries({ a: 'one', b: 'two' })));
+  }
 });
