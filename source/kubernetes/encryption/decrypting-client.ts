@@ -111,14 +111,24 @@ async function decryptInPlace(kvs: readonly KeyValue[], open: Open, signal?: Abo
 /** So many values take a few milliseconds. */
 const valuesAtOnce = 200;
 
-/** Pauses between parts, so that the next page is requested and received meanwhile. */
-async function decryptPage(kvs: readonly KeyValue[], open: Open, signal: AbortSignal): Promise<void> {
+/**
+ * Delivers copies in small parts, so that plaintext is read while it is in the CPU cache, and is collected young. The
+ * next page is requested and received in the pauses.
+ */
+async function* decryptPage(
+  kvs: readonly KeyValue[],
+  open: Open,
+  signal: AbortSignal,
+): AsyncGenerator<readonly KeyValue[], void> {
+  if (!kvs.some(hasEncryptedValue)) {
+    yield kvs;
+    return;
+  }
   for (let at = 0; at < kvs.length; at += valuesAtOnce) {
-    const part = kvs.slice(at, at + valuesAtOnce);
-    if (part.some(hasEncryptedValue)) {
-      await new Promise((resolve) => setImmediate(resolve));
-      await decryptInPlace(part, open, signal);
-    }
+    await new Promise((resolve) => setImmediate(resolve));
+    const part = kvs.slice(at, at + valuesAtOnce).map((kv) => ({ ...kv }));
+    await decryptInPlace(part, open, signal);
+    yield part;
   }
 }
 

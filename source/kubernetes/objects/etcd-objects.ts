@@ -80,8 +80,12 @@ export class EtcdObjects implements ObjectSource {
           next = pages.read(signals);
           next.catch(() => undefined);
         }
-        await decrypt(kvs, signals);
-        yield { objects: kvs.map((each) => this.#toObject(range, each)), revision, total };
+        let left = kvs.length;
+        for await (const part of decrypt(kvs, signals)) {
+          left -= part.length;
+          const objects = part.map((each) => this.#toObject(range, each));
+          yield { objects, revision, total, hasNextPart: left > 0 };
+        }
         if (isLast) {
           return;
         }

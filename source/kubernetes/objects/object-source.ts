@@ -27,6 +27,8 @@ export interface ObjectPage {
   readonly revision: number;
   /** How many objects the range has, where the server says so. */
   readonly total?: number;
+  /** True if the next page is a part of the same response. */
+  readonly hasNextPart?: boolean;
 }
 
 export interface ReadObjectsOptions {

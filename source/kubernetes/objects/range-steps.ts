@@ -1,12 +1,14 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { KvApi } from '../../etcd/client/api.js';
 
+type Page = readonly KeyValue[];
+
 /** The two steps of a decrypting client's `range`, for a reader that requests its next page between them. */
 export interface RangeSteps {
   /** Delivers the stored bytes. */
   readonly kv: Pick<KvApi, 'range'>;
-  /** Replaces the values in place. */
-  decrypt(kvs: readonly KeyValue[], signal: AbortSignal): Promise<void>;
+  /** Delivers a page in one part or more. */
+  decrypt(kvs: Page, signal: AbortSignal): AsyncIterable<Page> | Iterable<Page>;
 }
 
 const recorded = new WeakMap<KvApi, RangeSteps>();
@@ -16,4 +18,4 @@ export function recordRangeSteps(kv: KvApi, steps: RangeSteps): void {
 }
 
 /** For any other client, the first step is its whole `range`. */
-export const findRangeSteps = (kv: KvApi): RangeSteps => recorded.get(kv) ?? { kv, decrypt: async () => {} };
+export const findRangeSteps = (kv: KvApi): RangeSteps => recorded.get(kv) ?? { kv, decrypt: (kvs) => [kvs] };

@@ -147,7 +147,9 @@ export class TableRun {
       if (part.isLast) {
         break;
       }
-      await budget.waitForRequest(signal);
+      if (page.hasNextPart !== true) {
+        await budget.waitForRequest(signal);
+      }
     }
   }
 

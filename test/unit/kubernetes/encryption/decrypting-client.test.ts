@@ -7,6 +7,8 @@ import type { EtcdClient, WatchMessage } from '../../../../source/etcd/client/ap
 import { storedBytesOf } from '../../../../source/kubernetes/codec/decryption-record.js';
 import { readEncryption } from '../../../../source/kubernetes/codec/envelope.js';
 import { createDecryptingClient } from '../../../../source/kubernetes/encryption/decrypting-client.js';
+import { KindCatalog } from '../../../../source/kubernetes/objects/catalog.js';
+import { EtcdObjects } from '../../../../source/kubernetes/objects/etcd-objects.js';
 import {
   commandText,
   etcdscopeCommand,
@@ -24,7 +26,7 @@ const foreign = encryptValue(testKey('aesgcm', 'gone'), `${secretKey}`, secretJs
 const kvOf = (value: Uint8Array) => KeyValue.create({ key: secretKey, value });
 
 function createClient(values: readonly Uint8Array[], listeners: ((message: WatchMessage) => void)[] = []) {
-  const range = async () => ({ kvs: values.map(kvOf) });
+  const range = async () => ({ kvs: values.map(kvOf), count: values.length });
   const txn = async () => ({
     responses: [{ responseTxn: { responses: [{ responseRange: await range() }] } }],
   });
@@ -48,6 +50,24 @@ test('each kind of read delivers plaintext, or the stored bytes with the reason'
     assert.deepEqual(values.map(storedBytesOf), [encrypted, foreign]);
     assert.equal(readEncryption(foreign)?.failure, 'keys.json has no key of this name');
   }
+});
+
+test('a large page of objects is delivered in parts, in order, and only its last part ends the response', async () => {
+  const values = Array.from({ length: 601 }, (_, at) => [encrypted, foreign, secretJson][at % 3] ?? foreign);
+  const source = new EtcdObjects(createDecryptingClient(createClient(values), open), '/registry/');
+  const kind = new KindCatalog().find('secrets') ?? assert.fail();
+  const pages = await collect(source.readPages({ kind }));
+  const delivered = pages.flatMap(({ objects }) => objects.map(({ value }) => value));
+  assert.deepEqual(
+    delivered,
+    values.map((value) => (value === foreign ? foreign : secretJson)),
+  );
+  assert.deepEqual(delivered.map(storedBytesOf), values);
+  assert.ok(pages.length > 1);
+  assert.equal(
+    pages.findIndex(({ hasNextPart }) => !hasNextPart),
+    pages.length - 1,
+  );
 });
 
 test('plain values open no keyring, and nothing can be written', async () => {
