@@ -13,12 +13,12 @@ const topics: Readonly<Record<Exclude<KubernetesRule, 'coverage' | 'reading'>, T
   'api-server': {
     title: 'API server',
     about:
-      'Each API server keeps a key in etcd that etcd deletes 15 s after its end, and a lease that others keep for an hour. When none runs, all leases grow old for that one reason: everything else is then judged as it was when the last one stopped. On a master, its `/readyz` and its log name the cause.',
+      'Each API server keeps a key in etcd that etcd deletes 15 s after its end, and a lease that others keep for an hour. When none runs, all leases grow old for that one reason: everything else is then judged as it was when the last one stopped. On a master, its `/readyz` and its log name the cause. When it cannot decrypt, the next step depends on what is missing: a key, the KMS plugin, the mount for the plugin’s socket, or only a restart.',
   },
   'static-pods': {
     title: 'Manifests of this host',
     about:
-      'On a master of kubeadm, kubespray, RKE2 or OpenShift, the kubelet starts the control plane from manifests. Each has to be there once and be YAML, each mount needs its volume, and the files that flags name have to exist and be mounted. The last line of a program that ended is taken from its log.',
+      'On a master of kubeadm, kubespray, RKE2 or OpenShift, the kubelet starts the control plane from manifests. Each has to be there once and be YAML, each mount needs its volume, and the files that flags name have to exist and be mounted. A copy that runs in place of the manifest is critical if it differs in the encryption configuration, or in the address, prefix or certificates for etcd. The last line of a program that ended is taken from its log.',
   },
   'host-certificates': {
     title: 'Certificates of this host',
@@ -58,7 +58,7 @@ const topics: Readonly<Record<Exclude<KubernetesRule, 'coverage' | 'reading'>, T
   webhooks: {
     title: 'Webhooks',
     about:
-      'Admission webhooks with `failurePolicy: Fail`, and conversion webhooks of custom kinds, need a service with a ready endpoint. That is critical when the webhook keeps its own pods, those of `kube-system`, or the leases of nodes from being written. Any webhook needs a valid certificate in its `caBundle`, if it has one: critical with `Fail`, a warning with `Ignore`.',
+      'Admission webhooks with `failurePolicy: Fail`, and conversion webhooks of custom kinds, need a service with their port and a ready endpoint; a missing service is looked for in the other namespaces. A fault is critical when the webhook keeps its own pods, those of `kube-system`, or the leases of nodes from being written. Any webhook needs a valid certificate in its `caBundle`, if it has one: critical with `Fail`, a warning with `Ignore`.',
   },
   nodes: {
     title: 'Nodes',

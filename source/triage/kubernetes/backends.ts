@@ -8,6 +8,8 @@ import type { ObjectReader } from './read-objects.js';
 /** More services than this are not looked up. */
 const servicesMax = 100;
 const slicesMax = 1_000;
+/** Services that are searched for the name of a missing one. */
+const searchedMax = 5_000;
 
 const catalog = new KindCatalog();
 const [serviceKind, sliceKind] = [catalog.find('services'), catalog.find('endpointslices')];
@@ -33,7 +35,22 @@ export async function readBackends(
       return Promise.all(group.map((service) => judgeService(reader, service, slices)));
     }),
   );
-  return found.flat();
+  return addOtherNamespaces(reader, found.flat());
+}
+
+async function addOtherNamespaces(
+  reader: ObjectReader,
+  backends: readonly BackendEvidence[],
+): Promise<readonly BackendEvidence[]> {
+  if (serviceKind === undefined || !backends.some(({ state }) => state === 'no-service')) {
+    return backends;
+  }
+  const range = { kind: serviceKind, fields: [], limit: searchedMax };
+  const { items } = await reader.read(range, (_, { namespace, name }) => [{ namespace, name }]);
+  return backends.map((backend) => {
+    const alike = items.filter(({ name }) => backend.state === 'no-service' && name === backend.service.name);
+    return { ...backend, otherNamespaces: alike.map(({ namespace }) => namespace) };
+  });
 }
 
 async function readSlices(reader: ObjectReader, namespace: string): Promise<Reading<SliceCount>> {
@@ -57,25 +74,29 @@ async function judgeService(
 ): Promise<BackendEvidence> {
   const own = slices.items.filter((slice) => slice.service === service.name);
   const waiting = own.reduce((sum, slice) => sum + slice.waiting, 0);
+  const { state, ports } = await readServiceState(reader, service);
+  const backend = { service, waiting, ports, otherNamespaces: [] };
   if (own.some(({ ready }) => ready > 0)) {
-    return { service, state: 'ready', waiting };
+    return { ...backend, state: 'ready' };
   }
-  const state = await readServiceState(reader, service);
   const isAllRead = slices.problem === undefined && slices.read >= slices.total;
-  return { service, state: state === 'not-ready' && !isAllRead ? 'unknown' : state, waiting };
+  return { ...backend, state: state === 'not-ready' && !isAllRead ? 'unknown' : state };
 }
+
+type ServiceState = Pick<BackendEvidence, 'state' | 'ports'>;
 
 async function readServiceState(
   reader: ObjectReader,
-  service: ServiceName,
-): Promise<'not-ready' | 'no-service' | 'elsewhere' | 'unknown'> {
+  { namespace, name }: ServiceName,
+): Promise<ServiceState> {
   if (serviceKind === undefined) {
-    return 'unknown';
+    return { state: 'unknown', ports: [] };
   }
-  const range = { kind: serviceKind, ...service, fields: ['spec.type'], limit: 1 };
-  const { items, read, problem } = await reader.read(range, (object) => [textAt(object, 'spec', 'type')]);
-  if (read === 0) {
-    return problem === undefined ? 'no-service' : 'unknown';
-  }
-  return items[0] === 'ExternalName' ? 'elsewhere' : items[0] === undefined ? 'unknown' : 'not-ready';
+  const range = { kind: serviceKind, namespace, name, fields: ['spec.type', 'spec.ports'], limit: 1 };
+  const { items, read, problem } = await reader.read(range, (object): readonly ServiceState[] => {
+    const ports = listAt(object, 'spec', 'ports').map((each) => Number(valueAt(each, 'port')));
+    const isExternal = textAt(object, 'spec', 'type') === 'ExternalName';
+    return [isExternal ? { state: 'elsewhere', ports: [] } : { state: 'not-ready', ports }];
+  });
+  return items[0] ?? { state: read === 0 && problem === undefined ? 'no-service' : 'unknown', ports: [] };
 }

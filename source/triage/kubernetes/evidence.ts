@@ -57,6 +57,8 @@ export interface HostApiServer {
   readonly readiness: Readiness;
   /** Undefined when it is no static pod. */
   readonly log: ApiServerLog | undefined;
+  /** A socket that it does not find, and that no mount of its manifest covers. Safe text. */
+  readonly unmountedSocket?: string | undefined;
 }
 
 /** The response to `/readyz`. `code` is that of Node's error. */
@@ -78,8 +80,8 @@ export interface ApiServerLog {
   readonly fatal: LoggedFault | undefined;
   /** An error of the last minutes that keeps a running API server from working. */
   readonly complaint: LoggedFault | undefined;
-  /** A resource that it keeps failing to list right now, also while it is ready. Both are safe text. */
-  readonly failingList: { readonly resource: string; readonly line: string } | undefined;
+  /** The resources that it keeps failing to list right now, also while it is ready. `resource` is safe text. */
+  readonly failingLists: readonly (LoggedFault & { readonly resource: string })[];
   /** The reason why the log was not read. */
   readonly problem: string | undefined;
 }
@@ -103,6 +105,8 @@ export interface LoggedFault {
   readonly atMs: number | undefined;
   /** The first flag that the line names, without dashes. */
   readonly flag: string | undefined;
+  /** A Unix socket that the line calls missing. */
+  readonly socket: string | undefined;
 }
 
 /** Nodes are large objects, so no more of them are read. */
@@ -171,6 +175,8 @@ export interface PodEvidence {
 export interface ServiceName {
   readonly namespace: string;
   readonly name: string;
+  /** The port that the API server calls. */
+  readonly port: number;
 }
 
 export interface LabelRequirement {
@@ -248,6 +254,10 @@ export interface BackendEvidence {
   readonly state: 'ready' | 'not-ready' | 'no-service' | 'elsewhere' | 'unknown';
   /** Endpoints that exist and are not ready. */
   readonly waiting: number;
+  /** Empty when they are not known, or do not matter. */
+  readonly ports: readonly number[];
+  /** If it does not exist: the other namespaces that have a service of this name. */
+  readonly otherNamespaces: readonly string[];
 }
 
 export interface DamagedValue {

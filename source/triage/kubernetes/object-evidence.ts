@@ -147,7 +147,7 @@ export function readWebhooks(
 
 function readService(service: KubeMap): ServiceName | undefined {
   const [namespace, name] = [textAt(service, 'namespace'), textAt(service, 'name')];
-  return name === '' ? undefined : { namespace, name };
+  return name === '' ? undefined : { namespace, name, port: Number(valueAt(service, 'port') ?? 443) };
 }
 
 function readSelector(selector: KubeMap): readonly LabelRequirement[] {

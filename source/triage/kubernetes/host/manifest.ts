@@ -20,6 +20,8 @@ export interface ManifestProgram {
   readonly neededFiles: readonly MissingFile[];
   /** Files that its flags name, and that neither a mount nor the image has. */
   readonly unmountedFiles: readonly MissingFile[];
+  /** True when a volume covers this path of the container. */
+  readonly isMounted: (path: string) => boolean;
 }
 
 interface Mount {
@@ -50,8 +52,10 @@ export function findProgram(manifest: YamlValue, program: string): ManifestProgr
       const points = itemsOf(findYamlValue(container, 'volumeMounts')).flatMap(
         (mount) => textOf(findYamlValue(mount, 'mountPath')) ?? [],
       );
+      const isMounted = (path: string): boolean => points.some((point) => isWithin(path, point));
       return {
         settings,
+        isMounted,
         hostPath,
         neededFiles: [
           ...listRequiredVolumes(manifest),
@@ -59,8 +63,7 @@ export function findProgram(manifest: YamlValue, program: string): ManifestProgr
         ],
         // A container without any mount has an image of its own making.
         unmountedFiles: named.filter(
-          ({ path }) =>
-            points.length > 0 && !inImage.test(path) && !points.some((point) => isWithin(path, point)),
+          ({ path }) => points.length > 0 && !inImage.test(path) && !isMounted(path),
         ),
         image: textOf(findYamlValue(container, 'image')),
       };

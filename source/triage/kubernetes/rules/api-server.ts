@@ -7,7 +7,7 @@ import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { describeLastLogLine, showProgram } from '../host-commands.js';
 import { isEtcdOut } from './etcd.js';
-import { isHostApiServerDown, judgeFailingList, judgeHostApiServer } from './host-api-server.js';
+import { isHostApiServerDown, judgeFailingLists, judgeHostApiServer } from './host-api-server.js';
 import { readinessTopic } from './reading.js';
 
 const program = 'kube-apiserver';
@@ -17,7 +17,7 @@ export function judgeApiServer(evidence: KubernetesEvidence): readonly Kubernete
   const own = judgeHostApiServer(evidence);
   const all = judgeLeases(evidence);
   return own.length === 0
-    ? [...all, ...reportUnasked(evidence), ...judgeFailingList(evidence)]
+    ? [...all, ...reportUnasked(evidence), ...judgeFailingLists(evidence)]
     : [...own, ...all.filter(({ severity }) => severity !== 'ok')];
 }
 

@@ -7,7 +7,14 @@ import { findClusterTime } from '../cluster-time.js';
 import type { ApiServiceEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
 import { findBundleFault, renewBundle } from './ca-bundle.js';
-import { describeBackend, describeNeed, findDeadBackend, showPods } from './webhooks.js';
+import {
+  correctReference,
+  describeBackend,
+  describeNeed,
+  findDeadBackend,
+  identifyBackend,
+  showPods,
+} from './webhooks.js';
 
 /** A server that was just installed needs a while until it responds. */
 const startMs = 180_000;
@@ -21,7 +28,7 @@ export function judgeApiServices(evidence: KubernetesEvidence): readonly Verdict
     available?.status === 'False' && judgedAtMs - available.sinceMs <= startMs;
   const groups = Map.groupBy(
     away.filter((item) => !isNew(item)),
-    ({ service }) => serviceText(service),
+    ({ service }) => identifyBackend(service, evidence),
   );
   if (groups.size > 0 || items.length === 0) {
     return [...groups.values()].flatMap((group) => report(group, evidence));
@@ -70,6 +77,12 @@ function report(group: readonly ApiServiceEvidence[], evidence: KubernetesEviden
           ? group.map(({ name }) => hostCommand('kubectl', 'delete', 'apiservice', name))
           : []),
       ],
+      ...(backend &&
+        correctReference(
+          backend,
+          'spec.service',
+          group.map(({ name }) => `apiservice/${name}`),
+        )),
     },
   ];
 }

@@ -2,12 +2,17 @@
 
 import { clockTime } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { isPlain, isReadWhole } from '../../../keyspace/storage/kind-storage.js';
+import { formatList } from '../../etcd/responding-members.js';
 import { etcdscopeCommand, hostCommand, type TypedCommand } from '../../etcd/typed-command.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { HostApiServer, KubernetesEvidence, LogCause, LoggedFault, Readiness } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { showKubelet, showProgram } from '../host-commands.js';
 import { isEtcdOut } from './etcd.js';
+import { judgeEncryption } from './storage/encryption.js';
+import { listLiveKinds } from './storage/live-kinds.js';
+import { isConversionReported } from './webhooks.js';
 
 const program = 'kube-apiserver';
 
@@ -47,7 +52,8 @@ const remedies: Readonly<Record<LogCause, Remedy>> = {
   },
   decryption: {
     cause: 'it cannot decrypt stored objects',
-    next: 'put the key that encrypted them back into its encryption configuration, from another master or a backup',
+    next: 'see which key they need. If its encryption configuration lacks that key, put it back from another master or a backup; then restart the API server',
+    commands: [etcdscopeCommand('kube', 'storage')],
   },
   kms: {
     cause: 'its KMS plugin fails',
@@ -104,7 +110,7 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
   }
   const fault = findFault(server);
   const cause = fault?.cause ?? findCauseInChecks(server.readiness);
-  const remedy = cause && remedies[cause];
+  const remedy = cause && selectRemedy(cause, fault, evidence);
   const hasEnded = fault !== undefined && fault === server.log?.fatal;
   const state = hasEnded ? 'fails' : states[server.readiness.kind];
   const isAlone = !hasOtherApiServer(evidence);
@@ -123,24 +129,96 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
   ];
 }
 
+/** The log says that decryption fails whether a key, a plugin, a mount or only a restart is missing. */
+function selectRemedy(cause: LogCause, fault: LoggedFault | undefined, evidence: KubernetesEvidence): Remedy {
+  const remedy = remedies[cause];
+  const { hostApiServer: server } = evidence;
+  if (server === undefined || (cause !== 'decryption' && cause !== 'kms')) {
+    return remedy;
+  }
+  if (server.unmountedSocket !== undefined) {
+    return {
+      cause: 'the socket of its KMS plugin is not mounted into its pod',
+      next: `add a hostPath volume and a volumeMount for the directory of ${server.unmountedSocket} to its manifest. Leave the encryption configuration as it is`,
+      pattern: 'mountPath',
+    };
+  }
+  const line = fault?.line ?? '';
+  if (cause === 'kms' || findCauseInChecks(server.readiness) === 'kms' || /rpc error|\bDEK\b/u.test(line)) {
+    return { cause: remedy.cause, next: remedies.kms.next };
+  }
+  if (hasEncryptionFault(evidence)) {
+    return { ...remedy, next: 'do what the finding about encryption says' };
+  }
+  return isReadableWithFile(line, evidence)
+    ? {
+        cause: remedy.cause,
+        next: 'the encryption configuration on disk reads these objects, so it probably runs with an older one. Restart the API server: stop its container, and the kubelet starts it again',
+      }
+    : remedy;
+}
+
+const hasEncryptionFault = (evidence: KubernetesEvidence): boolean =>
+  judgeEncryption(evidence).some(({ severity }) => severity === 'critical');
+
+/** True when this host's configuration reads all values of the encrypted kinds, and of the kind in the log line. */
+function isReadableWithFile(line: string, { storage }: KubernetesEvidence): boolean {
+  const kinds = listLiveKinds(storage).filter(
+    ({ directory, protections }) => line.includes(`/${directory}`) || !protections.every(isPlain),
+  );
+  return (
+    storage.survey?.keyring.origin.kind === 'host' &&
+    storage.ageMs === undefined &&
+    kinds.length > 0 &&
+    kinds.every(
+      (kind) =>
+        isReadWhole(kind) &&
+        kind.damage.length === 0 &&
+        kind.protections.every(({ obstacle }) => obstacle === undefined),
+    )
+  );
+}
+
 /** `/readyz` covers the lists at the start only. The rules about stored values and webhooks come first: they name causes. */
-export function judgeFailingList(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
-  const failing = evidence.hostApiServer?.log?.failingList;
-  if (failing === undefined || isHostApiServerDown(evidence) || isEtcdOut(evidence)) {
+export function judgeFailingLists(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
+  if (isHostApiServerDown(evidence) || isEtcdOut(evidence)) {
     return [];
   }
-  return [
-    {
-      severity: 'warning',
-      subject: thisHost,
-      title: `the API server of this host cannot list ${failing.resource}`,
-      why: 'kubectl get fails for this kind, and so do the controllers that need it',
-      evidence: `its log repeats: ${failing.line}`,
-      next: 'repair what that line names; if it names a key, find all values that cannot be read',
-      commands: [etcdscopeCommand('damaged')],
-      placeOf: 'api-services',
-    },
-  ];
+  const failing = (evidence.hostApiServer?.log?.failingLists ?? []).filter(
+    ({ resource }) => !isConversionReported(resource, evidence),
+  );
+  const groups = Map.groupBy(failing, (fault) => suggestForList(fault, evidence).next);
+  return [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map(
+      (first): KubernetesVerdict => ({
+        severity: 'warning',
+        subject: thisHost,
+        title: `the API server of this host cannot list ${formatList(group.map(({ resource }) => resource))}`,
+        why: `kubectl get fails for ${group.length === 1 ? 'this kind' : 'these kinds'}, and so do the controllers that need the objects`,
+        evidence: `its log repeats: ${first.line}`,
+        ...suggestForList(first, evidence),
+        placeOf: 'api-services',
+      }),
+    ),
+  );
+}
+
+function suggestForList(
+  fault: LoggedFault,
+  evidence: KubernetesEvidence,
+): Pick<KubernetesVerdict, 'next' | 'commands'> {
+  if (fault.line.includes('conversion webhook')) {
+    return {
+      next: 'repair the conversion webhook that the CRD names: see whether the API server reaches it, and read its log',
+      commands: showProgram(evidence.host, program),
+    };
+  }
+  return fault.cause === 'decryption' || fault.cause === 'kms'
+    ? suggest(evidence, selectRemedy(fault.cause, fault, evidence), fault)
+    : {
+        next: 'repair what that line names; if it names a key, find all values that cannot be read',
+        commands: [etcdscopeCommand('damaged')],
+      };
 }
 
 const states: Readonly<Record<Readiness['kind'], string>> = {

@@ -8,6 +8,10 @@ import type { IgnoredManifest, StaticPodEvidence } from '../evidence.js';
 import { formatNames, thisHost } from '../finding.js';
 import { hasUsualName } from '../host/manifest-files.js';
 
+/** With these flags an API server can be ready, and still read or write other data than was meant. */
+const storageFlag =
+  /^(?:encryption-provider-config|etcd-(?:servers|servers-overrides|prefix|cafile|certfile|keyfile))$/u;
+
 /** Reports several manifests of one pod. `severity` is that of a fault that stops the program. */
 export function judgeCopies(
   { program, path, ignored = [] }: StaticPodEvidence,
@@ -22,10 +26,11 @@ export function judgeCopies(
   const copies = paths.filter((each) => !hasUsualName(each, program));
   const [running, hidden] = [path, other.path].map((each) => safeText(baseName(each)));
   const canMove = copies.length < paths.length && other.problem === undefined;
+  const worst = other.flags.some((flag) => storageFlag.test(flag)) ? 'critical' : severity;
   return [
     {
       // Only a copy that runs in place of a different manifest can be the cause of an outage.
-      severity: hasUsualName(path, program) || other.isEqual ? 'warning' : severity,
+      severity: hasUsualName(path, program) || other.isEqual ? 'warning' : worst,
       subject: thisHost,
       title: hasUsualName(path, program)
         ? `${hidden} is a second manifest of ${program}`
@@ -52,7 +57,8 @@ function describeDifference({ path, problem, flags, isEqual }: IgnoredManifest):
   if (isEqual) {
     return 'they are equal so far';
   }
+  const sorted = flags.toSorted((a, b) => Number(storageFlag.test(b)) - Number(storageFlag.test(a)));
   return flags.length === 0
     ? 'they differ'
-    : `they differ in ${formatNames(flags.map((flag) => `--${flag}`))}`;
+    : `they differ in ${formatNames(sorted.map((flag) => `--${flag}`))}`;
 }

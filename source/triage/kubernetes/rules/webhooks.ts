@@ -9,40 +9,85 @@ import { formatNames, type KubernetesVerdict } from '../finding.js';
 import { type Change, matchesRequest } from './admission.js';
 import { type BundleFault, findBundleFault, renewBundle } from './ca-bundle.js';
 
-/** Reports webhooks that cannot be called: their service has no endpoint, or their caBundle verifies nothing. */
+/** Reports webhooks that cannot be called: their service lacks an endpoint or their port, or their caBundle verifies nothing. */
 export function judgeWebhooks(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
   const required = evidence.webhooks.items.filter(({ isRequired }) => isRequired);
   const all = [
     ...judgeBundles(evidence),
-    ...groupByService(required).flatMap((group) => judgeService(group, evidence)),
+    ...groupByService(required, evidence).flatMap((group) => judgeService(group, evidence)),
     ...judgeConversionBundles(evidence),
     ...judgeConversions(evidence),
   ];
-  const count = groupByService([...required, ...evidence.conversions.items]).flat().length;
+  const count = groupByService([...required, ...evidence.conversions.items], evidence).flat().length;
   return all.length > 0 || count === 0 ? all : [reportOk(`${formatCount(count, 'webhook')} available`)];
 }
 
 /** Those with a URL are left out: etcd says nothing about their servers. */
-function groupByService<T extends { readonly service: ServiceName | undefined }>(items: readonly T[]) {
+function groupByService<T extends { readonly service: ServiceName | undefined }>(
+  items: readonly T[],
+  evidence: KubernetesEvidence,
+) {
   const served = items.flatMap((item) =>
     item.service === undefined ? [] : [{ ...item, service: item.service }],
   );
-  return [...Map.groupBy(served, ({ service }) => serviceText(service)).values()];
+  return [...Map.groupBy(served, ({ service }) => identifyBackend(service, evidence)).values()];
 }
 
-/** The service when it certainly has no endpoint that is ready. */
+/** References to one service share a finding, unless the port of some is wrong. */
+export function identifyBackend(service: ServiceName, evidence: KubernetesEvidence): string {
+  const backend = findDeadBackend(service, evidence);
+  return serviceText(service) + (backend !== undefined && lacksPort(backend) ? `:${service.port}` : '');
+}
+
+const lacksPort = ({ service, ports }: BackendEvidence): boolean =>
+  ports.length > 0 && !ports.includes(service.port);
+
+/** The service when it certainly lacks the port, or an endpoint that is ready. */
 export function findDeadBackend(
   service: ServiceName,
   { backends }: KubernetesEvidence,
 ): BackendEvidence | undefined {
-  const backend = backends.find((each) => serviceText(each.service) === serviceText(service));
-  return backend?.state === 'not-ready' || backend?.state === 'no-service' ? backend : undefined;
+  const found = backends.find((each) => serviceText(each.service) === serviceText(service));
+  const backend = found && { ...found, service };
+  return backend && (backend.state === 'not-ready' || backend.state === 'no-service' || lacksPort(backend))
+    ? backend
+    : undefined;
 }
 
-export function describeBackend({ service, state, waiting }: BackendEvidence): string {
+/**
+ * The remedy if the reference to the service may be wrong.
+ * @param field the path of the reference in its object
+ * @param objects the arguments of `kubectl edit`
+ */
+export function correctReference(
+  backend: BackendEvidence,
+  field: string,
+  objects: readonly string[],
+): { readonly next: string; readonly commands: readonly TypedCommand[] } | undefined {
+  const { service, otherNamespaces } = backend;
+  if (otherNamespaces.length === 0 && !lacksPort(backend)) {
+    return undefined;
+  }
+  // Unrelated operators use the same names, such as webhook-service.
+  const step = lacksPort(backend)
+    ? `add port ${service.port} to the service and see that its pods serve it, or correct ${field}.port`
+    : `if the service in ${formatNames(otherNamespaces.map(safeText))} belongs to the same program, set ${field}.namespace to its namespace`;
+  const namespaces = lacksPort(backend) ? [service.namespace] : otherNamespaces.slice(0, patchesMax);
+  return {
+    next: `${step}, also in the chart or manifest that installs it`,
+    commands: [...namespaces.map(showPods), hostCommand('kubectl', 'edit', ...new Set(objects))],
+  };
+}
+
+export function describeBackend(backend: BackendEvidence): string {
+  const { service, state, waiting, ports, otherNamespaces } = backend;
   const name = safeText(serviceText(service));
   if (state === 'no-service') {
-    return `service ${name} does not exist`;
+    const others = formatNames(otherNamespaces.map(safeText));
+    return `service ${name} does not exist${otherNamespaces.length === 0 ? '' : `, but there is one of this name in namespace ${others}`}`;
+  }
+  if (lacksPort(backend)) {
+    return `service ${name} has no port ${service.port}, only ${formatNames(ports.map(String))}`;
   }
   return waiting === 0
     ? `service ${name} has no endpoints`
@@ -186,6 +231,7 @@ function judgeService(
   }
   const { namespace } = first.service;
   const effects = listEffects(group, evidence);
+  const objects = group.map(({ kind, configuration }) => `${kind.toLowerCase()}/${configuration}`);
   return [
     {
       severity: effects.length > 0 ? 'critical' : 'warning',
@@ -197,6 +243,7 @@ function judgeService(
       evidence: `${describeBackend(backend)}; failurePolicy is Fail`,
       next: describeNext(backend, effects.length > 0, evidence),
       commands: [showPods(namespace), ...group.slice(0, patchesMax).map(ignoreFailure)],
+      ...correctReference(backend, 'clientConfig.service', objects),
       ...placeWebhooks(group, evidence),
     },
   ];
@@ -233,8 +280,17 @@ function ignoreFailure({ kind, configuration, index }: WebhookEvidence): TypedCo
   );
 }
 
+/** True when a finding says why the conversion webhook of this custom kind cannot be called. */
+export const isConversionReported = (resource: string, evidence: KubernetesEvidence): boolean =>
+  evidence.conversions.items.some(
+    (each) =>
+      each.definition === resource &&
+      (findOwnFault(each, evidence) ?? (each.service && findDeadBackend(each.service, evidence))) !==
+        undefined,
+  );
+
 function judgeConversions(evidence: KubernetesEvidence): readonly Verdict[] {
-  return groupByService(evidence.conversions.items).flatMap((group): readonly Verdict[] => {
+  return groupByService(evidence.conversions.items, evidence).flatMap((group): readonly Verdict[] => {
     const [first] = group;
     const backend = first && findDeadBackend(first.service, evidence);
     if (first === undefined || backend === undefined) {
@@ -250,9 +306,14 @@ function judgeConversions(evidence: KubernetesEvidence): readonly Verdict[] {
         evidence: `${describeBackend(backend)}; it is the conversion webhook of ${group.length === 1 ? 'this kind' : 'these kinds'}`,
         next:
           backend.state === 'no-service'
-            ? 'its operator was probably uninstalled, and its CRDs are left over: install it again, or delete them when their objects are not needed any more'
+            ? 'install its operator again, or correct the service in the CRD. Delete a CRD only if it is left over: that deletes all of its objects and runs their finalizers, which may remove what they stand for, such as nodes or volumes'
             : 'see why its pods are not ready',
         commands: [showPods(first.service.namespace)],
+        ...correctReference(
+          backend,
+          'spec.conversion.webhook.clientConfig.service',
+          group.map(({ definition }) => `crd/${definition}`),
+        ),
       },
     ];
   });

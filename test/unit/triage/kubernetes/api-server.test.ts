@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Readiness } from '../../../../source/triage/kubernetes/evidence.js';
 import { worstKubernetesSeverity } from '../../../../source/triage/kubernetes/judge.js';
+import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import {
   apiServerLog,
   exampleFaults,
@@ -22,6 +23,8 @@ import {
   kubernetesWith,
   minuteMs,
   nowMs,
+  service,
+  webhook,
 } from '../../../support/kubernetes/objects.js';
 
 const problemsOf = async (kubernetes: FakeKubernetes, atMs = nowMs) =>
@@ -108,6 +111,112 @@ test('a list that keeps failing is reported while /readyz is ok', async () => {
     'the API server of this host cannot list secrets',
   ]);
   assert.deepEqual(await titlesOf(failing), []);
+});
+
+const apiManifest = `${manifests}/kube-apiserver.yaml`;
+
+test('a KMS socket that no mount covers is told from a dead plugin', async () => {
+  const judge = async (socket: string, ...checks: readonly string[]) => {
+    const error = `failed to decrypt DEK, error: rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial unix ${socket}: connect: no such file or directory"`;
+    const line = undecrypted.replace('no matching prefix found', error);
+    return (await problemsOf(withLog(notReady('informer-sync', ...checks), line)))[0];
+  };
+  const unmounted = await judge('/var/lib/kms/kms.sock', 'kms-providers');
+  assert.match(unmounted?.title ?? '', /socket .* is not mounted into its pod/u);
+  assert.match(unmounted?.next ?? '', /hostPath volume .*\/var\/lib\/kms/u);
+  assert.match((await judge('/etc/kubernetes/pki/kms.sock'))?.next ?? '', /^see whether the plugin runs/u);
+  const [unhealthy] = await problemsOf(withLog(notReady('kms-providers'), undecrypted));
+  assert.match(unhealthy?.next ?? '', /^see whether the plugin runs/u);
+});
+
+test('a restart is the remedy only if the configuration on disk reads the objects', async () => {
+  const [old, other] = [testKey('aescbc', 'old'), testKey('aescbc', 'other')];
+  const key = '/registry/secrets/default/a';
+  const keys = { [key]: encryptValue(old, key, Buffer.from('{"apiVersion":"v1","kind":"Secret"}')) };
+  const nextWith = async (more: Partial<FakeKubernetes>) =>
+    (await problemsOf({ ...withLog(notReady('informer-sync'), undecrypted), keys, ...more })).find(
+      ({ rule }) => rule === 'api-server',
+    )?.next ?? '';
+  assert.match(await nextWith({ encryption: { secrets: [other, old] } }), /older one\. Restart/u);
+  assert.match(await nextWith({ encryption: { secrets: [other] } }), /finding about encryption/u);
+  assert.match(await nextWith({}), /^see which key/u);
+});
+
+const converted = (name: string, reference: object) => ({
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name },
+  spec: { conversion: { strategy: 'Webhook', webhookClientConfig: { service: reference } } },
+});
+
+const serving = (namespace: string, name: string, port: number) => [
+  { ...service(namespace, name), spec: { type: 'ClusterIP', ports: [{ port }] } },
+  endpoints(namespace, name, [true]),
+];
+
+test('a reference to the wrong namespace or port is corrected, and nothing is deleted', async () => {
+  const name = 'metrics-server';
+  const users = [
+    converted('widgets.acme.io', { namespace: 'kube-system', name }),
+    webhook('kube-system', name),
+    apiService('v1.acme.io', { status: 'True' }),
+  ];
+  const cases = [
+    [serving('acme', name, 443), /one of this name in namespace acme/u, /service\.namespace/u],
+    [serving('kube-system', name, 8000), /has no port 443, only 8000/u, /service\.port/u],
+  ] as const;
+  for (const [objects, evidence, next] of cases) {
+    const findings = await problemsOf(kubernetesWith([...users, ...objects]));
+    assert.equal(findings.length, users.length);
+    for (const finding of findings) {
+      assert.match(finding.evidence, evidence);
+      assert.match(finding.next ?? '', next);
+      assert.doesNotMatch(JSON.stringify([finding.next, finding.commands]), /delete/iu);
+    }
+  }
+  assert.deepEqual(await titlesOf(kubernetesWith([...users, ...serving('kube-system', name, 443)])), []);
+  const [gone] = await problemsOf(kubernetesWith(users.slice(0, 1)));
+  assert.match(gone?.next ?? '', /deletes all of its objects and runs their finalizers/u);
+});
+
+test('each kind that cannot be listed is named once', async () => {
+  const lines = ['a', 'b', 'c'].map(
+    (kind) =>
+      `E1121 10:41:57.000000 1 cacher.go:468] cacher (${kind}.acme.io): unexpected ListAndWatch error: failed to list acme.io/v1, Kind=X: conversion webhook for acme.io/v1beta1, Kind=X failed: EOF; reinitializing...`,
+  );
+  const { files = {} } = withLog({ kind: 'ready' }, ...lines, ...lines, ...lines);
+  const objects = [
+    converted('a.acme.io', { namespace: 'acme', name: 'hook', port: 8443 }),
+    converted('b.acme.io', { namespace: 'acme', name: 'hook' }),
+    ...serving('acme', 'hook', 443),
+  ];
+  const findings = await problemsOf(
+    kubernetesWith(objects, { files, readiness: { kind: 'ready' } }),
+    nowMs - 9_000,
+  );
+  assert.deepEqual(
+    findings.map(({ title }) => title),
+    [
+      'objects of a.acme.io cannot be converted',
+      'the API server of this host cannot list b.acme.io and c.acme.io',
+    ],
+  );
+  assert.doesNotMatch(JSON.stringify(findings), /damaged/u);
+});
+
+test('a copy that runs with other storage flags is critical while the API server is ready', async () => {
+  const judge = async (flag: string, copy = `${apiManifest}.bak`) => {
+    const files = masterWith({
+      [apiManifest]: manifest('kube-apiserver', flag),
+      [copy]: manifest('kube-apiserver'),
+    });
+    return (await problemsOf(kubernetesWith([], { files }))).find(({ rule }) => rule === 'static-pods')
+      ?.severity;
+  };
+  assert.equal(await judge('--encryption-provider-config=/etc/kubernetes/pki/ca.crt'), 'critical');
+  assert.equal(await judge('--etcd-prefix=/other'), 'critical');
+  assert.equal(await judge('--v=2'), 'warning');
+  assert.equal(await judge('--etcd-prefix=/other', `${manifests}/a.yaml`), 'warning');
 });
 
 test('an unknown fatal line is quoted without keys and control characters', async () => {

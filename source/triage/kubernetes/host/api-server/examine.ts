@@ -2,7 +2,7 @@ import type { HostApiServer } from '../../evidence.js';
 import { HostReader } from '../host-reader.js';
 import type { ReadHost } from '../read-host.js';
 import { readApiAccess } from './access.js';
-import { readApiServerLog } from './log.js';
+import { findMissingSocket, readApiServerLog } from './log.js';
 import type { probeReadiness } from './readiness.js';
 
 interface ExaminationPorts {
@@ -29,5 +29,9 @@ export async function examineApiServer(
       : ports.probeReadiness(access, (await files.actualPath('/')) === '/', ports.signal),
     pod && readApiServerLog(files, pod.path, ports.nowMs),
   ]);
-  return { readiness, log, address: apiServer?.settings.get('advertise-address') };
+  const unmountedSocket = [
+    (log?.fatal ?? log?.complaint)?.socket,
+    readiness.kind === 'not-ready' ? findMissingSocket(readiness.reason) : undefined,
+  ].find((path) => path !== undefined && apiServer?.isMounted(path) === false);
+  return { readiness, log, unmountedSocket, address: apiServer?.settings.get('advertise-address') };
 }

@@ -59,7 +59,7 @@ export async function readApiServerLog(
         describe(fatal))
       : undefined,
     complaint: findComplaint(runs.at(-1)?.entries ?? [], nowMs),
-    failingList: findFailingList(runs.at(-1)?.entries ?? [], nowMs),
+    failingLists: findFailingLists(runs.at(-1)?.entries ?? [], nowMs),
     problem: log.problem,
   };
 }
@@ -72,16 +72,20 @@ function findComplaint(entries: readonly Entry[], nowMs: number): LoggedFault | 
 }
 
 /** The cache of a resource retries each second. A single failure is normal, such as after a compaction. */
-function findFailingList(entries: readonly Entry[], nowMs: number): ApiServerLog['failingList'] {
+function findFailingLists(entries: readonly Entry[], nowMs: number): ApiServerLog['failingLists'] {
   const byResource = Map.groupBy(
     entries.filter(({ atMs = 0 }) => Math.abs(nowMs - atMs) < 6_000),
     ({ message }) =>
       /^cacher \(([\w.*-]{1,300})\): unexpected ListAndWatch error: failed to list/u.exec(message)?.[1],
   );
-  const [resource, failures = []] = [...byResource].find(([name, { length }]) => name && length >= 3) ?? [];
-  const last = failures.at(-1);
-  return resource === undefined || last === undefined ? undefined : { resource, line: quoteLine(last) };
+  return [...byResource].flatMap(([resource, failures]) => {
+    const last = failures.at(-1);
+    return resource && last && failures.length >= 3 ? [{ ...describe(last), resource }] : [];
+  });
 }
+
+export const findMissingSocket = (message: string): string | undefined =>
+  /dial unix (\/[\w./-]{1,107}): connect: no such file/u.exec(message)?.[1];
 
 function describe(entry: Entry): LoggedFault {
   // gRPC puts a long description of the connection before the error.
@@ -94,5 +98,11 @@ function describe(entry: Entry): LoggedFault {
   const flag =
     /(?<![\w-])--([a-z][a-z\d-]{0,80})/u.exec(message)?.[1] ??
     /\w+-admission-plugins|feature.gate/u.exec(message)?.[0].replace(' ', '-');
-  return { cause: classify(entry), line: quoteLine({ ...entry, message }), atMs: entry.atMs, flag };
+  return {
+    cause: classify(entry),
+    line: quoteLine({ ...entry, message }),
+    atMs: entry.atMs,
+    flag,
+    socket: findMissingSocket(message),
+  };
 }
