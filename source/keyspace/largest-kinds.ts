@@ -15,12 +15,14 @@ const timeMaxMs = 5_000;
 const kindsShown = 3;
 
 /**
- * Says which kinds of Kubernetes, or else which directories, have most of the current data. Empty when that
- * cannot be found out in a few seconds.
+ * Says which kinds of Kubernetes, or else which directories, have most of the current data, and estimates its size.
+ * Empty when that cannot be found out in a few seconds.
  */
-export async function describeLargestKinds(ports: MeasuringPorts): Promise<readonly string[]> {
-  const measured = await measureKinds(ports);
-  return measured === undefined ? [] : describeRows(measured.rows);
+export async function describeLargestKinds(
+  ports: MeasuringPorts,
+): Promise<{ readonly usage: readonly string[]; readonly liveBytes: number | undefined }> {
+  const rows = (await measureKinds(ports))?.rows;
+  return { usage: describeRows(rows ?? []), liveBytes: rows && sumOfRows(rows).bytes };
 }
 
 export type MeasuringPorts = Pick<MomentPorts, 'reads' | 'registryRoots' | 'signal'>;

@@ -60,6 +60,8 @@ export interface ReclaimFacts extends DefragmentFacts {
   readonly oldestRevision: ProbeResult<number>;
   /** The keys that take most of the space, one sentence each. Safe text. Empty when not known. */
   readonly usage: readonly string[];
+  /** The estimated size of the current values. */
+  readonly liveBytes?: number | undefined;
   readonly snapshot: SnapshotChoice;
 }
 
@@ -124,6 +126,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResul
           snapshot.kind === 'save' ? { bytes: measureSnapshot(evidence), space: snapshot.space } : undefined,
         ),
         ...checkSnapshot(evidence, snapshot, changes),
+        ...(isFull ? checkLiveValues(facts) : []),
       ],
       undo:
         compaction === undefined
@@ -213,6 +216,16 @@ function isFragmented(responding: RespondingMember, largestBytes: number): boole
   }
   const free = reclaimableBytes(responding) ?? status.dbSize;
   return free >= fragmentedMinBytes && free >= status.dbSize * fragmentedMinPart;
+}
+
+/** Only a caution, because the size is an estimate. */
+function checkLiveValues({ evidence, liveBytes = 0 }: ReclaimFacts): readonly PlanCheck[] {
+  const shares = findRespondingMembers(evidence)
+    .map(measureQuotaUse)
+    .map((use) => (use === undefined || use.assumed ? 0 : liveBytes / use.bytes));
+  const share = Math.max(...shares);
+  const text = `current values alone take about ${percent(share)} of the quota, so this may not end the alarm: first delete what is not needed, objects of Kubernetes with kubectl; etcd accepts deletes during the alarm`;
+  return share < nearlyFullPart ? [] : [cautionCheck(text)];
 }
 
 /** Takes the snapshot from a follower, because the leader has more to do. */

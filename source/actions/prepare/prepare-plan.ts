@@ -99,7 +99,7 @@ export async function prepareReclaim(
 ): Promise<PlanResult> {
   const [limits, collected] = await Promise.all([ports.client.auth.limits(), collectPlanEvidence(ports)]);
   const evidence = await addHostReport(collected, undefined, ports.readHost);
-  const [oldestRevision, dated, usage] = await Promise.all([
+  const [oldestRevision, dated, largest] = await Promise.all([
     findOldestRevision(ports, evidence),
     dateTarget(ports, target ?? { kind: 'keep', revisions: revisionsToKeep(evidence) }),
     describeLargestKinds(ports),
@@ -111,7 +111,7 @@ export async function prepareReclaim(
   if (snapshot.kind === 'refused') {
     return snapshot;
   }
-  const facts = { evidence, contextName, limits, oldestRevision, usage, snapshot };
+  const facts = { evidence, contextName, limits, oldestRevision, ...largest, snapshot };
   // Nothing older than that time is left, so all history is kept.
   return planReclaim(facts, 'reason' in dated ? { kind: 'revision', revision: 0 } : dated);
 }

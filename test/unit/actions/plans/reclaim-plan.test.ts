@@ -25,12 +25,16 @@ interface Case {
   readonly oldest?: number;
   readonly target?: DatedTarget;
   readonly snapshot?: SnapshotChoice;
+  readonly liveBytes?: number;
 }
 
 const newest = 29_253_467;
 
-function plan(evidence: ClusterEvidence, { oldest = 1, target, snapshot = save }: Case = {}): PlanResult {
-  const facts = { evidence, contextName: 'prod-a', usage: [], snapshot };
+function plan(
+  evidence: ClusterEvidence,
+  { oldest = 1, target, snapshot = save, liveBytes }: Case = {},
+): PlanResult {
+  const facts = { evidence, contextName: 'prod-a', usage: [], liveBytes, snapshot };
   return planReclaim(
     { ...facts, oldestRevision: { known: true, value: oldest } },
     target ?? { kind: 'keep', revisions: 10_000 },
@@ -140,4 +144,12 @@ test('a member that stays full ends the run at once and keeps the alarm', async 
   assert.equal(result.outcome, 'failed');
   assert.match(result.message, /m1 uses 100 % of its quota: delete keys .*\. Run it again to resume/);
   assert.deepEqual(ports.calls, ['audit'], 'it neither waits nor disarms');
+});
+
+test('the plan warns when current values nearly fill the quota, and keeps its steps', () => {
+  const [history, flood] = [plan(three(full), { liveBytes: 4e8 }), plan(three(full), { liveBytes: 1.76e9 })];
+  assert.doesNotMatch(JSON.stringify(planIn(history).checks), /current values/u);
+  assert.match(planIn(flood).checks.at(-1)?.text ?? '', /alone take about 88\s% of the quota.*first delete/u);
+  assert.deepEqual(stepsOf(flood), stepsOf(history));
+  assert.ok(canRun(planIn(flood)));
 });
