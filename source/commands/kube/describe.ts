@@ -114,7 +114,7 @@ async function describe(
   const unchecked = new UnreadableTally();
   const events =
     kind === helmReleases
-      ? formatPart(await describeHelmHistory(source, read.stored, io.signal))
+      ? (await describeHelmHistory(source, read.stored, io.signal)).map(formatPart).join('')
       : await describeEvents(read, source, unchecked, io);
   const remarks = [read.problem, explainStoredForm(kind, object.tree)].flatMap((text) =>
     text === undefined ? [] : [`\nNote: ${safeText(text)}\n`],

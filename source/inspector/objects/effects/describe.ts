@@ -64,17 +64,20 @@ export async function describeKey(
   const source = new EtcdObjects(client, root, moment?.revision);
   const about = { ...placeOf(key, root, kind), kind: kind.kind, uid: textAt(value.tree, 'metadata', 'uid') };
   if (isOfHelm(kind)) {
-    return insertEvents(parts, await describeHelmHistory(source, about, signal));
+    return insertEvents(parts, ...(await describeHelmHistory(source, about, signal)));
   }
   const found = await readEvents(source, about, signal);
   return insertEvents(parts, { title: 'Events', rows: describeEvents(found, nowMs) });
 }
 
 /** Events say why something happens, so they stand before the long parts in YAML. */
-function insertEvents(parts: readonly DescribedPart[], part: DescribedPart): readonly DescribedPart[] {
+function insertEvents(
+  parts: readonly DescribedPart[],
+  ...added: readonly DescribedPart[]
+): readonly DescribedPart[] {
   const first = parts.findIndex(({ title }) => !['', 'Containers', 'Conditions'].includes(title));
   const at = first < 0 ? parts.length : first;
-  return [...parts.slice(0, at), part, ...parts.slice(at)];
+  return [...parts.slice(0, at), ...added, ...parts.slice(at)];
 }
 
 interface Subject extends EventSubject {

@@ -4,6 +4,8 @@ import { gzipSync } from 'node:zlib';
 import { maskSecrets } from '../../../../source/kubernetes/codec/mask.js';
 import { yamlText } from '../../../../source/kubernetes/codec/print-yaml.js';
 import { textAt } from '../../../../source/kubernetes/codec/tree.js';
+import { describeHelmHistory } from '../../../../source/kubernetes/objects/helm-history.js';
+import type { ObjectSource } from '../../../../source/kubernetes/objects/object-source.js';
 import { readStoredObject } from '../../../../source/kubernetes/objects/read-stored-object.js';
 import { helmReleases, helmTable } from '../../../../source/kubernetes/objects/tables/helm.js';
 import { changeRelease, storeRecord, upgradedRelease } from '../../../support/kubernetes/helm-records.js';
@@ -66,5 +68,44 @@ test('no changed byte gives another release', () => {
   for (let at = 0; at < bytes.length; at += 1) {
     const changed = Buffer.from(bytes).fill((bytes[at] ?? 0) ^ 0x10, at, at + 1);
     assert.deepEqual(read(changed.toString('base64')).object?.tree ?? sound, sound);
+  }
+});
+
+/** @param statuses of the revisions from 1 on; an empty one was pruned */
+async function advise(statuses: readonly string[], kind: 'Secret' | 'ConfigMap' = 'Secret', name = 'web') {
+  const release = { namespace: 'apps', name };
+  const objects = statuses.flatMap((status, at) => {
+    const value = storeRecord(kind, at + 1, status === 'damaged' ? '' : changeRelease(at + 1, { status }));
+    return status === '' ? [] : [{ ...release, key: `web.v${at + 1}`, revision: 1, value }];
+  });
+  const source: ObjectSource = {
+    root: '/registry/',
+    revision: undefined,
+    async *readPages() {
+      yield { objects, revision: 1, total: objects.length };
+    },
+    count: async () => objects.length,
+    watch: () => undefined,
+  };
+  const [, next] = await describeHelmHistory(source, release, new AbortController().signal);
+  return next?.rows.map(([, line]) => line).join('\n') ?? '';
+}
+
+test('a stuck release goes back to its last deployed revision', async () => {
+  assert.match(
+    await advise(['superseded', 'deployed', 'failed', 'pending-upgrade']),
+    /^Helm may still be running.* helm rollback web 2 -n apps$/su,
+  );
+  assert.match(
+    await advise(['deployed', 'failed'], 'ConfigMap', 'a;b'),
+    / HELM_DRIVER=configmap helm rollback 'a;b' 1 -n apps$/u,
+  );
+  assert.equal(await advise(['failed', 'deployed']), '');
+});
+
+test('only a release that was never deployed is to be uninstalled', async () => {
+  assert.match(await advise(['pending-install']), /deletes.*their data.* helm uninstall web -n apps$/su);
+  for (const first of ['', 'damaged', 'superseded']) {
+    assert.match(await advise([first, 'failed']), / helm history web -n apps$/u, first);
   }
 });
