@@ -25,6 +25,11 @@ export const storageShape: Shape = {
     ['kinds[].keys', 'object[]', 'how the values are encrypted'],
     ['kinds[].keys[].provider', 'string', '`aescbc`, `kms v2` and so on; `identity` for plain values'],
     ['kinds[].keys[].name', 'string', 'name of the key or plugin'],
+    [
+      'kinds[].keys[].position',
+      'number or null',
+      'if different keys have this provider and name: its place among them in the configuration, from 1',
+    ],
     ['kinds[].keys[].keyId', 'string or null', 'id of the key inside a KMS v2'],
     ['kinds[].keys[].count', 'number', 'objects'],
     [
@@ -35,6 +40,7 @@ export const storageShape: Shape = {
     ['keys', 'object[]', 'the keys that are configured, or that values name'],
     ['keys[].provider', 'string', 'as above'],
     ['keys[].name', 'string', 'as above'],
+    ['keys[].position', 'number or null', 'as above'],
     ['keys[].configured', 'boolean', 'whether the configuration has it'],
     ['keys[].writing', 'boolean', 'whether new values are written with it'],
     ['keys[].objects', 'number', 'objects that need it'],

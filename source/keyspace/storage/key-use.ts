@@ -39,7 +39,9 @@ export const isCovered = ({ keys = [] }: KindStorage): boolean => !keys.every(is
 /** A kind that the configuration does not name needs no `identity`. */
 function countUses(kind: KindStorage, key: ConfiguredKey): number {
   const uses = kind.protections.filter((each) =>
-    each.obstacle === undefined ? isSameKey(each, key) : mayBeSameKey(each, key),
+    each.obstacle === undefined || each.position !== undefined
+      ? isSameKey(each, key)
+      : mayBeSameKey(each, key),
   );
   return isPlain(key) && !isCovered(kind) ? 0 : sumCounts(uses);
 }
@@ -57,8 +59,8 @@ export function listKeyUses(
   const keys = [...configured, ...named].filter(
     (key, index, all) => all.findIndex((each) => isSameKey(each, key)) === index,
   );
-  return keys.map(({ provider, name }) => {
-    const key = { provider, name };
+  return keys.map(({ provider, name, position }) => {
+    const key = { provider, name, position };
     const users = kinds.filter((kind) => countUses(kind, key) > 0);
     const needing = (backups ?? []).filter((backup) => backup.kinds.some((kind) => countUses(kind, key) > 0));
     const use = {

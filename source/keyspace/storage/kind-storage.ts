@@ -71,8 +71,11 @@ export interface Protection extends ConfiguredKey {
 
 export const isPlain = ({ provider }: ConfiguredKey): boolean => provider === 'identity';
 
+/** A value that was not decrypted has no position, and may be of each key of its name. */
 export const isSameKey = (one: ConfiguredKey, other: ConfiguredKey): boolean =>
-  one.provider === other.provider && one.name === other.name;
+  one.provider === other.provider &&
+  one.name === other.name &&
+  (one.position ?? other.position) === (other.position ?? one.position);
 
 export const isUndecrypted = ({ obstacle }: Protection): boolean =>
   obstacle !== undefined && obstacle !== 'no-identity' && obstacle !== 'other-resource';

@@ -151,7 +151,14 @@ function describeProtection(
   const keyId = provider === 'kms v2' ? readEncryption(stored)?.keyId : undefined;
   return decryption.kind === 'failed'
     ? { provider, name, keyId, obstacle: decryption.reason, explanation: decryption.explanation }
-    : { provider, name, keyId, obstacle: isRefused ? 'other-resource' : undefined, explanation: '' };
+    : {
+        provider,
+        name,
+        position: decryption.position,
+        keyId,
+        obstacle: isRefused ? 'other-resource' : undefined,
+        explanation: '',
+      };
 }
 
 function explainForeignValue(plaintext: Uint8Array): string {

@@ -8,6 +8,7 @@ import {
   textOf,
   type YamlValue,
 } from '../../etcd/connect/discovery/yaml/yaml-value.js';
+import type { ConfiguredKey } from './keyring.js';
 import { listCoveringNames, normalizeResource } from './resource-names.js';
 
 export interface LocalKey {
@@ -24,7 +25,8 @@ export interface KmsProvider {
   readonly timeoutMs: number;
 }
 
-export type ProviderKey = LocalKey | KmsProvider | { readonly provider: 'identity'; readonly name: '' };
+export type ProviderKey = ConfiguredKey &
+  (LocalKey | KmsProvider | { readonly provider: 'identity'; readonly name: '' });
 
 export interface ConfigurationEntry {
   readonly resources: readonly string[];

@@ -3,6 +3,7 @@ import { isEncrypted, readEncryption } from '../codec/envelope.js';
 import { type Attempt, createDecipher, type KeyDecipher } from './ciphers.js';
 import type { ConfigurationEntry, KmsProvider, ProviderKey } from './configuration.js';
 import type { ConfiguredKey, Decryption, FailureReason, Keyring, KeyringOrigin } from './keyring.js';
+import { numberNamesakes } from './namesakes.js';
 import { findResource, listCoveringNames, normalizeResource } from './resource-names.js';
 
 interface Key extends ConfiguredKey {
@@ -21,13 +22,15 @@ const identity: Key = { provider: 'identity', name: '', prefix: Buffer.alloc(0),
 const directoriesMax = 10_000;
 const slash = 0x2f;
 
-const withoutSecret = ({ provider, name }: ConfiguredKey): ConfiguredKey => ({ provider, name });
+const withoutSecret = ({ provider, name, position }: ConfiguredKey): ConfiguredKey =>
+  position === undefined ? { provider, name } : { provider, name, position };
 
 export function createKeyring(
   origin: KeyringOrigin,
-  entries: readonly ConfigurationEntry[] = [],
+  configured: readonly ConfigurationEntry[] = [],
   connect: (provider: KmsProvider) => KeyDecipher = () => () => 'no KMS plugin can be reached',
 ): Keyring {
+  const entries = numberNamesakes(configured);
   const isKnown = origin.kind !== 'none' && origin.kind !== 'unreadable';
   const findOrder = indexKeys(entries, connect);
   const findOwnKeys = (etcdKey: Uint8Array) => {
@@ -106,7 +109,7 @@ function prepareKey(key: ProviderKey, connect: (provider: KmsProvider) => KeyDec
   const { provider, name } = key;
   const [kind, version = 'v1'] = provider.split(' ');
   const prefix = Buffer.from(`k8s:enc:${kind}:${version}:${name}:`);
-  return { provider, name, prefix, decipher: 'secret' in key ? createDecipher(key) : connect(key) };
+  return { ...withoutSecret(key), prefix, decipher: 'secret' in key ? createDecipher(key) : connect(key) };
 }
 
 interface Task {
@@ -135,7 +138,14 @@ function tryKeys(task: Task, from: number, failed?: FailedAttempt): Decryption |
       return tryKeys(task, at + 1, isKept ? failed : { key, pluginProblem: attempt });
     }
     const isOfResource = order.own?.includes(key) ?? true;
-    return { kind: 'decrypted', plaintext: attempt, provider: key.provider, keyName: key.name, isOfResource };
+    return {
+      kind: 'decrypted',
+      plaintext: attempt,
+      provider: key.provider,
+      keyName: key.name,
+      position: key.position,
+      isOfResource,
+    };
   };
   const attempt = key.decipher(value.subarray(key.prefix.length), etcdKey);
   return attempt instanceof Promise ? attempt.then(conclude) : conclude(attempt);

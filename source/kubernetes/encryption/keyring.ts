@@ -6,6 +6,8 @@ export interface ConfiguredKey {
   readonly provider: string;
   /** The name of the key or of the KMS plugin. Empty for `identity`. */
   readonly name: string;
+  /** Only if different keys have this provider and name: its place among them in the file, from 1. */
+  readonly position?: number | undefined;
 }
 
 /** An item of `resources` in the configuration. */
@@ -42,6 +44,7 @@ export interface Decrypted {
   readonly plaintext: Uint8Array;
   readonly provider: string;
   readonly keyName: string;
+  readonly position?: ConfiguredKey['position'];
   /** False if the key is configured only for other resources. */
   readonly isOfResource: boolean;
 }

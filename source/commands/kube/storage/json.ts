@@ -11,15 +11,18 @@ export function storageJson({ survey, keys, oldVersions, backups = [] }: Storage
     kubernetes: `1.${minor}`,
     kubernetesExact: isExact,
     kinds: survey.kinds.map(kindJson),
-    keys: keys.map(({ provider, name, isConfigured, isWriting, objects, backups: needing, removable }) => ({
-      provider,
-      name,
-      configured: isConfigured,
-      writing: isWriting,
-      objects,
-      backups: needing,
-      removable,
-    })),
+    keys: keys.map(
+      ({ provider, name, position, isConfigured, isWriting, objects, backups: needing, removable }) => ({
+        provider,
+        name,
+        position: position ?? null,
+        configured: isConfigured,
+        writing: isWriting,
+        objects,
+        backups: needing,
+        removable,
+      }),
+    ),
     backups: backups.map(({ path, problem }) => ({ path, problem: problem ?? null })),
     oldVersions: oldVersions.map(({ resource, apiVersion, count, isUnreadable, problem }) => ({
       resource,
@@ -42,9 +45,10 @@ function kindJson(kind: KindStorage): Json {
     problem: problem ?? null,
     largest: kind.largest.map(({ key, ...object }) => ({ ...bytesField('key', toBytes(key)), ...object })),
     versions: kind.types.map(({ apiVersion, count: objects }) => ({ apiVersion, count: objects })),
-    keys: kind.protections.map(({ provider, name, keyId, count: objects, obstacle }) => ({
+    keys: kind.protections.map(({ provider, name, position, keyId, count: objects, obstacle }) => ({
       provider,
       name,
+      position: position ?? null,
       keyId: keyId ?? null,
       count: objects,
       obstacle: obstacle ?? null,

@@ -52,8 +52,11 @@ export async function readBackups(
     io.stderr,
     isAgreed && bytes > 0 ? `Reading ${formatCount(found.length, 'backup')}, ${byteSize(bytes)}.\n` : '',
   );
-  // Values name their key, so no KMS has to be asked.
-  const byName = { ...keyring, decrypt: createKeyring({ kind: 'none' }).decrypt };
+  // Values name their key, so no KMS has to be asked, unless a name stands for several keys.
+  const hasNamesakes = keyring.entries.some(({ keys }) =>
+    keys.some(({ position }) => position !== undefined),
+  );
+  const byName = hasNamesakes ? keyring : { ...keyring, decrypt: createKeyring({ kind: 'none' }).decrypt };
   const surveys: BackupSurvey[] = [];
   for (const {
     path,

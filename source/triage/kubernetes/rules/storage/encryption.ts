@@ -24,7 +24,8 @@ import { formatAtLeast, formatKeys, formatResource } from './name-objects.js';
 type Group = Counted<Protection> & { readonly kind: KindStorage };
 
 /** `key1 (aescbc)` */
-export const formatKey = ({ provider, name }: ConfiguredKey): string => safeText(`${name} (${provider})`);
+export const formatKey = ({ provider, name, position }: ConfiguredKey): string =>
+  safeText(`${name} (${provider}${position === undefined ? '' : `, no. ${position} of this name`})`);
 
 const formatDistinct = (names: readonly string[]): string => formatNames([...new Set(names)]);
 
