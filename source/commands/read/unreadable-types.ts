@@ -43,7 +43,9 @@ export async function prepareTypeCheck(
       const apiServerImage = await readApiServerImage(target, io);
       const ports = { ...reads, root, signal, apiServerImage, keyring: createKeyring({ kind: 'none' }) };
       const types = await readTypes(await countKinds(ports), ports);
-      return (key, value) => (key.startsWith(root) ? findUnreadableType(types, root, key, value) : undefined);
+      const stamp = Math.floor(io.now() / 1000);
+      return (key, value) =>
+        key.startsWith(root) ? findUnreadableType({ types, root, stamp }, key, value) : undefined;
     }
   } catch (error) {
     if (signal.aborted || !(error instanceof EtcdError || error instanceof UnreadableRangeError)) {
@@ -55,8 +57,11 @@ export async function prepareTypeCheck(
 }
 
 function findUnreadableType(
-  types: ReadableTypes,
-  root: ByteString,
+  {
+    types,
+    root,
+    stamp,
+  }: { readonly types: ReadableTypes; readonly root: ByteString; readonly stamp: number },
   key: ByteString,
   value: Uint8Array,
 ): UnreadableType | undefined {
@@ -68,5 +73,5 @@ function findUnreadableType(
     return undefined;
   }
   const place = { resource: resourceName(kindParts), key, path: parts.join('/') };
-  return { problem: fault.problem, ...adviseOnType(fault, place) };
+  return { problem: fault.problem, ...adviseOnType(fault, place, stamp) };
 }

@@ -116,6 +116,7 @@ test('stored values are judged as a real API server reads them', async (t) => {
     await eventually('the list fails', async () => (await readStatus(api, path)) === 500);
     const found = await type(`etcdscope damaged ${at} ${keys}; test $? -eq 1`);
     assert.match(found, /^\/registry\/acme.io\/widgets\/default\/blue\n {2}stored as acme.io\/v1beta1/u);
+    await type(/etcdscope snapshot save .*/u.exec(found)?.[0] ?? 'false');
     await type(/kubectl patch .*/u.exec(found)?.[0] ?? 'false');
     await eventually('the list works', async () => (await readStatus(api, path)) === 200);
     assert.match(await api.kubectl(['get', '--raw', path]), /"color":"navy"/u);
@@ -135,7 +136,9 @@ test('stored values are judged as a real API server reads them', async (t) => {
       );
       await mkdir(join(home, 'backups'));
       await type(`etcdscope snapshot save --dir backups ${at}`);
-      const before = await type(`etcdscope kube storage ${at} ${keys}`);
+      const shell = `export ETCDCTL_ENDPOINTS=${endpoint};`;
+      const before = await type(`${shell} etcdscope kube storage ${keys}`);
+      await type(`${shell} ${/etcdscope snapshot save .*/u.exec(before)?.[0] ?? 'false'}`);
       assert.match(before, /key-2025-03-09T09:46:54Z \(aescbc\): no, 1 object needs it \(secrets\)/u);
       assert.deepEqual(
         before.split('\n').filter((line) => line.length > 80),

@@ -13,10 +13,12 @@ import {
 } from '../../../keyspace/storage/kind-storage.js';
 import type { KeyringOrigin } from '../../../kubernetes/encryption/keyring.js';
 import { newestMinor } from '../../../kubernetes/objects/versions/kind-releases.js';
+import { commandText } from '../../../triage/etcd/typed-command.js';
 import { formatNames } from '../../../triage/kubernetes/finding.js';
 import { describeObstacles, formatKey } from '../../../triage/kubernetes/rules/storage/encryption.js';
 import { listLiveKinds } from '../../../triage/kubernetes/rules/storage/live-kinds.js';
 import { formatKeys, formatResource } from '../../../triage/kubernetes/rules/storage/name-objects.js';
+import { saveBefore } from '../../../triage/kubernetes/rules/storage/versions.js';
 import { countPlain, isMeantEncrypted, type StorageReport } from './report.js';
 
 /** Paragraphs, and commands that must not be wrapped. Safe text. */
@@ -24,11 +26,20 @@ export type Answer = readonly (string | { readonly command: string })[];
 
 const formatKinds = (kinds: readonly KindStorage[]): string => formatNames(kinds.map(formatResource));
 
-function adviseRewrite(intro: string, resources: readonly string[]): Answer {
+/** Each answer has a snapshot of its own, so that the next one does not replace it. */
+function adviseRewrite(
+  { survey, commandFlags }: StorageReport,
+  change: string,
+  intro: string,
+  resources: readonly string[],
+): Answer {
   const commands = [...new Set(resources)].map((resource) => ({
     command: `kubectl get ${shellWord(safeText(resource))} -A -o json | kubectl replace -f -`,
   }));
-  return commands.length === 0 ? [] : [intro, ...commands];
+  const warning =
+    'That drops the fields that the current version lacks, unless a conversion webhook moves them. So save a snapshot first, and keep it:';
+  const save = { command: commandText(saveBefore(change, survey.revision), commandFlags) };
+  return commands.length === 0 ? [] : [`${intro} ${warning}`, save, ...commands];
 }
 
 /** Lists the values that were not read, or that an API server cannot read. */
@@ -53,7 +64,8 @@ export function listDamage({ survey }: StorageReport): Answer {
   ];
 }
 
-export function answerEncryption({ survey }: StorageReport): Answer {
+export function answerEncryption(report: StorageReport): Answer {
+  const { survey } = report;
   const { kinds } = survey;
   const meant = kinds.filter(isMeantEncrypted);
   const exposed = meant.filter((kind) => countPlain(kind) > 0);
@@ -74,7 +86,9 @@ export function answerEncryption({ survey }: StorageReport): Answer {
       `No. Plain: ${formatNames(parts)}.`,
       ...rest,
       ...adviseRewrite(
-        'The API server encrypts an object when it is written again:',
+        report,
+        'encryption',
+        'The API server encrypts an object when it is written again.',
         waiting.map(({ resource }) => resource),
       ),
     ];
@@ -129,7 +143,9 @@ export function answerKeys(report: StorageReport): Answer {
       problem === undefined ? [] : [safeText(`Not read: ${path}: ${dropPeriod(problem)}.`)],
     ),
     ...adviseRewrite(
-      'An object moves to the first key when it is written again:',
+      report,
+      'rotation',
+      'An object moves to the first key when it is written again.',
       stale.map(({ resource }) => resource),
     ),
     ...(hasUnused
@@ -165,7 +181,8 @@ function describeRemoval(key: KeyUse, { survey, backups }: StorageReport): strin
   }
 }
 
-export function answerUpgrade({ survey, oldVersions }: StorageReport): Answer {
+export function answerUpgrade(report: StorageReport): Answer {
+  const { survey, oldVersions } = report;
   const live = listLiveKinds({ survey });
   const unchecked = live.filter((kind) => countChecked(kind) < kind.count);
   const lines = oldVersions.map(
@@ -188,7 +205,9 @@ export function answerUpgrade({ survey, oldVersions }: StorageReport): Answer {
       ? ['"etcdscope damaged" says how to repair the unreadable ones.']
       : []),
     ...adviseRewrite(
-      'Before the upgrade, write the objects again in the current version:',
+      report,
+      'upgrade',
+      'Before the upgrade, write the objects again in the current version.',
       oldVersions.filter(({ isUnreadable }) => !isUnreadable).map(({ resource }) => resource),
     ),
   ];

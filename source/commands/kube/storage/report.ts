@@ -6,6 +6,7 @@ import {
   sumCounts,
 } from '../../../keyspace/storage/kind-storage.js';
 import type { OldVersion } from '../../../keyspace/storage/old-versions.js';
+import type { CommandFlags } from '../../../triage/etcd/typed-command.js';
 
 export interface StorageReport {
   readonly survey: StorageSurvey;
@@ -13,6 +14,7 @@ export interface StorageReport {
   readonly oldVersions: readonly OldVersion[];
   /** Undefined when none is known, or no key depends on them. */
   readonly backups: readonly BackupSurvey[] | undefined;
+  readonly commandFlags: CommandFlags;
 }
 
 export const countPlain = ({ protections }: KindStorage): number => sumCounts(protections.filter(isPlain));

@@ -33,6 +33,7 @@ export async function runKubeStorage(invocation: Invocation, operands: readonly 
       backups,
       keys: listKeyUses(survey, backups),
       oldVersions: listOldVersions(survey),
+      commandFlags: objects.target.commandFlags,
     };
     await printer.print({
       json: () => storageJson(report),

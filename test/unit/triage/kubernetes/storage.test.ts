@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { storageText } from '../../../../source/commands/kube/storage/text.js';
 import { type BackupSurvey, listKeyUses } from '../../../../source/keyspace/storage/key-use.js';
+import { listOldVersions } from '../../../../source/keyspace/storage/old-versions.js';
+import { commandText, noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import { masterFiles } from '../../../support/kubernetes/example-faults.js';
 import { type FakeKubernetes, judgeFake, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
@@ -88,4 +91,61 @@ test('a key may be removed only if all objects and all backups were read', async
     'unknown',
   );
   assert.equal(listKeyUses(after, undefined)[1]?.removable, 'unknown');
+});
+
+async function printStorage(cluster: FakeKubernetes): Promise<string> {
+  const { survey } = (await lookAtFake(cluster, nowMs)).storage;
+  assert.ok(survey);
+  const commandFlags = { ...noCommandFlags, etcdscope: ['--context=prod'] };
+  const answers = { keys: listKeyUses(survey, []), oldVersions: listOldVersions(survey) };
+  return storageText({ survey, backups: [], commandFlags, ...answers }, 1_000);
+}
+
+/** A widget that is stored as v1, and a definition that stores the first of these versions. */
+const widgetKeys = (...versions: readonly string[]) => ({
+  '/registry/acme.io/widgets/shop/blue': object('acme.io/v1', 'Widget'),
+  '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.acme.io': JSON.stringify({
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: 'widgets.acme.io' },
+    spec: {
+      group: 'acme.io',
+      scope: 'Namespaced',
+      names: { plural: 'widgets', kind: 'Widget' },
+      versions: versions.map((name, at) => ({ name, served: true, storage: at === 0 })),
+    },
+  }),
+});
+
+test('each rewrite follows a warning and a snapshot of its own', async () => {
+  const keys = {
+    ...widgetKeys('v2', 'v1'),
+    ...sealed(oldKey),
+    ...many('secrets', 1, object('v1', 'Secret')),
+  };
+  const text = await printStorage(
+    kubernetesWith([], { keys, encryption: { secrets: [newKey, oldKey, 'identity'] } }),
+  );
+  const guarded = /drops the fields.*\n +etcdscope snapshot save (\S+) --context=prod\n.*kubectl replace/gu;
+  assert.equal(text.match(/kubectl replace/gu)?.length, 3);
+  assert.equal(new Set([...text.matchAll(guarded)].map(([, file]) => file)).size, 3);
+});
+
+test('a snapshot is saved before a lost version is put back', async () => {
+  const [finding] = await listProblems(kubernetesWith([], { keys: widgetKeys('v2') }));
+  assert.match(finding?.next ?? '', /drops the fields/u);
+  const lines = finding?.commands?.map((command) => commandText(command, noCommandFlags));
+  assert.match(lines?.join('\n') ?? '', /^etcdscope snapshot save \S+\nkubectl patch crd/u);
+});
+
+test('different keys with one name are told apart by their position', async () => {
+  const [first, second] = [testKey('aescbc', 'key1', 'new'), testKey('aescbc', 'key1', 'old')];
+  const encryption = { secrets: [first, second], pods: [first] };
+  const print = (key: typeof first) => printStorage(kubernetesWith([], { keys: sealed(key), encryption }));
+  const before = await print(second);
+  assert.match(before, /no\. 1 of this name\): no, new values are written with it\.\n/u);
+  assert.match(before, /no\. 2 of this name\): no, 1 object needs it.*kubectl get secrets/su);
+  assert.doesNotMatch(before, /no\. 3/u);
+  assert.match(await print(first), /no\. 2 of this name\): yes/u);
+  assert.match(await print(testKey('aescbc', 'key1', 'lost')), /no\. 2 of this name\): no/u);
 });

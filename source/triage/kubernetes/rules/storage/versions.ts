@@ -4,7 +4,7 @@ import { keyText, safeText } from '../../../../base/text/safe-text.js';
 import { sumCounts } from '../../../../keyspace/storage/kind-storage.js';
 import type { TypeFault } from '../../../../kubernetes/objects/versions/readable-types.js';
 import { reportOk, type Verdict } from '../../../etcd/finding.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/typed-command.js';
+import { type EtcdscopeCommand, etcdscopeCommand, hostCommand } from '../../../etcd/typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { listLiveKinds } from './live-kinds.js';
 import { formatAtLeast, formatKeys, formatResource, wholeListFails } from './name-objects.js';
@@ -21,7 +21,7 @@ export function judgeStoredVersions({ storage }: KubernetesEvidence): readonly V
       }
       const [key = ''] = keys;
       const path = key.slice(survey.root.length + kind.directory.length);
-      const { next, commands } = adviseOnType(fault, { resource: kind.resource, key, path });
+      const { next, commands } = adviseOnType(fault, { resource: kind.resource, key, path }, survey.revision);
       const hasMore = count > 1 && fault.cause !== 'custom-version';
       const stored = fault.cause === 'other-kind' ? `${type.apiVersion} ${type.kind}` : type.apiVersion;
       return [
@@ -52,10 +52,15 @@ interface ObjectPlace {
   readonly path: string;
 }
 
+/** @param stamp a revision or a time, so that the command of a later run does not replace this snapshot */
+export const saveBefore = (change: string, stamp: number): EtcdscopeCommand =>
+  etcdscopeCommand('snapshot', 'save', `before-${change}-${stamp}.db`);
+
 /** Returns a remedy that keeps the object. Safe text. */
 export function adviseOnType(
   { cause, type }: TypeFault,
   { resource, key, path }: ObjectPlace,
+  stamp: number,
 ): Required<Pick<Verdict, 'next' | 'commands'>> {
   if (cause === 'custom-version') {
     const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
@@ -63,8 +68,11 @@ export function adviseOnType(
     const value = { name, served: false, storage: false, schema };
     const patch = JSON.stringify([{ op: 'add', path: '/spec/versions/-', value }]);
     return {
-      next: 'put the version back into the definition; it need not be served, but a conversion webhook has to know it. Remove it only when all objects were written again, which drops the fields that the new version lacks',
-      commands: [hostCommand('kubectl', 'patch', 'crd', resource, '--type=json', `-p=${patch}`)],
+      next: 'save a snapshot, and keep it: whoever writes these objects again drops the fields that the new version lacks. Then put the version back into the definition; it need not be served, but a conversion webhook has to know it. Remove it only when all objects were written again',
+      commands: [
+        saveBefore(resource, stamp),
+        hostCommand('kubectl', 'patch', 'crd', resource, '--type=json', `-p=${patch}`),
+      ],
     };
   }
   const bytes = toBytes(key);
