@@ -37,7 +37,7 @@ function listen(client: EtcdClient, key: string, rangeEnd = ''): Told {
   };
 }
 
-/** Number of logins that the member has received. */
+/** Number of logins that the member has received. A new client may log in as soon as it has connected. */
 async function logins(endpoint: string): Promise<number> {
   const page = await (await fetch(`${endpoint}/metrics`)).text();
   const line = page.split('\n').find((each) => /^grpc_server_started_total.*"Authenticate"/u.test(each));
@@ -53,17 +53,17 @@ for (const version of etcdVersions) {
     t.after(etcd.stop);
     const { endpoints } = etcd;
     const [endpoint = ''] = endpoints;
+    const beforeAdmin = await logins(endpoint);
     const admin = connect(t, { endpoints, user: root });
 
     await t.test('many first calls share one login', async () => {
-      const before = await logins(endpoint);
       await Promise.all(Array.from({ length: 20 }, () => admin.kv.range({ key: bytes('a') })));
-      assert.equal((await logins(endpoint)) - before, 1);
+      assert.equal((await logins(endpoint)) - beforeAdmin, 1);
     });
 
     await t.test('the wrong password, said once and not tried with every call', async () => {
-      const client = connect(t, { endpoints, user: { name: 'root', password: 'guess' } });
       const before = await logins(endpoint);
+      const client = connect(t, { endpoints, user: { name: 'root', password: 'guess' } });
       for (let index = 0; index < 5; index++) {
         const error = await failure(client.kv.range({ key: bytes('a') }));
         assert.equal(error.kind, 'unauthenticated');
