@@ -83,9 +83,10 @@ export function adviseOnType(
   return {
     next:
       cause === 'other-kind'
-        ? 'save what the first command prints, delete the key, and create the object again'
-        : 'save what the first command prints, delete the key, and kubectl apply the saved object with a current apiVersion. After an upgrade you can instead start the previous API server, and write all objects again with it',
+        ? 'save a snapshot and the YAML that kube get prints, delete the key, and create the object again'
+        : 'save a snapshot and the YAML that kube get prints, delete the key, and kubectl apply the saved object with a current apiVersion. After an upgrade you can instead start the previous API server, and write all objects again with it',
     commands: [
+      saveBefore(resource, stamp),
       etcdscopeCommand('kube', 'get', resource, name, ...place, '-o', 'yaml'),
       etcdscopeCommand('del', ...operand, '--bypass-kubernetes'),
     ],
