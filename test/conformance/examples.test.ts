@@ -107,6 +107,7 @@ const keys = [
   '/registry/pods/shop/cart-1',
   '/registry/pods/shop/web-1',
   '/registry/events/shop/cart-1.17f',
+  '/registry/services/specs/shop/web',
   '/app/one/two',
 ];
 
@@ -223,7 +224,7 @@ test('the examples in every --help work when they are pasted', async (t) => {
       const told = `${line}\nended with ${code}\n${stdout.slice(-1_500)}\n${stderr}`;
       assert.ok(allowed.includes(code ?? -1) || (code === 130 && follows(line)), told);
       assert.doesNotMatch(stderr, /^\s+at |^etcdscope: /mu, told);
-      if (/(?:-w|-o) json[^|]*$/u.test(line) && !/^etcdscope (?:watch|tail|top|decode)/u.test(line)) {
+      if (/(?:-w|-o) json\b[^|]*$/u.test(line) && !/^etcdscope (?:watch|tail|top|decode)/u.test(line)) {
         JSON.parse(stdout);
       }
     }

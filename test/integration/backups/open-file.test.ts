@@ -12,7 +12,8 @@ import { temporaryDirectory } from '../../support/node-core/temporary-backend.js
 import { runProgram } from '../../support/program/run-program.js';
 import { openTerminal, type Terminal } from '../../support/program/terminal.js';
 
-const snapshotOf = async (t: TestContext) => fileOf(t, withHash(await sampleDatabase('3.6.0')));
+const pod = Buffer.from(JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' } }));
+const snapshotOf = async (t: TestContext) => fileOf(t, withHash(await sampleDatabase('3.6.0', pod)));
 
 /** Opens a snapshot. The program may write temporary files only to `TMPDIR`. */
 async function openSnapshot(t: TestContext, TMPDIR: string): Promise<Terminal> {

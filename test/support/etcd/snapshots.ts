@@ -8,10 +8,10 @@ import { etcdBuckets } from '../node-core/etcd-buckets.js';
 import { temporaryDirectory } from '../node-core/temporary-backend.js';
 
 /** A database with trees of two levels, values on pages of their own, and small buckets inline. */
-export function sampleDatabase(storageVersion?: string): Promise<Buffer> {
+export function sampleDatabase(storageVersion?: string, value?: Buffer): Promise<Buffer> {
   const puts = Array.from({ length: 700 }, (_, i) => ({
     key: `/registry/pods/default/web-${i % 500}`,
-    value: Buffer.alloc(i % 97 === 0 ? 9_000 : 40, i),
+    value: value ?? Buffer.alloc(i % 97 === 0 ? 9_000 : 40, i),
   }));
   return bytesOf(etcdBuckets(puts, storageVersion));
 }
