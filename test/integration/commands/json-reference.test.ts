@@ -159,6 +159,8 @@ async function readKeys({ run, start, finish, client }: Stage): Promise<void> {
     value: bytes('k8s:enc:aesgcm:v1:key1:…'),
   });
   await run('kube storage', 'kube storage --backups /nonexistent');
+  await run('search', 'search sealed --value password');
+  await run('damaged', 'damaged');
   const locked = bytes('/registry/secrets/shop/locked');
   await client.kv.put({ key: locked, value: bytes('k8s:enc:aesgcm:v1:key1:…') });
   await client.kv.deleteRange({ key: locked });
