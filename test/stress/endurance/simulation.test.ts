@@ -30,7 +30,7 @@ test('the protocol keeps its rules under crashes, lost writes, partitions and ch
 });
 
 test('whole servers keep their rules under the same faults, and the same seed gives the same run', async () => {
-  const summaries = await runAll('server', 4, 30);
+  const summaries = await runAll('server', 10, 30);
   requireEvents(summaries, 1);
   assert.deepEqual(await runAll('server', 1, 30), summaries.slice(0, 1));
 });
