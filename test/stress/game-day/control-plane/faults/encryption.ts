@@ -106,7 +106,7 @@ export const identityMissing: ControlPlaneFault = {
   },
 };
 
-/** `kubeadm upgrade` writes the manifest anew, without the flags that were added by hand. */
+/** `kubeadm upgrade` regenerates the manifest, without the flags that were added by hand. */
 export const flagMissing: ControlPlaneFault = {
   name: 'flag-missing',
   isOutage: true,
