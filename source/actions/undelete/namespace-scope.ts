@@ -3,8 +3,8 @@
 import { type ByteString, fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { KeyHistory } from '../../keyspace/history/key-history.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
+import { definitionsDirectory } from '../../kubernetes/codec/owners.js';
 import { builtInKinds } from '../../kubernetes/objects/built-in-kinds.js';
-import { definitionsDirectory } from '../../kubernetes/objects/versions/definition.js';
 import type { LostScope } from './find-lost.js';
 import { findLastDeletion } from './last-deletion.js';
 import type { UndeletePorts } from './ports.js';

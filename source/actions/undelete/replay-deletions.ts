@@ -15,6 +15,7 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { WatchMessage, WatchOptions } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { sendsProgressReliably } from '../../etcd/client/progress-requests.js';
+import { isDenied } from '../../etcd/client/read-failure.js';
 import type { KeyRanges } from './deletions.js';
 import type { UndeletePorts } from './ports.js';
 
@@ -43,9 +44,6 @@ export function describeReplayCost({ after, newest }: RevisionSpan): string | un
     ? `${formatNumber(newest - after)} revisions have to be searched for deletions: etcd reads all of them, which delays writes; naming a moment before the deletion avoids that`
     : undefined;
 }
-
-const isDenied = (error: unknown): boolean =>
-  error instanceof EtcdError && error.kind === 'permission-denied';
 
 /**
  * Watches only the deletions in the ranges, where etcd says when a watch has caught up. Elsewhere, as in old versions

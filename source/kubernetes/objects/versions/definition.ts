@@ -1,9 +1,6 @@
 import { describeValue } from '../../codec/describe.js';
 import { listAt, textAt, valueAt } from '../../codec/tree.js';
 
-/** The directory of CustomResourceDefinitions below a registry's root. */
-export const definitionsDirectory = 'apiextensions.k8s.io/customresourcedefinitions/';
-
 /** The part of a CustomResourceDefinition that decides which stored objects can be read. */
 export interface Definition {
   /** The directory of its objects below the registry's root: `acme.io/widgets/`. */
