@@ -196,6 +196,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
       return [{ to: 'objects', event: intent }];
     case 'watch-prefix':
     case 'watch-since':
+    case 'tail-pods':
       return [{ to: 'watch', event: intent }];
     case 'leader-moved':
     case 'select-member':

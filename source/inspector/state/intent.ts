@@ -56,6 +56,8 @@ export type Intent =
   /** Copy a text to the clipboard, through the terminal. */
   | { readonly type: 'copy'; readonly text: string }
   | { readonly type: 'watch-prefix'; readonly prefix: Uint8Array }
+  /** Follow the pods of a namespace, or of all, by workload: Watch gets the focus and the whole screen. */
+  | { readonly type: 'tail-pods'; readonly namespace?: string }
   /** The user may now read keys that were refused before. */
   | { readonly type: 'access-regained' }
   /** Start the change log at a past revision. Changes up to `newest` are read again. */

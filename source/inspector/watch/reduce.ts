@@ -264,6 +264,8 @@ export const reduceWatch: Reduce<WatchState, WatchEvent, WatchEffect> = (state, 
     }
     case 'watch-since':
       return openWatch(state, state.prefix, { revision: event.revision, newest: event.newest });
+    case 'tail-pods':
+      return step(state, [], [{ type: 'focus', pane: 'watch', isAlone: true }]);
     case 'watch-opened':
       return attachLog(state, event);
     case 'watch-ticked':
