@@ -12,7 +12,7 @@ const orders = {
 };
 
 /** The domains of the inspector: state and reducers at the root of each, and `effects/` and `view/`. */
-const domains = '(keys|value|watch|members|triage|actions|objects|contexts|time|undelete)';
+const domains = '(overview|keys|value|watch|members|triage|actions|objects|contexts|time|undelete)';
 
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
 

@@ -13,6 +13,7 @@ import { runWatchEffect } from '../watch/effects/run.js';
 import type { EffectRunners } from './runtime.js';
 
 export const effectRunners: EffectRunners = {
+  overview: { run: () => {} },
   keys: { run: runKeysEffect, slots: keysSlots },
   value: { run: runValueEffect, slots: valueSlots },
   watch: { run: runWatchEffect },

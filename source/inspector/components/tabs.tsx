@@ -17,7 +17,7 @@ function tabSpans({ name, active, sign }: Tab, number: number, isNamed: boolean)
 }
 
 function showsNames(tabs: readonly Tab[], width: number): boolean {
-  return tabs.reduce((sum, tab, index) => sum + rowWidth(tabSpans(tab, index + 1, true)), 0) <= width;
+  return tabs.reduce((sum, tab, index) => sum + rowWidth(tabSpans(tab, index, true)), 0) <= width;
 }
 
 interface TabsProps {
@@ -28,7 +28,7 @@ interface TabsProps {
 /** Tabs with the number keys that open them. If there is little room, only the active tab has its name. */
 export function Tabs({ tabs, columns }: TabsProps): ReactNode {
   const isNamed = showsNames(tabs, columns);
-  const row = tabs.flatMap((tab, index) => tabSpans(tab, index + 1, isNamed));
+  const row = tabs.flatMap((tab, index) => tabSpans(tab, index, isNamed));
   return <Line row={cutRow(row, columns)} />;
 }
 
@@ -37,7 +37,7 @@ export function tabAt(tabs: readonly Tab[], width: number, column: number): numb
   const named = showsNames(tabs, width);
   let right = 0;
   for (const [index, tab] of tabs.entries()) {
-    right += rowWidth(tabSpans(tab, index + 1, named));
+    right += rowWidth(tabSpans(tab, index, named));
     if (column < right) {
       return index;
     }

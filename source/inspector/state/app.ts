@@ -30,6 +30,12 @@ import {
   type ObjectsEvent,
   type ObjectsState,
 } from '../objects/state.js';
+import {
+  initialOverview,
+  type OverviewEvent,
+  type OverviewState,
+  reduceOverview,
+} from '../overview/reduce.js';
 import { initialTime, reduceTime, type TimeEffect, type TimeEvent, type TimeState } from '../time/reduce.js';
 import {
   initialTriage,
@@ -57,6 +63,7 @@ import { type Reduce, type Step, step } from './step.js';
 
 /** The state of each domain. Panes have their id as the name. */
 export interface DomainStates {
+  readonly overview: OverviewState;
   readonly keys: KeysState;
   readonly value: ValueState;
   readonly watch: WatchState;
@@ -70,6 +77,7 @@ export interface DomainStates {
 }
 
 export interface DomainEvents {
+  readonly overview: OverviewEvent;
   readonly keys: KeysEvent;
   readonly value: ValueEvent;
   readonly watch: WatchEvent;
@@ -83,6 +91,7 @@ export interface DomainEvents {
 }
 
 export interface DomainEffects {
+  readonly overview: never;
   readonly keys: KeysEffect;
   readonly value: ValueEffect;
   readonly watch: WatchEffect;
@@ -130,6 +139,7 @@ function domainEffect<Id extends DomainId>(from: Id, effect: DomainEffects[Id]):
 type Reducers = { readonly [Id in DomainId]: Reduce<DomainStates[Id], DomainEvents[Id], DomainEffects[Id]> };
 
 const reducers: Reducers = {
+  overview: reduceOverview,
   keys: reduceKeys,
   value: reduceValue,
   watch: reduceWatch,
@@ -143,6 +153,7 @@ const reducers: Reducers = {
 };
 
 export const initialApp: AppState = {
+  overview: initialOverview,
   keys: initialKeys,
   value: initialValue,
   watch: initialWatch,
@@ -205,6 +216,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
       return [{ to: 'members', event: intent }];
     case 'cluster-judged':
       return [
+        { to: 'overview', event: intent },
         { to: 'triage', event: intent },
         { to: 'actions', event: intent },
         { to: 'time', event: intent },

@@ -7,8 +7,17 @@ import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/etcd/finding.js';
 import type { ObjectsQuery } from '../objects/query.js';
 
-/** The panes, in tab order. Objects has a tab once a table is open. */
-export const paneIds = ['keys', 'value', 'watch', 'members', 'triage', 'actions', 'objects'] as const;
+/** The panes, in tab order. The index of a pane is its number key. Objects has a tab once a table is open. */
+export const paneIds = [
+  'overview',
+  'keys',
+  'value',
+  'watch',
+  'members',
+  'triage',
+  'actions',
+  'objects',
+] as const;
 
 export type PaneId = (typeof paneIds)[number];
 

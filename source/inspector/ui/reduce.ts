@@ -146,6 +146,7 @@ function focusPane(state: UiState, pane: PaneId): UiState {
       return { ...state, focus: pane, view: state.view === 'objects' ? 'objects' : 'browse' };
     case 'watch':
       return { ...state, focus: pane };
+    case 'overview':
     case 'members':
       return { ...state, focus: pane, view: state.view === 'objects' ? 'browse' : state.view };
     case 'objects':

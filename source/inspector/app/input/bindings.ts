@@ -21,7 +21,7 @@ const showObjects: Pick<AppBinding, 'run' | 'disabled'> = {
 
 /** One number key per pane. The help lists them as a single line. */
 export const numberedBindings: readonly AppBinding[] = paneIds.map((pane, index) => ({
-  keys: [`${index + 1}`],
+  keys: [`${index}`],
   action: `app.show-${pane}`,
   description: `show ${pane}`,
   ...(pane === 'objects' ? showObjects : { run: () => focusPane(pane) }),

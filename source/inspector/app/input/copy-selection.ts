@@ -102,6 +102,7 @@ function selectCopyable({ ui, keys, value, triage, objects }: AppState): Copyabl
       return valueToCopy(value);
     case 'triage':
       return commandsToCopy(triage);
+    case 'overview':
     case 'watch':
     case 'members':
     case 'actions':

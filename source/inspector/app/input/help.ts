@@ -25,7 +25,7 @@ const isNumbered = (binding: AppBinding): boolean => numberedBindings.includes(b
 
 function globalHelp(): readonly KeyHelp[] {
   const names = paneIds.map((id) => panes[id].name.toLowerCase());
-  const numbers = { keys: `1…${paneIds.length}`, description: names.join(', ') };
+  const numbers = { keys: `0…${paneIds.length - 1}`, description: names.join(', ') };
   return [numbers, ...globalBindings.filter((binding) => !isNumbered(binding)).map(describeBinding)];
 }
 

@@ -84,7 +84,7 @@ export function layoutFor(options: LayoutOptions): Layout {
   const isDashboard = arrangementFor(options) === 'dashboard';
   const top = statusRows + (isDashboard ? 0 : tabRows);
   const area = { left: 0, top, columns, rows: rows - top - footerRows };
-  if (!isDashboard || zoomed) {
+  if (!isDashboard || zoomed || focus === 'overview') {
     return fill(area, focus);
   }
   switch (view) {

@@ -13,6 +13,7 @@ import type { KeyPress } from '../../keymap/binding.js';
 import { keysPane } from '../../keys/view/pane.js';
 import { membersPane } from '../../members/view/pane.js';
 import { objectsPane } from '../../objects/view/pane.js';
+import { overviewPane } from '../../overview/view/pane.js';
 import type { AppState, DomainEvents, DomainStates } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
 import { triagePane } from '../../triage/view/pane.js';
@@ -23,6 +24,7 @@ import { watchPane } from '../../watch/view/pane.js';
 export type PaneOf<Id extends PaneId> = PaneModel<DomainStates[Id], DomainEvents[Id]>;
 
 export const panes: { readonly [Id in PaneId]: PaneOf<Id> } = {
+  overview: overviewPane,
   keys: keysPane,
   value: valuePane,
   watch: watchPane,
@@ -81,6 +83,7 @@ function createDialogHost<Id extends DialogHostId>({ dialog, typing }: DialogHos
 export const dialogHosts: { readonly [Id in DialogHostId]: DialogHost<Id> } = {
   contexts: createDialogHost<'contexts'>({ dialog: contextsDialog, typing: findContextsTypingHandler }),
   undelete: createDialogHost<'undelete'>({ dialog: undeleteDialog, typing: findUndeleteTypingHandler }),
+  overview: createDialogHost<'overview'>(overviewPane),
   keys: createDialogHost<'keys'>(keysPane),
   value: createDialogHost<'value'>(valuePane),
   watch: createDialogHost<'watch'>(watchPane),

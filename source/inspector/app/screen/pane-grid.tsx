@@ -7,6 +7,7 @@ import { useAppState } from '../../components/use-app-state.js';
 import { KeysPane } from '../../keys/view/keys-pane.js';
 import { MembersPane } from '../../members/view/members-pane.js';
 import { ObjectsPane } from '../../objects/view/objects-pane.js';
+import { OverviewPane } from '../../overview/view/overview-pane.js';
 import type { AppState } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
 import { TriagePane } from '../../triage/view/triage-pane.js';
@@ -16,6 +17,7 @@ import { findDialogHost } from '../layout/dialogs.js';
 import { type Layout, layoutFor, selectLayoutOptions } from '../layout/layout.js';
 
 const paneComponents: Readonly<Record<PaneId, ComponentType<PaneSlotProps>>> = {
+  overview: OverviewPane,
   keys: KeysPane,
   value: ValuePane,
   watch: WatchPane,

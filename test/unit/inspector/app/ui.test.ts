@@ -17,7 +17,8 @@ describe('the state of the screen', () => {
         after(...Array.from({ length: steps }, () => ({ type: 'focus-moved', by: 1 }) as const)).focus,
     );
     assert.deepEqual(order, ['keys', 'value', 'watch', 'members', 'triage', 'actions']);
-    assert.equal(after({ type: 'focus-moved', by: -1 }).focus, 'actions');
+    assert.equal(after({ type: 'focus-moved', by: -1 }).focus, 'overview');
+    assert.equal(after({ type: 'focus-moved', by: -1 }, { type: 'focus-moved', by: -1 }).focus, 'actions');
     assert.equal(after({ type: 'focus-moved', by: -1 }, { type: 'focus-moved', by: 1 }).focus, 'keys');
   });
 

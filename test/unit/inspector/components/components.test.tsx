@@ -272,8 +272,8 @@ describe('small parts', () => {
     ] as const;
     const drawTabs = (columns: number) =>
       draw(<Tabs tabs={tabs} columns={columns} />, { columns: 80, rows: 1 });
-    assert.deepEqual(drawTabs(40), [' 1 Keys   2 Triage ✖']);
-    assert.deepEqual(drawTabs(16), [' 1 Keys   2 ✖']);
-    assert.deepEqual(drawTabs(5), [' 1 K…']);
+    assert.deepEqual(drawTabs(40), [' 0 Keys   1 Triage ✖']);
+    assert.deepEqual(drawTabs(16), [' 0 Keys   1 ✖']);
+    assert.deepEqual(drawTabs(5), [' 0 K…']);
   });
 });

@@ -64,7 +64,7 @@ describe('panes', () => {
     await withScreen({ client, columns: 40, rows: 10 }, async (screen) => {
       await browseToPod(screen);
       for (const [index] of paneIds.entries()) {
-        await screen.press(`${index + 1}`);
+        await screen.press(`${index}`);
         for (const line of screen.lines.slice(2, 9)) {
           assert.match(line, /^[╭│╰].*[╮│╯]$/, line);
         }

@@ -181,7 +181,7 @@ describe('without colour', () => {
           assert.equal(screen.look(column, row).colour, undefined, `${column},${row}`);
         }
       }
-      assert.ok(screen.look(1, 1).inverse, 'the active tab');
+      assert.ok(screen.look(screen.lines[1]?.indexOf('1 Keys') ?? 0, 1).inverse, 'the active tab');
     });
   });
 });
