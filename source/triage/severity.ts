@@ -14,6 +14,9 @@ export function sortWorstFirst<T extends Rated<string>>(findings: readonly T[]):
   return findings.toSorted((a, b) => severityOrder.indexOf(a.severity) - severityOrder.indexOf(b.severity));
 }
 
+/** etcd is healthy only if its quorum, leader and alarms could be judged, and Kubernetes only if an API server runs. */
+export const essentialRules = { etcd: ['quorum', 'leader', 'alarms'], kubernetes: ['api-server'] } as const;
+
 /**
  * Returns the worst severity of findings that are sorted worst first. It is `unknown` when nothing is wrong but
  * an `essential` rule could not be judged. Other unknown findings do not count.

@@ -221,6 +221,8 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
         { to: 'actions', event: intent },
         { to: 'time', event: intent },
       ];
+    case 'kubernetes-judged':
+      return [];
     case 'choose-moment':
       return [{ to: 'all', event: { type: 'moment-chosen', moment: intent.moment } }];
     case 'moment-lost':

@@ -5,6 +5,7 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/etcd/finding.js';
+import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { ObjectsQuery } from '../objects/query.js';
 
 /** The panes, in tab order. The index of a pane is its number key. Objects has a tab once a table is open. */
@@ -81,6 +82,8 @@ export type Intent =
       readonly evidence: ClusterEvidence;
       readonly findings: readonly Finding[];
     }
+  /** Triage knows more about Kubernetes. It is sent again whenever the verdict or a count changes. */
+  | { readonly type: 'kubernetes-judged'; readonly check: KubernetesCheck }
   /** The data of all members was compared. */
   | { readonly type: 'data-compared'; readonly dataCheck: DataCheck }
   /** Offer to bring back deleted keys: this one, those around it, or those that went with it. */

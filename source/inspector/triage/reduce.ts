@@ -5,7 +5,7 @@ import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
 import { type Finding, isRemark, joinUnknown } from '../../triage/etcd/finding.js';
 import { worstSeverity } from '../../triage/etcd/judge.js';
 import { type CommandFlags, noCommandFlags } from '../../triage/etcd/typed-command.js';
-import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
+import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { Severity } from '../../triage/severity.js';
 import { severityOrder } from '../../triage/severity.js';
 import type { Intent } from '../state/intent.js';
@@ -18,8 +18,7 @@ export interface TriageState {
   readonly evidence: ClusterEvidence | undefined;
   /** Worst first. */
   readonly findings: readonly Finding[];
-  /** Undefined until the pane was opened. */
-  readonly kubernetes: KubernetesCheck | undefined;
+  readonly kubernetes: KubernetesCheck;
   readonly commandFlags: CommandFlags;
   /** True if a file is shown: only what Kubernetes keeps in it is judged. */
   readonly isFile: boolean;
@@ -48,25 +47,6 @@ export type Comparison =
   /** `at` names the member that is hashing its data. */
   | { readonly kind: 'running'; readonly at: string };
 
-/** The result of looking at the objects that an API server keeps in this etcd. */
-export type KubernetesCheck =
-  /** It is not known yet whether an API server keeps anything here. */
-  | { readonly kind: 'searching' }
-  | { readonly kind: 'reading' }
-  /** No API server keeps anything here. */
-  | { readonly kind: 'absent' }
-  | { readonly kind: 'failed'; readonly message: string }
-  | {
-      readonly kind: 'judged';
-      /** Worst first. */
-      readonly findings: readonly KubernetesFinding[];
-      readonly probedAtMs: number;
-      readonly objectsRead: number;
-      readonly bytesRead: number;
-      /** True while the next check continues. */
-      readonly isReading: boolean;
-    };
-
 export type TriageEvent =
   | SessionEvent
   | Extract<Intent, { type: 'cluster-judged' }>
@@ -83,7 +63,7 @@ export type TriageEvent =
   | { readonly type: 'member-asked'; readonly at: string }
   /** `dataCheck` is undefined if the comparison was stopped. */
   | { readonly type: 'comparison-ended'; readonly dataCheck: DataCheck | undefined }
-  | { readonly type: 'kubernetes-judged'; readonly check: KubernetesCheck };
+  | { readonly type: 'kubernetes-checked'; readonly check: KubernetesCheck };
 
 export type TriageEffect =
   | { readonly type: 'compare-data'; readonly evidence: ClusterEvidence }
@@ -93,7 +73,7 @@ export type TriageEffect =
 export const initialTriage: TriageState = {
   evidence: undefined,
   findings: [],
-  kubernetes: undefined,
+  kubernetes: { kind: 'searching' },
   commandFlags: noCommandFlags,
   isFile: false,
   salvage: [],
@@ -108,19 +88,24 @@ export const initialTriage: TriageState = {
 export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (state, event) => {
   switch (event.type) {
     case 'cluster-judged':
-      return step(updateFindings(state, event.evidence, event.findings));
+      return step(
+        updateFindings(state, event.evidence, event.findings),
+        state.evidence === undefined ? [{ type: 'check-kubernetes' }] : [],
+      );
     case 'cursor-moved':
       return step(moveCursorTo(state, state.cursor + event.by));
     case 'finding-scrolled':
       return step(scrollFinding(state, event.by));
     case 'triage-resized':
-      return openPane({ ...state, room: { columns: event.columns, rows: event.rows }, scrolled: 0 });
+      return step({ ...state, room: { columns: event.columns, rows: event.rows }, scrolled: 0 });
     case 'finding-toggled':
       return step({ ...state, toggled: toggleSelected(state), scrolled: 0 });
     case 'check-again':
       return lookAgain(state);
-    case 'kubernetes-judged':
-      return step(updateKubernetes(state, event.check));
+    case 'kubernetes-checked': {
+      const next = updateKubernetes(state, event.check);
+      return step(next, [], [{ type: 'kubernetes-judged', check: next.kubernetes }]);
+    }
     case 'show-actions':
       return step(
         state,
@@ -196,18 +181,11 @@ function leaveComparison(state: TriageState): TriageStep {
   );
 }
 
-/** Checks Kubernetes when the pane is shown for the first time. Later checks only follow the operator. */
-function openPane(state: TriageState): TriageStep {
-  return state.kubernetes === undefined
-    ? step({ ...state, kubernetes: { kind: 'searching' } }, [{ type: 'check-kubernetes' }])
-    : step(state);
-}
-
 function lookAgain(state: TriageState): TriageStep {
   const { kubernetes } = state;
   const intents = [{ type: 'refresh-members' }] as const;
-  const isJudged = kubernetes?.kind === 'judged';
-  if (isJudged ? kubernetes.isReading : kubernetes?.kind === 'searching' || kubernetes?.kind === 'reading') {
+  const isJudged = kubernetes.kind === 'judged';
+  if (isJudged ? kubernetes.isReading : kubernetes.kind === 'searching' || kubernetes.kind === 'reading') {
     return step(state, [], intents);
   }
   const next: KubernetesCheck = isJudged ? { ...kubernetes, isReading: true } : { kind: 'searching' };
@@ -251,7 +229,7 @@ export const findSelected = (state: TriageState): AnyFinding | undefined =>
   listItems(state)[state.cursor]?.finding;
 
 export const kubernetesFindings = ({ kubernetes }: TriageState): readonly AnyFinding[] =>
-  kubernetes?.kind === 'judged' ? kubernetes.findings : [];
+  kubernetes.kind === 'judged' ? kubernetes.findings : [];
 
 /**
  * Identifies a finding from one check to the next, although its figures change. A rule may have several findings about
@@ -294,7 +272,7 @@ function updateFindings(
 
 /** Takes the findings of a new check, and shows them as at first. */
 function updateKubernetes(state: TriageState, kubernetes: KubernetesCheck): TriageState {
-  if (kubernetes.kind === 'reading' && state.kubernetes?.kind === 'judged') {
+  if (kubernetes.kind === 'reading' && state.kubernetes.kind === 'judged') {
     return state;
   }
   const keys = new Set(kubernetesFindings(state).map((finding) => findingKey(state, finding)));

@@ -1,5 +1,11 @@
 import type { Severity } from '../severity.js';
-import { exitCodes, findWorstSeverity, sortWorstFirst, type TriageExitCode } from '../severity.js';
+import {
+  essentialRules,
+  exitCodes,
+  findWorstSeverity,
+  sortWorstFirst,
+  type TriageExitCode,
+} from '../severity.js';
 import type { ClusterEvidence } from './evidence.js';
 import type { Finding, RuleId, Verdict } from './finding.js';
 import { findRespondingMembers } from './responding-members.js';
@@ -108,9 +114,8 @@ export function countFindings(findings: readonly Pick<Finding, 'severity'>[]): F
   };
 }
 
-/** A cluster is healthy only if its quorum, leader and alarms could be judged. */
 export function worstSeverity(findings: readonly Finding[]): Severity {
-  return findWorstSeverity(findings, ['quorum', 'leader', 'alarms']);
+  return findWorstSeverity(findings, essentialRules.etcd);
 }
 
 /**

@@ -1,4 +1,5 @@
 import {
+  essentialRules,
   exitCodes,
   findWorstSeverity,
   type Severity,
@@ -72,9 +73,8 @@ export function judgeKubernetes(evidence: KubernetesEvidence): readonly Kubernet
   return sortWorstFirst(placed.toSorted((a, b) => a.place - b.place).map(({ finding }) => finding));
 }
 
-/** A control plane is healthy only if it is known that an API server runs. */
 export function worstKubernetesSeverity(findings: readonly KubernetesFinding[]): Severity {
-  return findWorstSeverity(findings, ['api-server']);
+  return findWorstSeverity(findings, essentialRules.kubernetes);
 }
 
 export function kubernetesExitCode(

@@ -5,11 +5,11 @@ import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import { findObjectsRoot } from '../../../kubernetes/objects/find-root.js';
+import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import { collectKubernetesEvidence } from '../../../triage/kubernetes/collect.js';
 import { judgeKubernetes } from '../../../triage/kubernetes/judge.js';
 import { createLivePorts } from '../../../triage/kubernetes/live-ports.js';
 import type { Services } from '../../effects/services.js';
-import type { KubernetesCheck } from '../reduce.js';
 import { createPaneProbe, keepSurvey } from './storage-probe.js';
 
 /** The pane reads without being asked for it, so it reads less than `etcdscope kube triage`. */
@@ -21,11 +21,13 @@ const podsMax = 1_000;
  */
 export async function checkKubernetes(services: Services, reportFound: () => void): Promise<KubernetesCheck> {
   const { client, signal, environment, readHost, registryRoot, isFile } = services;
+  let isFound = false;
   try {
     const root = await findObjectsRoot(client, likelyRoots(registryRoot), signal);
     if (root === undefined) {
       return { kind: 'absent' };
     }
+    isFound = true;
     reportFound();
     const evidence = await collectKubernetesEvidence({
       source: new EtcdObjects(createDecryptingClient(client, services.openKeyring), root),
@@ -40,8 +42,17 @@ export async function checkKubernetes(services: Services, reportFound: () => voi
     const { probedAtMs, objectsRead, bytesRead } = evidence;
     const findings = judgeKubernetes(evidence);
     keepSurvey(services, evidence, findings);
-    return { kind: 'judged', findings, probedAtMs, objectsRead, bytesRead, isReading: false };
+    return {
+      kind: 'judged',
+      findings,
+      nodes: undefined,
+      pods: undefined,
+      probedAtMs,
+      objectsRead,
+      bytesRead,
+      isReading: false,
+    };
   } catch (error) {
-    return { kind: 'failed', message: safeText(explainError(error)) };
+    return { kind: 'failed', message: safeText(explainError(error)), isFound };
   }
 }

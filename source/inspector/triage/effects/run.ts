@@ -1,9 +1,10 @@
 import { compareData } from '../../../triage/collect/compare-data.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { memberLabel } from '../../../triage/etcd/responding-members.js';
+import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import type { Services } from '../../effects/services.js';
 import type { RunEffect } from '../../state/step.js';
-import type { KubernetesCheck, TriageEffect, TriageEvent } from '../reduce.js';
+import type { TriageEffect, TriageEvent } from '../reduce.js';
 
 /** Compares the data of all members, stops that on request, and checks Kubernetes. */
 
@@ -54,11 +55,10 @@ async function startComparison(
 }
 
 async function reportKubernetes(services: Services, dispatch: (event: TriageEvent) => void): Promise<void> {
-  // Few sessions need it, and none before the pane is opened.
   const { checkKubernetes } = await import('./kubernetes.js');
   const report = (check: KubernetesCheck): void => {
     if (!services.signal.aborted) {
-      dispatch({ type: 'kubernetes-judged', check });
+      dispatch({ type: 'kubernetes-checked', check });
     }
   };
   report(await checkKubernetes(services, () => report({ kind: 'reading' })));

@@ -11,6 +11,7 @@ import { countFindings } from '../../../triage/etcd/judge.js';
 import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
 import { comparisonCost } from '../../../triage/etcd/rules/data.js';
 import { type CommandFlags, commandText } from '../../../triage/etcd/typed-command.js';
+import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
@@ -18,7 +19,6 @@ import {
   type Comparison,
   findingKey,
   isOpen,
-  type KubernetesCheck,
   kubernetesFindings,
   listItems,
   problemsIn,
@@ -172,7 +172,7 @@ function comparisonText(comparison: Comparison, evidence: ClusterEvidence): stri
 
 /** Names etcd where Kubernetes is judged below, so that `healthy` is not taken for both. */
 function titleRow({ durationMs }: ClusterEvidence, { findings, kubernetes }: TriageState): Row {
-  const about = kubernetes?.kind === 'judged' ? [span('etcd: ', 'dim')] : [];
+  const about = kubernetes.kind === 'judged' ? [span('etcd: ', 'dim')] : [];
   const checks = `${formatCount(findings.length, 'check')} in ${duration(durationMs)}`;
   return [...about, span(`${checks} ─ `, 'dim'), ...verdictRow(findings)];
 }
@@ -212,7 +212,7 @@ const findingsOf = (state: TriageState, about: 'etcd' | 'kubernetes'): readonly 
 
 /** Separates what is said about Kubernetes from etcd's health, which the top of the screen shows. */
 function kubernetesHeading({ kubernetes }: TriageState, width: number): readonly PaneLine[] {
-  const text = kubernetes === undefined ? [] : describeCheck(kubernetes);
+  const text = describeCheck(kubernetes);
   if (text.length === 0) {
     return [];
   }
@@ -232,7 +232,7 @@ function describeCheck(check: KubernetesCheck): Row {
     case 'reading':
       return [span('reading its objects', 'dim')];
     case 'failed':
-      return [span(`could not be judged: ${check.message}`)];
+      return check.isFound ? [span(`could not be judged: ${check.message}`)] : [];
     case 'judged': {
       const cost = `at ${clockTime(check.probedAtMs)}, ${formatCount(check.objectsRead, 'object')}, ${byteSize(check.bytesRead)}`;
       return check.isReading
@@ -340,7 +340,7 @@ function selectVisiblePart(state: TriageState, { columns, rows }: PaneSize): Vis
   const above = comparisonLines(state, columns);
   const room = Math.max(1, rows - above.length);
   const items = itemsOf(state, columns);
-  const isJudged = state.kubernetes?.kind === 'judged';
+  const isJudged = state.kubernetes.kind === 'judged';
   const lines = [...items.flat(), ...(isJudged ? [] : kubernetesHeading(state, columns))];
   const selected = items.slice(0, state.cursor).flat().length;
   const selectedEnd = selected + (items[state.cursor]?.length ?? 0);

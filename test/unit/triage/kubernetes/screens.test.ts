@@ -81,7 +81,7 @@ test('faults of Kubernetes do not change the health of etcd at the top', async (
   });
 });
 
-test('Kubernetes is read when the pane is opened, and again only on r', async () => {
+test('Kubernetes is read at the start, and again only on r', async () => {
   const client = new FakeClient(clusterWith(troubled)).up();
   await withScreen({ client, environment, columns: 80, rows: 24 }, async (screen) => {
     const lookOf = () => screen.inspector.runtime.getState().triage.kubernetes;
@@ -91,10 +91,8 @@ test('Kubernetes is read when the pane is opened, and again only on r', async ()
         const look = lookOf();
         return look?.kind === 'judged' && !look.isReading && look.probedAtMs >= atMs && look;
       });
-    await screen.advance(60_000);
-    assert.equal(lookOf(), undefined);
-    await screen.press('5');
     const first = await judged(0);
+    await screen.press('5');
     await screen.advance(600_000);
     assert.equal(lookOf(), first);
     await screen.press('r');

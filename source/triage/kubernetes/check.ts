@@ -1,0 +1,56 @@
+import type { KubernetesFinding } from './finding.js';
+
+/** What is known about the Kubernetes whose API server keeps its objects in this etcd. */
+export type KubernetesCheck =
+  /** It is not known yet whether an API server keeps anything here. */
+  | { readonly kind: 'searching' }
+  | { readonly kind: 'reading' }
+  /** No API server keeps anything here. */
+  | { readonly kind: 'absent' }
+  /** `message` is safe text. `isFound` is false if nothing shows that there is a Kubernetes at all. */
+  | { readonly kind: 'failed'; readonly message: string; readonly isFound: boolean }
+  | JudgedKubernetes;
+
+export interface JudgedKubernetes {
+  readonly kind: 'judged';
+  /** Worst first. What could not be judged has the severity `unknown`. */
+  readonly findings: readonly KubernetesFinding[];
+  /** The verdict does not wait for nodes and pods: each is undefined until it is counted. */
+  readonly nodes: Census<UnhealthyNode> | undefined;
+  readonly pods: Census<UnhealthyPod> | undefined;
+  readonly probedAtMs: number;
+  readonly objectsRead: number;
+  readonly bytesRead: number;
+  /** True while a check that the operator asked for continues. */
+  readonly isReading: boolean;
+}
+
+/** The health of all objects of one kind. */
+export interface Census<Item> {
+  readonly total: number;
+  /** The objects whose health is known. If they are fewer than `total`, `unhealthy` is a lower bound. */
+  readonly read: number;
+  readonly unhealthy: number;
+  /** Some of the unhealthy ones, worst first. */
+  readonly worst: readonly Item[];
+  /** The reason, as safe text, why not all were read. */
+  readonly problem: string | undefined;
+}
+
+/** All text is safe for a terminal. */
+export interface UnhealthyNode {
+  readonly name: string;
+  /** `NotReady`, `DiskPressure`, or `silent` if its lease is not renewed. */
+  readonly status: string;
+}
+
+/** All text is safe for a terminal. */
+export interface UnhealthyPod {
+  /** Its key in etcd, as a ByteString. */
+  readonly key: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** As `kubectl get pods` shows it, but `NotReady` in place of `Running`. */
+  readonly status: string;
+  readonly restarts: number;
+}

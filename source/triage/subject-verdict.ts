@@ -1,0 +1,88 @@
+import { formatCount } from '../base/text/quantities.js';
+import type { Finding } from './etcd/finding.js';
+import type { KubernetesCheck } from './kubernetes/check.js';
+import { essentialRules, findWorstSeverity, type Severity } from './severity.js';
+
+/** What is judged, with its findings, worst first. Those about backups are among etcd's. */
+export type Subject =
+  | { readonly name: 'etcd' | 'backups'; readonly findings: readonly Finding<string>[] }
+  | { readonly name: 'Kubernetes'; readonly check: KubernetesCheck };
+
+/** All text is safe for a terminal, and does not repeat the subject's name. */
+export interface SubjectVerdict {
+  readonly name: Subject['name'];
+  readonly severity: Severity;
+  /** One or two words: `healthy`, `2 warnings`, `critical`, `checking`, `unknown`. */
+  readonly word: string;
+  /** The title of the worst finding, or the reason why the verdict is unknown. Otherwise the same as `word`. */
+  readonly text: string;
+  /** The number of other findings that are as severe as the one in `text`. */
+  readonly others: number;
+}
+
+/** Returns a subject's verdict in a few words. Undefined if there is no Kubernetes, or none was found so far. */
+export function summarizeSubject(subject: Subject): SubjectVerdict | undefined {
+  switch (subject.name) {
+    case 'etcd':
+      return summarizeFindings('etcd', subject.findings, essentialRules.etcd);
+    case 'backups':
+      return summarizeBackups(subject.findings);
+    case 'Kubernetes':
+      return summarizeKubernetes(subject.check);
+  }
+}
+
+type Name = Subject['name'];
+
+const createUnknown = (name: Name, word: string, text = word): SubjectVerdict => ({
+  name,
+  severity: 'unknown',
+  word,
+  text,
+  others: 0,
+});
+
+function summarizeFindings(
+  name: Name,
+  findings: readonly Finding<string>[],
+  essential: readonly string[],
+): SubjectVerdict {
+  const severity = findWorstSeverity(findings, essential);
+  const alike = findings.filter((finding) => finding.severity === severity);
+  const worst = severity === 'unknown' ? alike.find(({ rule }) => essential.includes(rule)) : alike[0];
+  if (worst === undefined) {
+    return createUnknown(name, findings.length === 0 ? 'checking' : 'unknown');
+  }
+  if (severity === 'unknown') {
+    return createUnknown(name, 'unknown', `unknown: ${worst.evidence || worst.title}`);
+  }
+  if (severity === 'ok') {
+    return { name, severity, word: 'healthy', text: 'healthy', others: 0 };
+  }
+  const word = severity === 'warning' ? formatCount(alike.length, 'warning') : severity;
+  return { name, severity, word, text: worst.title, others: alike.length - 1 };
+}
+
+/** Backups may be kept where this host does not see them, so none is no warning. */
+function summarizeBackups(findings: readonly Finding<string>[]): SubjectVerdict {
+  const own = findings.filter(({ rule }) => rule === 'backups');
+  if (own.length === 0) {
+    return createUnknown('backups', findings.length === 0 ? 'checking' : 'none known');
+  }
+  const verdict = summarizeFindings('backups', own, ['backups']);
+  return verdict.severity === 'ok' ? { ...verdict, word: 'recent', text: own[0]?.title ?? '' } : verdict;
+}
+
+function summarizeKubernetes(check: KubernetesCheck): SubjectVerdict | undefined {
+  switch (check.kind) {
+    case 'searching':
+    case 'absent':
+      return undefined;
+    case 'reading':
+      return createUnknown('Kubernetes', 'checking');
+    case 'failed':
+      return check.isFound ? createUnknown('Kubernetes', 'unknown', `unknown: ${check.message}`) : undefined;
+    case 'judged':
+      return summarizeFindings('Kubernetes', check.findings, essentialRules.kubernetes);
+  }
+}
