@@ -1,23 +1,70 @@
 import type { ReactNode } from 'react';
-import type { Span, Tone } from '../../base/text/row.js';
+import type { Row, Span } from '../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../base/text/rows.js';
+import { severitySign } from '../../base/text/severity-sign.js';
 import { Line } from './line.js';
 
-export interface Tab {
+/** How many things in a pane need a look, and the severity of the worst. */
+export interface TabCount {
+  readonly count: number;
+  readonly severity: 'warning' | 'critical';
+}
+
+export interface Tab extends Partial<TabCount> {
+  /** The key that opens it. */
+  readonly key: string;
   readonly name: string;
-  readonly active: boolean;
-  /** A sign after the name, such as `✖`. Without one its cell stays blank. */
-  readonly sign?: { readonly text: string; readonly tone: Tone } | undefined;
+  readonly isActive: boolean;
 }
 
-function tabSpans({ name, active, sign }: Tab, number: number, isNamed: boolean): readonly Span[] {
-  const text = isNamed || active ? ` ${number} ${name} ` : ` ${number} `;
-  const label: Span = { text, tone: active ? 'accent' : 'dim', bold: active, inverse: active };
-  return [label, sign === undefined ? span(' ') : span(sign.text, sign.tone, true)];
+const countMax = 99;
+const shortNameLength = 3;
+
+/** Returns `5:Triage▲2`. The colon binds a number to its name where a single blank separates the tabs. */
+function labelRow({ key, name, isActive, count, severity }: Tab): Row {
+  const text = name === '' ? key : `${key}:${name}`;
+  const label: Span = { text, tone: isActive ? 'accent' : 'dim', bold: isActive, inverse: isActive };
+  if (count === undefined || severity === undefined) {
+    return [label];
+  }
+  const sign = severitySign(severity);
+  const amount = count > countMax ? `${countMax}+` : count;
+  return [label, { text: `${sign.text}${amount}`, tone: sign.tone, bold: true, inverse: isActive }];
 }
 
-function showsNames(tabs: readonly Tab[], width: number): boolean {
-  return tabs.reduce((sum, tab, index) => sum + rowWidth(tabSpans(tab, index, true)), 0) <= width;
+const labelsWidth = (tabs: readonly Tab[]): number =>
+  tabs.reduce((sum, tab) => sum + rowWidth(labelRow(tab)), 0);
+
+/**
+ * Shortens names until the tabs fit, first to three letters and then to nothing. Long names go before short ones, and
+ * those of tabs with a count go last. Numbers, counts and the name of the active tab stay.
+ */
+function fitNames(tabs: readonly Tab[], columns: number): readonly Tab[] {
+  const order = [...tabs.entries()]
+    .filter(([, { isActive }]) => !isActive)
+    .sort(
+      ([, a], [, b]) => Math.sign(a.count ?? 0) - Math.sign(b.count ?? 0) || b.name.length - a.name.length,
+    );
+  const fitted = [...tabs];
+  for (const length of [shortNameLength, 0]) {
+    for (const [index, tab] of order) {
+      if (labelsWidth(fitted) + tabs.length <= columns) {
+        return fitted;
+      }
+      fitted[index] = { ...tab, name: tab.name.slice(0, length) };
+    }
+  }
+  return fitted;
+}
+
+const gapMax = 3;
+
+/** Returns each tab with the blanks before it. */
+function layOutTabs(tabs: readonly Tab[], columns: number): readonly Row[] {
+  const fitted = fitNames(tabs, columns);
+  const spare = columns - 1 - labelsWidth(fitted);
+  const gap = Math.max(1, Math.min(gapMax, Math.floor(spare / (tabs.length - 1))));
+  return fitted.map((tab, index) => [span(' '.repeat(index === 0 ? 1 : gap)), ...labelRow(tab)]);
 }
 
 interface TabsProps {
@@ -25,22 +72,16 @@ interface TabsProps {
   readonly columns: number;
 }
 
-/** Tabs with the number keys that open them. If there is little room, only the active tab has its name. */
 export function Tabs({ tabs, columns }: TabsProps): ReactNode {
-  const isNamed = showsNames(tabs, columns);
-  const row = tabs.flatMap((tab, index) => tabSpans(tab, index, isNamed));
-  return <Line row={cutRow(row, columns)} />;
+  return <Line row={cutRow(layOutTabs(tabs, columns).flat(), columns)} />;
 }
 
-/** Returns the index of the tab at a column; undefined past the last one. */
-export function tabAt(tabs: readonly Tab[], width: number, column: number): number | undefined {
-  const named = showsNames(tabs, width);
+/** Returns the tab at a column; undefined past the last one. */
+export function findTabAt(tabs: readonly Tab[], columns: number, column: number): Tab | undefined {
   let right = 0;
-  for (const [index, tab] of tabs.entries()) {
-    right += rowWidth(tabSpans(tab, index, named));
-    if (column < right) {
-      return index;
-    }
-  }
-  return undefined;
+  const index = layOutTabs(tabs, columns).findIndex((row) => {
+    right += rowWidth(row);
+    return column < right;
+  });
+  return tabs[index];
 }

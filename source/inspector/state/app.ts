@@ -278,7 +278,6 @@ const intentsMax = 100;
 /** Events that jump to another place. Moving the cursor is not a jump. */
 const jumps: ReadonlySet<string> = new Set([
   'focus',
-  'focus-moved',
   'row-wanted',
   'row-entered',
   'looked-up',

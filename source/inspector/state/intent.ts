@@ -8,7 +8,7 @@ import type { Finding } from '../../triage/etcd/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { ObjectsQuery } from '../objects/query.js';
 
-/** The panes, in tab order. The index of a pane is its number key. Objects has a tab once a table is open. */
+/** The panes, in tab order. The index of a pane is its number key. */
 export const paneIds = [
   'overview',
   'keys',

@@ -2,7 +2,7 @@
 
 import type { ConnectionState } from '../../etcd/client/api.js';
 import type { Moment } from '../../keyspace/history/moment.js';
-import { type Intent, type PaneId, paneIds } from '../state/intent.js';
+import type { Intent, PaneId } from '../state/intent.js';
 import type { SessionEvent, SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { type CopyEvent, type CopyState, reduceCopy } from './copy.js';
@@ -50,8 +50,6 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   readonly focus: PaneId;
   readonly places: Places;
   readonly view: 'browse' | 'care' | 'objects';
-  /** True once a table of objects was opened. */
-  readonly hasObjects: boolean;
   readonly carePane: 'triage' | 'actions';
   readonly zoomed: boolean;
   /** True once a key was pressed. */
@@ -78,7 +76,6 @@ export type UiEvent =
   | SettingsEvent
   /** The user went back (-1) or forward (1) from a place. */
   | { readonly type: 'went'; readonly by: -1 | 1; readonly from: Place }
-  | { readonly type: 'focus-moved'; readonly by: 1 | -1 }
   | { readonly type: 'zoom-toggled' }
   | { readonly type: 'input-began' }
   | { readonly type: 'split-held'; readonly isHeld: boolean }
@@ -105,7 +102,6 @@ export const initialUi: UiState = {
   focus: 'keys',
   places: noPlaces,
   view: 'browse',
-  hasObjects: false,
   carePane: 'triage',
   zoomed: false,
   hasInput: false,
@@ -130,7 +126,8 @@ export function resetUi(ui: UiState): UiState {
   const { facts, connection, moment, places, reader, dialog, toast, palette, leaving } = initialUi;
   const shown = ui.view === 'objects' ? { view: initialUi.view, focus: initialUi.focus } : {};
   return {
-    ...{ ...ui, ...shown, hasObjects: false },
+    ...ui,
+    ...shown,
     ...{ facts, connection, moment, places, reader, dialog, toast, palette, leaving },
   };
 }
@@ -150,16 +147,11 @@ function focusPane(state: UiState, pane: PaneId): UiState {
     case 'members':
       return { ...state, focus: pane, view: state.view === 'objects' ? 'browse' : state.view };
     case 'objects':
-      return { ...state, focus: pane, view: 'objects', hasObjects: true };
+      return { ...state, focus: pane, view: 'objects' };
     case 'triage':
     case 'actions':
       return { ...state, focus: pane, view: 'care', carePane: pane };
   }
-}
-
-function findNeighbourPane({ focus, hasObjects }: UiState, by: 1 | -1): PaneId {
-  const shown = paneIds.filter((id) => id !== 'objects' || hasObjects);
-  return shown[(shown.indexOf(focus) + by + shown.length) % shown.length] ?? focus;
 }
 
 function withTime(state: UiState, nowMs: number): UiState {
@@ -223,8 +215,6 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
         ...state,
         places: stepThroughPlaces(state.places, event.by, event.from)?.places ?? state.places,
       };
-    case 'focus-moved':
-      return focusPane(state, findNeighbourPane(state, event.by));
     case 'notify':
       return showNotice(state, event);
     case 'split-held':

@@ -29,7 +29,7 @@ function rowsOf(shell: Shell): readonly string[] {
 }
 
 /**
- * Checks that the screen has exactly one frame: status line, optional tabs, a closed border around the panes,
+ * Checks that the screen has exactly one frame: status line, tabs, a closed border around the panes,
  * and footer.
  */
 function isFrame(shell: Shell, [columns, rows]: Size): boolean {
@@ -38,11 +38,10 @@ function isFrame(shell: Shell, [columns, rows]: Size): boolean {
   if (columns < 40 || rows < 10) {
     return text.trim() === `etcdscope needs 40×10, this is ${columns}×${rows}`;
   }
-  const hasTabs = columns < 120 || rows < 40;
-  const panes = lines.slice(hasTabs ? 2 : 1, -1);
+  const panes = lines.slice(2, -1);
   return (
     (lines[0] ?? '').includes('local') &&
-    (!hasTabs || /1 .*6/u.test(lines[1] ?? '')) &&
+    /^ 0.* 1.* 6/u.test(lines[1] ?? '') &&
     panes.every((line) => bordersLeft.test(line) && bordersRight.test(line)) &&
     (panes[0] ?? '').startsWith('╭') &&
     (panes.at(-1) ?? '').startsWith('╰') &&

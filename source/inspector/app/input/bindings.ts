@@ -5,6 +5,7 @@ import type { AppEvent, AppState } from '../../state/app.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
 import { placeOf } from '../../ui/places.js';
 import { arrangementFor } from '../layout/layout.js';
+import { listTabbedPanes, paneKey } from '../layout/tabs.js';
 import { copySelection, explainNothingToCopy } from './copy-selection.js';
 import { explainNoRegistry, requestKinds, showKind } from './palette/kind-commands.js';
 import { quit } from './quit-question.js';
@@ -13,18 +14,32 @@ export type AppBinding = Binding<AppState, AppEvent>;
 
 const focusPane = (pane: PaneId): readonly AppEvent[] => [{ to: 'ui', event: { type: 'focus', pane } }];
 
-/** Shows the open table, or the pods if there is none yet. */
-const showObjects: Pick<AppBinding, 'run' | 'disabled'> = {
-  disabled: (state) => (state.ui.hasObjects ? undefined : explainNoRegistry(state)),
-  run: (state) => (state.ui.hasObjects ? focusPane('objects') : showKind(state, 'pods', '')),
-};
+/** The pods, unless the count on the tab of Objects has only nodes. */
+function chooseFirstKind({ triage: { kubernetes } }: AppState): string {
+  const { pods, nodes } = kubernetes.kind === 'judged' ? kubernetes : {};
+  return pods?.unhealthy === 0 && (nodes?.unhealthy ?? 0) > 0 ? 'nodes' : 'pods';
+}
+
+/** Shows a pane. Objects opens a table if it has none yet. */
+function showPane(state: AppState, pane: PaneId): readonly AppEvent[] {
+  return pane === 'objects' && state.objects.open === undefined
+    ? showKind(state, chooseFirstKind(state), '')
+    : focusPane(pane);
+}
+
+function showNeighbourPane(state: AppState, by: 1 | -1): readonly AppEvent[] {
+  const { focus } = state.ui;
+  const tabbed = listTabbedPanes(state);
+  return showPane(state, tabbed.at((tabbed.indexOf(focus) + by) % tabbed.length) ?? focus);
+}
 
 /** One number key per pane. The help lists them as a single line. */
-export const numberedBindings: readonly AppBinding[] = paneIds.map((pane, index) => ({
-  keys: [`${index}`],
+export const numberedBindings: readonly AppBinding[] = paneIds.map((pane) => ({
+  keys: [paneKey(pane)],
   action: `app.show-${pane}`,
   description: `show ${pane}`,
-  ...(pane === 'objects' ? showObjects : { run: () => focusPane(pane) }),
+  disabled: (state) => (listTabbedPanes(state).includes(pane) ? undefined : explainNoRegistry(state)),
+  run: (state) => showPane(state, pane),
 }));
 
 /** Escape dismisses the notice, in addition to what it does in the pane. */
@@ -76,13 +91,13 @@ export const globalBindings: readonly AppBinding[] = [
     action: 'app.next-pane',
     description: 'next pane',
     hint: 'next',
-    run: () => [{ to: 'ui', event: { type: 'focus-moved', by: 1 } }],
+    run: (state) => showNeighbourPane(state, 1),
   },
   {
     keys: ['shift+tab'],
     action: 'app.previous-pane',
     description: 'previous pane',
-    run: () => [{ to: 'ui', event: { type: 'focus-moved', by: -1 } }],
+    run: (state) => showNeighbourPane(state, -1),
   },
   ...numberedBindings,
   {

@@ -26,7 +26,7 @@ export function arrangementFor(size: ScreenRoom): Arrangement {
   return roomy ? 'dashboard' : 'one-pane';
 }
 
-/** Rows around the panes: the status line, the tabs if there is one pane at a time, and the footer. */
+/** Rows around the panes: the status line, the tabs and the footer. */
 const statusRows = 1;
 const tabRows = 1;
 const footerRows = 1;
@@ -82,7 +82,7 @@ export function selectLayoutOptions(ui: UiState): LayoutOptions {
 export function layoutFor(options: LayoutOptions): Layout {
   const { columns, rows, focus, view, carePane, zoomed, split } = options;
   const isDashboard = arrangementFor(options) === 'dashboard';
-  const top = statusRows + (isDashboard ? 0 : tabRows);
+  const top = statusRows + tabRows;
   const area = { left: 0, top, columns, rows: rows - top - footerRows };
   if (!isDashboard || zoomed || focus === 'overview') {
     return fill(area, focus);

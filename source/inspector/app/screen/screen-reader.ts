@@ -1,5 +1,6 @@
 /** Describes the screen in words, for a screen reader. */
 
+import { formatCount } from '../../../base/text/quantities.js';
 import { rowText } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hintsOf } from '../../keymap/labels.js';
@@ -11,6 +12,7 @@ import { spokenQuestion } from '../input/quit-question.js';
 import { readerPage } from '../input/reader.js';
 import { findDialogHost } from '../layout/dialogs.js';
 import { contentOf, type DialogHostId, dialogOf, panes } from '../layout/panes.js';
+import { selectTabs } from '../layout/tabs.js';
 import { describeCluster, selectStatus } from './status-rows.js';
 
 /**
@@ -81,6 +83,13 @@ function spokenPane(state: AppState): readonly string[] {
   ];
 }
 
+function spokenTabs(state: AppState): string {
+  const tabs = selectTabs(state).map(({ key, name, count, severity }) =>
+    count === undefined ? `${key} ${name}` : `${key} ${name} (${formatCount(count, 'problem')}, ${severity})`,
+  );
+  return `Panes: ${tabs.join(', ')}`;
+}
+
 function spokenHelp(state: AppState): readonly string[] {
   return keySections(state).flatMap(({ title, lines }) => [
     title,
@@ -113,6 +122,7 @@ export function spokenLines(state: AppState): readonly string[] {
     return [summary, ...notice, ...spokenPalette(state)];
   }
   const dialog = findDialogHost(state);
-  const content = dialog === undefined ? spokenPane(state) : spokenDialog(state, dialog);
+  const content =
+    dialog === undefined ? [...spokenPane(state), spokenTabs(state)] : spokenDialog(state, dialog);
   return [summary, ...notice, ...content].filter((line) => line.trim() !== '');
 }

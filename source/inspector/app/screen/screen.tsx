@@ -17,14 +17,13 @@ import { StatusLine } from './status-line.js';
 /** Fills the terminal. Later children cover earlier ones. */
 export function Screen(): ReactNode {
   const screen = useAppState(({ ui: { columns, rows } }) => ({ columns, rows }), areShallowEqual);
-  const arrangement = arrangementFor(screen);
-  if (arrangement === 'too-small') {
+  if (arrangementFor(screen) === 'too-small') {
     return <TooSmall {...screen} />;
   }
   return (
     <Box flexDirection="column" width={screen.columns} height={screen.rows}>
       <StatusLine columns={screen.columns} />
-      {arrangement === 'one-pane' && <PaneTabs columns={screen.columns} />}
+      <PaneTabs columns={screen.columns} />
       <PaneGrid />
       <Footer columns={screen.columns} />
       <Notices columns={screen.columns} />

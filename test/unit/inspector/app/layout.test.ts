@@ -11,7 +11,7 @@ function ui(columns: number, rows: number, focus: PaneId, zoomed = false): UiSta
 const shown = (state: UiState): readonly PaneId[] => placementsFor(state).map(({ pane }) => pane);
 
 /** Every cell between the head and the footer belongs to exactly one pane. */
-function assertTiled(state: UiState, top: number): void {
+function assertTiled(state: UiState): void {
   const cells = new Map<string, PaneId>();
   for (const { pane, left, top: paneTop, columns, rows } of placementsFor(state)) {
     for (let y = paneTop; y < paneTop + rows; y += 1) {
@@ -21,7 +21,7 @@ function assertTiled(state: UiState, top: number): void {
       }
     }
   }
-  assert.equal(cells.size, state.columns * (state.rows - top - 1));
+  assert.equal(cells.size, state.columns * (state.rows - 3));
 }
 
 describe('layout', () => {
@@ -52,23 +52,23 @@ describe('layout', () => {
   });
 
   test('always shows the pane that has the keys, and leaves no cell over', () => {
-    for (const [columns, rows, top] of [
-      [120, 40, 1],
-      [121, 41, 1],
-      [200, 60, 1],
-      [80, 24, 2],
-      [40, 10, 2],
+    for (const [columns, rows] of [
+      [120, 40],
+      [121, 41],
+      [200, 60],
+      [80, 24],
+      [40, 10],
     ] as const) {
       for (const pane of paneIds) {
         const state = ui(columns, rows, pane);
         assert.ok(shown(state).includes(pane));
-        assertTiled(state, top);
+        assertTiled(state);
       }
     }
   });
 
   test('zooms to one pane', () => {
     assert.deepEqual(shown(ui(200, 60, 'members', true)), ['members']);
-    assertTiled(ui(200, 60, 'members', true), 1);
+    assertTiled(ui(200, 60, 'members', true));
   });
 });

@@ -10,18 +10,6 @@ const after = (...events: readonly (UiEvent | SessionEvent)[]): UiState =>
 const second = (nowMs: number): SessionEvent => ({ type: 'second-passed', nowMs });
 
 describe('the state of the screen', () => {
-  test('goes round the panes in both directions', () => {
-    const order = Array.from(
-      { length: 6 },
-      (_, steps) =>
-        after(...Array.from({ length: steps }, () => ({ type: 'focus-moved', by: 1 }) as const)).focus,
-    );
-    assert.deepEqual(order, ['keys', 'value', 'watch', 'members', 'triage', 'actions']);
-    assert.equal(after({ type: 'focus-moved', by: -1 }).focus, 'overview');
-    assert.equal(after({ type: 'focus-moved', by: -1 }, { type: 'focus-moved', by: -1 }).focus, 'actions');
-    assert.equal(after({ type: 'focus-moved', by: -1 }, { type: 'focus-moved', by: 1 }).focus, 'keys');
-  });
-
   test('shows a notice as long as it is worth, and a critical one until it is dismissed', () => {
     const notify = (tone: 'ok' | 'warning' | 'critical') => ({ type: 'notify', tone, text: 'x' }) as const;
     assert.ok(after(second(1_000), notify('ok'), second(5_000)).toast);

@@ -19,7 +19,7 @@ import { Prompt } from '../../../../source/inspector/components/prompt.js';
 import { Reader, type ReaderPage, readerTopMax } from '../../../../source/inspector/components/reader.js';
 import type { ScreenRoom } from '../../../../source/inspector/components/screen-room.js';
 import { columnWidth, tableHeading, tableRow } from '../../../../source/inspector/components/table.js';
-import { Tabs } from '../../../../source/inspector/components/tabs.js';
+import { findTabAt, type Tab, Tabs } from '../../../../source/inspector/components/tabs.js';
 import { nastyTexts } from '../../../support/nasty-text.js';
 
 /** Returns the lines that Ink draws, without colours. */
@@ -265,15 +265,34 @@ describe('small parts', () => {
     assert.match(rowText(long[2] ?? []), /…/);
   });
 
-  test('tabs: numbered, with a place kept for a sign', () => {
-    const tabs = [
-      { name: 'Keys', active: true },
-      { name: 'Triage', active: false, sign: { text: '✖', tone: 'critical' } },
-    ] as const;
-    const drawTabs = (columns: number) =>
-      draw(<Tabs tabs={tabs} columns={columns} />, { columns: 80, rows: 1 });
-    assert.deepEqual(drawTabs(40), [' 0 Keys   1 Triage ✖']);
-    assert.deepEqual(drawTabs(16), [' 0 Keys   1 ✖']);
-    assert.deepEqual(drawTabs(5), [' 0 K…']);
+  test('tabs: at every width each has its number and count, and a click finds it', () => {
+    const names = ['Overview', 'Keys', 'Value', 'Watch', 'Members', 'Triage', 'Actions', 'Objects'];
+    const createTabs = (active: number, counts: Readonly<Record<string, number>>): readonly Tab[] =>
+      names.map((name, index) => {
+        const count = counts[name];
+        return {
+          key: `${index}`,
+          name,
+          isActive: index === active,
+          ...(count && { count, severity: 'warning' }),
+        };
+      });
+    const drawTabs = (tabs: readonly Tab[], columns: number): string =>
+      draw(<Tabs tabs={tabs} columns={columns} />, { columns: 120, rows: 1 }).join('');
+    assert.equal(
+      drawTabs(createTabs(0, { Members: 1, Triage: 3, Objects: 12 }), 80),
+      ' 0:Overview 1:Keys 2:Value 3:Watch 4:Members▲1 5:Triage▲3 6:Actions 7:Objects▲12',
+    );
+    for (let columns = 40; columns <= 120; columns += 1) {
+      const active = columns % names.length;
+      const tabs = createTabs(active, { Members: 7, Triage: 25, Objects: 5_000 });
+      const line = drawTabs(tabs, columns);
+      assert.match(line, /^ 0\S* +1\S* +2\S* +3\S* +4\S*▲7 +5\S*▲25 +6\S* +7\S*▲99\+$/u);
+      assert.ok(line.length <= columns && line.includes(`${active}:${names[active]}`), line);
+      for (const { index, 0: label } of line.matchAll(/\S+/gu)) {
+        assert.equal(findTabAt(tabs, columns, index)?.key, label[0]);
+        assert.equal(findTabAt(tabs, columns, index + label.length - 1)?.key, label[0]);
+      }
+    }
   });
 });

@@ -19,7 +19,7 @@ describe('the mouse', () => {
   test('drags the line between left and right, within bounds, and nothing else', async () => {
     await withScreen(open(120, 40), async (screen) => {
       const drag = (column: number, row: number) => screen.type(`\x1b[<32;${column + 1};${row + 1}M`);
-      const rightEdge = () => screen.lines[1]?.indexOf('╮') ?? -1;
+      const rightEdge = () => screen.lines[2]?.indexOf('╮') ?? -1;
       const [column, row] = [rightEdge(), 5];
       assert.equal(column, 59);
       await screen.click(column, row);
@@ -62,12 +62,14 @@ describe('the mouse', () => {
   });
 
   test('goes to a tab', async () => {
-    await withScreen(open(80, 24), async (screen) => {
-      await screen.click(...cellOf(screen, '4 Members'));
-      assert.match(screen.frame, /╭ Members/);
-      await screen.click(79, 1);
+    await withScreen(open(120, 40), async (screen) => {
+      await screen.click(...cellOf(screen, '5:Triage'));
+      assert.match(screen.frame, /╭ Triage/);
+      await screen.click(119, 1);
       await screen.click(3, 0);
-      assert.match(screen.frame, /╭ Members/, 'nothing is there');
+      assert.match(screen.frame, /╭ Triage/, 'nothing is there');
+      await screen.click(...cellOf(screen, '7:Objects'));
+      assert.match(screen.frame, /╭ Objects ─ pods/);
     });
   });
 
@@ -84,7 +86,7 @@ describe('the mouse', () => {
 
   test('turns what lies over the panes and clicks through nothing', async () => {
     await withScreen(open(80, 24), async (screen) => {
-      const members = cellOf(screen, '4 Members');
+      const members = cellOf(screen, '4:Members');
       await screen.press('?');
       await screen.wheel(40, 12, 1);
       assert.equal(screen.inspector.runtime.getState().ui.reader?.top, 3);
@@ -115,7 +117,7 @@ describe('the mouse', () => {
       await screen.type(':mouse off');
       await screen.press('return');
       assert.equal(reports(screen), false);
-      await screen.click(...cellOf(screen, '4 Members'));
+      await screen.click(...cellOf(screen, '4:Members'));
       assert.match(screen.frame, /╭ Keys/);
       await screen.type(':mouse on');
       await screen.press('return');

@@ -96,7 +96,7 @@ describe('panes', () => {
           client.write(hostile, hostile, screen.clock.nowMs());
           await screen.press(key);
           await screen.advance(1_000);
-          const inner = screen.lines.slice(rows === 40 ? 1 : 2, -1);
+          const inner = screen.lines.slice(2, -1);
           for (const line of inner) {
             assert.match(line, /^[╭│╰].*[╮│╯]$/, line);
           }

@@ -4,17 +4,18 @@ import { rowText } from '../../../../base/text/rows.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { PaneLine } from '../../../components/pane-model.js';
 import { paneRoom } from '../../../components/screen-room.js';
-import { tabAt } from '../../../components/tabs.js';
+import { findTabAt } from '../../../components/tabs.js';
 import { findTitleDirectory } from '../../../keys/view/title.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
-import { type PaneId, paneIds } from '../../../state/intent.js';
+import type { PaneId } from '../../../state/intent.js';
 import { splitRange } from '../../../ui/settings.js';
 import { findDialogHost } from '../../layout/dialogs.js';
 import { arrangementFor, isOnSplit, type Placement, placementsFor } from '../../layout/layout.js';
 import { contentOf, panes } from '../../layout/panes.js';
+import { selectTabs } from '../../layout/tabs.js';
 import type { Runtime } from '../../runtime.js';
-import { selectTabsState, tabsOf } from '../../screen/pane-tabs.js';
 import { selectStatus, statusRows } from '../../screen/status-rows.js';
+import { numberedBindings } from '../bindings.js';
 import { handleKey, runPaneBinding } from '../keyboard.js';
 import type { MouseReport } from './reports.js';
 
@@ -121,15 +122,14 @@ function directoryAt({ keys }: AppState, placement: Placement, column: number): 
 /** The width of `╭ Keys ─ `, which stands before the title. */
 const titleStart = `╭ ${panes.keys.name} ─ `.length;
 
-/** The row of the tabs, if they are shown. */
 const tabsRow = 1;
 
 function click(target: Target, report: MouseReport): void {
   const state = target.getState();
-  if (arrangementFor(state.ui) === 'one-pane' && report.row === tabsRow) {
-    const pane = paneIds[tabAt(tabsOf(selectTabsState(state)), state.ui.columns, report.column) ?? -1];
-    if (pane !== undefined) {
-      focusPane(target, pane);
+  if (report.row === tabsRow) {
+    const tab = findTabAt(selectTabs(state), state.ui.columns, report.column);
+    for (const event of numberedBindings.find(({ keys }) => keys[0] === tab?.key)?.run(state) ?? []) {
+      target.dispatch(event);
     }
     return;
   }

@@ -1,20 +1,12 @@
 import { resources } from '../../../../kubernetes/codec/resources.js';
 import type { KindCatalog } from '../../../../kubernetes/objects/catalog.js';
 import { helmKinds } from '../../../../kubernetes/objects/tables/helm.js';
-import { findRegistryRoots } from '../../../keys/registries.js';
 import type { ObjectRow } from '../../../objects/row.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
+import { findRegistryRoot } from '../../registry-root.js';
 import type { Command } from './command.js';
 
 /** A command for each kind of Kubernetes, which shows its objects as a table: `:pods kube-system`. */
-
-/** Returns the registry that the cursor is in, or else the first one; undefined if none is loaded. */
-function findRegistryRoot(state: AppState): string | undefined {
-  const roots = findRegistryRoots(state.keys.tree.directories);
-  const { cursor } = state.keys;
-  const here = cursor?.kind === 'child' ? `${cursor.name}/` : '';
-  return roots.find((root) => here.startsWith(root)) ?? roots[0];
-}
 
 export const explainNoRegistry = (state: AppState): string | undefined =>
   findRegistryRoot(state) === undefined

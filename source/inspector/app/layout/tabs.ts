@@ -1,0 +1,55 @@
+/** The tab of each pane, with a count of what needs a look there. */
+
+import type { Severity } from '../../../triage/severity.js';
+import type { Tab, TabCount } from '../../components/tabs.js';
+import { memberSeverity } from '../../members/view/table.js';
+import type { AppState } from '../../state/app.js';
+import { type PaneId, paneIds } from '../../state/intent.js';
+import { kubernetesFindings } from '../../triage/reduce.js';
+import { findRegistryRoot } from '../registry-root.js';
+import { panes } from './panes.js';
+
+/** The number key of a pane. */
+export const paneKey = (pane: PaneId): string => `${paneIds.indexOf(pane)}`;
+
+/** The panes that have a tab. Objects has one where there is Kubernetes. */
+export function listTabbedPanes(state: AppState): readonly PaneId[] {
+  const hasObjects = state.objects.open !== undefined || findRegistryRoot(state) !== undefined;
+  return paneIds.filter((id) => id !== 'objects' || hasObjects);
+}
+
+function countProblems(severities: readonly Severity[]): TabCount | undefined {
+  const problems = severities.filter((severity) => severity === 'critical' || severity === 'warning');
+  const severity = problems.includes('critical') ? 'critical' : 'warning';
+  return problems.length === 0 ? undefined : { count: problems.length, severity };
+}
+
+function countFindings({ triage }: AppState): TabCount | undefined {
+  const findings = [...triage.salvage, ...triage.findings, ...kubernetesFindings(triage)];
+  return countProblems(findings.map(({ severity }) => severity));
+}
+
+function countMembers({ members: { evidence, findings } }: AppState): TabCount | undefined {
+  return countProblems(evidence?.members.map((member) => memberSeverity(member, findings)) ?? []);
+}
+
+function countObjects({ triage: { kubernetes } }: AppState): TabCount | undefined {
+  const count =
+    kubernetes.kind === 'judged' ? (kubernetes.pods?.unhealthy ?? 0) + (kubernetes.nodes?.unhealthy ?? 0) : 0;
+  return count === 0 ? undefined : { count, severity: 'warning' };
+}
+
+const counters: Partial<Record<PaneId, (state: AppState) => TabCount | undefined>> = {
+  members: countMembers,
+  triage: countFindings,
+  objects: countObjects,
+};
+
+export function selectTabs(state: AppState): readonly Tab[] {
+  return listTabbedPanes(state).map((id) => ({
+    key: paneKey(id),
+    name: panes[id].name,
+    isActive: id === state.ui.focus,
+    ...counters[id]?.(state),
+  }));
+}
