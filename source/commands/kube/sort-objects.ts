@@ -1,9 +1,10 @@
-import { compareNaturally } from '../../base/text/natural-order.js';
 import type { KubeTree } from '../../kubernetes/codec/tree.js';
 import type { JsonPath } from '../../kubernetes/objects/json-path.js';
 import type { ReadObject } from './read-objects.js';
 
 const multipliers: Readonly<Record<string, number>> = {
+  n: 1e-9,
+  u: 1e-6,
   m: 1e-3,
   k: 1e3,
   M: 1e6,
@@ -21,13 +22,14 @@ const multipliers: Readonly<Record<string, number>> = {
 
 /** An amount such as `500Mi`; undefined for other text. */
 function parseQuantity(text: string): number | undefined {
-  const [, digits, unit = ''] = /^([+-]?\d+(?:\.\d+)?)([mkMGTPE]|[KMGTPE]i)?$/u.exec(text) ?? [];
+  const [, digits, unit = ''] =
+    /^([+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?)([numkMGTPE]|[KMGTPE]i)?$/u.exec(text) ?? [];
   return digits === undefined ? undefined : Number(digits) * (multipliers[unit] ?? 1);
 }
 
 type Key = KubeTree | undefined;
 
-/** Amounts by their size, other text with the numbers in it as numbers; what has no value comes first. */
+/** Orders as kubectl does: a missing value first, amounts by their size, and other text by its characters. */
 function compareKeys(one: Key, other: Key): number {
   const isMissing = (key: Key): boolean => key === undefined || key === null;
   if (isMissing(one) || isMissing(other)) {
@@ -35,7 +37,7 @@ function compareKeys(one: Key, other: Key): number {
   }
   const [left, right] = [String(one), String(other)];
   const [less, more] = [parseQuantity(left), parseQuantity(right)];
-  return less !== undefined && more !== undefined ? less - more : compareNaturally(left, right);
+  return less !== undefined && more !== undefined ? less - more : Number(left > right) - Number(left < right);
 }
 
 /** Kinds stay together; within a kind the objects are sorted by the value that the path finds. */
