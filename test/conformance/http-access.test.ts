@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { type SubjectName, startSubject } from '../support/wire/subjects.js';
+import { withoutRandomSpaces } from './http-requests.js';
 
 interface Asked {
   readonly host?: string;
@@ -87,7 +88,10 @@ async function ask(address: string, { host, origin, method = 'GET', path = '/hea
   call.on('response', (reply) => {
     const headers = compared.map((name) => [name, reply.headers[name]]);
     text(reply).then((body) => {
-      const words = body.replace(/"(cluster_id|member_id|raft_term)":"\d+"/g, '"$1":"some"');
+      const words = withoutRandomSpaces(body).replace(
+        /"(cluster_id|member_id|raft_term)":"\d+"/g,
+        '"$1":"some"',
+      );
       resolve({ status: reply.statusCode, headers, body: words });
     }, reject);
   });

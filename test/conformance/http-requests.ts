@@ -252,3 +252,10 @@ export const gatewayCases: readonly HttpCase[] = [
   { target: '/v3beta/kv/range', body: JSON.stringify({ key }) },
   { target: '/v3', body: '{}' },
 ];
+
+/**
+ * Go's protobuf library varies two spaces with the hash of the executable, so that nobody relies on its output. Each build
+ * of etcd has one of the two forms.
+ */
+export const withoutRandomSpaces = (body: string): string =>
+  body.replaceAll('proto:\u00a0', 'proto: ').replace(/(?<=["}\]]), (?=["{])/gu, ',');

@@ -3,7 +3,14 @@ import { test } from 'node:test';
 import { haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { eventually } from '../support/eventually.js';
 import { type SubjectName, startSubject } from '../support/wire/subjects.js';
-import { alarmCases, gatewayCases, type HttpCase, pageCases, wrongBodyCases } from './http-requests.js';
+import {
+  alarmCases,
+  gatewayCases,
+  type HttpCase,
+  pageCases,
+  withoutRandomSpaces,
+  wrongBodyCases,
+} from './http-requests.js';
 
 /**
  * Headers that must be equal. Others depend on the server: `date`, lengths, and those about the connection.
@@ -60,7 +67,7 @@ function comparable({ target }: HttpCase, body: string): unknown {
   if (!target.startsWith('/v3') || !body.startsWith('{')) {
     return body;
   }
-  return body
+  return withoutRandomSpaces(body)
     .trimEnd()
     .split('\n')
     .map((line) => parse(line, target.startsWith('/v3/cluster/') ? [...varying, 'ID'] : varying));
