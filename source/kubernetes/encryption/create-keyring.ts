@@ -127,28 +127,37 @@ interface FailedAttempt {
 /** Tries each key whose prefix fits, as an API server does: a name may have colons, and may stand for several keys. */
 function tryKeys(task: Task, from: number, failed?: FailedAttempt): Decryption | Promise<Decryption> {
   const { etcdKey, value, order } = task;
-  const at = order.all.findIndex(({ prefix }, index) => index >= from && beginsWith(value, prefix));
-  const key = order.all[at];
-  if (key === undefined) {
-    return explainFailure(task, failed);
-  }
-  const conclude = (attempt: Attempt): Decryption | Promise<Decryption> => {
-    if (typeof attempt !== 'object') {
-      const isKept = failed?.pluginProblem !== undefined || (failed?.key.name.length ?? 0) > key.name.length;
-      return tryKeys(task, at + 1, isKept ? failed : { key, pluginProblem: attempt });
+  for (let at = from; at < order.all.length; at += 1) {
+    const key = order.all[at];
+    if (key !== undefined && beginsWith(value, key.prefix)) {
+      const attempt = key.decipher(value.subarray(key.prefix.length), etcdKey);
+      return attempt instanceof Promise
+        ? attempt.then((late) => conclude(task, key, late, failed))
+        : conclude(task, key, attempt, failed);
     }
-    const isOfResource = order.own?.includes(key) ?? true;
-    return {
-      kind: 'decrypted',
-      plaintext: attempt,
-      provider: key.provider,
-      keyName: key.name,
-      position: key.position,
-      isOfResource,
-    };
+  }
+  return explainFailure(task, failed);
+}
+
+function conclude(
+  task: Task,
+  key: Key,
+  attempt: Attempt,
+  failed: FailedAttempt | undefined,
+): Decryption | Promise<Decryption> {
+  const { own, all } = task.order;
+  if (typeof attempt !== 'object') {
+    const isKept = failed?.pluginProblem !== undefined || (failed?.key.name.length ?? 0) > key.name.length;
+    return tryKeys(task, all.indexOf(key) + 1, isKept ? failed : { key, pluginProblem: attempt });
+  }
+  return {
+    kind: 'decrypted',
+    plaintext: attempt,
+    provider: key.provider,
+    keyName: key.name,
+    position: key.position,
+    isOfResource: own?.includes(key) ?? true,
   };
-  const attempt = key.decipher(value.subarray(key.prefix.length), etcdKey);
-  return attempt instanceof Promise ? attempt.then(conclude) : conclude(attempt);
 }
 
 function explainFailure({ origin, value }: Task, failed: FailedAttempt | undefined): Decryption {

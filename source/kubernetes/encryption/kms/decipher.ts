@@ -107,7 +107,7 @@ function parseV2(data: Buffer): Sealed | undefined {
   const payload = data.subarray(start, end);
   return {
     // The payload comes first, after a tag and a length of up to four bytes.
-    id: (start > 5 ? data.toString('latin1', 0, start) : '') + data.toString('latin1', end),
+    id: (start > 5 ? data.toString('latin1', 0, start) : '') + readTail(data, end),
     createRequest: () => createV2Request(data),
     open: (secret, etcdKey) => {
       if (sourceType === 1) {
@@ -120,6 +120,16 @@ function parseV2(data: Buffer): Sealed | undefined {
       return isAesKey(secret) ? decryptGcm(secret, payload, etcdKey) : undefined;
     },
   };
+}
+
+let lastTail = { bytes: Buffer.alloc(0), text: '' };
+
+/** Returns the bytes from `start` on as Latin-1. Neighbours have the same data key, and a known text is found faster. */
+function readTail(data: Buffer, start: number): string {
+  if (data.compare(lastTail.bytes, 0, lastTail.bytes.length, start) !== 0) {
+    lastTail = { bytes: Buffer.from(data.subarray(start)), text: data.toString('latin1', start) };
+  }
+  return lastTail.text;
 }
 
 function createV2Request(data: Buffer): Uint8Array {
