@@ -11,12 +11,12 @@ import { EtcdObjects } from '../../source/kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../source/kubernetes/objects/kind.js';
 import { tableOf } from '../../source/kubernetes/objects/tables/table.js';
 import { findEtcd } from '../support/etcd/etcd-binaries.js';
+import { encodeNode, nodeNameOf } from '../support/kubernetes/stored-nodes.js';
+import { encodePod, podNameOf, podNamespaceOf } from '../support/kubernetes/stored-pods.js';
 import { bundle } from '../support/program/bundle.js';
 import type { Bench, BenchRow } from './bench.js';
 import { startRealEtcd } from './support/real-etcd.js';
 import { median } from './support/statistics.js';
-import { encodeNode, nodeNameOf } from './support/stored-nodes.js';
-import { encodePod, podNameOf, podNamespaceOf } from './support/stored-pods.js';
 
 const rounds = 9;
 /** Both sides take so many turns, each of `rounds` reads. */

@@ -5,6 +5,7 @@ import { plainText } from '../../base/text/plain-text.js';
 import { isCbor } from './cbor.js';
 import { describeValue, type KubeObject } from './describe.js';
 import { hasObject, isKubernetesProtobuf, readEncryption, readEnvelope, wrongMagic } from './envelope.js';
+import { isIntactProtobuf } from './intact-protobuf.js';
 import { JsonError, parseJson } from './json.js';
 import { findTypeProblem } from './json-types.js';
 import { isObjectPlace, registryKey } from './registry-key.js';
@@ -80,7 +81,7 @@ const isBinary = (bytes: Buffer): boolean => plainText(bytes) === undefined;
 export function findDamage(value: Uint8Array): string | undefined {
   const bytes = bufferOf(value);
   if (isKubernetesProtobuf(bytes)) {
-    return protobufDamage(bytes);
+    return isIntactProtobuf(bytes) ? undefined : protobufDamage(bytes);
   }
   if (isCbor(bytes)) {
     const value = describeValue(bytes);

@@ -68,6 +68,10 @@ class Parser {
   }
 
   #blanks(): void {
+    // Stored JSON has no blanks, and the pattern takes a third of the time.
+    if (this.#text.charCodeAt(this.#at) > 0x20) {
+      return;
+    }
     blankPattern.lastIndex = this.#at;
     blankPattern.test(this.#text);
     this.#at = blankPattern.lastIndex;

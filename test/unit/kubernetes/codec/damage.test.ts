@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { DamageFinder, findDamage } from '../../../../source/kubernetes/codec/damage.js';
+import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
+import { isIntactProtobuf } from '../../../../source/kubernetes/codec/intact-protobuf.js';
+import { encodeNode } from '../../../support/kubernetes/stored-nodes.js';
+import { encodePod } from '../../../support/kubernetes/stored-pods.js';
 import { entry, field, stored } from '../../../support/kubernetes/wire-writer.js';
+import { seededRandom, testSeed } from '../../../support/seeded-random.js';
 
 const secret = stored(
   'v1',
@@ -88,4 +93,21 @@ describe('damage', () => {
     assert.equal(found('/prod/secrets/a/db', secret), undefined);
     assert.match(found('/prod/secrets/a/db2', 'text') ?? '', /^text, where/);
   });
+});
+
+test('the quick check passes real objects, and no changed bytes in which the decoder finds a problem', () => {
+  const seed = testSeed();
+  const random = seededRandom(seed);
+  const objects = [encodePod(0), encodePod(5), encodeNode(0), secret].map((each) => Buffer.from(each));
+  assert.ok(objects.every(isIntactProtobuf));
+  for (let round = 0; round < 2_000; round += 1) {
+    const changed = Buffer.from(random.pick(objects));
+    changed[4 + random.below(changed.length - 4)] = random.pick([
+      random.below(256),
+      ...Buffer.from('{}"\\:,'),
+    ]);
+    const value = isIntactProtobuf(changed) ? describeValue(changed) : undefined;
+    const isIntact = value === undefined || (value.kind === 'object' && value.problems.length === 0);
+    assert.ok(isIntact, `seed ${seed}, round ${round}`);
+  }
 });

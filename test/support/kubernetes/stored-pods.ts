@@ -1,4 +1,4 @@
-import { encodeObject, type PlainObject } from '../../support/kubernetes/encode-object.js';
+import { encodeObject, type PlainObject } from './encode-object.js';
 
 /**
  * Pods as a real cluster has them: made by a deployment, with the service account's volume, probes, conditions and

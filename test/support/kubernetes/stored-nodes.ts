@@ -1,4 +1,4 @@
-import { encodeObject, type PlainObject } from '../../support/kubernetes/encode-object.js';
+import { encodeObject, type PlainObject } from './encode-object.js';
 
 /**
  * Nodes as a cloud provider's cluster has them, about 11 kB each: with the labels and annotations that the kubelet,
