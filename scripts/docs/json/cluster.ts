@@ -89,7 +89,8 @@ export const clusterShapes: readonly Shape[] = [
     title: 'triage',
     about: '`etcdscope triage`, `etcdscope kube triage` and `etcdscope check upgrade`.',
     fields: [
-      ['verdict', severity, 'the worst severity'],
+      ['verdict', severity, 'the worst severity of what was checked; `ok` says nothing about `unknown`'],
+      ['unknown', 'prose[]', 'what could not be checked: the titles of the findings with that severity'],
       ['findings', arrayOf('Finding'), 'worst first'],
     ],
   },

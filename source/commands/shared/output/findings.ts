@@ -24,7 +24,11 @@ export function describeFindings(
   { flags, io }: Invocation,
 ): Result {
   return {
-    json: () => ({ verdict, findings: findings.map((finding) => findingJson(finding, commandFlags)) }),
+    json: () => ({
+      verdict,
+      unknown: findings.filter(({ severity }) => severity === 'unknown').map(({ title }) => title),
+      findings: findings.map((finding) => findingJson(finding, commandFlags)),
+    }),
     text: () =>
       heading + findingsText(durationMs, findings, commandFlags, flags.has('all'), io.stdout.columns),
     table: () => ({
