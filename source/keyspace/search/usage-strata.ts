@@ -2,7 +2,7 @@
 
 import { type ByteString, prefixEnd } from '../../base/bytes/byte-string.js';
 import { DirectoryListing, type ListingPorts } from '../tree/listing.js';
-import type { Span } from '../tree/partition.js';
+import { listGaps, type Span } from '../tree/partition.js';
 import { noSeparator } from '../tree/separator.js';
 import type { CountedSpan, UsageGroup, UsageSurvey } from './usage-groups.js';
 
@@ -88,12 +88,4 @@ export class GroupDivider {
       (!listing.done && index === spans.length) || leaves.some((key) => from <= key && key < to);
     return spans.length === 0 ? [] : [...spans, ...listGaps(prefix, spans).filter(hasKeys)];
   }
-}
-
-/** The ranges before, between and after the directories, which are in order. */
-function listGaps(prefix: ByteString, directories: readonly Span[]): readonly Span[] {
-  return [prefix, ...directories.map(({ to }) => to)].map((from, index) => ({
-    from,
-    to: directories[index]?.from ?? prefixEnd(prefix),
-  }));
 }

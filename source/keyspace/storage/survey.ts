@@ -1,7 +1,7 @@
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { EtcdError } from '../../etcd/client/errors.js';
-import { KeyScan, type ScannedKey } from '../search/key-scan.js';
 import { UnreadableRangeError } from '../tree/listing.js';
+import { KindScan, type KnownValue, type ReadSpan } from './kind-scan.js';
 import type { KindStorage, StorageSurvey } from './kind-storage.js';
 import { KindTally } from './kind-tally.js';
 import { type CountedKind, type CountedKinds, type RegistryPorts, readTypes } from './read-types.js';
@@ -26,7 +26,7 @@ const sliceMs = 5;
 
 interface KindReading {
   readonly kind: CountedKind;
-  readonly scan: KeyScan;
+  readonly scan: KindScan;
   readonly tally: KindTally;
   /** The share of the budget that went to this kind. */
   spent: number;
@@ -37,15 +37,17 @@ interface KindReading {
 /**
  * Reads and judges the values of a registry, page by page. The next page is always of the kind that has cost least
  * so far: small kinds are read whole, and the large ones share the rest of the budget evenly.
+ * @param known values that the caller has read; they are not requested again
  */
 export async function surveyStorage(
   counted: CountedKinds,
   budget: SurveyBudget,
   ports: RegistryPorts,
+  known: readonly ReadSpan[] = [],
 ): Promise<StorageSurvey> {
   const { root, keyring } = ports;
   const types = await readTypes(counted, ports);
-  const kinds = await new Surveyor(counted, budget, ports).readKinds();
+  const kinds = await new Surveyor(counted, budget, ports, known).readKinds();
   return { root, revision: counted.revision, kinds, types, keyring };
 }
 
@@ -58,7 +60,12 @@ class Surveyor {
   readonly #total: number;
   readonly #spent = { read: 0, values: 0, bytes: 0 };
 
-  constructor({ kinds, revision }: CountedKinds, budget: SurveyBudget, ports: RegistryPorts) {
+  constructor(
+    { kinds, revision }: CountedKinds,
+    budget: SurveyBudget,
+    ports: RegistryPorts,
+    known: readonly ReadSpan[],
+  ) {
     const { root, pastRevision } = ports;
     // A stream for each kind would hold the server's memory while the other kinds are read.
     const { stream: _, ...paged } = ports;
@@ -69,7 +76,7 @@ class Surveyor {
     this.#total = kinds.reduce((sum, { count }) => sum + count, 0);
     this.#readings = kinds.map((kind) => ({
       kind,
-      scan: new KeyScan({ ...start, prefix: root + kind.directory, total: kind.count }, paged),
+      scan: new KindScan({ ...start, prefix: root + kind.directory, total: kind.count }, known, paged),
       tally: new KindTally(ports, Math.min(kind.count, budget.values)),
       spent: 0,
       isCut: false,
@@ -83,8 +90,7 @@ class Surveyor {
     await Promise.all(Array.from({ length: kindsAtOnce }, () => this.#readWaiting()));
     return this.#readings.map(({ kind, scan, tally, isCut, problem }) => {
       const { facts } = tally;
-      // After a compaction the scan continues at a later revision, which has other keys.
-      const count = scan.done && !isCut && scan.shifts.length > 0 ? facts.read : kind.count;
+      const count = scan.done && !isCut && scan.isShifted ? facts.read : kind.count;
       const keys = keyring.keysFor(toBytes(facts.largest[0]?.key ?? root + kind.directory));
       return { ...kind, ...facts, count, problem, keys };
     });
@@ -125,7 +131,7 @@ class Surveyor {
     progress?.({ kind: 'reading', keys: this.#spent.read, of: this.#total, bytes: this.#spent.bytes });
   }
 
-  async #addValues(reading: KindReading, page: readonly ScannedKey[]): Promise<void> {
+  async #addValues(reading: KindReading, page: readonly KnownValue[]): Promise<void> {
     const { keyring, signal, pause } = this.#ports;
     const isFirstPage = reading.scan.scanned === page.length;
     let untilMs = this.#ports.nowMs() + sliceMs;

@@ -67,6 +67,14 @@ export function startSpans(
   return spansBetween([from, ...bounds], to);
 }
 
+/** The ranges before, between and after spans of a directory, which are in order. */
+export function listGaps(prefix: ByteString, spans: readonly Span[]): readonly Span[] {
+  return [prefix, ...spans.map(({ to }) => to)].map((from, index) => ({
+    from,
+    to: spans[index]?.from ?? prefixEnd(prefix),
+  }));
+}
+
 /** Makes consecutive spans that begin at the sorted `bounds`. Empty ones are left out. */
 function spansBetween(bounds: readonly ByteString[], to: ByteString): readonly Span[] {
   return bounds

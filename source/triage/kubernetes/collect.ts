@@ -144,7 +144,7 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
     items.flatMap(({ service }) => service ?? []),
   );
   const backends = await readBackends(reader, services);
-  const storage = await ports.probeStorage((await surroundings).host?.apiServerImage);
+  const storage = await ports.probeStorage((await surroundings).host?.apiServerImage, reader.spans);
   const surveyed = storage.ageMs === undefined ? (storage.survey?.kinds ?? []) : [];
   return {
     ...heartbeats,
@@ -161,7 +161,10 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
       reader.objectsRead,
       surveyed.reduce((sum, { read }) => sum + read, 0),
     ),
-    bytesRead: surveyed.reduce((sum, { bytes }) => sum + bytes, reader.bytesRead),
+    bytesRead: Math.max(
+      reader.bytesRead,
+      surveyed.reduce((sum, { bytes }) => sum + bytes, 0),
+    ),
     damaged: reader.damaged,
     storage,
     durationMs: nowMs() - probedAtMs,
@@ -274,10 +277,14 @@ async function readAllWebhooks(reader: ObjectReader): Promise<Reading<WebhookEvi
 }
 
 function joinReadings<T>(readings: readonly Reading<T>[]): Reading<T> {
+  const problems = readings.filter(({ problem }) => problem !== undefined);
+  const failed = problems.find(({ isEncrypted }) => isEncrypted !== true) ?? problems[0];
   return {
     items: readings.flatMap(({ items }) => items),
     read: readings.reduce((sum, { read }) => sum + read, 0),
     total: readings.reduce((sum, { total }) => sum + total, 0),
-    problem: readings.find(({ problem }) => problem !== undefined)?.problem,
+    undecoded: readings.reduce((sum, { undecoded = 0 }) => sum + undecoded, 0),
+    problem: failed?.problem,
+    isEncrypted: failed?.isEncrypted,
   };
 }

@@ -119,8 +119,12 @@ export interface Reading<T> {
   readonly read: number;
   /** How many there are. */
   readonly total: number;
+  /** How many of those that were read are encrypted, or no objects. Nothing is known about them. */
+  readonly undecoded?: number;
   /** The reason, in one sentence, why nothing or not all could be read. */
   readonly problem?: string | undefined;
+  /** True if the problem is only that some objects could not be decrypted. */
+  readonly isEncrypted?: boolean | undefined;
 }
 
 export interface LeaseEvidence {

@@ -1,4 +1,5 @@
 import { EtcdError } from '../../etcd/client/errors.js';
+import type { ReadSpan } from '../../keyspace/storage/kind-scan.js';
 import { countKinds, type RegistryPorts } from '../../keyspace/storage/read-types.js';
 import { type SurveyBudget, surveyStorage } from '../../keyspace/storage/survey.js';
 import { UnreadableRangeError } from '../../keyspace/tree/listing.js';
@@ -8,8 +9,14 @@ import type { StorageEvidence } from './evidence.js';
 /** All of a cluster of some thousand pods, and a few seconds of a larger one. */
 export const triageBudget: SurveyBudget = { values: 50_000, bytes: 128_000_000, ms: 20_000 };
 
-/** @param apiServerImage from this host's manifest, if the host belongs to the cluster */
-export type ProbeStorage = (apiServerImage: string | undefined) => Promise<StorageEvidence>;
+/**
+ * @param apiServerImage from this host's manifest, if the host belongs to the cluster
+ * @param known the values that the other rules have read
+ */
+export type ProbeStorage = (
+  apiServerImage: string | undefined,
+  known: readonly ReadSpan[],
+) => Promise<StorageEvidence>;
 
 /** A registry that cannot be read is a problem in the evidence, not an error. */
 export function createStorageProbe(
@@ -17,10 +24,10 @@ export function createStorageProbe(
   openKeyring: () => Promise<Keyring>,
   budget = triageBudget,
 ): ProbeStorage {
-  return async (apiServerImage) => {
+  return async (apiServerImage, known) => {
     try {
       const registry = { ...ports, apiServerImage, keyring: await openKeyring() };
-      return { survey: await surveyStorage(await countKinds(registry), budget, registry) };
+      return { survey: await surveyStorage(await countKinds(registry), budget, registry, known) };
     } catch (error) {
       const isExpected = error instanceof EtcdError || error instanceof UnreadableRangeError;
       if (!isExpected || ports.signal?.aborted === true) {

@@ -1,15 +1,22 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { ByteString } from '../../base/bytes/byte-string.js';
+import { type ByteString, keyAfter } from '../../base/bytes/byte-string.js';
 import { EtcdError } from '../../etcd/client/errors.js';
+import type { KnownValue, ReadSpan } from '../../keyspace/storage/kind-scan.js';
+import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
-import { explainUnreadable } from '../../kubernetes/codec/explain-unreadable.js';
+import { isEncrypted } from '../../kubernetes/codec/envelope.js';
+import { explainEncryption, explainUnreadable } from '../../kubernetes/codec/explain-unreadable.js';
 import { type FieldSelection, selectFields } from '../../kubernetes/codec/field-selection.js';
 import type { KubeMap } from '../../kubernetes/codec/tree.js';
+import { keysOf } from '../../kubernetes/objects/etcd-objects.js';
 import type { ObjectRange, ObjectSource, StoredObject } from '../../kubernetes/objects/object-source.js';
 import type { DamagedValue, Reading } from './evidence.js';
 
 /** Damaged values that are kept; `etcdscope damaged` finds all. */
 const damagedMax = 20;
+
+/** Values are kept for the survey up to this size. It reads further ones itself, if its budget allows. */
+const keptBytesMax = 64_000_000;
 
 export interface ReadRange extends ObjectRange {
   /** The fields that `convert` reads. */
@@ -31,6 +38,8 @@ export class ObjectReader {
   objectsRead = 0;
   bytesRead = 0;
   readonly damaged: DamagedValue[] = [];
+  /** The stored values that were read, for the survey of all kinds. */
+  readonly spans: ReadSpan[] = [];
   readonly #source: ObjectSource;
   readonly #signal: AbortSignal;
   readonly #waiting: (() => void)[] = [];
@@ -69,50 +78,79 @@ export class ObjectReader {
   ): Promise<Reading<T>> {
     const selection = { ...selectFields(['metadata.name', ...range.fields]), checksRest: true };
     const items: T[] = [];
-    let read = 0;
-    let total = 0;
+    const values: KnownValue[] = [];
+    const counts = { read: 0, total: 0, undecoded: 0 };
+    let encryption: string | undefined;
     try {
-      for await (const page of this.#source.readPages(range, { signal: this.#signal, limit: range.limit })) {
-        let turnEndMs = performance.now() + turnMs;
-        for (const stored of page.objects) {
-          if (performance.now() > turnEndMs) {
-            await nextTurn();
-            turnEndMs = performance.now() + turnMs;
-          }
-          read += 1;
-          this.#count(stored);
-          const object = this.#decode(stored, selection, range);
-          items.push(...(object === undefined ? [] : convert(object, stored)));
-        }
-        total = Math.max(read, page.total ?? 0);
+      for await (const stored of this.#readObjects(range, counts)) {
+        this.#keep(stored, values);
+        const value = this.#decode(stored, selection, range);
+        items.push(...(value?.kind === 'object' ? convert(value.tree, stored) : []));
+        counts.undecoded += value === undefined || value.kind === 'object' ? 0 : 1;
+        encryption ??= value?.kind === 'encrypted' ? explainEncryption(value) : undefined;
       }
     } catch (error) {
       if (this.#signal.aborted || !(error instanceof EtcdError)) {
         throw error;
       }
-      return { items, read, total, problem: error.message };
+      return { items, ...counts, problem: error.message };
     }
-    return { items, read, total };
+    this.#addSpan(range, values, counts.total);
+    return encryption === undefined
+      ? { items, ...counts }
+      : { items, ...counts, problem: `objects are ${encryption}`, isEncrypted: true };
   }
 
-  #count({ value }: StoredObject): void {
+  async *#readObjects(
+    range: ReadRange,
+    counts: { read: number; total: number },
+  ): AsyncGenerator<StoredObject> {
+    for await (const page of this.#source.readPages(range, { signal: this.#signal, limit: range.limit })) {
+      let turnEndMs = performance.now() + turnMs;
+      for (const stored of page.objects) {
+        if (performance.now() > turnEndMs) {
+          await nextTurn();
+          turnEndMs = performance.now() + turnMs;
+        }
+        counts.read += 1;
+        yield stored;
+      }
+      counts.total = Math.max(counts.read, page.total ?? 0);
+    }
+  }
+
+  #keep({ key, value }: StoredObject, values: KnownValue[]): void {
     this.objectsRead += 1;
     this.bytesRead += value.length;
+    if (this.bytesRead <= keptBytesMax) {
+      values.push({ key, value: storedBytesOf(value) });
+    }
   }
 
-  #decode({ key, value }: StoredObject, selection: FieldSelection, { word }: ReadRange): KubeMap | undefined {
-    if (word !== undefined && !hasWord(value, word)) {
+  #addSpan(range: ReadRange, values: readonly KnownValue[], total: number): void {
+    const last = values.at(-1);
+    // A single object is not worth dividing the survey of its kind.
+    if (last !== undefined && range.name === undefined) {
+      const { from, to } = keysOf(this.#source.root, range);
+      this.spans.push({ from, to: values.length < total ? keyAfter(last.key) : to, values });
+    }
+  }
+
+  /** Undefined for an object that does not matter. */
+  #decode(
+    { key, value }: StoredObject,
+    selection: FieldSelection,
+    { word }: ReadRange,
+  ): KubeValue | undefined {
+    if (word !== undefined && !hasWord(value, word) && !isEncrypted(value)) {
       return undefined;
     }
     const described = describeValue(value, selection);
-    if (described.kind === 'encrypted') {
-      return undefined;
-    }
-    const problem = findProblem(described);
+    const problem = described.kind === 'encrypted' ? undefined : findProblem(described);
     if (problem !== undefined) {
       this.#keepDamaged(key, problem);
     }
-    return described.kind === 'object' ? described.tree : undefined;
+    return described;
   }
 
   #keepDamaged(key: ByteString, problem: string): void {

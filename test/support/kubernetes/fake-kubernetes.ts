@@ -52,11 +52,13 @@ export interface FakeKubernetes {
   /** The configuration of this host's API server. */
   readonly encryption?: TestConfiguration | 'no-flag';
   readonly budget?: SurveyBudget;
+  /** Called for each value that etcd sends. */
+  readonly onValue?: (key: string) => void;
 }
 
 const catalog = new KindCatalog();
 
-function keyOf({ apiVersion, kind, metadata }: FakeObject): string {
+export function keyOf({ apiVersion, kind, metadata }: FakeObject): string {
   const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
   const found = catalog.kinds.find((each) => each.kind === kind && each.group === group);
   if (found === undefined) {
@@ -130,12 +132,17 @@ export async function lookAtFake(
   isRefused: (key: string) => boolean = () => false,
 ): Promise<KubernetesEvidence> {
   const client = new FakeClient(clusterWith(kubernetes)).up();
+  const range = async (request: Partial<RangeRequest>) => {
+    const response = await (isRefused(String(request.key))
+      ? Promise.reject(refusal)
+      : client.kv.range(request));
+    for (const { key } of request.keysOnly === true ? [] : response.kvs) {
+      kubernetes.onValue?.(String(key));
+    }
+    return response;
+  };
   const kv = new Proxy(client.kv, {
-    get: (api, name) =>
-      name === 'range'
-        ? (request: Partial<RangeRequest>) =>
-            isRefused(String(request.key)) ? Promise.reject(refusal) : api.range(request)
-        : Reflect.get(api, name),
+    get: (api, name) => (name === 'range' ? range : Reflect.get(api, name)),
   });
   const { etcd, readiness } = kubernetes;
   const evidence = await collectKubernetesEvidence({

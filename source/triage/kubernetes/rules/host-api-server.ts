@@ -10,8 +10,10 @@ import type { HostApiServer, KubernetesEvidence, LogCause, LoggedFault, Readines
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { showKubelet, showProgram } from '../host-commands.js';
 import { isEtcdOut } from './etcd.js';
+import { judgeValues } from './storage/damage.js';
 import { judgeEncryption } from './storage/encryption.js';
 import { listLiveKinds } from './storage/live-kinds.js';
+import { judgeStoredVersions } from './storage/versions.js';
 import { isConversionReported } from './webhooks.js';
 
 const program = 'kube-apiserver';
@@ -185,7 +187,7 @@ export function judgeFailingLists(evidence: KubernetesEvidence): readonly Kubern
     return [];
   }
   const failing = (evidence.hostApiServer?.log?.failingLists ?? []).filter(
-    ({ resource }) => !isConversionReported(resource, evidence),
+    ({ resource }) => !isConversionReported(resource, evidence) && !hasReportedValues(resource, evidence),
   );
   const groups = Map.groupBy(failing, (fault) => suggestForList(fault, evidence).next);
   return [...groups.values()].flatMap((group) =>
@@ -200,6 +202,20 @@ export function judgeFailingLists(evidence: KubernetesEvidence): readonly Kubern
         placeOf: 'api-services',
       }),
     ),
+  );
+}
+
+/** True when a rule about stored values has a critical finding about this kind. */
+function hasReportedValues(resource: string, evidence: KubernetesEvidence): boolean {
+  const { survey } = evidence.storage;
+  // The log names a built-in kind with its group, and the registry without it.
+  const [kind] = [resource, resource.split('.')[0]].flatMap(
+    (name) => survey?.kinds.find((each) => each.resource === name) ?? [],
+  );
+  const kinds = kind === undefined ? [] : [kind];
+  const ofKind = { ...evidence, damaged: [], storage: { survey: survey && { ...survey, kinds } } };
+  return [judgeEncryption, judgeStoredVersions, judgeValues].some((judge) =>
+    judge(ofKind).some(({ severity }) => severity === 'critical'),
   );
 }
 

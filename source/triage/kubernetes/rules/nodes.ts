@@ -15,20 +15,18 @@ export function judgeNodes(evidence: KubernetesEvidence): readonly Verdict[] {
   const { nodeLeases } = evidence;
   const silent = findSilentNodes(evidence);
   const verdicts = [...reportSilent(silent, evidence), ...judgeReadiness(silent, evidence)];
-  return verdicts.length > 0 || nodeLeases.items.length === 0
+  const count = nodeLeases.items.length - findOldLeases(nodeLeases.items, evidence).length;
+  return verdicts.length > 0 || count === 0
     ? verdicts
-    : [
-        reportOk(
-          `${formatCount(nodeLeases.items.length, 'node')} ${nodeLeases.items.length === 1 ? 'reports' : 'report'}`,
-        ),
-      ];
+    : [reportOk(`${formatCount(count, 'node')} ${count === 1 ? 'reports' : 'report'}`)];
 }
 
 /** Leases of nodes that were removed stay for a while, so only those with a node count where nodes were read. */
 export function findSilentNodes(evidence: KubernetesEvidence): readonly LeaseEvidence[] {
   const silent = findOldLeases(evidence.nodeLeases.items, evidence);
   const names = new Set(evidence.nodes.items.map(({ name }) => name));
-  return silent.length > nodesMax ? silent : silent.filter(({ name }) => names.has(name));
+  const isUnread = silent.length > nodesMax || evidence.nodes.problem !== undefined;
+  return isUnread ? silent : silent.filter(({ name }) => names.has(name));
 }
 
 function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvidence): readonly Verdict[] {

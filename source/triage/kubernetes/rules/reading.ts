@@ -3,6 +3,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { reportUnknown, type Verdict } from '../../etcd/finding.js';
 import type { KubernetesEvidence, Reading } from '../evidence.js';
 import { formatNames } from '../finding.js';
+import { judgeEncryption } from './storage/encryption.js';
 
 function listReadings(evidence: KubernetesEvidence): Readonly<Record<string, Reading<unknown>>> {
   return {
@@ -24,8 +25,11 @@ export const readinessTopic = 'whether the API server of this host is ready';
 /** Says what could not be read, and of what there was too much to read all. */
 export function judgeReading(evidence: KubernetesEvidence): readonly Verdict[] {
   const readings = Object.entries(listReadings(evidence));
+  const isEncryptionReported = judgeEncryption(evidence).some(({ severity }) => severity !== 'ok');
   const failed = Map.groupBy(
-    readings.filter(([, { problem }]) => problem !== undefined),
+    readings.filter(
+      ([, { problem, isEncrypted }]) => problem !== undefined && !(isEncrypted && isEncryptionReported),
+    ),
     ([, { problem }]) => problem,
   );
   const partly = readings.filter(([, { problem, read, total }]) => problem === undefined && read < total);

@@ -12,9 +12,9 @@ export function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict[
   const silent = new Set(findSilentNodes(evidence).map(({ name }) => name));
   const pods = evidence.pods.items.filter(({ node }) => !silent.has(node));
   if (pods.length === 0) {
-    return evidence.pods.read === 0
-      ? []
-      : [reportOk(`${formatCount(evidence.pods.read, 'system pod')} healthy`)];
+    const { read, undecoded = 0, items } = evidence.pods;
+    const healthy = read - undecoded - items.length;
+    return healthy === 0 ? [] : [reportOk(`${formatCount(healthy, 'system pod')} healthy`)];
   }
   // Pods of one workload have the same problem. A message may name the pod, and so differ.
   const groups = Map.groupBy(pods, (pod) => `${pod.namespace}/${workloadOf(pod.name)} ${pod.status}`);

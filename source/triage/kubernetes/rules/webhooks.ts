@@ -1,6 +1,6 @@
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, type Verdict } from '../../etcd/finding.js';
+import { reportOk, reportUnknown, type Verdict } from '../../etcd/finding.js';
 import { etcdscopeCommand, hostCommand, type TypedCommand } from '../../etcd/typed-command.js';
 import { serviceText } from '../backends.js';
 import { findClusterTime } from '../cluster-time.js';
@@ -18,9 +18,25 @@ export function judgeWebhooks(evidence: KubernetesEvidence): readonly Kubernetes
     ...judgeConversionBundles(evidence),
     ...judgeConversions(evidence),
   ];
-  const count = groupByService([...required, ...evidence.conversions.items], evidence).flat().length;
-  return all.length > 0 || count === 0 ? all : [reportOk(`${formatCount(count, 'webhook')} available`)];
+  const services = [...required, ...evidence.conversions.items].flatMap(({ service }) => service ?? []);
+  const states = services.map((service) => findBackend(service, evidence)?.state ?? 'unknown');
+  const unknown = services.filter((_, index) => states[index] === 'unknown').map(serviceText);
+  const ready = states.filter((state) => state === 'ready').length;
+  return [
+    ...all,
+    ...(unknown.length === 0 ? [] : [reportUnread([...new Set(unknown)])]),
+    ...(all.length > 0 || ready === 0 ? [] : [reportOk(`${formatCount(ready, 'webhook')} available`)]),
+  ];
 }
+
+const reportUnread = (services: readonly string[]): Verdict =>
+  reportUnknown(
+    `whether the webhooks behind ${formatNames(services.map(safeText))} are available`,
+    'their services or endpoints were not read',
+  );
+
+const findBackend = (service: ServiceName, { backends }: KubernetesEvidence): BackendEvidence | undefined =>
+  backends.find((each) => serviceText(each.service) === serviceText(service));
 
 /** Those with a URL are left out: etcd says nothing about their servers. */
 function groupByService<T extends { readonly service: ServiceName | undefined }>(
@@ -45,9 +61,9 @@ const lacksPort = ({ service, ports }: BackendEvidence): boolean =>
 /** The service when it certainly lacks the port, or an endpoint that is ready. */
 export function findDeadBackend(
   service: ServiceName,
-  { backends }: KubernetesEvidence,
+  evidence: KubernetesEvidence,
 ): BackendEvidence | undefined {
-  const found = backends.find((each) => serviceText(each.service) === serviceText(service));
+  const found = findBackend(service, evidence);
   const backend = found && { ...found, service };
   return backend && (backend.state === 'not-ready' || backend.state === 'no-service' || lacksPort(backend))
     ? backend

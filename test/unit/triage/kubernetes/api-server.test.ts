@@ -113,6 +113,25 @@ test('a list that keeps failing is reported while /readyz is ok', async () => {
   assert.deepEqual(await titlesOf(failing), []);
 });
 
+test('a failing list is no second finding where the stored values name its cause', async () => {
+  const key = '/registry/secrets/default/a';
+  const failing = withLog({ kind: 'ready' }, undecrypted, undecrypted, undecrypted);
+  const causes = [
+    [encryptValue(testKey('aescbc', 'lost'), key, Buffer.from('{}')), 'encryption'],
+    ['no object', 'values'],
+  ] as const;
+  for (const [value, rule] of causes) {
+    const problems = await problemsOf(
+      { ...failing, keys: { [key]: value }, encryption: 'no-flag' },
+      nowMs - 9_000,
+    );
+    assert.deepEqual(
+      problems.map((each) => each.rule),
+      [rule],
+    );
+  }
+});
+
 const apiManifest = `${manifests}/kube-apiserver.yaml`;
 
 test('a KMS socket that no mount covers is told from a dead plugin', async () => {

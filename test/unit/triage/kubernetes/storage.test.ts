@@ -6,8 +6,26 @@ import { listOldVersions } from '../../../../source/keyspace/storage/old-version
 import { commandText, noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import { masterFiles } from '../../../support/kubernetes/example-faults.js';
-import { type FakeKubernetes, judgeFake, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
-import { kubernetesWith, nowMs } from '../../../support/kubernetes/objects.js';
+import {
+  type FakeKubernetes,
+  type FakeObject,
+  judgeFake,
+  keyOf,
+  lookAtFake,
+} from '../../../support/kubernetes/fake-kubernetes.js';
+import {
+  crashing,
+  endpoints,
+  healthyObjects,
+  kubernetesWith,
+  lease,
+  minuteMs,
+  node,
+  nowMs,
+  pod,
+  service,
+  webhook,
+} from '../../../support/kubernetes/objects.js';
 
 const object = (apiVersion: string, kind: string): string => JSON.stringify({ apiVersion, kind });
 
@@ -58,6 +76,55 @@ test('encrypted values are unknown without the keys of their own cluster', async
       [['encryption', 'unknown']],
     );
   }
+});
+
+/** The cluster with the objects of one kind encrypted, on a host without the key. */
+function sealKind(objects: readonly FakeObject[], kind: string): FakeKubernetes {
+  const cluster = kubernetesWith(objects);
+  const keys = cluster.objects
+    .filter((each) => each.kind === kind)
+    .map((each) => [keyOf(each), encryptValue(oldKey, keyOf(each), Buffer.from(JSON.stringify(each)))]);
+  return {
+    ...cluster,
+    objects: cluster.objects.filter((each) => each.kind !== kind),
+    keys: Object.fromEntries(keys),
+  };
+}
+
+test('no finding judges an object that stayed encrypted', async () => {
+  const hook = [webhook('policy', 'gate'), service('policy', 'gate'), endpoints('policy', 'gate', [true])];
+  const cases = [
+    [[pod('coredns-1', crashing('coredns'))], 'Pod', /system pods? healthy/u],
+    [hook, 'EndpointSlice', /webhooks? available|has no endpoints/u],
+    [[node('far'), lease('kube-node-lease', 'far', 9 * minuteMs)], 'Node', /nodes? reports?"/u],
+    [[], 'Lease', /holds no lease|nodes? reports?"/u],
+  ] as const;
+  for (const [objects, kind, claim] of cases) {
+    const findings = await judgeFake(sealKind(objects, kind), nowMs);
+    assert.doesNotMatch(JSON.stringify(findings), claim);
+    const reasons = findings.filter(({ evidence }) => evidence.includes('aescbc'));
+    assert.deepEqual(
+      reasons.map(({ severity }) => severity),
+      ['unknown'],
+      kind,
+    );
+  }
+});
+
+test('each object is requested once, and the survey sees all of them', async () => {
+  const others = [lease('zoo', 'leader'), lease('apps', 'leader')];
+  const keys = { '/registry/pods/kube-system/text': 'text', '/registry/pods/shop/text': 'text' };
+  const cluster = kubernetesWith(others, { keys });
+  const sent: string[] = [];
+  const { storage } = await lookAtFake({ ...cluster, onValue: (key) => sent.push(key) }, nowMs);
+  const kinds = storage.survey?.kinds ?? [];
+  assert.equal(
+    kinds.reduce((sum, { read }) => sum + read, 0),
+    healthyObjects.length + 5,
+  );
+  assert.equal(kinds.flatMap(({ damage }) => damage.flatMap((each) => each.keys)).length, 2);
+  const judged = sent.filter((key) => /^\/registry\/(?:pods|namespaces|leases\/kube-node)/u.test(key));
+  assert.deepEqual(judged, [...new Set(judged)]);
 });
 
 test('a KMS plugin is called dead only on a master of the cluster', async () => {

@@ -80,7 +80,7 @@ function reportUnchecked(groups: readonly Group[]): Verdict {
   const resources = formatDistinct(groups.map(({ kind }) => formatResource(kind)));
   return reportUnknown(
     `whether the API server can decrypt ${resources}`,
-    `${formatCount(sumCounts(groups), 'object')} with ${formatDistinct(groups.map(formatKey))}: ${safeText(groups[0]?.explanation ?? '')}`,
+    `${formatCount(sumCounts(groups), 'object')} with ${formatDistinct(groups.map(formatKey))}: ${safeText(groups[0]?.explanation ?? '')}. No other check has seen their content`,
     'run this as root on a master, or give it the configuration of the API server',
   );
 }

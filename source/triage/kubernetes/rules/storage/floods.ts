@@ -34,7 +34,8 @@ export function judgeFloods({ storage: { survey } }: KubernetesEvidence): readon
     const shares = `${percent(kind.count / allCount)} of all objects and ${percent(bytes / allBytes)} of their bytes`;
     return hasMany || hasMuch ? [reportFlood(kind, shares)] : [];
   });
-  return verdicts.length > 0 ? verdicts : [reportOk('no kind floods the database')];
+  const isSampled = survey.kinds.every(({ read, count }) => read > 0 || count === 0);
+  return verdicts.length > 0 || !isSampled ? verdicts : [reportOk('no kind floods the database')];
 }
 
 function reportFlood(kind: KindStorage, shares: string): Verdict {
