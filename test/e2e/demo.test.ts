@@ -44,7 +44,7 @@ test('a walk through the demo: a key, the log, the help, a compaction, and out',
   await shell.see('This is the demo cluster of etcdscope.');
 
   await shell.see(/pods \S+\/\S+/u);
-  await shell.see(/ [3-9] changes/u);
+  await shell.see(/ (?:[3-9]|\d{2,}) changes/u);
 
   shell.type('?');
   await shell.see('Keys of etcdscope');

@@ -25,7 +25,7 @@ export const localCommand: Command = {
     {
       name: 'demo',
       type: 'boolean',
-      description: 'fill it with a small Kubernetes-like registry that keeps changing',
+      description: 'fill it with a simulated Kubernetes: a rollout, a crashing pod and one finding',
     },
     {
       name: 'data-dir',
@@ -86,6 +86,7 @@ async function makeDataDirectory(directory: string): Promise<string> {
 }
 
 const drillNote = 'Press 4, then D for drills, such as losing the leader.';
+const demoNote = 'Try it: 3 follows the rollout of shop/web, 5 explains the finding.';
 
 async function inspectLocal(cluster: LocalCluster, invocation: Invocation): Promise<number> {
   const { flags, io } = invocation;
@@ -104,7 +105,7 @@ async function inspectLocal(cluster: LocalCluster, invocation: Invocation): Prom
       );
     }
     const life = isDemo
-      ? runDemo(ownClient, await fillDemo(ownClient, io.now()), ended.signal, io.now)
+      ? runDemo(ownClient, await fillDemo(ownClient, io.now), ended.signal)
       : Promise.resolve();
     const writable = !flags.has('read-only');
     const inspectFlags = new Map<string, string | boolean>(writable ? [['write', true]] : []);
@@ -119,7 +120,7 @@ async function inspectLocal(cluster: LocalCluster, invocation: Invocation): Prom
         exported: {},
       },
       openKeyring: createKeyringOpener(invocation),
-      notes: writable && cluster.members.length > 1 ? [drillNote] : [],
+      notes: [...(writable && cluster.members.length > 1 ? [drillNote] : []), ...(isDemo ? [demoNote] : [])],
       ...(writable ? { ownMembers: controlCluster(cluster, ownClient) } : {}),
     };
     const code = await inspectCluster(client, { ...invocation, flags: inspectFlags }, target);

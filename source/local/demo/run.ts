@@ -1,88 +1,95 @@
 /** Writes the demo into a local cluster, and keeps it changing. */
 
+import { setTimeout } from 'node:timers/promises';
+import { prefixEnd, toBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { initialEntries, podEntry } from './objects.js';
-import { type DemoChange, type DemoState, initialPods, nextTick } from './simulation.js';
+import { demoMark } from './objects/configuration.js';
+import type { DemoEntry } from './objects/entry.js';
+import type { Clock, DemoStep, Script } from './script.js';
+import { rolloutPrefixes, simulateCluster } from './simulation.js';
 
-const tickMs = 1_000;
-/** Lifetime of the lease, which expires soon after the demo ends. */
-const leaseTtlSeconds = 15;
-const renewEveryTicks = 5;
+const retryMs = 1_000;
+/** Lifetime of the lock's lease, which expires soon after the demo ends. */
+const lockTtlSeconds = 15;
+const keepAliveMs = 5_000;
 
 export interface Demo {
-  readonly state: DemoState;
+  readonly scripts: readonly Script[];
   /** The lease of `/locks/leader-election/scheduler`, which the demo renews. */
   readonly leaseId: bigint;
 }
-
-/** A key that only the demo has. */
-const demoMark = '/config/motd';
 
 /** Returns whether the demo can be written without harm: nothing is there, or the demo of an earlier time. */
 export async function hasRoomForDemo(client: EtcdClient): Promise<boolean> {
   const everything = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
   const [any, mark] = await Promise.all([
     client.kv.range({ ...everything, limit: 1, keysOnly: true }),
-    client.kv.range({ key: Buffer.from(demoMark) }),
+    client.kv.range({ key: Buffer.from(demoMark.key) }),
   ]);
   const text = Buffer.from(mark.kvs[0]?.value ?? []).toString();
-  return any.kvs.length === 0 || text.startsWith('This is the demo cluster of etcdscope.');
+  return any.kvs.length === 0 || text.startsWith(demoMark.text);
 }
 
-/** Writes the demo registry. */
-export async function fillDemo(client: EtcdClient, nowMs: number): Promise<Demo> {
-  const state = initialPods(nowMs);
-  const entries = [...initialEntries(nowMs), ...state.pods.map(podEntry)];
-  for (const { key, value } of entries) {
-    await client.kv.put({ key: Buffer.from(key), value: Buffer.from(value) });
-  }
-  const lease = await client.lease.grant({ ttl: leaseTtlSeconds });
-  await client.kv.put({
-    key: Buffer.from('/locks/leader-election/scheduler'),
-    value: Buffer.from('n1'),
-    lease: lease.id,
-  });
-  return { state, leaseId: lease.id };
+/** Writes the demo registry, in place of the rollouts of an earlier demo. */
+export async function fillDemo(client: EtcdClient, now: Clock): Promise<Demo> {
+  const { entries, scripts } = simulateCluster(now);
+  const [{ id: leaseId }] = await Promise.all([
+    client.lease.grant({ ttl: lockTtlSeconds }),
+    ...rolloutPrefixes.map((prefix) =>
+      client.kv.deleteRange({ key: toBytes(prefix), rangeEnd: toBytes(prefixEnd(prefix)) }),
+    ),
+  ]);
+  const lock = { key: toBytes('/locks/leader-election/scheduler'), value: toBytes('node-1'), lease: leaseId };
+  await Promise.all([client.kv.put(lock), ...entries.map((entry) => putEntry(client, entry))]);
+  return { scripts, leaseId };
 }
 
-/**
- * Keeps a few keys changing until `signal` fires. Failed writes are ignored, because users try things out on
- * the demo and may make it read-only for a while.
- */
-export async function runDemo(
+async function putEntry(
   client: EtcdClient,
-  demo: Demo,
-  signal: AbortSignal,
-  now: () => number,
+  { key, value, ttlSeconds }: DemoEntry,
+  options: { readonly signal?: AbortSignal } = {},
 ): Promise<void> {
-  let { state } = demo;
-  while (await pause(signal)) {
-    const { state: next, changes } = nextTick(state, now());
-    state = next;
-    if (state.ticks % renewEveryTicks === 0) {
-      await client.lease.keepAliveOnce(demo.leaseId, { signal }).catch(() => undefined);
+  const lease = ttlSeconds === undefined ? 0n : (await client.lease.grant({ ttl: ttlSeconds }, options)).id;
+  await client.kv.put({ key: Buffer.from(key), value: Buffer.from(value), lease }, options);
+}
+
+/** Keeps the demo changing until `signal` fires. */
+export async function runDemo(client: EtcdClient, demo: Demo, signal: AbortSignal): Promise<void> {
+  await Promise.all([
+    keepLeaseAlive(client, demo.leaseId, signal),
+    ...demo.scripts.map((script) => runScript(client, script, signal)),
+  ]);
+}
+
+async function keepLeaseAlive(client: EtcdClient, id: bigint, signal: AbortSignal): Promise<void> {
+  while (await pause(keepAliveMs, signal)) {
+    await client.lease.keepAliveOnce(id, { signal }).catch(() => undefined);
+  }
+}
+
+/** A failed write is retried, as a controller does, because users break the demo's cluster for a while. */
+async function runScript(client: EtcdClient, script: Script, signal: AbortSignal): Promise<void> {
+  for (const step of script) {
+    while (!signal.aborted && !(await takeStep(client, step, signal).catch(() => false))) {
+      await pause(retryMs, signal);
     }
-    for (const change of changes) {
-      await write(client, change, signal).catch(() => undefined);
+    if (signal.aborted) {
+      return;
     }
   }
 }
 
-function write(client: EtcdClient, change: DemoChange, signal: AbortSignal): Promise<unknown> {
-  return 'put' in change
-    ? client.kv.put({ key: Buffer.from(change.put.key), value: Buffer.from(change.put.value) }, { signal })
-    : client.kv.deleteRange({ key: Buffer.from(change.remove) }, { signal });
+async function takeStep(client: EtcdClient, step: DemoStep, signal: AbortSignal): Promise<true> {
+  if ('waitMs' in step) {
+    await pause(step.waitMs, signal);
+  } else if ('put' in step) {
+    await putEntry(client, step.put, { signal });
+  } else {
+    await client.kv.deleteRange({ key: Buffer.from(step.remove) }, { signal });
+  }
+  return true;
 }
 
 /** @returns false once the signal has fired. */
-function pause(signal: AbortSignal): Promise<boolean> {
-  return new Promise((resolve) => {
-    const done = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', done);
-      resolve(!signal.aborted);
-    };
-    const timer = setTimeout(done, signal.aborted ? 0 : tickMs);
-    signal.addEventListener('abort', done);
-  });
-}
+const pause = (ms: number, signal: AbortSignal): Promise<boolean> =>
+  setTimeout(ms, true, { signal }).catch(() => false);

@@ -1,127 +1,91 @@
-/** Invents the life of the demo's Kubernetes cluster. */
+/** Invents a Kubernetes cluster: shop/web rolls out, and metrics-server crashes, which is the one finding of triage. */
 
-import {
-  type DemoEntry,
-  type DemoPod,
-  demoNodes,
-  demoWorkloads,
-  deploymentEntry,
-  nodeLeaseEntry,
-  podEntry,
-  podKey,
-} from './objects.js';
+import { beginCrashLoop, crashForever } from './crash-loop.js';
+import { buildConfiguration, buildRateLimit } from './objects/configuration.js';
+import { buildHeartbeats, buildNamespaces, buildNodes } from './objects/control-plane.js';
+import { type DemoEntry, formatTime } from './objects/entry.js';
+import { buildPod, type DemoPod } from './objects/pods.js';
+import { buildDeployment, buildReplicaSet, buildService, type Workload } from './objects/workloads.js';
+import { rollOutForever } from './rollout.js';
+import type { Clock, Script } from './script.js';
 
-/** One change of the demo registry. */
-export type DemoChange = { readonly put: DemoEntry } | { readonly remove: string };
-
-export interface DemoState {
-  /** Wall time at which the demo began and its deployments were created. */
-  readonly startedMs: number;
-  readonly pods: readonly DemoPod[];
-  /** The number at the end of the newest pod's name. It only grows. */
-  readonly podsMade: number;
-  readonly ticks: number;
+export interface Simulation {
+  /** The keys at the start. */
+  readonly entries: readonly DemoEntry[];
+  /** They run side by side, and never end. */
+  readonly scripts: readonly Script[];
 }
 
-/** The pods that run when the demo begins. */
-export function initialPods(nowMs: number): DemoState {
-  const pods: DemoPod[] = demoWorkloads.flatMap((workload, row) =>
-    Array.from({ length: workload.replicas }, (_, index) => ({
-      namespace: workload.namespace,
-      name: `${workload.name}-${index}`,
-      workload: workload.name,
-      image: workload.image,
-      node: chooseNode(row + index),
-      phase: 'Running' as const,
-      ready: true,
-      restarts: 0,
-      createdMs: nowMs,
-    })),
+/** The keys that rollouts create under changing names. */
+export const rolloutPrefixes = ['/registry/pods/shop/web-', '/registry/replicasets/shop/web-'] as const;
+
+const dayMs = 86_400_000;
+const heartbeatMs = 10_000;
+const rateLimitMs = 15_000;
+
+function listPods(workload: Workload): DemoPod[] {
+  return Array.from({ length: workload.replicas }, (_, index) => {
+    const atMs = workload.revisedMs + 3_000;
+    const state = { running: { startedAt: formatTime(atMs) } };
+    const report = { atMs, phase: 'Running', state, isReady: true, sinceMs: atMs } as const;
+    return { workload, index, createdMs: workload.revisedMs, isScheduled: true, report };
+  });
+}
+
+function buildWorkload(workload: Workload, pods: readonly DemoPod[]): DemoEntry[] {
+  const { replicas, revision, revisedMs } = workload;
+  const counts = { all: pods.length, ready: pods.filter(({ report }) => report?.isReady).length };
+  return [
+    buildDeployment(workload, { ...counts, revision, updated: replicas, atMs: revisedMs }),
+    buildReplicaSet(workload, replicas, counts, revisedMs),
+    ...pods.map(buildPod),
+  ];
+}
+
+function* repeat(periodMs: number, build: (round: number) => readonly DemoEntry[]): Script {
+  for (let round = 1; ; round += 1) {
+    yield { waitMs: periodMs };
+    yield* build(round).map((put) => ({ put }));
+  }
+}
+
+export function simulateCluster(now: Clock): Simulation {
+  const startedMs = now();
+  const createdMs = startedMs - 41 * dayMs;
+  const define = (namespace: string, name: string, image: string, replicas: number, ageMs: number) => {
+    return { namespace, name, image, replicas, revision: 2, createdMs, revisedMs: startedMs - ageMs };
+  };
+  const web = define('shop', 'web', 'registry.example/shop/web:1.4.2', 6, dayMs);
+  const metrics = define(
+    'kube-system',
+    'metrics-server',
+    'registry.example/metrics-server:v0.8.0',
+    1,
+    600_000,
   );
-  return { startedMs: nowMs, pods, podsMade: 100, ticks: 0 };
-}
-
-const chooseNode = (number: number): string => demoNodes[number % demoNodes.length] ?? demoNodes[0];
-
-/**
- * Makes the changes of one tick, about a second. Every tenth tick has node heartbeats. The others roll out
- * new pods, one after the other: created, scheduled, ready, the old one deleted.
- */
-export function nextTick(state: DemoState, nowMs: number): { state: DemoState; changes: DemoChange[] } {
-  const ticked = { ...state, ticks: state.ticks + 1 };
-  if (ticked.ticks % 10 === 0) {
-    return { state: ticked, changes: demoNodes.map((node) => ({ put: nodeLeaseEntry(node, nowMs) })) };
-  }
-  const phase = ticked.ticks % 5;
-  switch (phase) {
-    case 1:
-      return createPod(ticked, nowMs);
-    case 2:
-      return changeNewest(ticked, (pod) => ({ ...pod, node: chooseNode(ticked.podsMade) }));
-    case 3:
-      return changeNewest(ticked, (pod) => ({ ...pod, phase: 'Running', ready: true }));
-    case 4:
-      return removeOldest(ticked);
-    default:
-      return { state: ticked, changes: [rateLimit(ticked.ticks)] };
-  }
-}
-
-function createPod(state: DemoState, nowMs: number) {
-  const number = state.podsMade + 1;
-  const workload = demoWorkloads[number % demoWorkloads.length];
-  if (workload === undefined) {
-    return { state, changes: [] };
-  }
-  const pod: DemoPod = {
-    namespace: workload.namespace,
-    name: `${workload.name}-${number}`,
-    workload: workload.name,
-    image: workload.image,
-    node: undefined,
-    phase: 'Pending',
-    ready: false,
-    restarts: 0,
-    createdMs: nowMs,
-  };
+  const healthy = [
+    web,
+    define('shop', 'cart', 'registry.example/shop/cart:4.2.0', 2, 3 * dayMs),
+    define('shop', 'checkout', 'registry.example/shop/checkout:1.9.3', 2, 5 * dayMs),
+    define('kube-system', 'coredns', 'registry.k8s.io/coredns/coredns:v1.13.1', 2, 30 * dayMs),
+    define('monitoring', 'prometheus', 'quay.io/prometheus/prometheus:v3.7.0', 1, 12 * dayMs),
+  ];
+  const crashing = listPods(metrics).map((pod) => beginCrashLoop(pod, startedMs));
   return {
-    state: { ...state, pods: [...state.pods, pod], podsMade: number },
-    changes: [
-      { put: podEntry(pod) },
-      { put: deploymentEntry(workload, workload.replicas - 1, state.startedMs) },
+    entries: [
+      ...buildNamespaces(createdMs),
+      ...buildNodes(createdMs),
+      ...buildConfiguration(createdMs),
+      ...healthy.map(buildService),
+      ...healthy.flatMap((workload) => buildWorkload(workload, listPods(workload))),
+      ...buildWorkload(metrics, crashing),
+      ...buildHeartbeats(createdMs, startedMs),
+    ],
+    scripts: [
+      rollOutForever(web, listPods(web), now),
+      ...crashing.map((pod) => crashForever(pod, startedMs, now)),
+      repeat(heartbeatMs, () => buildHeartbeats(createdMs, now())),
+      repeat(rateLimitMs, (round) => [buildRateLimit(250 + (round % 7) * 10)]),
     ],
   };
-}
-
-function changeNewest(state: DemoState, change: (pod: DemoPod) => DemoPod) {
-  const newest = state.pods.at(-1);
-  if (newest === undefined) {
-    return { state, changes: [] };
-  }
-  const changed = change(newest);
-  return {
-    state: { ...state, pods: [...state.pods.slice(0, -1), changed] },
-    changes: [{ put: podEntry(changed) }],
-  };
-}
-
-/** Deletes the oldest pod of the workload that just got a new one. */
-function removeOldest(state: DemoState) {
-  const newest = state.pods.at(-1);
-  const oldest = state.pods.find((pod) => pod.workload === newest?.workload && pod !== newest);
-  const workload = demoWorkloads.find(({ name }) => name === newest?.workload);
-  if (oldest === undefined || workload === undefined) {
-    return { state, changes: [] };
-  }
-  return {
-    state: { ...state, pods: state.pods.filter((pod) => pod !== oldest) },
-    changes: [
-      { remove: podKey(oldest) },
-      { put: deploymentEntry(workload, workload.replicas, state.startedMs) },
-    ],
-  };
-}
-
-function rateLimit(ticks: number): DemoChange {
-  return { put: { key: '/config/gateway/rate-limit', value: String(250 + (ticks % 7) * 10) } };
 }

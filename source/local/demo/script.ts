@@ -1,0 +1,10 @@
+import type { DemoEntry } from './objects/entry.js';
+
+export type DemoStep =
+  { readonly put: DemoEntry } | { readonly remove: string } | { readonly waitMs: number };
+
+/** One strand of the demo's life. It does no I/O: its runner takes each step, and then asks for the next. */
+export type Script<Result = void> = Generator<DemoStep, Result, void>;
+
+/** Returns the wall time in milliseconds. */
+export type Clock = () => number;
