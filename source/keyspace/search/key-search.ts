@@ -14,8 +14,7 @@ import { defaultSeparator } from '../tree/separator.js';
 import { BestMatches, type RankedKey } from './best-matches.js';
 import { KeyScan, type ScanCost, type ScannedKey, type ScanShift } from './key-scan.js';
 import { type KeyMatcher, keyMatcher, type MatchMode } from './matcher.js';
-import { surveyUsage, type UsagePorts } from './usage.js';
-import { UsageSampler } from './usage-sample.js';
+import { estimateRoughly, surveyUsage, type UsagePorts } from './usage.js';
 
 export interface SearchOptions {
   readonly prefix: ByteString;
@@ -113,10 +112,6 @@ export async function measureExtent(
   return { ...extent, bytes: extent.bytes + bytes };
 }
 
-/** Number of directories in the sample, the largest first, and of values in each. */
-const sampledDirectories = 40;
-const sampledValues = 16;
-
 /** Estimates the bytes of all values. Samples each directory, because neighbours are alike. */
 async function estimateValueBytes(
   { prefix, revision }: SearchOptions,
@@ -125,20 +120,7 @@ async function estimateValueBytes(
 ): Promise<number> {
   const depth = prefix === '' ? 2 : 1;
   const query = { by: 'prefix', prefix, separator: defaultSeparator, depth, revision, isPast } as const;
-  const survey = await surveyUsage(query, ports);
-  const sampler = new UsageSampler(
-    { revision: survey.revision, isPast, values: sampledValues, keysPerPart: survey.keys },
-    ports,
-    ports.signal,
-  );
-  const largest = [...survey.groups, survey.rest].toSorted((one, other) => other.keys - one.keys);
-  const sum = { keys: 0, bytes: 0 };
-  for (const group of largest.slice(0, sampledDirectories)) {
-    const { keys, bytes } = await sampler.estimate(group.spans, group.keys);
-    sum.keys += keys;
-    sum.bytes += bytes;
-  }
-  return sum.keys === 0 ? 0 : Math.round((sum.bytes * survey.keys) / sum.keys);
+  return estimateRoughly(await surveyUsage(query, ports), isPast, ports);
 }
 
 /** Longest run before the search yields to the event loop. */

@@ -8,7 +8,7 @@ import type { ListingPorts } from '../tree/listing.js';
 import { partition, type Span } from '../tree/partition.js';
 import { estimateDirectories, estimateUsage, type Stratum, type UsageEstimate } from './usage-estimate.js';
 import type { CountedSpan } from './usage-groups.js';
-import type { Part } from './usage-strata.js';
+import type { Part, UncountedSpan } from './usage-strata.js';
 
 export interface SampleStart {
   readonly revision: number | undefined;
@@ -46,7 +46,7 @@ const fineCut = { parts: 64, largePart: 0.6 };
 
 /** A span of which the first keys were read. */
 interface Place {
-  readonly span: Span;
+  readonly span: Span & Pick<UncountedSpan, 'inner'>;
   readonly stratum: Stratum;
   readonly lastKey: ByteString;
 }
@@ -76,9 +76,14 @@ export class UsageSampler {
     return { requests: this.#requests, bytes: this.#bytes };
   }
 
+  /** The most parts that are read of a group with so many keys. */
+  countParts(keys: number): number {
+    return Math.max(partsLeast, Math.floor(keys / this.#start.keysPerPart));
+  }
+
   /** Estimates a group of `keys` keys. Each of its parts is read, and those that weigh much are read in several places. */
   async estimate(parts: readonly Part[], keys: number): Promise<UsageEstimate> {
-    const { values, keysPerPart } = this.#start;
+    const { values } = this.#start;
     if (keys <= values) {
       return estimateDirectories(
         (await this.#read(parts, keys)).map(({ stratum }) => [stratum]),
@@ -95,18 +100,33 @@ export class UsageSampler {
     const others = parts
       .filter((part): boolean => !isHeavy(part))
       .toSorted((one, other) => (other.keys ?? keys) - (one.keys ?? keys))
-      .slice(0, Math.max(partsLeast, keys / keysPerPart));
-    const places = await this.#read(others, valuesOfPlace);
+      .slice(0, this.countParts(keys));
+    const places = await this.#readParts(others, keys);
     const bytes = estimateBytes([...directories.flat(), ...places]);
+    // Only the first of several namespaces was read, so the error follows from the differences between such places.
+    const joined: Place[] = [];
     for (const place of places) {
-      const weighsMuch =
-        place.stratum.keys >= keys * heavyShare || estimateBytes([place]) >= bytes * heavyShare;
-      directories.push(weighsMuch ? await this.#sample([place]) : [place]);
+      if (place.stratum.keys >= keys * heavyShare || estimateBytes([place]) >= bytes * heavyShare) {
+        directories.push(await this.#sample([place]));
+      } else if (listInner(place).length > 0) {
+        joined.push(place);
+      } else {
+        directories.push([place]);
+      }
     }
     return estimateDirectories(
-      directories.map((each) => each.map(({ stratum }) => stratum)),
+      [...directories, joined].map((each) => each.map(({ stratum }) => stratum)),
       keys,
     );
+  }
+
+  /** A part with twice its share of the keys may hide a large namespace, so each of its namespaces is read. */
+  async #readParts(parts: readonly Part[], keys: number): Promise<readonly Place[]> {
+    const places = await this.#read(parts, valuesOfPlace);
+    const isCrowded = (place: Place): boolean =>
+      listInner(place).length > 0 && place.stratum.keys > Math.max(valuesOfPlace, (2 * keys) / parts.length);
+    const inner = await this.#read(places.filter(isCrowded).flatMap(listInner), valuesOfPlace);
+    return [...places.filter((place) => !isCrowded(place)), ...inner];
   }
 
   /** Reads one directory in more places. */
@@ -197,6 +217,8 @@ export class UsageSampler {
 function buildRequest({ from, to }: Span, limit: number, revision = 0): Partial<RangeRequest> {
   return { key: rangeStart(from), rangeEnd: rangeEnd(to), limit, serializable: true, revision };
 }
+
+const listInner = ({ span }: Place): readonly Span[] => span.inner ?? [];
 
 const countSampled = (places: readonly Place[]): number =>
   places.reduce((sum, { stratum }) => sum + stratum.sampled, 0);

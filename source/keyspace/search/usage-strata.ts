@@ -1,13 +1,23 @@
 /** Divides a group of `du` into its directories. Values of one directory are alike, and those of two often are not. */
 
 import { type ByteString, prefixEnd } from '../../base/bytes/byte-string.js';
+import { registrySign } from '../../kubernetes/codec/registry-children.js';
+import { usualRoots } from '../../kubernetes/codec/resources.js';
+import { childOf } from '../tree/child.js';
 import { DirectoryListing, type ListingPorts } from '../tree/listing.js';
-import { listGaps, type Span } from '../tree/partition.js';
+import { listGaps, type Span, spansBetween } from '../tree/partition.js';
 import { noSeparator } from '../tree/separator.js';
 import type { CountedSpan, UsageGroup, UsageSurvey } from './usage-groups.js';
 
-/** A directory, or the keys between two directories, which nobody has counted. */
-export type Part = CountedSpan | (Span & { readonly keys?: undefined });
+/** Keys that nobody has counted. */
+export interface UncountedSpan extends Span {
+  readonly keys?: undefined;
+  /** The ranges of its namespaces, if it has several. */
+  readonly inner?: readonly Span[];
+}
+
+/** A directory, the keys between two directories, or some namespaces of a kind. */
+export type Part = CountedSpan | UncountedSpan;
 
 /** Below the group's own directory, only those with this share of all surveyed keys are listed, at most 500 a level. */
 const listedShareMin = 0.002;
@@ -16,8 +26,12 @@ const depthMax = 6;
 const leavesInAll = 10_000;
 /** Smaller directories are not worth a listing. */
 const listedKeysMin = 4;
-/** A larger kind is divided by its names alone, because a listing would visit all its keys again. */
-const listedKindKeysMax = 100_000;
+/**
+ * The kinds of a larger registry are not listed, because etcd would visit their keys several times. They are cut where
+ * namespaces begin.
+ */
+const listedRegistryKeysMax = 20_000;
+const namespacesMax = 20_000;
 /** A listing ends at one of these. The rest of its directory is one part. */
 const leavesMax = 1_000;
 const directoriesMax = 1_000;
@@ -27,6 +41,8 @@ export class GroupDivider {
   readonly #isPast: boolean;
   readonly #ports: ListingPorts;
   readonly #signal: AbortSignal | undefined;
+  /** By the root of their registry. */
+  readonly #namespaces = new Map<ByteString, Promise<readonly ByteString[]>>();
   #leaves = 0;
 
   constructor(survey: UsageSurvey, isPast: boolean, ports: ListingPorts, signal: AbortSignal | undefined) {
@@ -36,23 +52,69 @@ export class GroupDivider {
     this.#signal = signal;
   }
 
-  /** The parts cover the same keys as the group's spans. */
-  async divide({ spans, keys }: UsageGroup): Promise<readonly Part[]> {
+  /**
+   * The parts cover the same keys as the group's spans.
+   * @param partsMax namespaces are joined to make no more parts than this
+   */
+  async divide({ spans, keys }: UsageGroup, partsMax: number): Promise<readonly Part[]> {
     const { by, separator } = this.#survey;
     // The spans of a namespace are its directories already.
-    if (by === 'namespace' || separator === noSeparator || (by === 'kind' && keys > listedKindKeysMax)) {
-      return spans;
-    }
-    return this.#divideAll(spans, 0);
+    return by === 'namespace' || separator === noSeparator
+      ? spans
+      : this.#divideAll(spans, 0, partsMax / keys);
   }
 
-  async #divideAll(parts: readonly Part[], depth: number): Promise<readonly Part[]> {
+  async #divideAll(parts: readonly Part[], depth: number, partsPerKey: number): Promise<readonly Part[]> {
     const divided: Part[] = [];
     for (const part of parts) {
-      const children = this.#isWorthListing(part, depth) ? await this.#list(part.from) : [];
-      divided.push(...(children.length === 0 ? [part] : await this.#divideAll(children, depth + 1)));
+      // Deeper kinds leave half of the parts to the directories next to them.
+      const cut = await this.#cutKind(part, depth === 0 ? partsPerKey : partsPerKey / 2);
+      const children = cut === undefined && this.#isWorthListing(part, depth) ? await this.#list(part) : [];
+      divided.push(
+        ...(children.length === 0
+          ? (cut ?? [part])
+          : await this.#divideAll(children, depth + 1, partsPerKey)),
+      );
     }
     return divided;
+  }
+
+  /** Undefined unless the part is a kind of a large registry. */
+  async #cutKind(part: Part, partsPerKey: number): Promise<readonly Part[] | undefined> {
+    const { by, prefix, keys, separator } = this.#survey;
+    const root = by === 'kind' ? prefix : usualRoots.find((each) => part.from.startsWith(each));
+    if (
+      keys <= listedRegistryKeysMax ||
+      root === undefined ||
+      part.keys === undefined ||
+      part.firstKey === undefined
+    ) {
+      return undefined;
+    }
+    const first = childOf(part.from, part.firstKey, separator);
+    if (first.directory) {
+      const reading = this.#namespaces.get(root) ?? this.#listNamespaces(root);
+      this.#namespaces.set(root, reading);
+      const starts = (await reading).map((name) => part.from + name);
+      if (starts.includes(first.path) || (by === 'kind' && starts.length > 0)) {
+        return joinNamespaces(part.from, starts, Math.max(1, Math.round(part.keys * partsPerKey)));
+      }
+    }
+    return by === 'kind' ? [part] : undefined;
+  }
+
+  /** Returns the names with the separator, in the order that they have as directories. */
+  async #listNamespaces(root: ByteString): Promise<readonly ByteString[]> {
+    const { separator, revision } = this.#survey;
+    const prefix = registrySign(root);
+    const listing = new DirectoryListing({ prefix, separator, revision, isPast: this.#isPast }, this.#ports);
+    const names = new Set<ByteString>();
+    while (!listing.done && names.size < namespacesMax) {
+      for (const each of await listing.readDiscoveries(this.#signal)) {
+        names.add((each.kind === 'leaf' ? each.found.key + separator : each.path).slice(prefix.length));
+      }
+    }
+    return [...names].sort();
   }
 
   #isWorthListing(part: Part, depth: number): boolean {
@@ -65,9 +127,10 @@ export class GroupDivider {
   }
 
   /** Returns no parts for a directory in which no other was found. */
-  async #list(prefix: ByteString): Promise<readonly Part[]> {
-    const { separator, revision } = this.#survey;
-    const start = { prefix, separator, revision, isPast: this.#isPast, withFirstKeys: true };
+  async #list({ from: prefix, keys }: Part): Promise<readonly Part[]> {
+    const { separator, revision, isShifted } = this.#survey;
+    const total = isShifted ? undefined : keys;
+    const start = { prefix, separator, total, revision, isPast: this.#isPast, withFirstKeys: true };
     const listing = new DirectoryListing(start, this.#ports);
     const directories = new Map<ByteString, CountedSpan>();
     const leaves: ByteString[] = [];
@@ -88,4 +151,16 @@ export class GroupDivider {
       (!listing.done && index === spans.length) || leaves.some((key) => from <= key && key < to);
     return spans.length === 0 ? [] : [...spans, ...listGaps(prefix, spans).filter(hasKeys)];
   }
+}
+
+/** Cuts all of a kind's directory into ranges with equal numbers of namespaces. */
+function joinNamespaces(path: ByteString, starts: readonly ByteString[], partsMax: number): readonly Part[] {
+  const spans = spansBetween([path, ...starts.slice(1)], prefixEnd(path));
+  const each = Math.ceil(spans.length / partsMax);
+  const groups = Map.groupBy(spans, (_, index) => Math.floor(index / each));
+  return [...groups.values()].map((inner) => ({
+    from: inner[0]?.from ?? path,
+    to: inner.at(-1)?.to ?? path,
+    ...(inner.length > 1 && { inner }),
+  }));
 }

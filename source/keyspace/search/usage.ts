@@ -40,6 +40,9 @@ const valuesMost = 48;
  * ones.
  */
 const readWholeMax = 300;
+/** Groups and values of each for a rough estimate. */
+const roughGroups = 40;
+const roughValues = 16;
 /** Number of groups that are sampled at the same time. */
 const concurrency = 3;
 
@@ -80,14 +83,42 @@ export async function sampleUsage(
     ports.signal,
   );
   const divider = new GroupDivider(survey, isPast, ports, ports.signal);
+  return estimateRows(rows, ports, async (group) => {
+    const parts =
+      group.keys <= values ? group.spans : await divider.divide(group, sampler.countParts(group.keys));
+    return sampler.estimate(parts, group.keys);
+  });
+}
+
+/** Estimates the bytes of a whole survey from its largest groups, to say what a read would cost. It lists no directory. */
+export async function estimateRoughly(
+  survey: UsageSurvey,
+  isPast: boolean,
+  ports: UsagePorts,
+): Promise<number> {
+  const start = { revision: survey.revision, isPast, values: roughValues, keysPerPart: survey.keys };
+  const sampler = new UsageSampler(start, ports, ports.signal);
+  const largest = listRows(survey).toSorted((one, other) => other.group.keys - one.group.keys);
+  const rows = await estimateRows(largest.slice(0, roughGroups), ports, ({ spans, keys }) =>
+    sampler.estimate(spans, keys),
+  );
+  const keys = rows.reduce((sum, { group }) => sum + group.keys, 0);
+  const bytes = rows.reduce((sum, { estimate }) => sum + (estimate?.bytes ?? 0), 0);
+  return keys === 0 ? 0 : Math.round((bytes * survey.keys) / keys);
+}
+
+async function estimateRows(
+  rows: readonly UsageRow[],
+  { progress }: UsagePorts,
+  estimate: (group: UsageGroup) => Promise<UsageEstimate>,
+): Promise<readonly UsageRow[]> {
   const sampled: UsageRow[] = [];
   const queue = rows.map(({ group }, index) => ({ group, index }));
   const sampleQueue = async (): Promise<void> => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       const { group, index } = next;
-      const parts = group.keys <= values ? group.spans : await divider.divide(group);
-      sampled[index] = { group, estimate: await sampler.estimate(parts, group.keys) };
-      ports.progress?.({ kind: 'sampling', done: rows.length - queue.length, of: rows.length });
+      sampled[index] = { group, estimate: await estimate(group) };
+      progress?.({ kind: 'sampling', done: rows.length - queue.length, of: rows.length });
     }
   };
   await Promise.all(Array.from({ length: concurrency }, sampleQueue));

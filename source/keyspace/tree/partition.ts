@@ -76,7 +76,7 @@ export function listGaps(prefix: ByteString, spans: readonly Span[]): readonly S
 }
 
 /** Makes consecutive spans that begin at the sorted `bounds`. Empty ones are left out. */
-function spansBetween(bounds: readonly ByteString[], to: ByteString): readonly Span[] {
+export function spansBetween(bounds: readonly ByteString[], to: ByteString): readonly Span[] {
   return bounds
     .map((from, index) => ({ from, to: bounds[index + 1] ?? to }))
     .filter((each) => each.from < each.to && each.from < to);

@@ -13,6 +13,7 @@ import type { ListingPorts } from '../../../source/keyspace/tree/listing.js';
 import { RangeBatch } from '../../../source/keyspace/tree/range-batch.js';
 import { connect } from '../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { batchPortsOf } from '../../support/etcd/fake-range.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { type SeededRandom, seededRandom } from '../../support/seeded-random.js';
 import { type SubjectName, startSubject } from '../../support/wire/subjects.js';
@@ -261,6 +262,43 @@ test('the bytes of skewed trees are within the error that du states', async (t) 
   }
   // Two standard errors cover 95 %.
   assert.ok(missed.length <= seeds / 20, missed.join('\n'));
+});
+
+test('a large registry is sampled with one visit of each key, and a namespace of large values is found', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(etcd.stop);
+  const client = connect(t, { endpoints: etcd.endpoints });
+  const sizes = new Map<string, number>();
+  const random = seededRandom(1);
+  const fill = (directory: string, keys: number, size: number): void => {
+    for (let index = 0; index < keys; index += 1) {
+      sizes.set(`/registry/${directory}/${100 + index}`, size + random.below(20));
+    }
+  };
+  for (let index = 0; index < 700; index += 1) {
+    sizes.set(`/registry/namespaces/team-${index}`, 20);
+    fill(`events/team-${index}`, 28, 30);
+    fill(`configmaps/team-${index}`, index === 334 ? 60 : 1, index === 334 ? 15_000 : 40);
+  }
+  fill('secrets/deleted', 500, 100);
+  await load(client, sizes);
+  const [, truth = 0] = expected(sizes, () => 'all')['all'] ?? [];
+  for (const by of ['kind', 'prefix'] as const) {
+    const survey = await surveyUsage({ ...usual, by, prefix: '/registry/' }, portsOf(client));
+    let visits = 0;
+    const ports = batchPortsOf(async (request) => {
+      const response = await client.kv.range(request);
+      visits += response.count;
+      return response;
+    });
+    const { bytes = 0, errorBytes } = sumOfRows(await sampleUsage(survey, false, ports));
+    const text = `by ${by}: ${bytes} ± ${errorBytes} for ${truth}, ${visits} visits`;
+    assert.ok(Math.abs(bytes - truth) <= errorBytes && errorBytes <= truth / 4, text);
+    assert.ok(visits <= 1.5 * sizes.size, text);
+  }
 });
 
 const isThere = (t: TestContext, name: SubjectName): boolean => name === 'node-core' || haveEtcd(t, name);
