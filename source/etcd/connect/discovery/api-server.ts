@@ -8,7 +8,7 @@ import { type HostPath, sameOnHost } from './host-path.js';
 import { ignoreUnreadable } from './optional-files.js';
 import { readRancherFlags } from './rancher-flags.js';
 import { type Settings, settingsFromArguments } from './settings.js';
-import { findStaticPod, readStaticPod } from './static-pod.js';
+import { findRunningPod, readStaticPod } from './static-pod.js';
 import { findService } from './system-service.js';
 
 const program = 'kube-apiserver';
@@ -23,7 +23,7 @@ export interface ApiServer {
 }
 
 const findInManifest = async (host: HostFiles): Promise<ApiServer | undefined> => {
-  const pod = await findStaticPod(host, program, source);
+  const pod = await findRunningPod(host, program, source);
   return pod && { ...pod, evidence: `API server manifest ${pod.path}` };
 };
 

@@ -1,12 +1,14 @@
 /** Reads the flags and files of a program from the kubelet's manifests. */
 
+import { posix } from 'node:path';
 import { ConnectionError } from '../connection-error.js';
 import { isImageOf } from './container-run.js';
 import type { HostFiles } from './host-files.js';
 import { listNames } from './host-files.js';
 import { type HostPath, inWorkingDirectory, mapDirectories } from './host-path.js';
 import type { Launch, VolumeMount } from './launch.js';
-import { ignoreMissing } from './optional-files.js';
+import { ignoreMissing, ignoreUnreadable } from './optional-files.js';
+import { findMountWithoutVolume, identifyPod } from './pod-manifest.js';
 import { findCall, isLiteralCommand } from './program-call.js';
 import { readYamlFile, type Settings, settingsFromArguments, settingsFromVariables } from './settings.js';
 import { baseName, type Variables } from './shell-words.js';
@@ -27,6 +29,10 @@ export interface PodProgram {
 /** A program of a static pod, and the pod's manifest. */
 export interface StaticPod extends PodProgram {
   readonly path: string;
+  /** The pod's namespace and name. */
+  readonly id: string | undefined;
+  /** True if the kubelet rejects the manifest. */
+  readonly isRejected: boolean;
 }
 
 export const manifestDirectory = '/etc/kubernetes/manifests';
@@ -68,6 +74,28 @@ export async function findStaticPod(
   return undefined;
 }
 
+/** The same, but a copy such as `kube-apiserver.yaml.bak` wins if the kubelet runs it in place of the original. */
+export async function findRunningPod(
+  host: HostFiles,
+  program: string,
+  source: string,
+): Promise<StaticPod | undefined> {
+  const first = await findStaticPod(host, program, source);
+  if (first?.id === undefined) {
+    return first;
+  }
+  const directory = posix.dirname(first.path);
+  for (const name of (await listManifestNames(host, directory, program)).toSorted().reverse()) {
+    const path = `${directory}/${name}`;
+    const pod =
+      path === first.path ? first : await ignoreUnreadable(readStaticPod(host, path, program, source));
+    if (pod?.id === first.id && !pod.isRejected) {
+      return pod;
+    }
+  }
+  return first;
+}
+
 async function* listManifestPaths(host: HostFiles, program: string): AsyncIterable<string> {
   const listInDirectory = async (directory: string): Promise<readonly string[]> =>
     (await listManifestNames(host, directory, program)).map((name) => `${directory}/${name}`);
@@ -85,9 +113,16 @@ export async function readStaticPod(
 ): Promise<StaticPod | undefined> {
   // A file with another name is parsed only if it contains the program's name.
   const word = baseName(path).startsWith(program) ? '' : program;
-  const manifest = await ignoreMissing(readYamlFile(host, { value: path, source }, word));
-  const pod = findProgramOfPod(manifest ?? null, path, program);
-  return pod && { ...pod, path };
+  const manifest = (await ignoreMissing(readYamlFile(host, { value: path, source }, word))) ?? null;
+  const pod = findProgramOfPod(manifest, path, program);
+  return (
+    pod && {
+      ...pod,
+      path,
+      id: identifyPod(manifest),
+      isRejected: findMountWithoutVolume(manifest) !== undefined,
+    }
+  );
 }
 
 /**

@@ -1,15 +1,11 @@
 /** Finds the manifest that the kubelet runs for a program, and those that it ignores. */
 
+import { findMountWithoutVolume, identifyPod } from '../../../etcd/connect/discovery/pod-manifest.js';
 import { baseName } from '../../../etcd/connect/discovery/shell-words.js';
-import {
-  findYamlValue,
-  itemsOf,
-  textOf,
-  type YamlValue,
-} from '../../../etcd/connect/discovery/yaml/yaml-value.js';
+import { findYamlValue, itemsOf, type YamlValue } from '../../../etcd/connect/discovery/yaml/yaml-value.js';
 import type { IgnoredManifest, StaticPodEvidence } from '../evidence.js';
 import type { FileYaml, HostReader } from './host-reader.js';
-import { findMountWithoutVolume, findProgram, type ManifestProgram } from './manifest.js';
+import { findProgram, type ManifestProgram } from './manifest.js';
 
 /** No more files of the directory are parsed. */
 const manifestsMax = 50;
@@ -44,10 +40,7 @@ export async function readManifestFiles(
   );
 }
 
-/**
- * The kubelet keeps the pods of its directory in a map by namespace and name, which it fills again every 20 s. So of
- * several valid manifests the last one wins (kubelet: pkg/kubelet/config/file.go).
- */
+/** Of several valid manifests of one pod, the last one wins. */
 export function selectManifest(
   files: readonly ManifestFile[],
   name: string,
@@ -79,12 +72,7 @@ export const hasUsualName = (path: string, program: string): boolean =>
 
 const documentOf = ({ yaml }: ManifestFile): YamlValue => (yaml.kind === 'yaml' ? yaml.value : null);
 
-function identify(file: ManifestFile): string | undefined {
-  const [name, namespace = 'default'] = ['name', 'namespace'].map((key) =>
-    textOf(findYamlValue(documentOf(file), 'metadata', key)),
-  );
-  return name && `${namespace}/${name}`;
-}
+const identify = (file: ManifestFile): string | undefined => identifyPod(documentOf(file));
 
 const parseManifest = (file: ManifestFile, name: string): Manifest => ({
   ...file,

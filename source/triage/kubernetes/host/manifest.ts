@@ -98,17 +98,6 @@ function listNamedFiles(settings: Settings): readonly MissingFile[] {
   });
 }
 
-/** The name of the first mount, in any container, for which the pod has no volume. */
-export function findMountWithoutVolume(manifest: YamlValue): string | undefined {
-  const listNames = (items: YamlValue | undefined) =>
-    itemsOf(items).flatMap((item) => textOf(findYamlValue(item, 'name')) ?? []);
-  const volumes = new Set(listNames(findYamlValue(manifest, 'spec', 'volumes')));
-  return ['initContainers', 'containers']
-    .flatMap((field) => itemsOf(findYamlValue(manifest, 'spec', field)))
-    .flatMap((container) => listNames(findYamlValue(container, 'volumeMounts')))
-    .find((name) => !volumes.has(name));
-}
-
 function listMounts(manifest: YamlValue, container: YamlValue): readonly Mount[] {
   const volumes = new Map(
     itemsOf(findYamlValue(manifest, 'spec', 'volumes')).map((volume) => [

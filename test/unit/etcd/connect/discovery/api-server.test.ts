@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { findRegistryPlaces } from '../../../../../source/etcd/connect/discovery/api-server.js';
 import { machineHostFiles } from '../../../../../source/etcd/connect/discovery/host-files.js';
 import { tree } from '../../../../support/hosts/searching.js';
+import { hostWith } from '../../../../support/kubernetes/fake-kubernetes.js';
 
 const podOf = (...flags: readonly string[]) => `apiVersion: v1
 kind: Pod
@@ -56,3 +57,19 @@ for (const [what, [files, root]] of Object.entries(hosts)) {
     assert.equal((await findRegistryPlaces(machineHostFiles(host.root))).root, root);
   });
 }
+
+test('of several manifests of the pod, the last one counts that the kubelet accepts', async () => {
+  const podWith = (prefix: string, name = 'kube-apiserver', mounts = '') =>
+    `{metadata: {name: ${name}}, spec: {containers: [{command: [kube-apiserver, --etcd-prefix=${prefix}], volumeMounts: [${mounts}]}]}}`;
+  const rootWith = async (copies: Readonly<Record<string, string>>) =>
+    (await findRegistryPlaces(hostWith({ [manifest]: podWith('/own'), ...copies }))).root;
+  assert.equal(await rootWith({ [`${manifest}.bak`]: podWith('/copy') }), '/copy/');
+  for (const ignored of [
+    { [manifest.replace('.yaml', '-old.yaml')]: podWith('/earlier') },
+    { [`${manifest}.bak`]: podWith('/other', 'second') },
+    { [`${manifest}.bak`]: podWith('/rejected', 'kube-apiserver', '{name: lost, mountPath: /a}') },
+    { [`${manifest}.bak`]: 'spec: [' },
+  ]) {
+    assert.equal(await rootWith(ignored), '/own/');
+  }
+});
