@@ -14,23 +14,27 @@ import {
 } from '../../triage/kubernetes/judge.js';
 import { createLivePorts } from '../../triage/kubernetes/live-ports.js';
 import { createStorageProbe } from '../../triage/kubernetes/probe-storage.js';
-import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
+import { type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { parseMomentFlags } from '../shared/moment-flags.js';
 import { describeFindings } from '../shared/output/findings.js';
-import { createPrinter, type OutputFormat, type Printer } from '../shared/output/printer.js';
+import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
 import { uncheckedExitCode } from '../shared/triage-exit-codes.js';
 import { reportEtcdOutage } from './etcd-outage.js';
 import { type OpenObjects, openObjects } from './open-objects.js';
+import { parseWholeClusterFormat } from './whole-cluster-format.js';
 
 const podsMax = 10_000;
 
 /** `kube triage`: why Kubernetes does not work, from what etcd and this host's files hold. */
 export async function runKubeTriage(invocation: Invocation, operands: readonly string[]): Promise<number> {
-  const printer = createPrinter(invocation, parseFormat(invocation.flags, operands));
+  const printer = createPrinter(
+    invocation,
+    parseWholeClusterFormat('triage', ['json', 'table', 'simple'], invocation, operands),
+  );
   const nowMs = parseMoment(invocation);
   try {
     return await withClient({ ...invocation, isDiagnosis: true }, (client, target) =>
@@ -53,22 +57,6 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
 }
 
 const isLive = ({ flags }: Invocation): boolean => !flags.has('file') && !flags.has('at');
-
-/** `-o json`, or `-w json` as for `etcdscope triage`: there the parser finds `-w` and an operand. */
-function parseFormat(flags: FlagValues, operands: readonly string[]): OutputFormat {
-  if (flags.has('namespace')) {
-    throw new UsageError('--namespace means nothing to kube triage; leave it out');
-  }
-  const [operand, ...others] = operands;
-  const format = flags.has('watch') ? operand : (flags.get('output') ?? 'simple');
-  if (others.length > 0 || (operand !== undefined && !flags.has('watch'))) {
-    throw new UsageError('kube triage judges the whole cluster: it takes no names');
-  }
-  if (format !== 'json' && format !== 'table' && format !== 'simple') {
-    throw new UsageError('kube triage prints -o json, table or simple');
-  }
-  return format;
-}
 
 /** The time at which the cluster is judged. An old revision alone does not have one. */
 function parseMoment({ flags, io }: Invocation): () => number {

@@ -8,11 +8,12 @@ import { surveyStorage, unlimitedBudget } from '../../../keyspace/storage/survey
 import type { Keyring } from '../../../kubernetes/encryption/keyring.js';
 import { confirmExtent, unfinishedExitCode } from '../../read/run-key-search.js';
 import { readApiServerImage } from '../../shared/api-server-image.js';
-import { type Invocation, UsageError } from '../../shared/command.js';
-import { createPrinter, type OutputFormat } from '../../shared/output/printer.js';
+import type { Invocation } from '../../shared/command.js';
+import { createPrinter } from '../../shared/output/printer.js';
 import { createPacedReads } from '../../shared/paced-reads.js';
 import { withProgress } from '../../shared/progress.js';
 import { type OpenObjects, withObjects } from '../open-objects.js';
+import { parseWholeClusterFormat } from '../whole-cluster-format.js';
 import { storageJson } from './json.js';
 import { readBackups } from './read-backups.js';
 import type { StorageReport } from './report.js';
@@ -20,7 +21,10 @@ import { storageText } from './text.js';
 
 /** `kube storage`: how each kind is stored, and what follows for keys and upgrades. */
 export async function runKubeStorage(invocation: Invocation, operands: readonly string[]): Promise<number> {
-  const printer = createPrinter(invocation, parseFormat(invocation, operands));
+  const printer = createPrinter(
+    invocation,
+    parseWholeClusterFormat('storage', ['json', 'simple'], invocation, operands),
+  );
   return withObjects(invocation, async (objects) => {
     const keyring = await objects.target.openKeyring(objects.client);
     const survey = await readSurvey(objects, keyring, invocation);
@@ -41,18 +45,6 @@ export async function runKubeStorage(invocation: Invocation, operands: readonly 
     });
     return survey.kinds.every(isReadWhole) ? 0 : unfinishedExitCode;
   });
-}
-
-/** `-o json`, or `-w json` as for other commands: there the parser finds `-w` and an operand. */
-function parseFormat({ flags }: Invocation, operands: readonly string[]): OutputFormat {
-  if (flags.has('namespace') || operands.length > (flags.has('watch') ? 1 : 0)) {
-    throw new UsageError('kube storage reads the whole cluster: it takes no kind, name or namespace');
-  }
-  const format = flags.has('watch') ? operands[0] : (flags.get('output') ?? 'simple');
-  if (format !== 'json' && format !== 'simple') {
-    throw new UsageError('kube storage prints -o json or simple');
-  }
-  return format;
 }
 
 async function readSurvey(
