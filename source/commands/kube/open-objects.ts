@@ -1,12 +1,9 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { findRegistry } from '../../keyspace/search/find-registry.js';
-import { isStoredObject } from '../../kubernetes/codec/registry-key.js';
-import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { searchRegistry } from '../../keyspace/search/find-registry.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
-import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { findRevision, parseMomentFlags } from '../shared/moment-flags.js';
@@ -94,6 +91,9 @@ export async function searchRoot(
   const typed = flags.get('etcd-prefix');
   return typeof typed === 'string'
     ? fromBytes(Buffer.from(typed.replace(/\/*$/u, '/')))
-    : ((await findObjectsRoot(client, likelyRoots(registryRoot), io.signal, revision)) ??
-        (await findRegistry(revision, createPacedReads(client, io), io.signal, isStoredObject)));
+    : searchRegistry(client, createPacedReads(client, io), {
+        likelyRoot: registryRoot,
+        revision,
+        signal: io.signal,
+      });
 }

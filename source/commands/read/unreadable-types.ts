@@ -1,13 +1,11 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
-import { findRegistry } from '../../keyspace/search/find-registry.js';
+import { searchRegistry } from '../../keyspace/search/find-registry.js';
 import { countKinds, readTypes } from '../../keyspace/storage/read-types.js';
 import { type ListingPorts, UnreadableRangeError } from '../../keyspace/tree/listing.js';
 import { countKindParts, resourceName } from '../../kubernetes/codec/registry-key.js';
-import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { createKeyring } from '../../kubernetes/encryption/create-keyring.js';
-import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import {
   type ReadableTypes,
   readValueType,
@@ -36,9 +34,7 @@ export async function prepareTypeCheck(
 ): Promise<FindUnreadableType> {
   const { signal } = io;
   try {
-    const root =
-      (await findObjectsRoot(client, likelyRoots(target.registryRoot), signal)) ??
-      (await findRegistry(undefined, reads, signal));
+    const root = await searchRegistry(client, reads, { likelyRoot: target.registryRoot, signal });
     if (root !== undefined) {
       const apiServerImage = await readApiServerImage(target, io);
       const ports = { ...reads, root, signal, apiServerImage, keyring: createKeyring({ kind: 'none' }) };

@@ -1,13 +1,11 @@
 import { formatNumber } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
-import { findRegistry } from '../../keyspace/search/find-registry.js';
+import { searchRegistry } from '../../keyspace/search/find-registry.js';
 import type { KindStorage } from '../../keyspace/storage/kind-storage.js';
 import { countKinds, type RegistryPorts } from '../../keyspace/storage/read-types.js';
 import { surveyStorage, unlimitedBudget } from '../../keyspace/storage/survey.js';
-import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import type { Keyring } from '../../kubernetes/encryption/keyring.js';
-import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { CommandIo } from './command.js';
 import { createPacedReads } from './paced-reads.js';
 
@@ -22,9 +20,7 @@ export async function surveyFile(
   likelyRoot?: string,
 ): Promise<readonly KindStorage[]> {
   const reads = createPacedReads(client, io);
-  const root =
-    (await findObjectsRoot(client, likelyRoots(likelyRoot), signal)) ??
-    (await findRegistry(undefined, reads, signal));
+  const root = await searchRegistry(client, reads, { likelyRoot, signal });
   if (root === undefined) {
     return [];
   }

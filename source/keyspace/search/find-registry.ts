@@ -1,7 +1,10 @@
 /** Finds Kubernetes below any `--etcd-prefix`. */
 
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
-import { registryKey } from '../../kubernetes/codec/registry-key.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { isStoredObject, registryKey } from '../../kubernetes/codec/registry-key.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import { DirectoryListing, type ListingPorts } from '../tree/listing.js';
 import { defaultSeparator } from '../tree/separator.js';
 
@@ -11,6 +14,29 @@ const directoriesMax = 16;
 interface Directory {
   readonly firstKey: ByteString;
   keys: number;
+}
+
+/**
+ * Finds the root below which an API server keeps its objects: at the likely places first, then anywhere.
+ * @param likelyRoot the root that this host's API server names
+ */
+export async function searchRegistry(
+  client: Pick<EtcdClient, 'kv'>,
+  ports: ListingPorts,
+  {
+    likelyRoot,
+    revision,
+    signal,
+  }: {
+    readonly likelyRoot: ByteString | undefined;
+    readonly revision?: number | undefined;
+    readonly signal: AbortSignal;
+  },
+): Promise<ByteString | undefined> {
+  return (
+    (await findObjectsRoot(client, likelyRoots(likelyRoot), signal, revision)) ??
+    (await findRegistry(revision, ports, signal, isStoredObject))
+  );
 }
 
 /**
