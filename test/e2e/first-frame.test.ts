@@ -27,9 +27,11 @@ test('the inspector shows its first frame without the other parts of the program
   }
   const [unused] = await freePorts(1);
   const program = path.join(copy, path.basename(bundle));
-  const terminal = openCommand(process.execPath, [program, '--endpoints', `127.0.0.1:${unused}`]);
+  const terminal = openCommand(process.execPath, [program, '--endpoints', `127.0.0.1:${unused}`], {
+    env: { ETCDSCOPE_FIRST_PANE: '' },
+  });
   await terminal.exited;
-  assert.match(terminal.written(), /Keys.*Watch.*Members.*help/su);
+  assert.match(terminal.written(), /Overview ─ .*etcd.*Members.*Database.*help/su);
 });
 
 test('the parts for the first frame stay small', () => {

@@ -5,6 +5,7 @@ import { contextsSlots, runContextsEffect } from '../contexts/effects/run.js';
 import { keysSlots, runKeysEffect } from '../keys/effects/run.js';
 import { runMembersEffect } from '../members/effects/run.js';
 import { runObjectsEffect } from '../objects/effects/run.js';
+import { runOverviewEffect } from '../overview/effects/run.js';
 import { runTimeEffect, timeSlots } from '../time/effects/run.js';
 import { runTriageEffect } from '../triage/effects/run.js';
 import { runUndeleteEffect } from '../undelete/effects/run.js';
@@ -13,7 +14,7 @@ import { runWatchEffect } from '../watch/effects/run.js';
 import type { EffectRunners } from './runtime.js';
 
 export const effectRunners: EffectRunners = {
-  overview: { run: () => {} },
+  overview: { run: runOverviewEffect },
   keys: { run: runKeysEffect, slots: keysSlots },
   value: { run: runValueEffect, slots: valueSlots },
   watch: { run: runWatchEffect },

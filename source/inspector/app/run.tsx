@@ -14,14 +14,13 @@ import { switchedNotice } from '../contexts/reduce.js';
 import type { FollowedFile } from '../effects/followed-file.js';
 import type { Services } from '../effects/services.js';
 import type { SessionFacts } from '../state/session.js';
-import { defaultSettings } from '../ui/settings.js';
 import { App } from './app.js';
 import { openMouseInput } from './input/mouse/input.js';
 import { handleMouse } from './input/mouse/mouse.js';
 import { mouseOffSequence, mouseOnSequence } from './input/mouse/reports.js';
 import { describeUnfinishedStep } from './input/quit-question.js';
 import { Runtime } from './runtime.js';
-import { reportSettingsProblems, type SettingsStore, saveSettings } from './settings-store.js';
+import { applySettings, reportSettingsProblems, type SettingsStore, saveSettings } from './settings-store.js';
 import { copyToClipboard } from './terminal/clipboard.js';
 import { TerminalLender } from './terminal/lender.js';
 import { followTerminalRequests } from './terminal/requests.js';
@@ -346,8 +345,7 @@ export function openInspector(
   const lender = new TerminalLender();
   const sessions = new Sessions(options, lender, end);
   const runtime = new Runtime(sessions.createServices(), (error) => end({ kind: 'fault', error }));
-  const settings = options.settingsStore?.settings ?? defaultSettings;
-  runtime.dispatch({ to: 'ui', event: { type: 'settings-changed', settings } });
+  applySettings(runtime, options.settingsStore, options.environment);
   const app = <App runtime={runtime} environment={options.environment} onSuspender={lender.setSuspend} />;
   const blank = (): void => {
     stdout.write(clearSequence);
@@ -396,7 +394,7 @@ export function openInspector(
   instance.waitUntilExit().catch((error: unknown) => end({ kind: 'fault', error }));
   try {
     sessions.begin(runtime);
-    reportSettingsProblems(runtime, options.settingsStore);
+    reportSettingsProblems(runtime, options.settingsStore, options.environment);
   } catch (error) {
     end({ kind: 'fault', error });
   }

@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import type { AppEvent } from '../state/app.js';
-import type { Settings } from '../ui/settings.js';
+import { defaultSettings, findFirstPane, firstPanes, type Settings } from '../ui/settings.js';
 import type { Runtime } from './runtime.js';
 
 /** The operator's settings file. */
@@ -19,12 +19,38 @@ const createNotice = (tone: 'ok' | 'warning', text: string): AppEvent => ({
   event: { type: 'notify', tone, text },
 });
 
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Wins over the setting for one start, and is never saved. */
+const firstPaneVariable = 'ETCDSCOPE_FIRST_PANE';
+
+/** Call it before the first frame. */
+export function applySettings(
+  runtime: Runtime,
+  store: SettingsStore | undefined,
+  environment: Environment,
+): void {
+  const settings = store?.settings ?? defaultSettings;
+  const pane = findFirstPane(environment[firstPaneVariable]) ?? settings.firstPane ?? 'overview';
+  runtime.dispatch({ to: 'ui', event: { type: 'settings-changed', settings } });
+  runtime.dispatch({ to: 'ui', event: { type: 'first-pane-chosen', pane } });
+}
+
 /**
  * Shows what could not be read from the settings file. Call it after the session began: a notice expires, so
  * it needs the time.
  */
-export function reportSettingsProblems(runtime: Runtime, settingsStore: SettingsStore | undefined): void {
-  for (const problem of settingsStore?.problems ?? []) {
+export function reportSettingsProblems(
+  runtime: Runtime,
+  settingsStore: SettingsStore | undefined,
+  environment: Environment,
+): void {
+  const named = environment[firstPaneVariable] ?? '';
+  const ofVariable =
+    named === '' || findFirstPane(named) !== undefined
+      ? []
+      : [`${firstPaneVariable} must be one of ${firstPanes.join(', ')}; it is ignored.`];
+  for (const problem of [...(settingsStore?.problems ?? []), ...ofVariable]) {
     runtime.dispatch(createNotice('warning', problem));
   }
 }

@@ -1,5 +1,12 @@
 import { describeJsonError } from '../../base/files/json-error.js';
-import { defaultSettings, type Settings, skinNames, splitRange } from '../ui/settings.js';
+import {
+  defaultSettings,
+  findFirstPane,
+  firstPanes,
+  type Settings,
+  skinNames,
+  splitRange,
+} from '../ui/settings.js';
 
 /** The settings that could be read, and a sentence for each part that could not. */
 export interface LoadedSettings {
@@ -9,11 +16,14 @@ export interface LoadedSettings {
 
 type FieldReader = (value: unknown) => Partial<Settings> | string;
 
+const listChoices = (names: readonly string[]): string =>
+  `one of ${names.map((name) => `"${name}"`).join(', ')}`;
+
 /** The reader of each field. It returns the setting, or a text that says which values the field takes. */
 const fields: { readonly [Name in keyof Required<Settings>]: FieldReader } = {
   skin: (value) => {
     const skin = skinNames.find((name) => name === value);
-    return skin === undefined ? `one of ${skinNames.map((name) => `"${name}"`).join(', ')}` : { skin };
+    return skin === undefined ? listChoices(skinNames) : { skin };
   },
   mouse: (value) => (typeof value === 'boolean' ? { mouse: value } : 'true or false'),
   ascii: (value) => (typeof value === 'boolean' ? { ascii: value } : 'true or false'),
@@ -21,6 +31,10 @@ const fields: { readonly [Name in keyof Required<Settings>]: FieldReader } = {
     typeof value === 'number' && value >= splitRange.min && value <= splitRange.max
       ? { split: Math.round(value) }
       : `a number from ${splitRange.min} to ${splitRange.max}, the percentage of the width for the left panes`,
+  firstPane: (value) => {
+    const firstPane = findFirstPane(value);
+    return firstPane === undefined ? listChoices(firstPanes) : { firstPane };
+  },
 };
 
 const isField = (name: string): name is keyof Settings => Object.hasOwn(fields, name);

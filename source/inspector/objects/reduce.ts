@@ -76,6 +76,13 @@ function returnTo(state: ObjectsState, { query, cursor }: EventOf<'table-wanted'
   return openTable(state, query.root, target, { visit: plainVisit, trail: [] });
 }
 
+function showObjects(state: ObjectsState, event: EventOf<'show-objects'>): ObjectsStep {
+  const { root, kind: name, argument, selected: cursor, onlyUnhealthy = false } = event;
+  const arrangement = onlyUnhealthy ? { ...plainArrangement, onlyUnhealthy } : plainArrangement;
+  const visit = { ...plainVisit, cursor, arrangement };
+  return openTable(state, root, { by: 'name', name, argument }, { visit, trail: [] });
+}
+
 /** Opens a table that the current one leads to. */
 function goOn(state: ObjectsState, target: QueryTarget, visit = plainVisit): ObjectsStep {
   const { open } = state;
@@ -336,6 +343,8 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
         : reopen({ ...state, moment: event.moment });
     case 'objects-wanted':
       return openTable(state, event.root, event.target, { visit: plainVisit, trail: trailFrom(state) });
+    case 'show-objects':
+      return showObjects(state, event);
     case 'table-wanted':
       return returnTo(state, event);
     case 'kind-entered':
@@ -381,6 +390,7 @@ type OpenEvent = Exclude<
     | 'objects-wanted'
     | 'kind-entered'
     | 'table-wanted'
+    | 'show-objects'
     | 'objects-opened'
     | 'objects-refused'
     | 'kinds-wanted'

@@ -105,7 +105,7 @@ export interface ObjectsState {
 
 export type ObjectsEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'kind-entered' | 'table-wanted' }>
+  | Extract<Intent, { type: 'kind-entered' | 'table-wanted' | 'show-objects' }>
   /** Open the table of a kind. */
   | { readonly type: 'objects-wanted'; readonly root: ByteString; readonly target: QueryTarget }
   | {

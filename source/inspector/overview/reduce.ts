@@ -1,16 +1,96 @@
-import type { Finding } from '../../triage/etcd/finding.js';
-import type { Intent } from '../state/intent.js';
-import type { SessionEvent } from '../state/session.js';
-import { type Reduce, step } from '../state/step.js';
+/** The overview keeps what other domains report. Its only read of its own is what fills the database. */
 
-export interface OverviewState {
-  /** Worst first. */
-  readonly findings: readonly Finding[];
+import { chooseFolds } from '../../keyspace/watch/filter.js';
+import { type Reduce, type Step, step } from '../state/step.js';
+import {
+  isCutOff,
+  type LatestChanges,
+  type OverviewEffect,
+  type OverviewEvent,
+  type OverviewState,
+  type WatchedLog,
+} from './state.js';
+
+type OverviewStep = Step<OverviewState, OverviewEffect>;
+
+export const reduceOverview: Reduce<OverviewState, OverviewEvent, OverviewEffect> = (state, event) => {
+  switch (event.type) {
+    case 'session-started':
+      return step({ ...state, file: event.facts.file });
+    case 'file-changed':
+      return step({ ...state, file: event.file });
+    case 'connection-changed':
+      return step(updateConnection(state, event.state.kind === 'down' ? event.state.sinceMs : undefined));
+    case 'moment-chosen':
+      return step({ ...state, isPast: event.moment !== undefined });
+    case 'second-passed':
+      return step(state);
+    case 'cluster-judged':
+      return measureIfDue({ ...state, evidence: event.evidence, findings: event.findings });
+    case 'kubernetes-judged':
+      return measureIfDue({ ...state, kubernetes: event.check });
+    case 'log-changed': {
+      const changes = updateChanges(state.changes, event);
+      return step(changes === state.changes ? state : { ...state, changes });
+    }
+    case 'usage-ended':
+      return step({ ...state, usage: event.usage });
+    case 'overview-resized':
+      return measureIfDue({ ...state, room: { columns: event.columns, rows: event.rows } });
+    case 'item-selected':
+      return step({ ...state, selected: event.key });
+    case 'link-followed':
+      return step(state, [], event.intents);
+    case 'refresh-wanted':
+      return refresh(state);
+  }
+};
+
+/** A measurement that failed is repeated when the cluster responds again. */
+function updateConnection(state: OverviewState, downSinceMs: number | undefined): OverviewState {
+  const isBack = state.downSinceMs !== undefined && downSinceMs === undefined;
+  return { ...state, downSinceMs, usage: isBack && state.usage.kind === 'failed' ? waiting : state.usage };
 }
 
-export type OverviewEvent = SessionEvent | Extract<Intent, { type: 'cluster-judged' }>;
+const waiting = { kind: 'waiting' } as const;
 
-export const initialOverview: OverviewState = { findings: [] };
+/** Measures only for somebody who looks, and only after the verdicts, which it must not delay. */
+function measureIfDue(state: OverviewState): OverviewStep {
+  const { usage, room, kubernetes } = state;
+  const isJudging = kubernetes.kind === 'searching' || kubernetes.kind === 'reading';
+  if (usage.kind !== 'waiting' || room === undefined || isJudging || isCutOff(state)) {
+    return step(state);
+  }
+  const root = kubernetes.kind === 'judged' ? kubernetes.root : undefined;
+  return step({ ...state, usage: { kind: 'measuring' } }, [{ type: 'measure-usage', root }]);
+}
 
-export const reduceOverview: Reduce<OverviewState, OverviewEvent, never> = (state, event) =>
-  step(event.type === 'cluster-judged' ? { findings: event.findings } : state);
+function refresh(state: OverviewState): OverviewStep {
+  const isKept = state.usage.kind === 'measuring' || isCutOff(state);
+  return {
+    ...measureIfDue(isKept ? state : { ...state, usage: waiting }),
+    intents: [{ type: 'check-again' }],
+  };
+}
+
+/** More than the tallest terminal shows. */
+const changesMax = 100;
+
+/** Returns the same object if only noise came, so that the renewal of a lease draws no frame. */
+function updateChanges(before: LatestChanges | undefined, watched: WatchedLog): LatestChanges {
+  const { log, prefix, isLive, problem } = watched;
+  const same = before?.log === log ? before : undefined;
+  const folds = same?.folds ?? chooseFolds(prefix);
+  const known = same?.numbers ?? [];
+  const added: number[] = [];
+  const first = Math.max(log.first, (known[0] ?? -1) + 1);
+  for (let number = log.next - 1; number >= first && added.length < changesMax; number -= 1) {
+    if (!folds.has(log.noiseAt(number) ?? '')) {
+      added.push(number);
+    }
+  }
+  if (added.length === 0 && same?.isLive === isLive && same.problem === problem) {
+    return same;
+  }
+  return { log, prefix, isLive, problem, folds, numbers: [...added, ...known].slice(0, changesMax) };
+}

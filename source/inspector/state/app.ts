@@ -30,12 +30,13 @@ import {
   type ObjectsEvent,
   type ObjectsState,
 } from '../objects/state.js';
+import { reduceOverview } from '../overview/reduce.js';
 import {
   initialOverview,
+  type OverviewEffect,
   type OverviewEvent,
   type OverviewState,
-  reduceOverview,
-} from '../overview/reduce.js';
+} from '../overview/state.js';
 import { initialTime, reduceTime, type TimeEffect, type TimeEvent, type TimeState } from '../time/reduce.js';
 import {
   initialTriage,
@@ -91,7 +92,7 @@ export interface DomainEvents {
 }
 
 export interface DomainEffects {
-  readonly overview: never;
+  readonly overview: OverviewEffect;
   readonly keys: KeysEffect;
   readonly value: ValueEffect;
   readonly watch: WatchEffect;
@@ -200,14 +201,17 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
       return [{ to: 'undelete', event: intent }];
     case 'reveal-key':
     case 'row-wanted':
+    case 'usage-wanted':
     case 'oldest-revision-read':
       return [{ to: 'keys', event: intent }];
     case 'kind-entered':
     case 'table-wanted':
+    case 'show-objects':
       return [{ to: 'objects', event: intent }];
     case 'watch-prefix':
     case 'watch-since':
     case 'tail-pods':
+    case 'select-change':
       return [{ to: 'watch', event: intent }];
     case 'leader-moved':
     case 'select-member':
@@ -222,7 +226,10 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
         { to: 'time', event: intent },
       ];
     case 'kubernetes-judged':
-      return [];
+      return [{ to: 'overview', event: intent }];
+    case 'select-finding':
+    case 'check-again':
+      return [{ to: 'triage', event: intent }];
     case 'choose-moment':
       return [{ to: 'all', event: { type: 'moment-chosen', moment: intent.moment } }];
     case 'moment-lost':
@@ -234,6 +241,20 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
 function reportRunEnd(event: AppEvent): readonly AppEvent[] {
   const isOver = event.to === 'actions' && event.event.type === 'run-ended';
   return isOver ? [{ to: 'ui', event: { type: 'run-over' } }] : [];
+}
+
+/** Shows the overview the log of Watch, so that it needs no watch of its own. */
+function reportLog(
+  { to, event }: AppEvent,
+  { watch: { log, prefix, stream } }: AppState,
+): readonly AppEvent[] {
+  if (to !== 'watch' || event.type !== 'watch-ticked' || log === undefined) {
+    return [];
+  }
+  const problem = 'reason' in stream ? stream.reason : undefined;
+  return [
+    { to: 'overview', event: { type: 'log-changed', log, prefix, isLive: stream.kind === 'live', problem } },
+  ];
 }
 
 function reduceDomain<Id extends DomainId>(state: AppState, id: Id, event: DomainEvents[Id]): AppStep {
@@ -278,6 +299,7 @@ const intentsMax = 100;
 /** Events that jump to another place. Moving the cursor is not a jump. */
 const jumps: ReadonlySet<string> = new Set([
   'focus',
+  'link-followed',
   'row-wanted',
   'row-entered',
   'looked-up',
@@ -315,6 +337,6 @@ export const reduceApp: Reduce<AppState, AppEvent, AppEffect> = (state, event) =
     const done = reduceOne(current, next);
     current = done.state;
     effects.push(...done.effects);
-    waiting.push(...done.intents.flatMap(routeIntent), ...reportRunEnd(next));
+    waiting.push(...done.intents.flatMap(routeIntent), ...reportRunEnd(next), ...reportLog(next, current));
   }
 };

@@ -27,7 +27,7 @@ export type PaneId = (typeof paneIds)[number];
  * it.
  */
 export type Intent =
-  /** `isAlone` gives the pane the whole screen, or shows the others again. `isUnasked` yields to an operator who has begun to type. */
+  /** `isAlone` gives the pane the whole screen, or shows the others again. `isUnasked` yields to the overview, and to an operator who has begun to type. */
   | {
       readonly type: 'focus';
       readonly pane: PaneId;
@@ -63,6 +63,28 @@ export type Intent =
       readonly query: ObjectsQuery;
       readonly cursor: ByteString | undefined;
     }
+  /** Show nodes or pods. `argument` is the name of a node, the namespace of pods, or empty. */
+  | {
+      readonly type: 'show-objects';
+      readonly root: ByteString;
+      readonly kind: 'nodes' | 'pods';
+      readonly argument: string;
+      /** The key of the row to select. */
+      readonly selected?: ByteString;
+      readonly onlyUnhealthy?: boolean;
+    }
+  /** Show what fills the database. `argument` is `kind`, `namespace`, or a prefix. */
+  | { readonly type: 'usage-wanted'; readonly argument: string }
+  /** Pause the change log on the entry with this number. */
+  | { readonly type: 'select-change'; readonly number: number }
+  /** Select a finding in Triage and open it. Without a finding, select the first item of the subject. */
+  | {
+      readonly type: 'select-finding';
+      readonly about: 'etcd' | 'kubernetes';
+      readonly finding: Finding<string> | undefined;
+    }
+  /** Judge etcd and Kubernetes again now. */
+  | { readonly type: 'check-again' }
   /** Copy a text to the clipboard, through the terminal. */
   | { readonly type: 'copy'; readonly text: string }
   | { readonly type: 'watch-prefix'; readonly prefix: Uint8Array }

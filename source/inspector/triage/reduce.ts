@@ -49,13 +49,11 @@ export type Comparison =
 
 export type TriageEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'cluster-judged' }>
+  | Extract<Intent, { type: 'cluster-judged' | 'select-finding' | 'check-again' }>
   | { readonly type: 'cursor-moved'; readonly by: number }
   | { readonly type: 'finding-scrolled'; readonly by: number }
   | { readonly type: 'triage-resized'; readonly columns: number; readonly rows: number }
   | { readonly type: 'finding-toggled' }
-  /** Collect evidence again now. */
-  | { readonly type: 'check-again' }
   | { readonly type: 'show-actions' }
   /** Show the cost of a comparison, or start it if the cost is already shown. */
   | { readonly type: 'comparison-wanted' }
@@ -94,6 +92,8 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
       );
     case 'cursor-moved':
       return step(moveCursorTo(state, state.cursor + event.by));
+    case 'select-finding':
+      return step(selectFinding(state, event));
     case 'finding-scrolled':
       return step(scrollFinding(state, event.by));
     case 'triage-resized':
@@ -254,6 +254,26 @@ export function isOpen(state: TriageState, finding: AnyFinding): boolean {
 function moveCursorTo(state: TriageState, wanted: number): TriageState {
   const cursor = clampCursor(state, wanted);
   return { ...state, cursor, isCursorMoved: cursor > 0, scrolled: 0 };
+}
+
+/** An unknown finding may have been joined with others, whose evidence it shares. */
+function selectFinding(
+  state: TriageState,
+  { about, finding }: Extract<Intent, { type: 'select-finding' }>,
+): TriageState {
+  const items = listItems(state);
+  const isWanted = (item: TriageItem): boolean =>
+    item.about === about &&
+    item.finding?.rule === finding?.rule &&
+    item.finding?.subject === finding?.subject &&
+    item.finding?.evidence === finding?.evidence;
+  const exact = items.findIndex((item) => finding !== undefined && item.finding === finding);
+  const alike = exact >= 0 ? exact : items.findIndex(isWanted);
+  const moved = moveCursorTo(state, alike >= 0 ? alike : items.findIndex((item) => item.about === about));
+  const selected = findSelected(moved);
+  return selected === undefined || isOpen(moved, selected)
+    ? moved
+    : { ...moved, toggled: toggleSelected(moved) };
 }
 
 /** Scrolls the selected finding. The cursor then stays on it, whatever else is found. */

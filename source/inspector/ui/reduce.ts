@@ -76,6 +76,8 @@ export type UiEvent =
   | SettingsEvent
   /** The user went back (-1) or forward (1) from a place. */
   | { readonly type: 'went'; readonly by: -1 | 1; readonly from: Place }
+  /** Unlike `focus`, it leaves no place to go back to. */
+  | { readonly type: 'first-pane-chosen'; readonly pane: PaneId }
   | { readonly type: 'zoom-toggled' }
   | { readonly type: 'input-began' }
   | { readonly type: 'split-held'; readonly isHeld: boolean }
@@ -205,9 +207,11 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
     case 'second-passed':
       return withTime(state, event.nowMs);
     case 'focus':
-      return event.isUnasked === true && state.hasInput
+      return event.isUnasked === true && (state.hasInput || state.focus === 'overview')
         ? state
         : { ...focusPane(state, event.pane), zoomed: event.isAlone ?? state.zoomed };
+    case 'first-pane-chosen':
+      return focusPane(state, event.pane);
     case 'input-began':
       return { ...state, hasInput: true };
     case 'went':

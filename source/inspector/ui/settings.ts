@@ -3,6 +3,14 @@ export const skinNames = ['dark', 'light', 'colour-blind', 'none'] as const;
 
 export type SkinName = (typeof skinNames)[number];
 
+/** The panes that have something to show at the start. */
+export const firstPanes = ['overview', 'keys', 'watch', 'members', 'triage', 'actions'] as const;
+
+export type FirstPane = (typeof firstPanes)[number];
+
+export const findFirstPane = (name: unknown): FirstPane | undefined =>
+  firstPanes.find((pane) => pane === name);
+
 /** Settings of the user, which can be saved to a file. */
 export interface Settings {
   /** Undefined: chosen by the environment, such as NO_COLOR. */
@@ -13,6 +21,8 @@ export interface Settings {
   readonly ascii?: boolean;
   /** Width of the left panes in percent; half if omitted. */
   readonly split?: number;
+  /** The pane that a start shows; the overview if omitted. */
+  readonly firstPane?: FirstPane;
 }
 
 /** Limits of `split`, in percent, so that both sides stay usable. */

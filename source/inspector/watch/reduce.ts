@@ -134,6 +134,16 @@ function submitFilter(state: WatchState): WatchStep {
   return step(state, [], [{ type: 'notify', tone: 'warning', text }]);
 }
 
+/** Pauses the log on an entry. A filter that hides it is cleared. */
+function selectChange(state: WatchState, number: number): WatchStep {
+  const following = { ...state, pause: undefined };
+  const shown =
+    state.incrementalFilter?.isShown(number) === true
+      ? step<WatchState, WatchEffect>(following)
+      : applyFilter(following, { ...showAll, folds: chooseFolds(state.prefix) });
+  return { ...shown, state: selectEntry(shown.state, number) };
+}
+
 function toggleFolds({ filter, prefix }: WatchState): ReadonlySet<string> {
   return filter.folds.size > 0 ? showAll.folds : chooseFolds(prefix);
 }
@@ -276,6 +286,8 @@ export const reduceWatch: Reduce<WatchState, WatchEvent, WatchEffect> = (state, 
       return step(state.pause === undefined ? pauseLog(state) : { ...state, pause: undefined });
     case 'log-moved':
       return step(moveSelection(state, event.by));
+    case 'select-change':
+      return selectChange(state, event.number);
     case 'log-followed':
       return step({ ...state, pause: undefined });
     case 'filter-begun':

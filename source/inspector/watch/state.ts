@@ -61,7 +61,7 @@ export interface WatchState {
 
 export type WatchEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'watch-prefix' | 'watch-since' | 'tail-pods' }>
+  | Extract<Intent, { type: 'watch-prefix' | 'watch-since' | 'select-change' | 'tail-pods' }>
   | {
       readonly type: 'watch-opened';
       readonly prefix: ByteString;

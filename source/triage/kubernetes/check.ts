@@ -13,6 +13,8 @@ export type KubernetesCheck =
 
 export interface JudgedKubernetes {
   readonly kind: 'judged';
+  /** The root of the registry, as a ByteString. */
+  readonly root: string;
   /** Worst first. What could not be judged has the severity `unknown`. */
   readonly findings: readonly KubernetesFinding[];
   /** The verdict does not wait for nodes and pods: each is undefined until it is counted. */

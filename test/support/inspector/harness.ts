@@ -105,7 +105,7 @@ export class Screen {
         stdin: this.terminal.stdin,
         stdout: this.terminal.stdout,
         stderr: this.terminal.stdout,
-        environment: { ...ownHome, ...options.environment },
+        environment: { ...ownHome, ETCDSCOPE_FIRST_PANE: 'keys', ...options.environment },
         clock: this.clock,
         ...(options.host === undefined ? {} : { host: options.host }),
         ...(options.clusters === undefined ? {} : { clusters: options.clusters }),

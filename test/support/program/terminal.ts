@@ -100,6 +100,8 @@ export function plainEnvironment(): Record<string, string> {
     TERM: 'xterm-256color',
     LANG: 'C.UTF-8',
     TZ: 'UTC',
+    // Most tests begin in the tree. Those of the first screen set this to ''.
+    ETCDSCOPE_FIRST_PANE: 'keys',
     ...longTimeoutVariables,
   };
 }

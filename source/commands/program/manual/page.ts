@@ -95,6 +95,10 @@ const variables = [
       'the directory where the file system of the host is mounted, when etcdscope runs in a container',
     ),
   ],
+  [
+    variable('ETCDSCOPE_FIRST_PANE'),
+    paragraph('the pane that the inspector starts with, such as keys; it wins over the setting'),
+  ],
   [variable('VISUAL'), paragraph('the editor for values; without it, EDITOR is used')],
   [variable('NO_COLOR'), paragraph('draws without colours')],
 ] as const;

@@ -1,8 +1,8 @@
 /** The tab of each pane, with a count of what needs a look there. */
 
+import { memberSeverity } from '../../../triage/etcd/member-severity.js';
 import type { Severity } from '../../../triage/severity.js';
 import type { Tab, TabCount } from '../../components/tabs.js';
-import { memberSeverity } from '../../members/view/table.js';
 import type { AppState } from '../../state/app.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
 import { kubernetesFindings } from '../../triage/reduce.js';

@@ -14,18 +14,17 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../../triage/etcd/evidence.js';
-import { type Finding, isAbout } from '../../../triage/etcd/finding.js';
+import type { Finding } from '../../../triage/etcd/finding.js';
 import { chooseFigures } from '../../../triage/etcd/measured-members.js';
+import { memberSeverity } from '../../../triage/etcd/member-severity.js';
 import {
   findRespondingLeader,
-  isInconclusive,
   isUnstarted,
   mayBeHealthy,
   memberLabel,
 } from '../../../triage/etcd/responding-members.js';
 import { raftLag, raftLagWarning } from '../../../triage/etcd/rules/lag.js';
 import { measureQuotaUse } from '../../../triage/etcd/rules/storage.js';
-import type { Severity } from '../../../triage/severity.js';
 import { type Column, columnWidth } from '../../components/table.js';
 import type { OwnState } from '../own-cluster.js';
 import { describeProcess } from './own/processes.js';
@@ -183,21 +182,6 @@ function timingCell({ metrics }: MemberEvidence, timing: Required<MemberColumn>[
 function nameCell(member: MemberEvidence, findings: readonly Finding[]): Span {
   const { text, tone } = severitySign(memberSeverity(member, findings));
   return span(`${text} ${memberLabel(member)}`, tone);
-}
-
-/**
- * Returns the worst severity among the findings about a member. A member that does not respond is never `ok`.
- */
-export function memberSeverity(member: MemberEvidence, findings: readonly Finding[]): Severity {
-  if (!member.status.known) {
-    if (isUnstarted(member)) {
-      return 'warning';
-    }
-    return isInconclusive(member.status.why) ? 'unknown' : 'critical';
-  }
-  const label = memberLabel(member);
-  const own = findings.filter((finding) => isAbout(finding, label)).map(({ severity }) => severity);
-  return (['critical', 'warning'] as const).find((severity) => own.includes(severity)) ?? 'ok';
 }
 
 function roleCell(member: MemberEvidence, status: MemberStatus | undefined): Span {

@@ -44,6 +44,7 @@ export async function checkKubernetes(services: Services, reportFound: () => voi
     keepSurvey(services, evidence, findings);
     return {
       kind: 'judged',
+      root,
       findings,
       nodes: undefined,
       pods: undefined,

@@ -8,6 +8,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { findIdentifyingValue } from '../../../keyspace/watch/changed-object.js';
 import type { ChangeWords, LogEntry, LoggedChange, LoggedMark } from '../../../keyspace/watch/log-entry.js';
 import { previewText } from '../../../keyspace/watch/preview.js';
+import { changeSigns } from '../../components/change-signs.js';
 import { nameSpans, nameWidth } from './key-name.js';
 
 /** Describes what happened to the object of a change; undefined if that is not known. */
@@ -45,12 +46,6 @@ function columnsFor(width: number): ChangeColumns {
     ? { milliseconds, name, words, size, revision }
     : { milliseconds, name: Math.max(1, left), words: 0, size, revision };
 }
-
-const signs: Readonly<Record<LoggedChange['type'], readonly [sign: string, tone: Tone]>> = {
-  created: ['+', 'added'],
-  updated: ['~', 'changed'],
-  deleted: ['−', 'removed'],
-};
 
 const between = ' · ';
 const writerText = ({ writer }: ChangeWords): string => (writer === '' ? '' : `by ${writer}`);
@@ -134,7 +129,7 @@ function timeText({ atMs, isReplayed }: LoggedChange, milliseconds: boolean): st
 
 function changeRows(change: LoggedChange, width: number, wordsOf: WordsOf): readonly Row[] {
   const columns = columnsFor(width);
-  const [sign, tone] = signs[change.type];
+  const [sign, tone] = changeSigns[change.type];
   const time = timeText(change, columns.milliseconds);
   const lead: Row = [span(`${time}  `, 'dim'), span(sign, tone, true), span(' ')];
   const tail = figuresRow(change, columns);

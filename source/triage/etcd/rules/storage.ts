@@ -13,7 +13,7 @@ import {
 import { etcdscopeCommand } from '../typed-command.js';
 import { describeMissingFirst, freeSpaceCommands } from './repair-commands.js';
 
-const quotaWarning = 0.8;
+export const quotaWarning = 0.8;
 /** A member that uses this share of its quota counts as full. */
 export const fullRatio = 0.95;
 

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rowText, rowWidth } from '../../../../source/base/text/rows.js';
 import { tableHeading, tableRow } from '../../../../source/inspector/components/table.js';
-import { memberCells, memberSeverity } from '../../../../source/inspector/members/view/table.js';
+import { memberCells } from '../../../../source/inspector/members/view/table.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import { memberSeverity } from '../../../../source/triage/etcd/member-severity.js';
 import {
   clusterOf,
   memberId,

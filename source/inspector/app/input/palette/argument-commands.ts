@@ -8,7 +8,7 @@ import { separatorText } from '../../../keys/separator.js';
 import { sortOrders } from '../../../keys/sort.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
 import type { PaneId } from '../../../state/intent.js';
-import { type Settings, skinNames, splitRange } from '../../../ui/settings.js';
+import { findFirstPane, firstPanes, type Settings, skinNames, splitRange } from '../../../ui/settings.js';
 import { explainNoDelete, explainNoEdit, explainNoUndelete, explainNoUndo } from '../../../value/edit.js';
 import { explainNoKubectl } from '../../../value/kubectl.js';
 import type { ValueState } from '../../../value/state.js';
@@ -324,8 +324,18 @@ export const argumentCommands: readonly Command[] = [
     run: (_, percent) => setSplit(Number(percent)),
   },
   {
+    name: 'first-pane',
+    argument: { label: 'NAME', isRequired: true, values: firstPanes },
+    description: 'choose the pane that a start shows; :save keeps it',
+    keys: '',
+    run: (_, name) => [
+      ...changeSettings({ firstPane: findFirstPane(name) ?? 'overview' }),
+      { to: 'ui', event: { type: 'notify', tone: 'ok', text: `After :save, the next start shows ${name}.` } },
+    ],
+  },
+  {
     name: 'save',
-    description: 'save skin, ascii, mouse and split for later sessions',
+    description: 'save skin, ascii, mouse, split and first-pane for later sessions',
     keys: '',
     run: () => [{ to: 'ui', event: { type: 'settings-kept' } }],
   },

@@ -1,0 +1,95 @@
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { Finding } from '../../triage/etcd/finding.js';
+import { mayBeHealthy } from '../../triage/etcd/responding-members.js';
+import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
+import type { Intent } from '../state/intent.js';
+import type { SessionEvent, ShownFile } from '../state/session.js';
+
+/** A kind of Kubernetes, or a top-level directory. */
+export interface Filler {
+  /** Empty for the keys in no directory. */
+  readonly name: ByteString;
+  readonly path: ByteString | undefined;
+  readonly keys: number;
+  /** Undefined if the keys were only counted. */
+  readonly bytes: number | undefined;
+  readonly isEstimate: boolean;
+}
+
+/** What fills the database. It is measured once, and again only on request. */
+export type Usage =
+  | { readonly kind: 'waiting' | 'measuring' }
+  /** `reason` is safe text. */
+  | { readonly kind: 'failed'; readonly reason: string }
+  /** The largest filler comes first. Either all have bytes, or none. */
+  | { readonly kind: 'measured'; readonly fillers: readonly Filler[]; readonly atMs: number };
+
+/** The log of the Watch pane. */
+export interface WatchedLog {
+  readonly log: WatchLogView;
+  readonly prefix: ByteString;
+  readonly isLive: boolean;
+  /** Why no changes arrive, as a sentence; undefined if they do, or the watch is starting. */
+  readonly problem: string | undefined;
+}
+
+export interface LatestChanges extends WatchedLog {
+  /** The rules whose changes are noise. */
+  readonly folds: ReadonlySet<string>;
+  /** Numbers of the last entries in the log that are no noise, newest first. */
+  readonly numbers: readonly number[];
+}
+
+export interface OverviewState {
+  /** Undefined until the first probe has ended. */
+  readonly evidence: ClusterEvidence | undefined;
+  /** Worst first. */
+  readonly findings: readonly Finding[];
+  readonly kubernetes: KubernetesCheck;
+  readonly usage: Usage;
+  readonly changes: LatestChanges | undefined;
+  readonly file: ShownFile | undefined;
+  /** Wall time since when no endpoint responds; undefined while one does. */
+  readonly downSinceMs: number | undefined;
+  /** True while the other panes show a past revision. */
+  readonly isPast: boolean;
+  /** The key of the selected item. While it is undefined, the cursor follows the worst finding. */
+  readonly selected: string | undefined;
+  /** Cells inside the pane's border; undefined until the pane was shown. */
+  readonly room: { readonly columns: number; readonly rows: number } | undefined;
+}
+
+export type OverviewEvent =
+  | SessionEvent
+  | Extract<Intent, { type: 'cluster-judged' | 'kubernetes-judged' }>
+  | ({ readonly type: 'log-changed' } & WatchedLog)
+  | { readonly type: 'usage-ended'; readonly usage: Usage }
+  | { readonly type: 'overview-resized'; readonly columns: number; readonly rows: number }
+  | { readonly type: 'item-selected'; readonly key: string }
+  /** The intents lead to another pane. */
+  | { readonly type: 'link-followed'; readonly intents: readonly Intent[] }
+  | { readonly type: 'refresh-wanted' };
+
+/** `root` is that of the registry, whose kinds are then measured apart. */
+export type OverviewEffect = { readonly type: 'measure-usage'; readonly root: ByteString | undefined };
+
+export const initialOverview: OverviewState = {
+  evidence: undefined,
+  findings: [],
+  kubernetes: { kind: 'searching' },
+  usage: { kind: 'waiting' },
+  changes: undefined,
+  file: undefined,
+  downSinceMs: undefined,
+  isPast: false,
+  selected: undefined,
+  room: undefined,
+};
+
+/** True if no member responds, so that all that was read earlier may be out of date. */
+export function isCutOff({ downSinceMs, evidence }: OverviewState): boolean {
+  const isSilent = evidence?.members.every(({ status }) => !status.known && !mayBeHealthy(status.why));
+  return downSinceMs !== undefined || isSilent === true;
+}

@@ -1,0 +1,100 @@
+/** The nodes and pods of Kubernetes, with the unhealthy ones. */
+
+import { fitMiddle } from '../../../base/text/cells.js';
+import { formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { span } from '../../../base/text/rows.js';
+import type { Census, JudgedKubernetes } from '../../../triage/kubernetes/check.js';
+import { columnWidth } from '../../components/table.js';
+import type { Intent } from '../../state/intent.js';
+import { isCutOff, type OverviewState } from '../state.js';
+import {
+  createSummary,
+  hintWidth,
+  type Item,
+  markStale,
+  rankWrong,
+  type Section,
+  type Statement,
+} from './item.js';
+
+type ShowObjects = Extract<Intent, { type: 'show-objects' }>;
+
+/** An unhealthy object. Its texts are safe. */
+interface Listed {
+  readonly name: string;
+  readonly status: string;
+  readonly target: Pick<ShowObjects, 'argument' | 'selected'>;
+}
+
+export function objectSections(state: OverviewState, width: number): readonly Section[] {
+  const check = state.kubernetes;
+  if (check.kind !== 'judged') {
+    return [];
+  }
+  const nodes = (check.nodes?.worst ?? []).map(({ name, status }) => ({
+    name,
+    status,
+    target: { argument: name },
+  }));
+  const pods = (check.pods?.worst ?? []).map(({ key, namespace, name, status, restarts }) => ({
+    name: `${namespace}/${name}`,
+    status: restarts === 0 ? status : `${status}, ${formatCount(restarts, 'restart')}`,
+    target: { argument: namespace, selected: key },
+  }));
+  return [
+    { label: 'Nodes', items: kindItems('nodes', nodes, check, isCutOff(state), width) },
+    { label: 'Pods', items: kindItems('pods', pods, check, isCutOff(state), width) },
+  ];
+}
+
+function kindItems(
+  kind: ShowObjects['kind'],
+  listed: readonly Listed[],
+  { root, probedAtMs, [kind]: census }: JudgedKubernetes,
+  isStale: boolean,
+  width: number,
+): readonly Item[] {
+  const show = { type: 'show-objects', root, kind, argument: '' } as const;
+  const summary = summarizeCensus(census);
+  const link = { hint: kind, intents: [{ ...show, onlyUnhealthy: kind === 'pods' && listed.length > 0 }] };
+  const statusWidth = columnWidth(
+    listed.map(({ status }) => status),
+    0,
+    32,
+  );
+  const nameRoom = Math.max(24, width - hintWidth(width) - statusWidth - 4);
+  const nameWidth = columnWidth(
+    listed.map(({ name }) => name),
+    0,
+    nameRoom,
+  );
+  return [
+    createSummary(kind, isStale ? markStale(summary, probedAtMs) : summary, width, link),
+    ...listed.map(({ name, status, target }, index) => ({
+      key: `${kind} ${name}`,
+      rows: [[span(`  ${fitMiddle(name, nameWidth)}  `), span(status, isStale ? 'dim' : 'warning')]],
+      rank: rankWrong(index),
+      link: { hint: 'show it', intents: [{ ...show, ...target }] },
+    })),
+  ];
+}
+
+function summarizeCensus(census: Census<unknown> | undefined): Statement {
+  if (census === undefined) {
+    return { severity: 'unknown', text: 'counting' };
+  }
+  const { total, read, unhealthy, problem } = census;
+  const isWhole = read >= total && problem === undefined;
+  const unread = `${total > read ? `${formatNumber(total - read)} ` : ''}unknown: ${problem ?? 'not read yet'}`;
+  if (unhealthy > 0) {
+    const text = `${formatNumber(unhealthy)} of ${formatNumber(total)} unhealthy`;
+    return { severity: 'warning', text: isWhole ? text : `${text}, ${unread}` };
+  }
+  if (!isWhole) {
+    return { severity: 'unknown', text: read === 0 ? unread : `${formatNumber(read)} healthy, ${unread}` };
+  }
+  return {
+    severity: 'ok',
+    text: total === 0 ? 'none' : `${formatNumber(total)} of ${formatNumber(total)} healthy`,
+  };
+}

@@ -1,0 +1,241 @@
+/** The verdicts about etcd, Kubernetes and backups, each with its findings. */
+
+import { wrap } from '../../../base/text/cells.js';
+import { clockTime, formatCount, formatNumber, formatProgress } from '../../../base/text/quantities.js';
+import { span } from '../../../base/text/rows.js';
+import type { Finding } from '../../../triage/etcd/finding.js';
+import { formatList } from '../../../triage/etcd/responding-members.js';
+import { type Severity, severityOrder } from '../../../triage/severity.js';
+import { summarizeSubject } from '../../../triage/subject-verdict.js';
+import type { ShownFile } from '../../state/session.js';
+import { isCutOff, type OverviewState } from '../state.js';
+import {
+  type Item,
+  isWrong,
+  type Link,
+  markStale,
+  rankInList,
+  ranks,
+  rankWrong,
+  type Section,
+  type Statement,
+  statementRows,
+} from './item.js';
+
+type AnyFinding = Finding<string>;
+
+/** A subject with its verdict. `text` is shown unless a finding says what is wrong. */
+export interface Judged extends Statement {
+  readonly name: 'etcd' | 'Kubernetes' | 'Backups' | 'File';
+  /** Worst first. */
+  readonly findings: readonly AnyFinding[];
+  /** Set if the findings may be out of date. */
+  readonly staleSinceMs?: number;
+}
+
+export function listJudged(state: OverviewState): readonly Judged[] {
+  return state.file === undefined
+    ? [judgeEtcd(state), ...judgeKubernetes(state), ...judgeBackups(state)]
+    : [judgeFile(state.file), ...judgeKubernetes(state)];
+}
+
+const countPassed = (findings: readonly AnyFinding[]): string =>
+  `${formatCount(findings.filter(({ severity }) => severity === 'ok').length, 'check')} passed`;
+
+function judgeEtcd({ findings: all, downSinceMs }: OverviewState): Judged {
+  const findings = all.filter(({ rule }) => rule !== 'backups');
+  const { severity = 'unknown', text = '' } = summarizeSubject({ name: 'etcd', findings }) ?? {};
+  // The probe that finds out more takes until its timeout.
+  if (downSinceMs !== undefined && severity !== 'critical') {
+    return {
+      name: 'etcd',
+      severity: 'critical',
+      text: `no response since ${clockTime(downSinceMs)}`,
+      findings: [],
+    };
+  }
+  return {
+    name: 'etcd',
+    severity,
+    text: severity === 'ok' ? `${text}, ${countPassed(findings)}` : text,
+    findings,
+  };
+}
+
+function judgeKubernetes(state: OverviewState): readonly Judged[] {
+  const check = state.kubernetes;
+  const verdict = summarizeSubject({ name: 'Kubernetes', check });
+  if (verdict === undefined) {
+    return [];
+  }
+  const { name, severity, text } = { ...verdict, name: 'Kubernetes' } as const;
+  if (check.kind !== 'judged') {
+    return [{ name, severity, text, findings: [] }];
+  }
+  const { findings, probedAtMs } = check;
+  if (isCutOff(state)) {
+    return [{ name, ...markStale(verdict, probedAtMs), findings, staleSinceMs: probedAtMs }];
+  }
+  const passed = `${text}, ${countPassed(findings)} at ${clockTime(probedAtMs)}`;
+  return [{ name, severity, text: severity === 'ok' ? passed : text, findings }];
+}
+
+function judgeBackups({ findings: all }: OverviewState): readonly Judged[] {
+  const findings = all.filter(({ rule }) => rule === 'backups');
+  const { severity = 'unknown', text = '' } = summarizeSubject({ name: 'backups', findings: all }) ?? {};
+  const isNoneKnown = all.length > 0 && findings.length === 0;
+  return [{ name: 'Backups', severity, text: isNoneKnown ? `${text} on this host` : text, findings }];
+}
+
+function judgeFile(file: ShownFile): Judged {
+  if (file.kind === 'unread') {
+    return {
+      name: 'File',
+      severity: 'unknown',
+      text: `${file.step} ${formatProgress(file.share)}`,
+      findings: [],
+    };
+  }
+  const { salvage, newest } = file;
+  const text = `read up to revision ${formatNumber(newest.revision)}; no cluster is asked`;
+  return salvage === undefined
+    ? { name: 'File', severity: 'ok', text, findings: [] }
+    : {
+        name: 'File',
+        severity: salvage.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
+        text: `damaged, ${text}`,
+        findings: salvage,
+      };
+}
+
+/** The first subject with the worst severity. Backups that this host does not know decide nothing. */
+export function findWorst(all: readonly Judged[]): Judged | undefined {
+  return all
+    .filter(({ name, severity }) => name !== 'Backups' || isWrong(severity))
+    .toSorted((a, b) => severityOrder.indexOf(a.severity) - severityOrder.indexOf(b.severity))[0];
+}
+
+/** One verdict for all subjects. It names only those that it is true of. */
+export function describeAll(all: readonly Judged[]): Statement {
+  const severity = findWorst(all)?.severity ?? 'unknown';
+  const alike = all.filter(
+    (each) => each.severity === severity && (each.name !== 'Backups' || isWrong(severity)),
+  );
+  const names = formatList(alike.map(({ name }) => subjectNames[name]));
+  if (severity === 'ok') {
+    const healthy = alike.filter(({ name }) => name !== 'File').map(({ name }) => name);
+    const verb = healthy.length === 1 ? 'is' : 'are';
+    return { severity, text: healthy.length === 0 ? 'a file' : `${formatList(healthy)} ${verb} healthy` };
+  }
+  return { severity, text: `${verdictWords[severity]} ${names}` };
+}
+
+const subjectNames = {
+  etcd: 'etcd',
+  Kubernetes: 'Kubernetes',
+  Backups: 'backups',
+  File: 'the file',
+} as const;
+
+const verdictWords: Readonly<Record<Exclude<Severity, 'ok'>, string>> = {
+  critical: 'critical:',
+  warning: 'warning:',
+  unknown: 'not known yet:',
+};
+
+function linkToTriage({ name }: Judged, finding: AnyFinding | undefined): Link {
+  const about = name === 'Kubernetes' ? 'kubernetes' : 'etcd';
+  return {
+    hint: finding !== undefined && isWrong(finding.severity) ? 'what to do' : 'all checks',
+    intents: [
+      { type: 'select-finding', about, finding },
+      { type: 'focus', pane: 'triage' },
+    ],
+  };
+}
+
+export const listProblems = ({ findings }: Judged): readonly AnyFinding[] =>
+  findings.filter(({ severity }) => isWrong(severity));
+
+/** @param isWorst true if the remedy of the subject's worst finding should have room */
+export function verdictSection(judged: Judged, isWorst: boolean, width: number): Section {
+  const { name, severity, text, findings } = judged;
+  const problems = listProblems(judged);
+  const items = problems.flatMap((finding, index) => {
+    const item = findingItem(judged, finding, index, width);
+    const rank = isWorst && index === 0 ? ranks.remedy : rankInList(ranks.fine, index);
+    return [
+      item,
+      ...(judged.staleSinceMs === undefined ? explanationItems(finding, item.key, rank, width) : []),
+    ];
+  });
+  const summary: Item = {
+    key: name,
+    rows: statementRows(severity, text, width),
+    rank: name === 'Backups' ? ranks.summary : ranks.verdict,
+    link: linkToTriage(judged, name === 'Backups' ? findings[0] : undefined),
+  };
+  return {
+    label: name,
+    items: [...(items.length > 0 ? items : [summary]), ...uncheckedItems(judged)],
+  };
+}
+
+/** The worst finding has the key of its subject. The others are told apart as in Triage. */
+function findingItem(judged: Judged, finding: AnyFinding, index: number, width: number): Item {
+  const { name, findings, staleSinceMs } = judged;
+  const { rule, subject } = finding;
+  const alike = findings.filter((each) => each.rule === rule && each.subject === subject);
+  const now = { severity: finding.severity, text: finding.title };
+  const { severity, text } = staleSinceMs === undefined ? now : markStale(now, staleSinceMs);
+  return {
+    key: index === 0 ? name : `finding ${name} ${rule} ${subject} ${alike.indexOf(finding)}`,
+    rows: statementRows(severity, text, width),
+    rank: index === 0 ? ranks.verdict : rankWrong(index - 1),
+    isProblem: true,
+    link: linkToTriage(judged, finding),
+  };
+}
+
+const explanationIndent = '  next  '.length;
+
+/** Commands are left to Triage, which shows them whole and copies them. */
+function explanationItems(finding: AnyFinding, parent: string, rank: number, width: number): readonly Item[] {
+  const { why, evidence, next, commands = [] } = finding;
+  const pointer =
+    commands.length === 0 ? '' : ` (${commands.length === 1 ? 'command' : 'commands'} in Triage)`;
+  const parts = [
+    { label: 'why', text: why, rank },
+    { label: 'seen', text: evidence, rank: Math.max(rank, ranks.gap) },
+    { label: 'next', text: next === '' ? '' : next + pointer, rank },
+  ];
+  return parts
+    .filter(({ text }) => text !== '')
+    .map(({ label, text, rank }) => ({
+      key: `${parent} ${label}`,
+      parent,
+      rank,
+      rows: wrap(text, Math.max(12, width - explanationIndent)).map((line, index) => [
+        span((index === 0 ? `  ${label}` : '').padEnd(explanationIndent), 'dim'),
+        span(line),
+      ]),
+    }));
+}
+
+/** Names what could not be judged, so that a verdict is not taken for more than it is. */
+function uncheckedItems(judged: Judged): readonly Item[] {
+  const unchecked = judged.findings.filter(({ severity }) => severity === 'unknown');
+  const [first] = unchecked;
+  if (first === undefined || judged.name === 'Backups') {
+    return [];
+  }
+  const titles = [...new Set(unchecked.map(({ title }) => title))].join(', ');
+  return [
+    {
+      key: `unchecked ${judged.name}`,
+      rows: [[span(`○ ${unchecked.length} not checked: ${titles}`, 'dim')]],
+      rank: ranks.firstFine,
+      link: { ...linkToTriage(judged, first), hint: 'why' },
+    },
+  ];
+}

@@ -1,0 +1,19 @@
+import type { Severity } from '../severity.js';
+import type { MemberEvidence } from './evidence.js';
+import { type Finding, isAbout } from './finding.js';
+import { isInconclusive, isUnstarted, memberLabel } from './responding-members.js';
+
+/**
+ * Returns the worst severity among the findings about a member. A member that does not respond is never `ok`.
+ */
+export function memberSeverity(member: MemberEvidence, findings: readonly Finding[]): Severity {
+  if (!member.status.known) {
+    if (isUnstarted(member)) {
+      return 'warning';
+    }
+    return isInconclusive(member.status.why) ? 'unknown' : 'critical';
+  }
+  const label = memberLabel(member);
+  const own = findings.filter((finding) => isAbout(finding, label)).map(({ severity }) => severity);
+  return (['critical', 'warning'] as const).find((severity) => own.includes(severity)) ?? 'ok';
+}

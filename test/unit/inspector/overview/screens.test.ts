@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+// Loaded here, it is there at once, as `settle` expects.
+import '../../../../source/inspector/triage/effects/kubernetes.js';
+import { defaultSettings } from '../../../../source/inspector/ui/settings.js';
+import { demoCluster } from '../../../support/inspector/demo-cluster.js';
+import { FakeClient } from '../../../support/inspector/fake-client.js';
+import type { FakeCluster } from '../../../support/inspector/fake-cluster.js';
+import { type Screen, type ScreenOptions, startMs, withScreen } from '../../../support/inspector/harness.js';
+import { troubledCluster } from '../../../support/inspector/troubled-cluster.js';
+import { clusterWith } from '../../../support/kubernetes/fake-kubernetes.js';
+import { crashing, kubernetesWith, node, pod } from '../../../support/kubernetes/objects.js';
+
+const environment = { ETCDSCOPE_FIRST_PANE: '' };
+
+const kubernetes = clusterWith(
+  kubernetesWith([pod('web-7d9f-p8qq', crashing('web')), node('worker-1', { status: 'False' })], {
+    keys: { '/junk/a': 'x'.repeat(50_000) },
+  }),
+);
+
+function withOverview(
+  cluster: FakeCluster,
+  use: (screen: Screen, client: FakeClient) => Promise<void>,
+  options: Partial<ScreenOptions> = {},
+): Promise<void> {
+  const client = new FakeClient(cluster).up();
+  return withScreen({ client, environment, ...options }, async (screen) => {
+    await screen.advance(1_000);
+    await use(screen, client);
+  });
+}
+
+/** Clicks the row of the overview that has this text, and presses return. */
+async function open(screen: Screen, text: RegExp): Promise<void> {
+  await screen.press('0');
+  const row = screen.lines.findIndex((line, index) => index > 2 && text.test(line));
+  assert.ok(row > 0, `${text} is on the overview\n${screen.frame}`);
+  await screen.click(20, row);
+  await screen.press('return');
+  await screen.advance(200);
+}
+
+describe('the overview', () => {
+  test('is the first screen, and has no part of Kubernetes where there is none', () =>
+    withOverview({ ...demoCluster, keys: { '/config/a': 'on' } }, async ({ frame }) => {
+      assert.match(frame, /Overview ─ ● etcd is healthy/u);
+      assert.match(frame, /3 of 3 responding, leader m2/u);
+      assert.match(frame, /413 MB of 2\.1 GB quota, 19 %/u);
+      assert.match(frame, /\/config\/ +11 B +1 key/u);
+      assert.doesNotMatch(frame, /Kubernetes|Nodes|pods/iu);
+    }));
+
+  test('yields to the setting, and the setting to the variable', async () => {
+    const settings = { ...defaultSettings, firstPane: 'members' } as const;
+    const keeping = { file: 'config.json', settings, problems: [], save: async () => {} };
+    await withOverview(demoCluster, async ({ frame }) => assert.match(frame, /╭ Members/u), { keeping });
+    await withOverview(demoCluster, async ({ frame }) => assert.match(frame, /╭ Watch/u), {
+      keeping,
+      environment: { ETCDSCOPE_FIRST_PANE: 'watch' },
+    });
+  });
+
+  test('leads from each row to its pane, with that thing selected', () =>
+    withOverview(
+      { ...troubledCluster(startMs), keys: kubernetes.keys },
+      async (screen, client) => {
+        assert.match(screen.frame, /❯etcd +✖ m2 is out of space.*⏎ what to do/u);
+        for (const name of ['a', 'b']) {
+          client.write(`/config/${name}`, 'on', screen.clock.nowMs());
+        }
+        await screen.advance(200);
+        await open(screen, /▲ certificate of m1/u);
+        assert.match(screen.frame, /❯▲ certificate of m1.*\n.*why it matters/u);
+        await open(screen, /m3 +follower/u);
+        assert.match(screen.frame, /❯. m3/u);
+        await open(screen, /\/junk\//u);
+        assert.match(screen.frame, /❯. \/junk\//u);
+        await open(screen, /\+ \/config\/a/u);
+        assert.match(screen.frame, /Watch.*paused.*❯[^\n]*\/config\/a/su);
+        await screen.press('[');
+        assert.match(screen.frame, /╭ Overview/u);
+        await open(screen, /Database/u);
+        assert.match(screen.frame, /Keys and bytes ─ by kind/u);
+      },
+      { rows: 39 },
+    ));
+
+  test('calls nothing healthy once the connection is cut', () =>
+    withOverview(clusterWith(kubernetesWith([])), async (screen, client) => {
+      assert.match(screen.frame, /● etcd and Kubernetes are healthy/u);
+      client.down(screen.clock.nowMs());
+      for (const waitMs of [0, 6_000]) {
+        await screen.advance(waitMs);
+        const pane = screen.lines.slice(2).join('\n');
+        assert.match(pane, /Kubernetes ○ stale, at 10:42:0\d/u);
+        assert.doesNotMatch(pane, /●/u);
+      }
+      client.up();
+      await screen.advance(3_000);
+      assert.match(screen.frame, /Members +● 3 of 3/u);
+    }));
+});
