@@ -1,7 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { chooseFolds, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
-import { parseTerms } from '../../keyspace/watch/filter-terms.js';
 import { findLastShown, findNextShown, IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
 import { unnamed } from '../../keyspace/watch/rates.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
@@ -90,13 +89,16 @@ function filterLog(state: WatchState, then: (state: WatchState) => WatchState): 
 
 function attachLog(
   state: WatchState,
-  { prefix, log, rates }: Extract<WatchEvent, { type: 'watch-opened' }>,
+  { prefix, log, rates, parseTerms }: Extract<WatchEvent, { type: 'watch-opened' }>,
 ): WatchStep {
   if (prefix !== state.prefix) {
     return step(state);
   }
-  const incrementalFilter = new IncrementalFilter(log, state.filter);
-  return filterLog({ ...state, log, rates, incrementalFilter, version: state.version + 1 }, (each) => each);
+  // A filter may have been typed before there was a parser.
+  const { terms = [] } = state.parseTerms === undefined ? parseTerms(state.filter.text) : state.filter;
+  const filter = { ...state.filter, terms };
+  const attached = { log, rates, parseTerms, filter, incrementalFilter: new IncrementalFilter(log, filter) };
+  return filterLog({ ...state, ...attached, version: state.version + 1 }, (each) => each);
 }
 
 /** Applies a new filter to the whole log. */
@@ -112,7 +114,7 @@ function applyFilter(before: WatchState, filter: WatchFilter): WatchStep {
 }
 
 function typeFilter(state: WatchState, typed: string): WatchStep {
-  const { terms, problem } = { problem: undefined, ...parseTerms(typed) };
+  const { terms, problem } = { problem: undefined, ...(state.parseTerms?.(typed) ?? { terms: [] }) };
   const next = { ...state, typed, problem };
   if (terms === undefined) {
     return step(next);

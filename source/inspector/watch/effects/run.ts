@@ -5,6 +5,7 @@ import { prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string
 import type { WatchMessage } from '../../../etcd/client/api.js';
 import type { EtcdError } from '../../../etcd/client/errors.js';
 import { countChange } from '../../../keyspace/watch/count-change.js';
+import { parseTerms } from '../../../keyspace/watch/filter-terms.js';
 import { type LoggedMark, wholeBytesMax } from '../../../keyspace/watch/log-entry.js';
 import { toLoggedChange } from '../../../keyspace/watch/logged-change.js';
 import { ChangeRates } from '../../../keyspace/watch/rates.js';
@@ -47,7 +48,7 @@ class LoggedWatch {
 
   open({ prefix, since }: Extract<WatchEffect, { type: 'open-watch' }>): void {
     this.#since = since;
-    this.#dispatch({ type: 'watch-opened', prefix, log: this.#log, rates: this.#rates });
+    this.#dispatch({ type: 'watch-opened', prefix, log: this.#log, rates: this.#rates, parseTerms });
     const listener = (message: WatchMessage) => this.#take(message);
     if (prefix === '' && since === undefined) {
       this.#cancelWatch = changeFeed(this.#services).listen(listener);

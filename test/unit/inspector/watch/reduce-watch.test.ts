@@ -11,6 +11,7 @@ import {
   type WatchState,
 } from '../../../../source/inspector/watch/state.js';
 import { watchPane } from '../../../../source/inspector/watch/view/pane.js';
+import { parseTerms } from '../../../../source/keyspace/watch/filter-terms.js';
 import { ChangeRates } from '../../../../source/keyspace/watch/rates.js';
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import { change } from '../../../support/inspector/changes.js';
@@ -32,7 +33,7 @@ function watching(count: number, entries = 100) {
     }
     return send({ type: 'watch-ticked', log, stream: { kind: 'live' } });
   };
-  send({ type: 'watch-opened', prefix: '', log, rates }, { type: 'watch-resized', rows: 4 });
+  send({ type: 'watch-opened', prefix: '', log, rates, parseTerms }, { type: 'watch-resized', rows: 4 });
   push(count);
   return { send, push, log, rates, shown: () => shownEntries(state), state: () => state };
 }
@@ -58,6 +59,7 @@ describe('the watch pane follows', () => {
     assert.deepEqual(effects, [{ type: 'open-watch', prefix: '/registry/', since: undefined }]);
     const late = reduceWatch(state, {
       type: 'watch-opened',
+      parseTerms,
       prefix: '',
       log: watch.log,
       rates: watch.rates,
