@@ -31,7 +31,7 @@ test('the inspector shows its first frame without the other parts of the program
     env: { ETCDSCOPE_FIRST_PANE: '' },
   });
   await terminal.exited;
-  assert.match(terminal.written(), /Overview ─ .*etcd.*Members.*Database.*help/su);
+  assert.match(terminal.written(), /Overview.*Backups.*Members.*Database.*help/su);
 });
 
 test('the parts for the first frame stay small', () => {
