@@ -54,7 +54,7 @@ async function finishStart(): Promise<void> {
     const { boundHeap } = await import('../base/heap-bounds.js');
     boundHeap();
     await import('../inspector/actions/effects/report.js');
-    await import('../inspector/triage/effects/kubernetes.js');
+    await import('../inspector/triage/effects/followed-kubernetes.js');
     await import('../actions/plans/find-snapshot.js');
   } catch {
     // The program's files were replaced while it runs: it works on, but uses more memory.

@@ -4,6 +4,9 @@ export type Severity = 'critical' | 'warning' | 'unknown' | 'ok';
 /** Worst first. */
 export const severityOrder: readonly Severity[] = ['critical', 'warning', 'unknown', 'ok'];
 
+export const worseSeverity = (one: Severity, other: Severity): Severity =>
+  severityOrder.indexOf(one) <= severityOrder.indexOf(other) ? one : other;
+
 interface Rated<Rule> {
   readonly rule: Rule;
   readonly severity: Severity;

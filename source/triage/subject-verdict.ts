@@ -1,12 +1,12 @@
 import { formatCount } from '../base/text/quantities.js';
 import type { Finding } from './etcd/finding.js';
-import type { KubernetesCheck } from './kubernetes/check.js';
+import type { KubernetesOutcome } from './kubernetes/check.js';
 import { essentialRules, findWorstSeverity, type Severity } from './severity.js';
 
 /** What is judged, with its findings, worst first. Those about backups are among etcd's. */
 export type Subject =
   | { readonly name: 'etcd' | 'backups'; readonly findings: readonly Finding<string>[] }
-  | { readonly name: 'Kubernetes'; readonly check: KubernetesCheck };
+  | { readonly name: 'Kubernetes'; readonly check: KubernetesOutcome };
 
 /** All text is safe for a terminal, and does not repeat the subject's name. */
 export interface SubjectVerdict {
@@ -73,7 +73,7 @@ function summarizeBackups(findings: readonly Finding<string>[]): SubjectVerdict 
   return verdict.severity === 'ok' ? { ...verdict, word: 'recent', text: own[0]?.title ?? '' } : verdict;
 }
 
-function summarizeKubernetes(check: KubernetesCheck): SubjectVerdict | undefined {
+function summarizeKubernetes(check: KubernetesOutcome): SubjectVerdict | undefined {
   switch (check.kind) {
     case 'searching':
     case 'absent':

@@ -59,6 +59,12 @@ export type MembersEvent =
   | SessionEvent
   | Extract<Intent, { type: 'refresh-members' | 'leader-moved' | 'select-member' | 'data-compared' }>
   | { readonly type: 'probed'; readonly evidence: ClusterEvidence; readonly nowMs: number }
+  /** The members of the first probe, `of`, with their metrics. */
+  | {
+      readonly type: 'metrics-read';
+      readonly of: ClusterEvidence['members'];
+      readonly members: ClusterEvidence['members'];
+    }
   | { readonly type: 'cursor-moved'; readonly by: number }
   | { readonly type: 'details-toggled' }
   | { readonly type: 'change-chosen'; readonly change: MemberChange['kind'] }
@@ -131,7 +137,11 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
         event.nowMs,
       );
     case 'data-compared':
-      return applyComparison(state, event.dataCheck);
+      return refineEvidence(state, { dataCheck: event.dataCheck });
+    case 'metrics-read':
+      return state.evidence?.members === event.of && state.file === undefined
+        ? refineEvidence(state, { members: event.members })
+        : step(state);
     case 'select-member': {
       const index = state.evidence?.members.findIndex(({ id }) => id === event.id) ?? -1;
       return step(index < 0 ? state : { ...state, cursor: index });
@@ -229,11 +239,11 @@ function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: numbe
 const chooseFirstScreen = ({ start }: ClusterEvidence): readonly Intent[] =>
   start === undefined ? [] : [{ type: 'focus', pane: 'triage', isUnasked: true }];
 
-function applyComparison(state: MembersState, dataCheck: DataCheck): MembersStep {
+function refineEvidence(state: MembersState, more: Partial<ClusterEvidence>): MembersStep {
   if (state.evidence === undefined) {
     return step(state);
   }
-  const evidence = { ...state.evidence, dataCheck };
+  const evidence = { ...state.evidence, ...more };
   const findings = judgeCluster(evidence);
   return step({ ...state, evidence, findings }, [], [{ type: 'cluster-judged', evidence, findings }]);
 }

@@ -2,10 +2,11 @@
 
 import { clampIndex } from '../../base/text/list-window.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
-import { type Finding, isRemark, joinUnknown } from '../../triage/etcd/finding.js';
+import { type Finding, joinUnknown } from '../../triage/etcd/finding.js';
 import { worstSeverity } from '../../triage/etcd/judge.js';
 import { type CommandFlags, noCommandFlags } from '../../triage/etcd/typed-command.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
+import { isPassed } from '../../triage/passed-checks.js';
 import type { Severity } from '../../triage/severity.js';
 import { severityOrder } from '../../triage/severity.js';
 import type { Intent } from '../state/intent.js';
@@ -34,7 +35,7 @@ export interface TriageState {
   readonly room: { readonly columns: number; readonly rows: number };
   /**
    * Keys (`findingKey`) of findings that the operator opened or closed. Problems start open, the others
-   * closed.
+   * closed. The checks that passed have the key `etcd` or `kubernetes`.
    */
   readonly toggled: ReadonlySet<string>;
   /** The comparison of all members' data. Its cost is shown before it starts. */
@@ -66,6 +67,9 @@ export type TriageEvent =
 export type TriageEffect =
   | { readonly type: 'compare-data'; readonly evidence: ClusterEvidence }
   | { readonly type: 'stop-comparing' }
+  /** Judges Kubernetes after a probe of etcd. Only the first one reads its objects. */
+  | { readonly type: 'follow-kubernetes'; readonly etcd: ClusterEvidence }
+  /** Reads its objects again. */
   | { readonly type: 'check-kubernetes' };
 
 export const initialTriage: TriageState = {
@@ -86,10 +90,9 @@ export const initialTriage: TriageState = {
 export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (state, event) => {
   switch (event.type) {
     case 'cluster-judged':
-      return step(
-        updateFindings(state, event.evidence, event.findings),
-        state.evidence === undefined ? [{ type: 'check-kubernetes' }] : [],
-      );
+      return step(updateFindings(state, event.evidence, event.findings), [
+        { type: 'follow-kubernetes', etcd: event.evidence },
+      ]);
     case 'cursor-moved':
       return step(moveCursorTo(state, state.cursor + event.by));
     case 'select-finding':
@@ -188,21 +191,11 @@ function lookAgain(state: TriageState): TriageStep {
   if (isJudged ? kubernetes.isReading : kubernetes.kind === 'searching' || kubernetes.kind === 'reading') {
     return step(state, [], intents);
   }
-  const next: KubernetesCheck = isJudged ? { ...kubernetes, isReading: true } : { kind: 'searching' };
+  const next: KubernetesCheck = isJudged ? { ...kubernetes, isReading: true } : kubernetes;
   return step({ ...state, kubernetes: next }, [{ type: 'check-kubernetes' }], intents);
 }
 
 type AnyFinding = Finding<string>;
-
-/**
- * Returns the findings with a line of their own: problems and remarks. The others are healthy, and shown
- * together at the end.
- */
-export function problemsIn<Rule extends string>(
-  findings: readonly Finding<Rule>[],
-): readonly Finding<Rule>[] {
-  return findings.filter((finding) => finding.severity !== 'ok' || isRemark(finding));
-}
 
 /** Something that the cursor can stand on. The findings about etcd come first, then those about Kubernetes. */
 export interface TriageItem {
@@ -219,7 +212,7 @@ export function listItems(state: TriageState): readonly TriageItem[] {
 }
 
 function itemsOf(about: TriageItem['about'], findings: readonly AnyFinding[]): readonly TriageItem[] {
-  const problems = problemsIn(findings);
+  const problems = findings.filter((finding) => !isPassed(finding));
   const healthy = problems.length < findings.length ? [{ about, finding: undefined }] : [];
   return [...joinUnknown(problems).map((finding) => ({ about, finding })), ...healthy];
 }
@@ -290,14 +283,22 @@ function updateFindings(
   return keepSelection(state, { ...state, evidence, findings, toggled: dropWorsened(state, findings) });
 }
 
-/** Takes the findings of a new check, and shows them as at first. */
-function updateKubernetes(state: TriageState, kubernetes: KubernetesCheck): TriageState {
-  if (kubernetes.kind === 'reading' && state.kubernetes.kind === 'judged') {
+/** While the objects are read again, the earlier verdict and counts stay. A finding that ends and returns is shown as at first. */
+function updateKubernetes(state: TriageState, check: KubernetesCheck): TriageState {
+  const before = state.kubernetes.kind === 'judged' ? state.kubernetes : undefined;
+  const isEmpty = check.kind === 'reading' || (check.kind === 'judged' && check.findings.length === 0);
+  if (isEmpty && before !== undefined && before.findings.length > 0) {
     return state;
   }
-  const keys = new Set(kubernetesFindings(state).map((finding) => findingKey(state, finding)));
-  const toggled = new Set([...state.toggled].filter((key) => !keys.has(key)));
-  return keepSelection(state, { ...state, kubernetes, toggled });
+  const kubernetes =
+    check.kind === 'judged'
+      ? { ...check, nodes: check.nodes ?? before?.nodes, pods: check.pods ?? before?.pods }
+      : check;
+  const next = { ...state, kubernetes };
+  const keysOf = (each: TriageState) => new Set(kubernetesFindings(each).map((one) => findingKey(each, one)));
+  const [earlier, now] = [keysOf(state), keysOf(next)];
+  const toggled = new Set([...state.toggled].filter((key) => now.has(key) || !earlier.has(key)));
+  return keepSelection(state, { ...next, toggled });
 }
 
 /** A cursor that the operator moved stays on its finding, wherever that is now. */
@@ -337,12 +338,12 @@ function clampCursor(state: TriageState, cursor: number): number {
 }
 
 function toggleSelected(state: TriageState): ReadonlySet<string> {
-  const selected = findSelected(state);
+  const selected = listItems(state)[state.cursor];
   const { toggled } = state;
   if (selected === undefined) {
     return toggled;
   }
-  const key = findingKey(state, selected);
+  const key = selected.finding === undefined ? selected.about : findingKey(state, selected.finding);
   const others = [...toggled].filter((each) => each !== key);
   return new Set(toggled.has(key) ? others : [...others, key]);
 }

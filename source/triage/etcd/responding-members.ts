@@ -157,3 +157,7 @@ export function entriesPerSecond(evidence: ClusterEvidence): number {
   const grown = newest(last.members) - newest(first.members);
   return Math.max(0, (grown * 1000) / (last.atMs - first.atMs));
 }
+
+/** True if etcd responds to nothing. A user who may not ask for a status can still read. */
+export const isSilent = (evidence: ClusterEvidence): boolean =>
+  findRespondingMembers(evidence).length === 0 && !evidence.quorumRead.known;

@@ -11,6 +11,10 @@ export type KubernetesCheck =
   | { readonly kind: 'failed'; readonly message: string; readonly isFound: boolean }
   | JudgedKubernetes;
 
+/** All that a verdict needs of a check. */
+export type KubernetesOutcome =
+  Exclude<KubernetesCheck, JudgedKubernetes> | Pick<JudgedKubernetes, 'kind' | 'findings'>;
+
 export interface JudgedKubernetes {
   readonly kind: 'judged';
   /** The root of the registry, as a ByteString. */
@@ -23,7 +27,7 @@ export interface JudgedKubernetes {
   readonly probedAtMs: number;
   readonly objectsRead: number;
   readonly bytesRead: number;
-  /** True while a check that the operator asked for continues. */
+  /** True until the stored values are surveyed, which comes last and may add findings. */
   readonly isReading: boolean;
 }
 

@@ -11,7 +11,10 @@ export interface ClusterTime {
   readonly halt: 'stopped' | 'cut-off' | undefined;
 }
 
-type Heartbeats = Pick<KubernetesEvidence, 'probedAtMs' | 'aliveApiServers' | 'systemLeases' | 'nodeLeases'>;
+type Heartbeats = Pick<
+  KubernetesEvidence,
+  'probedAtMs' | 'aliveApiServers' | 'keepsMasterLeases' | 'systemLeases' | 'nodeLeases'
+>;
 
 /** Kubernetes renews its leases every 2 to 10 s, and gives up on a node after 40 to 50 s. */
 const renewalMaxMs = 60_000;
@@ -35,7 +38,8 @@ export function findClusterTime(evidence: Heartbeats): ClusterTime {
   if (aliveApiServers.items.length === 0) {
     const lastWriteMs = findLastWrite(leases);
     // An API server can be told to keep no master lease, and then only the leases show that it runs.
-    return lastWriteMs === undefined || probedAtMs - lastWriteMs <= writeMaxMs
+    return lastWriteMs === undefined ||
+      (!evidence.keepsMasterLeases && probedAtMs - lastWriteMs <= writeMaxMs)
       ? { judgedAtMs: probedAtMs, halt: undefined }
       : { judgedAtMs: lastWriteMs, halt: 'stopped' };
   }

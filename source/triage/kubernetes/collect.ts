@@ -5,15 +5,15 @@ import { textAt } from '../../kubernetes/codec/tree.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
 import type { ObjectSource } from '../../kubernetes/objects/object-source.js';
-import { tableOf } from '../../kubernetes/objects/tables/table.js';
+import { podTable } from '../../kubernetes/objects/tables/pods.js';
 import { readBackends } from './backends.js';
 import { findClusterTime, findOldLeases } from './cluster-time.js';
 import {
   type KubernetesEvidence,
   type NodeEvidence,
   nodesMax,
-  type PodEvidence,
   type Reading,
+  type StorageEvidence,
   type WebhookEvidence,
 } from './evidence.js';
 import { examineApiServer } from './host/api-server/examine.js';
@@ -98,7 +98,12 @@ const masterLeases: ObjectKind = {
   directory: 'masterleases/',
 };
 
-const rangeOf = (kind: string, fields: readonly string[], limit: number, namespace?: string): ReadRange => ({
+export const rangeOf = (
+  kind: string,
+  fields: readonly string[],
+  limit: number,
+  namespace?: string,
+): ReadRange => ({
   kind: findKind(kind),
   namespace,
   fields,
@@ -110,53 +115,23 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
   const { source, nowMs, signal } = ports;
   const probedAtMs = nowMs();
   const reader = new ObjectReader(source, signal);
-  const surroundings = probeSurroundings(reader, ports);
-  // It is awaited last, and a cancelled probe rejects before that.
-  surroundings.catch(() => undefined);
-  const [aliveApiServers, systemLeases, nodeLeases] = await Promise.all([
-    reader.read({ kind: masterLeases, fields: [], limit: readMax.configurations }, (_, { name }) => [name]),
-    readSystemLeases(reader, source.root),
-    readLeases(reader, 'kube-node-lease'),
+  const [objects, surroundings] = await Promise.all([
+    readObjectEvidence(reader, ports.podsMax, { probedAtMs }),
+    probeSurroundings(reader, ports),
   ]);
-  const heartbeats = { probedAtMs, aliveApiServers, systemLeases, nodeLeases };
-  const silent = findOldLeases(nodeLeases.items, heartbeats).map(({ name }) => name);
-  const { judgedAtMs } = findClusterTime(heartbeats);
-  const [nodes, pods, webhooks, conversions, apiServices, namespaces, certificateRequests] =
-    await Promise.all([
-      readNodes(reader, nodeLeases.total, silent),
-      readPods(reader, source.root, ports.podsMax, judgedAtMs),
-      readAllWebhooks(reader),
-      // Definitions have long schemas. Few have a conversion webhook.
-      reader.read(
-        { ...rangeOf('crd', conversionFields, readMax.configurations), word: 'Webhook' },
-        readConversion,
-      ),
-      reader.read(rangeOf('apiservices', apiServiceFields, readMax.configurations), readApiService),
-      reader.read(rangeOf('namespaces', namespaceFields, readMax.namespaces), (object, stored) => [
-        readNamespace(object, stored),
-      ]),
-      reader.read(
-        rangeOf('csr', certificateRequestFields, readMax.certificateRequests),
-        readCertificateRequest,
-      ),
-    ]);
-  const services = [webhooks, conversions, apiServices].flatMap(({ items }) =>
-    items.flatMap(({ service }) => service ?? []),
-  );
-  const backends = await readBackends(reader, services);
-  const storage = await ports.probeStorage((await surroundings).host?.apiServerImage, reader.spans);
+  const storage = await ports.probeStorage(surroundings.host?.apiServerImage, reader.takeSpans());
+  return {
+    ...objects,
+    ...surroundings,
+    ...sumUpReads(reader, storage),
+    durationMs: nowMs() - probedAtMs,
+  };
+}
+
+/** The survey takes the values that the reader has read, so the larger figure is the cost. */
+export function sumUpReads(reader: ObjectReader, storage: StorageEvidence) {
   const surveyed = storage.ageMs === undefined ? (storage.survey?.kinds ?? []) : [];
   return {
-    ...heartbeats,
-    nodes,
-    pods,
-    webhooks,
-    conversions,
-    apiServices,
-    namespaces,
-    certificateRequests,
-    backends,
-    ...(await surroundings),
     objectsRead: Math.max(
       reader.objectsRead,
       surveyed.reduce((sum, { read }) => sum + read, 0),
@@ -167,15 +142,75 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
     ),
     damaged: reader.damaged,
     storage,
-    durationMs: nowMs() - probedAtMs,
   };
 }
 
+export async function readApiServerLeases(reader: ObjectReader) {
+  const [aliveApiServers, systemLeases] = await Promise.all([
+    reader.read({ kind: masterLeases, fields: [], limit: readMax.configurations }, (_, { name }) => [name]),
+    readSystemLeases(reader),
+  ]);
+  return { aliveApiServers, systemLeases };
+}
+
+type Occasion = Pick<KubernetesEvidence, 'probedAtMs' | 'keepsMasterLeases'>;
+
+/** Collects the evidence that is in the objects. Reads that do not depend on each other run side by side. */
+export async function readObjectEvidence(reader: ObjectReader, podsMax: number, occasion: Occasion) {
+  const [heartbeats, pods, extensions, namespaces, certificateRequests] = await Promise.all([
+    readHeartbeats(reader, occasion),
+    readPods(reader, podsMax),
+    readExtensions(reader),
+    reader.read(rangeOf('namespaces', namespaceFields, readMax.namespaces), (object, stored) => [
+      readNamespace(object, stored),
+    ]),
+    reader.read(
+      rangeOf('csr', certificateRequestFields, readMax.certificateRequests),
+      readCertificateRequest,
+    ),
+  ]);
+  const { judgedAtMs } = findClusterTime(heartbeats);
+  const items = pods.items.flatMap(({ object, pod }) =>
+    podTable.isHealthy(object, judgedAtMs) ? [] : [pod],
+  );
+  return { ...heartbeats, ...extensions, pods: { ...pods, items }, namespaces, certificateRequests };
+}
+
+async function readHeartbeats(reader: ObjectReader, occasion: Occasion) {
+  const [leases, nodeLeases] = await Promise.all([
+    readApiServerLeases(reader),
+    readLeases(reader, 'kube-node-lease'),
+  ]);
+  const heartbeats = { ...occasion, ...leases, nodeLeases };
+  const silent = findOldLeases(nodeLeases.items, heartbeats).map(({ name }) => name);
+  return { ...heartbeats, nodes: await readNodes(reader, nodeLeases.total, silent) };
+}
+
+/** Reads what extends the API server, and the services behind that. */
+async function readExtensions(reader: ObjectReader) {
+  const [webhooks, conversions, apiServices] = await Promise.all([
+    readAllWebhooks(reader),
+    // Definitions have long schemas. Few have a conversion webhook.
+    reader.read(
+      { ...rangeOf('crd', conversionFields, readMax.configurations), word: 'Webhook' },
+      readConversion,
+    ),
+    reader.read(rangeOf('apiservices', apiServiceFields, readMax.configurations), readApiService),
+  ]);
+  const services = [webhooks, conversions, apiServices].flatMap(({ items }) =>
+    items.flatMap(({ service }) => service ?? []),
+  );
+  return { webhooks, conversions, apiServices, backends: await readBackends(reader, services) };
+}
+
+export type SurroundingsPorts = Omit<ProbePorts, 'podsMax' | 'source' | 'probeStorage'>;
+export type Surroundings = Pick<KubernetesEvidence, 'host' | 'etcd' | 'hostApiServer'>;
+
 /** Collects the evidence that is not in the objects. */
-async function probeSurroundings(
-  reader: ObjectReader,
-  ports: ProbePorts,
-): Promise<Pick<KubernetesEvidence, 'host' | 'etcd' | 'hostApiServer'>> {
+export async function probeSurroundings(
+  reader: ObjectReader | undefined,
+  ports: SurroundingsPorts,
+): Promise<Surroundings> {
   const { live, nowMs, signal } = ports;
   const reading = readOwnHost(reader, ports);
   const [host, etcd, hostApiServer] = await Promise.all([
@@ -188,12 +223,15 @@ async function probeSurroundings(
 
 /** Undefined when this host belongs to another cluster, or to none. */
 async function readOwnHost(
-  reader: ObjectReader,
-  { host, isHostOfCluster }: ProbePorts,
+  reader: ObjectReader | undefined,
+  { host, isHostOfCluster }: SurroundingsPorts,
 ): Promise<ReadHost | undefined> {
   const found = host && (await readKubernetesHost(host));
   if (found === undefined || isHostOfCluster) {
     return found;
+  }
+  if (reader === undefined) {
+    return undefined;
   }
   // The controller manager puts the cluster's CA into every namespace.
   const range = { ...rangeOf('configmaps', ['data'], 1, 'kube-system'), name: 'kube-root-ca.crt' };
@@ -209,10 +247,10 @@ const readLeases = (reader: ObjectReader, namespace: string) =>
 const isOpenShift = (root: string): boolean => root === openShiftKubernetesRoot;
 
 /** OpenShift's scheduler keeps its lease in a namespace of its own. */
-const readSystemLeases = async (reader: ObjectReader, root: string) =>
+const readSystemLeases = async (reader: ObjectReader) =>
   joinReadings(
     await Promise.all(
-      ['kube-system', ...(isOpenShift(root) ? ['openshift-kube-scheduler'] : [])].map((namespace) =>
+      ['kube-system', ...(isOpenShift(reader.root) ? ['openshift-kube-scheduler'] : [])].map((namespace) =>
         readLeases(reader, namespace),
       ),
     ),
@@ -234,12 +272,8 @@ async function readNodes(
   return joinReadings(await Promise.all(names.map((name) => read(name))));
 }
 
-async function readPods(
-  reader: ObjectReader,
-  root: string,
-  podsMax: number,
-  nowMs: number,
-): Promise<Reading<PodEvidence>> {
+/** Reads the pods of Kubernetes itself, and returns those that are unhealthy, or will be if they stay as they are. */
+async function readPods(reader: ObjectReader, podsMax: number) {
   const fields = [
     'metadata.creationTimestamp',
     'metadata.deletionTimestamp',
@@ -249,16 +283,16 @@ async function readPods(
     'spec.nodeName',
     'status',
   ];
-  const table = tableOf(findKind('pods'));
-  const namespaces = [...systemNamespaces, ...(isOpenShift(root) ? openShiftNamespaces : [])];
+  const namespaces = [...systemNamespaces, ...(isOpenShift(reader.root) ? openShiftNamespaces : [])];
   return joinReadings(
     await Promise.all(
       namespaces.map((namespace) =>
         reader.read(rangeOf('pods', fields, podsMax, namespace), (object, stored) =>
           // A pod that failed permanently was replaced, and only its record is left.
-          textAt(object, 'status', 'phase') === 'Failed' || table.isHealthy(object, nowMs)
+          textAt(object, 'status', 'phase') === 'Failed' ||
+          podTable.isHealthy(object, Number.POSITIVE_INFINITY)
             ? []
-            : [readPod(object, stored)],
+            : [{ object, pod: readPod(object, stored) }],
         ),
       ),
     ),

@@ -18,6 +18,8 @@ export interface KubernetesEvidence {
    * when it is not renewed, so this does not depend on a clock.
    */
   readonly aliveApiServers: Reading<string>;
+  /** True if such a key was seen earlier, so that the lack of one means that no API server runs. */
+  readonly keepsMasterLeases?: boolean;
   /** Leases of `kube-system`: one for each API server, and those of the controllers. */
   readonly systemLeases: Reading<LeaseEvidence>;
   /** One for each node. */

@@ -23,3 +23,9 @@ export const createLivePorts = (...ports: Parameters<typeof probeEtcd>): LivePor
   probeEtcd: () => probeEtcd(...ports),
   probeReadiness,
 });
+
+/** For a caller that has just probed etcd itself. */
+export const reuseProbe = (etcd: ClusterEvidence): LivePorts => ({
+  probeEtcd: async () => etcd,
+  probeReadiness,
+});

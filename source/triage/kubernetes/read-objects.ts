@@ -1,30 +1,39 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type ByteString, keyAfter } from '../../base/bytes/byte-string.js';
+import { type Event, Event_EventType } from '../../../proto/generated/mvccpb.js';
+import { type ByteString, fromBytes, keyAfter } from '../../base/bytes/byte-string.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import type { KnownValue, ReadSpan } from '../../keyspace/storage/kind-scan.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
-import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
+import { describeValue } from '../../kubernetes/codec/describe.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { explainEncryption, explainUnreadable } from '../../kubernetes/codec/explain-unreadable.js';
 import { type FieldSelection, selectFields } from '../../kubernetes/codec/field-selection.js';
 import type { KubeMap } from '../../kubernetes/codec/tree.js';
-import { keysOf } from '../../kubernetes/objects/etcd-objects.js';
+import { keysOf, placeOf } from '../../kubernetes/objects/etcd-objects.js';
 import type { ObjectRange, ObjectSource, StoredObject } from '../../kubernetes/objects/object-source.js';
 import type { DamagedValue, Reading } from './evidence.js';
+import { type Digest, RangeContents } from './range-contents.js';
 
 /** Damaged values that are kept; `etcdscope damaged` finds all. */
 const damagedMax = 20;
 
-/** Values are kept for the survey up to this size. It reads further ones itself, if its budget allows. */
-const keptBytesMax = 64_000_000;
-
 export interface ReadRange extends ObjectRange {
   /** The fields that `convert` reads. */
   readonly fields: readonly string[];
+  /** Replaces `fields`, and does not look for damage in the rest of an object, which is faster. */
+  readonly selection?: FieldSelection | undefined;
   /** No more objects than this are read. */
   readonly limit: number;
   /** Objects without this word do not matter, and are not decoded. */
   readonly word?: string;
+}
+
+type Convert<T> = (object: KubeMap, stored: StoredObject) => readonly T[];
+
+interface KnownRange<T> extends Omit<ReadSpan, 'values'> {
+  readonly kind: ObjectRange['kind'];
+  readonly contents: RangeContents<T>;
+  readonly isRead: Promise<void>;
 }
 
 /** Ranges that are read at the same time, so that other clients of etcd need not wait. */
@@ -33,35 +42,94 @@ const readsAtOnce = 4;
 /** Decoding stops after so many milliseconds for a moment, so that key presses need not wait. */
 const turnMs = 5;
 
-/** Reads objects for one probe, adds up what that costs, and keeps what it could not decode. */
+/**
+ * Reads objects for triage, adds up what that costs, and keeps what it could not decode. It asks etcd for each range
+ * once. Given the events of a watch, it keeps the ranges up to date, so that judging them again costs etcd nothing.
+ */
 export class ObjectReader {
   objectsRead = 0;
   bytesRead = 0;
-  readonly damaged: DamagedValue[] = [];
-  /** The stored values that were read, for the survey of all kinds. */
-  readonly spans: ReadSpan[] = [];
   readonly #source: ObjectSource;
   readonly #signal: AbortSignal;
+  readonly #ranges = new Map<string, KnownRange<unknown>>();
   readonly #waiting: (() => void)[] = [];
   #reading = 0;
+  #spans: readonly ReadSpan[] = [];
+  #keptBytesMax: number;
 
-  constructor(source: ObjectSource, signal: AbortSignal) {
+  /** @param keptBytesMax values are kept for the survey up to this size; it reads further ones itself */
+  constructor(source: ObjectSource, signal: AbortSignal, keptBytesMax = 64_000_000) {
     this.#source = source;
     this.#signal = signal;
+    this.#keptBytesMax = keptBytesMax;
   }
 
-  /** Converts each object to any number of items. A range that cannot be read is a problem, not an error. */
-  async read<T>(
-    range: ReadRange,
-    convert: (object: KubeMap, stored: StoredObject) => readonly T[],
-  ): Promise<Reading<T>> {
+  get root(): ByteString {
+    return this.#source.root;
+  }
+
+  get damaged(): readonly DamagedValue[] {
+    const found = new Map([...this.#ranges.values()].flatMap(({ contents }) => [...contents.listDamage()]));
+    return [...found].slice(0, damagedMax).map(([key, problem]) => ({ key, problem }));
+  }
+
+  /**
+   * Converts each object to any number of items. A range that cannot be read is a problem, not an error. Equal ranges
+   * must have the same `convert`, whose result may depend on nothing but the object.
+   */
+  async read<T>(range: ReadRange, convert: Convert<T>): Promise<Reading<T>> {
+    const keys = keysOf(this.root, range);
+    const id = [keys.from, keys.to, range.limit, ...range.fields].join(' ');
+    let known = this.#ranges.get(id) as KnownRange<T> | undefined;
+    if (known === undefined) {
+      const contents = new RangeContents(createDigester(range, convert), range.limit);
+      known = { ...keys, kind: range.kind, contents, isRead: this.#readInTurn(range, contents) };
+      this.#ranges.set(id, known);
+    }
+    await known.isRead;
+    return known.contents.getReading();
+  }
+
+  /** Takes an event of a watch that has decrypted its value. */
+  apply({ type, kv }: Event): void {
+    const key = fromBytes(kv?.key ?? new Uint8Array());
+    if (kv === undefined || !key.startsWith(this.root)) {
+      return;
+    }
+    const { value, modRevision: revision, version } = kv;
+    for (const { from, to, kind, contents } of this.#ranges.values()) {
+      if (key >= from && key < to) {
+        const isDeleted = type === Event_EventType.DELETE;
+        const object = isDeleted ? undefined : { key, ...placeOf(key, this.root, kind), revision, value };
+        contents.apply({ key, revision, isCreated: version === 1, object });
+      }
+    }
+  }
+
+  /** Lets the next `read` try those ranges again of which nothing could be read. */
+  forgetFailures(): void {
+    for (const [id, { contents }] of this.#ranges) {
+      if (contents.hasFailed) {
+        this.#ranges.delete(id);
+      }
+    }
+  }
+
+  /** Hands over the stored values that were read, for the survey of all kinds. No more are kept after that. */
+  takeSpans(): readonly ReadSpan[] {
+    const spans = this.#spans;
+    [this.#spans, this.#keptBytesMax] = [[], 0];
+    return spans;
+  }
+
+  async #readInTurn<T>(range: ReadRange, contents: RangeContents<T>): Promise<void> {
     if (this.#reading >= readsAtOnce) {
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
     } else {
       this.#reading += 1;
     }
     try {
-      return await this.#readRange(range, convert);
+      await this.#readRange(range, contents);
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) {
@@ -72,57 +140,37 @@ export class ObjectReader {
     }
   }
 
-  async #readRange<T>(
-    range: ReadRange,
-    convert: (object: KubeMap, stored: StoredObject) => readonly T[],
-  ): Promise<Reading<T>> {
-    const selection = { ...selectFields(['metadata.name', ...range.fields]), checksRest: true };
-    const items: T[] = [];
+  async #readRange<T>(range: ReadRange, contents: RangeContents<T>): Promise<void> {
     const values: KnownValue[] = [];
-    const counts = { read: 0, total: 0, undecoded: 0 };
-    let encryption: string | undefined;
+    let end = { revision: 0, total: 0 };
     try {
-      for await (const stored of this.#readObjects(range, counts)) {
-        this.#keep(stored, values);
-        const value = this.#decode(stored, selection, range);
-        items.push(...(value?.kind === 'object' ? convert(value.tree, stored) : []));
-        counts.undecoded += value === undefined || value.kind === 'object' ? 0 : 1;
-        encryption ??= value?.kind === 'encrypted' ? explainEncryption(value) : undefined;
+      for await (const page of this.#source.readPages(range, { signal: this.#signal, limit: range.limit })) {
+        let turnEndMs = performance.now() + turnMs;
+        for (const stored of page.objects) {
+          if (performance.now() > turnEndMs) {
+            await nextTurn();
+            turnEndMs = performance.now() + turnMs;
+          }
+          this.#keep(stored, values);
+          contents.add(stored);
+        }
+        end = { revision: page.revision, total: page.total ?? 0 };
       }
     } catch (error) {
       if (this.#signal.aborted || !(error instanceof EtcdError)) {
         throw error;
       }
-      return { items, ...counts, problem: error.message };
+      contents.finish({ ...end, problem: error.message });
+      return;
     }
-    this.#addSpan(range, values, counts.total);
-    return encryption === undefined
-      ? { items, ...counts }
-      : { items, ...counts, problem: `objects are ${encryption}`, isEncrypted: true };
-  }
-
-  async *#readObjects(
-    range: ReadRange,
-    counts: { read: number; total: number },
-  ): AsyncGenerator<StoredObject> {
-    for await (const page of this.#source.readPages(range, { signal: this.#signal, limit: range.limit })) {
-      let turnEndMs = performance.now() + turnMs;
-      for (const stored of page.objects) {
-        if (performance.now() > turnEndMs) {
-          await nextTurn();
-          turnEndMs = performance.now() + turnMs;
-        }
-        counts.read += 1;
-        yield stored;
-      }
-      counts.total = Math.max(counts.read, page.total ?? 0);
-    }
+    contents.finish(end);
+    this.#addSpan(range, values, end.total);
   }
 
   #keep({ key, value }: StoredObject, values: KnownValue[]): void {
     this.objectsRead += 1;
     this.bytesRead += value.length;
-    if (this.bytesRead <= keptBytesMax) {
+    if (this.bytesRead <= this.#keptBytesMax) {
       values.push({ key, value: storedBytesOf(value) });
     }
   }
@@ -131,37 +179,34 @@ export class ObjectReader {
     const last = values.at(-1);
     // A single object is not worth dividing the survey of its kind.
     if (last !== undefined && range.name === undefined) {
-      const { from, to } = keysOf(this.#source.root, range);
-      this.spans.push({ from, to: values.length < total ? keyAfter(last.key) : to, values });
-    }
-  }
-
-  /** Undefined for an object that does not matter. */
-  #decode(
-    { key, value }: StoredObject,
-    selection: FieldSelection,
-    { word }: ReadRange,
-  ): KubeValue | undefined {
-    if (word !== undefined && !hasWord(value, word) && !isEncrypted(value)) {
-      return undefined;
-    }
-    const described = describeValue(value, selection);
-    const problem = described.kind === 'encrypted' ? undefined : findProblem(described);
-    if (problem !== undefined) {
-      this.#keepDamaged(key, problem);
-    }
-    return described;
-  }
-
-  #keepDamaged(key: ByteString, problem: string): void {
-    if (this.damaged.length < damagedMax) {
-      this.damaged.push({ key, problem });
+      const { from, to: end } = keysOf(this.root, range);
+      const to = values.length < total ? keyAfter(last.key) : end;
+      this.#spans = [
+        ...this.#spans.filter((span) => span.to <= from || span.from >= to),
+        { from, to, values },
+      ];
     }
   }
 }
 
+function createDigester<T>(range: ReadRange, convert: Convert<T>): (stored: StoredObject) => Digest<T> {
+  const { fields, word } = range;
+  const selection = range.selection ?? { ...selectFields(['metadata.name', ...fields]), checksRest: true };
+  return (stored) => {
+    if (word !== undefined && !hasWord(stored.value, word) && !isEncrypted(stored.value)) {
+      return { items: [], isUndecoded: false };
+    }
+    const value = describeValue(stored.value, selection);
+    switch (value.kind) {
+      case 'object':
+        return { items: convert(value.tree, stored), isUndecoded: false, damage: value.problems[0] };
+      case 'encrypted':
+        return { items: [], isUndecoded: true, encryption: explainEncryption(value) };
+      default:
+        return { items: [], isUndecoded: true, damage: explainUnreadable(value) };
+    }
+  };
+}
+
 const hasWord = (value: Uint8Array, word: string): boolean =>
   Buffer.from(value.buffer, value.byteOffset, value.length).includes(word);
-
-const findProblem = (value: KubeValue): string | undefined =>
-  value.kind === 'object' ? value.problems[0] : explainUnreadable(value);

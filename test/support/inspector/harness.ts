@@ -10,8 +10,9 @@ import type { Host, Interruption } from '../../../source/inspector/app/terminal/
 import type { Clusters } from '../../../source/inspector/contexts/effects/clusters.js';
 import type { FollowedFile } from '../../../source/inspector/effects/followed-file.js';
 import type { OwnMembers } from '../../../source/local/cluster/own-members.js';
-// Actions load this when they first need it. Loaded here, it is there at once, as `settle` expects.
+// Effects load these when they first need them. Loaded here, they are there at once, as `settle` expects.
 import '../../../source/actions/plans/find-snapshot.js';
+import '../../../source/inspector/triage/effects/followed-kubernetes.js';
 import { effectRunners } from '../../../source/inspector/app/effect-runners.js';
 import { FakeClock } from './fake-clock.js';
 import { type CellLook, FakeTerminal } from './fake-terminal.js';
@@ -68,6 +69,9 @@ function bytesOf(key: string): string {
 
 /** Turns of the event loop after which everything that responds at once has responded. */
 const settleTurns = 12;
+
+/** The check of Kubernetes yields more often on a slow machine. After these turns it waits for the clock. */
+const checkTurnsMax = 2_000;
 
 /**
  * An escape that changes nothing is given up after these looks. They are counted and not timed, because the program's own
@@ -133,8 +137,16 @@ export class Screen {
     for (let quiet = 0; quiet < settleTurns; quiet = usesFiles() ? 0 : quiet + 1) {
       await turn();
     }
+    for (let count = 0; count < checkTurnsMax && this.#isCheckingKubernetes(); count += usesFiles() ? 0 : 1) {
+      await turn();
+    }
     await this.inspector.instance.waitUntilRenderFlush();
     await this.terminal.flushed();
+  }
+
+  #isCheckingKubernetes(): boolean {
+    const { kubernetes } = this.inspector.runtime.getState().triage;
+    return kubernetes.kind === 'reading' || (kubernetes.kind === 'judged' && kubernetes.isReading);
   }
 
   /**

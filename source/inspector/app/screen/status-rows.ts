@@ -1,4 +1,4 @@
-import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
+import { cutMiddle } from '../../../base/text/cells.js';
 import { formatPastRevision } from '../../../base/text/format-past-revision.js';
 import {
   calendarDay,
@@ -11,15 +11,17 @@ import {
   sparkline,
   unknownText,
 } from '../../../base/text/quantities.js';
-import type { Row, Tone } from '../../../base/text/row.js';
+import type { Row } from '../../../base/text/row.js';
 import { rowText, rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { summarizeSubject } from '../../../triage/subject-verdict.js';
 import type { BarEnds } from '../../components/bar.js';
 import { summarizeMembers } from '../../members/reduce.js';
 import type { AppState } from '../../state/app.js';
 import type { ShownFile } from '../../state/session.js';
 import type { ClusterSummary, Health } from '../../state/summary.js';
 import { triageHealth } from '../../triage/reduce.js';
+import { type ShownVerdict, verdictsRow } from './status-verdicts.js';
 
 type HealthState = Pick<AppState, 'ui' | 'members' | 'triage'>;
 
@@ -32,23 +34,12 @@ export function selectStatus({ ui, members, triage, time, keys }: AppState): Sta
   return { ui, members, triage, time, budgetPercent: keys.budgetPercent };
 }
 
-const symbols: Readonly<Record<Health, string>> = { ok: '●', warning: '▲', critical: '✖', unknown: '○' };
 const words: Readonly<Record<Health, string>> = {
   ok: 'healthy',
   warning: 'warning',
   critical: 'critical',
   unknown: 'querying members',
 };
-const tones: Readonly<Record<Health, Tone>> = {
-  ok: 'ok',
-  warning: 'warning',
-  critical: 'critical',
-  unknown: 'dim',
-};
-
-export function healthSign(health: Health): { readonly text: string; readonly tone: Tone } {
-  return { text: symbols[health], tone: tones[health] };
-}
 
 const severities: readonly Health[] = ['unknown', 'ok', 'warning', 'critical'];
 
@@ -56,15 +47,11 @@ function worseHealth(one: Health, other: Health): Health {
   return severities.indexOf(one) >= severities.indexOf(other) ? one : other;
 }
 
-const describeHealth = (health: Health, text: string): Row => [
-  span(`${symbols[health]} ${text}`, tones[health], true),
-];
-
 /**
  * Returns the worst health among members and findings. It is critical if no member responds, and unknown while
  * connecting.
  */
-export function clusterHealth(state: HealthState): Health {
+function clusterHealth(state: HealthState): Health {
   const { connection } = state.ui;
   if (connection.kind !== 'ready') {
     return connection.kind === 'down' ? 'critical' : 'unknown';
@@ -72,41 +59,35 @@ export function clusterHealth(state: HealthState): Health {
   return worseHealth(summarizeMembers(state.members).health, triageHealth(state.triage));
 }
 
-const reasonWidthMin = 12;
-
-/**
- * Shortens a long reason to the part before the colon. If that is still too long, its middle is cut, because
- * figures stand at the end.
- */
-function fitReason({ reason = '', otherReasons = 0 }: ClusterSummary, width: number): string {
-  const more = otherReasons > 0 ? ` +${otherReasons}` : '';
-  const room = Math.max(reasonWidthMin, width - more.length);
-  const text = safeText(reason);
-  const [beginning = ''] = text.split(': ');
-  if (cellWidth(text) <= room) {
-    return text + more;
-  }
-  return cutMiddle(beginning, room) + more;
-}
-
-/** Says whether the cluster is healthy, or that there is no connection. */
-function healthRow(state: HealthState, summary: ClusterSummary, width = Number.POSITIVE_INFINITY): Row {
+/** Says whether etcd is healthy, or that there is no connection. */
+function describeEtcd(state: HealthState, summary: ClusterSummary): ShownVerdict {
   const { connection, nowMs } = state.ui;
   if (connection.kind === 'down') {
-    return describeHealth('critical', `no response for ${duration(Math.max(0, nowMs - connection.sinceMs))}`);
+    const text = `no response for ${duration(Math.max(0, nowMs - connection.sinceMs))}`;
+    return { severity: 'critical', text, others: 0 };
   }
   if (connection.kind === 'connecting') {
     const [first, ...others] = state.ui.facts?.endpoints ?? [];
     const more = others.length > 0 ? ` and ${others.length} more` : '';
-    return describeHealth('unknown', `connecting to ${safeText(first ?? unknownText)}${more}`);
+    return { severity: 'unknown', text: `connecting to ${safeText(first ?? unknownText)}${more}`, others: 0 };
   }
-  const health = clusterHealth(state);
-  const signWidth = 2;
-  return describeHealth(
-    health,
-    summary.reason === undefined ? words[health] : fitReason(summary, width - signWidth),
-  );
+  const severity = clusterHealth(state);
+  return { severity, text: safeText(summary.reason ?? words[severity]), others: summary.otherReasons ?? 0 };
 }
+
+function summarizeKubernetes({ triage }: HealthState): ShownVerdict | undefined {
+  const verdict = summarizeSubject({ name: 'Kubernetes', check: triage.kubernetes });
+  return verdict?.severity === 'unknown' ? { ...verdict, text: verdict.word } : verdict;
+}
+
+/** Returns the health of etcd, or that of Kubernetes if it is worse. */
+export function overallHealth(state: HealthState): Health {
+  const kubernetes = summarizeKubernetes(state)?.severity;
+  return worseHealth(clusterHealth(state), kubernetes === 'ok' ? 'unknown' : (kubernetes ?? 'unknown'));
+}
+
+const healthRow = (state: HealthState, summary: ClusterSummary, width = Number.POSITIVE_INFINITY): Row =>
+  verdictsRow(describeEtcd(state, summary), summarizeKubernetes(state), width);
 
 /** Warns that the screen shows the past, because old data looks like current data. */
 function pastRow({ ui: { moment, nowMs }, time: { search } }: StatusState, isRoomy: boolean): Row {

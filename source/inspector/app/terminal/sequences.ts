@@ -1,7 +1,8 @@
 import { cutEnd } from '../../../base/text/cells.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { severitySign } from '../../../base/text/severity-sign.js';
 import type { AppState } from '../../state/app.js';
-import { clusterHealth, healthSign } from '../screen/status-rows.js';
+import { overallHealth } from '../screen/status-rows.js';
 
 /** Escape sequences for the window's title and the clipboard. */
 
@@ -9,7 +10,7 @@ const titleColumnsMax = 80;
 
 /** Returns the title of the window: the cluster's name, and a sign for its health. */
 export function windowTitle(state: AppState): string {
-  const sign = healthSign(clusterHealth(state)).text;
+  const sign = severitySign(overallHealth(state)).text;
   const name = safeText(state.ui.facts?.contextName ?? '');
   return cutEnd(`${sign} ${name} – etcdscope`, titleColumnsMax);
 }

@@ -39,14 +39,33 @@ export const runMembersEffect: RunEffect<MembersEffect, MembersEvent, Services> 
     const withHost = await addStartEvidence(reported, known, services.readHost, task);
     // A file that is shown in place of a cluster has no host to read.
     const recalled = services.readHost === undefined ? withHost : await localEvidence(services).add(withHost);
+    if (previous === undefined) {
+      await reportFirstProbe(recalled, services, dispatch);
+      return;
+    }
     const all = await addMetrics(recalled, services, rereadsCertificates);
-    // The first probe does not wait for the log.
-    const hostLog = previous && (await readHostLog(all, known?.hostLog, services.readHost));
+    const hostLog = await readHostLog(all, known?.hostLog, services.readHost);
     if (!services.signal.aborted) {
       dispatch({ type: 'probed', evidence: { ...all, hostLog }, nowMs: services.nowMs() });
     }
   }
 };
+
+/** The first verdict waits for neither the metrics nor the log. */
+async function reportFirstProbe(
+  evidence: ClusterEvidence,
+  services: Services,
+  dispatch: (event: MembersEvent) => void,
+): Promise<void> {
+  if (services.signal.aborted) {
+    return;
+  }
+  dispatch({ type: 'probed', evidence, nowMs: services.nowMs() });
+  const { members } = await metricsReader(services).addMetrics(evidence);
+  if (!services.signal.aborted) {
+    dispatch({ type: 'metrics-read', of: evidence.members, members });
+  }
+}
 
 const localEvidence = perSession(
   (services) =>

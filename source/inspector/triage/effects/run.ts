@@ -1,10 +1,10 @@
 import { compareData } from '../../../triage/collect/compare-data.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { memberLabel } from '../../../triage/etcd/responding-members.js';
-import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import type { Services } from '../../effects/services.js';
 import type { RunEffect } from '../../state/step.js';
 import type { TriageEffect, TriageEvent } from '../reduce.js';
+import { getKubernetesChecks } from './kubernetes-checks.js';
 
 /** Compares the data of all members, stops that on request, and checks Kubernetes. */
 
@@ -23,8 +23,13 @@ export const runTriageEffect: RunEffect<TriageEffect, TriageEvent, Services> = (
     case 'compare-data':
       void startComparison(effect.evidence, services, dispatch);
       break;
+    case 'follow-kubernetes':
+      getKubernetesChecks(services).follow(effect.etcd, (check) =>
+        dispatch({ type: 'kubernetes-checked', check }),
+      );
+      break;
     case 'check-kubernetes':
-      void reportKubernetes(services, dispatch);
+      getKubernetesChecks(services).checkAgain();
   }
 };
 
@@ -52,14 +57,4 @@ async function startComparison(
   if (!signal.aborted) {
     dispatch({ type: 'comparison-ended', dataCheck });
   }
-}
-
-async function reportKubernetes(services: Services, dispatch: (event: TriageEvent) => void): Promise<void> {
-  const { checkKubernetes } = await import('./kubernetes.js');
-  const report = (check: KubernetesCheck): void => {
-    if (!services.signal.aborted) {
-      dispatch({ type: 'kubernetes-checked', check });
-    }
-  };
-  report(await checkKubernetes(services, () => report({ kind: 'reading' })));
 }

@@ -1,5 +1,4 @@
 import { wrap } from '../../../base/text/cells.js';
-import { wrapParts } from '../../../base/text/flow.js';
 import { byteSize, clockTime, duration, formatCount } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { rowWidth, span, spreadRow } from '../../../base/text/rows.js';
@@ -12,6 +11,7 @@ import { findRespondingMembers } from '../../../triage/etcd/responding-members.j
 import { comparisonCost } from '../../../triage/etcd/rules/data.js';
 import { type CommandFlags, commandText } from '../../../triage/etcd/typed-command.js';
 import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
+import { isPassed, listPassedChecks } from '../../../triage/passed-checks.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
@@ -21,8 +21,8 @@ import {
   isOpen,
   kubernetesFindings,
   listItems,
-  problemsIn,
   type TriageEvent,
+  type TriageItem,
   type TriageState,
 } from '../reduce.js';
 
@@ -48,7 +48,7 @@ function countFindingsOnPage(state: TriageState, direction: -1 | 1): number {
 }
 
 const explainNothingToOpen = (state: TriageState): string | undefined =>
-  listItems(state).every(({ finding }) => finding === undefined) ? 'There is no finding to open.' : undefined;
+  listItems(state).length === 0 ? 'There is no finding to open.' : undefined;
 
 function explainNoComparison({ comparison, evidence }: TriageState): string | undefined {
   if (comparison.kind === 'running') {
@@ -71,7 +71,8 @@ const bindings: readonly Binding<TriageState, TriageEvent>[] = [
   {
     keys: ['return', 'space'],
     action: 'triage.toggle',
-    description: 'show why a finding matters, its evidence and the next step, or close it',
+    description:
+      'show why a finding matters, its evidence and the next step, or each check that passed; or close it',
     hint: 'open/close',
     disabled: explainNothingToOpen,
     run: () => [{ type: 'finding-toggled' }],
@@ -201,14 +202,14 @@ function itemsOf(state: TriageState, width: number): readonly (readonly PaneLine
     const isSelected = index === state.cursor;
     const lines =
       finding === undefined
-        ? healthyLines(about, findingsOf(state, about), isSelected, width)
+        ? passedLines(state, about, isSelected, width)
         : findingLines(finding, state, isSelected, width);
     return index === firstOfKubernetes ? [...kubernetesHeading(state, width), ...lines] : lines;
   });
 }
 
 const findingsOf = (state: TriageState, about: 'etcd' | 'kubernetes'): readonly Finding<string>[] =>
-  about === 'etcd' ? state.findings : kubernetesFindings(state);
+  about === 'etcd' ? [...state.salvage, ...state.findings] : kubernetesFindings(state);
 
 /** Separates what is said about Kubernetes from etcd's health, which the top of the screen shows. */
 function kubernetesHeading({ kubernetes }: TriageState, width: number): readonly PaneLine[] {
@@ -235,9 +236,7 @@ function describeCheck(check: KubernetesCheck): Row {
       return check.isFound ? [span(`could not be judged: ${check.message}`)] : [];
     case 'judged': {
       const cost = `at ${clockTime(check.probedAtMs)}, ${formatCount(check.objectsRead, 'object')}, ${byteSize(check.bytesRead)}`;
-      return check.isReading
-        ? [span('reading its objects again', 'dim')]
-        : [span(`${cost} ─ `, 'dim'), ...verdictRow(check.findings)];
+      return [span(`${check.isReading ? 'still reading' : cost} ─ `, 'dim'), ...verdictRow(check.findings)];
     }
   }
 }
@@ -306,24 +305,24 @@ function detailLines(
   );
 }
 
-/** Draws all that is healthy in few lines: `● quorum 3/3, no alarms, …`. */
-function healthyLines(
-  about: string,
-  findings: readonly Finding<string>[],
+/** Draws the checks that passed: a line for each subject, or for each check if the operator opened them. */
+function passedLines(
+  state: TriageState,
+  about: TriageItem['about'],
   selected: boolean,
   width: number,
 ): readonly PaneLine[] {
-  const problems = problemsIn(findings);
-  const well = findings.filter((finding) => !problems.includes(finding)).map(({ title }) => title);
-  if (well.length === 0) {
-    return [];
-  }
+  const passed = findingsOf(state, about).filter(isPassed);
   const { text, tone } = severitySign('ok');
-  return wrapParts(well, ' · ', width - indent.length).map((line, index) => ({
-    key: `${about} well ${index}`,
-    row: [span(index === 0 ? `${text} ` : indent, tone), span(line, 'dim')],
-    selected: selected && index === 0,
-  }));
+  const title = [span(`${text} `, tone), span(`${formatCount(passed.length, 'check')} passed`)];
+  const list = listPassedChecks(passed, width - detailIndent.length, state.toggled.has(about));
+  return [
+    { key: `${about} passed`, row: title, selected },
+    ...list.map((line, index) => ({
+      key: `${about} passed ${index}`,
+      row: [span(detailIndent + line.subject, 'dim'), span(line.text)],
+    })),
+  ];
 }
 
 interface VisiblePart {

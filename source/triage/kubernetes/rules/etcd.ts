@@ -1,7 +1,7 @@
 import type { ClusterEvidence } from '../../etcd/evidence.js';
 import { type Finding, type RuleId, type Verdict, wholeCluster } from '../../etcd/finding.js';
 import { judgeCluster } from '../../etcd/judge.js';
-import { findRespondingMembers } from '../../etcd/responding-members.js';
+import { findRespondingMembers, isSilent } from '../../etcd/responding-members.js';
 import { alarmsOf } from '../../etcd/rules/alarms.js';
 import { isQuorumLost } from '../../etcd/rules/quorum.js';
 import { etcdscopeCommand } from '../../etcd/typed-command.js';
@@ -18,7 +18,7 @@ const unusable = 'kubectl fails, and no pod is scheduled, replaced or updated; r
 
 function findOutage(etcd: ClusterEvidence): Outage | undefined {
   if (findRespondingMembers(etcd).length === 0) {
-    return etcd.quorumRead.known ? undefined : { title: 'etcd does not respond', why: unusable };
+    return isSilent(etcd) ? { title: 'etcd does not respond', why: unusable } : undefined;
   }
   if (isQuorumLost(etcd)) {
     return { title: 'etcd refuses writes: it has no quorum', why: unusable };

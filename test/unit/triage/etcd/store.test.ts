@@ -7,7 +7,6 @@ import { initialMembers, reduceMembers } from '../../../../source/inspector/memb
 import {
   initialTriage,
   isOpen,
-  problemsIn,
   reduceTriage,
   type TriageEvent,
   type TriageState,
@@ -15,6 +14,7 @@ import {
 } from '../../../../source/inspector/triage/reduce.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import { isPassed } from '../../../../source/triage/passed-checks.js';
 import {
   clusterOf,
   memberId,
@@ -23,6 +23,8 @@ import {
   silentMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
+
+const problemsIn = (findings: TriageState['findings']) => findings.filter((finding) => !isPassed(finding));
 
 function after(events: readonly TriageEvent[], from: TriageState = initialTriage): TriageState {
   return events.reduce((state, event) => reduceTriage(state, event).state, from);

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../../support/eventually.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import {
   assertGolden,
@@ -41,10 +40,6 @@ async function withTriage(
   const client = new FakeClient(clusterWith(kubernetes)).up();
   await withScreen({ client, environment, ...size }, async (screen) => {
     await showPane(screen, '5');
-    await eventually('Kubernetes was judged', async () => {
-      await screen.settle();
-      return screen.inspector.runtime.getState().triage.kubernetes?.kind === 'judged';
-    });
     await screen.advance(3_000);
     await use(screen);
   });
@@ -75,27 +70,11 @@ test('a finding that fits into the pane is shown to the end of its last command'
   });
 });
 
-test('faults of Kubernetes do not change the health of etcd at the top', async () => {
-  await withTriage(troubled, { columns: 120, rows: 40 }, async (screen) => {
-    assert.match(screen.lines[0] ?? '', /healthy/u);
-  });
-});
-
-test('Kubernetes is read at the start, and again only on r', async () => {
-  const client = new FakeClient(clusterWith(troubled)).up();
-  await withScreen({ client, environment, columns: 80, rows: 24 }, async (screen) => {
-    const lookOf = () => screen.inspector.runtime.getState().triage.kubernetes;
-    const judged = (atMs: number) =>
-      eventually('it was judged', async () => {
-        await screen.settle();
-        const look = lookOf();
-        return look?.kind === 'judged' && !look.isReading && look.probedAtMs >= atMs && look;
-      });
-    const first = await judged(0);
-    await screen.press('5');
-    await screen.advance(600_000);
-    assert.equal(lookOf(), first);
-    await screen.press('r');
-    await judged(first.probedAtMs + 600_000);
+test('return lists each check that passed, and a finding stays open while the verdict is renewed', async () => {
+  await withTriage(troubled, { columns: 120, rows: 60 }, async (screen) => {
+    assert.doesNotMatch(screen.frame, /no learners/u);
+    await screen.press('down', 'return', 'end', 'up', 'up', 'return');
+    await screen.advance(6_000);
+    assert.match(screen.frame, /│ {16}no learners.*its name cannot be used again/su);
   });
 });

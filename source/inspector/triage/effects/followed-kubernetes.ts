@@ -1,0 +1,179 @@
+import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
+import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import { countNodes, countPods } from '../../../triage/kubernetes/census.js';
+import type { JudgedKubernetes } from '../../../triage/kubernetes/check.js';
+import {
+  probeSurroundings,
+  readObjectEvidence,
+  type Surroundings,
+  sumUpReads,
+} from '../../../triage/kubernetes/collect.js';
+import type { KubernetesEvidence } from '../../../triage/kubernetes/evidence.js';
+import type { KubernetesFinding } from '../../../triage/kubernetes/finding.js';
+import { judgeKubernetes } from '../../../triage/kubernetes/judge.js';
+import { ObjectReader } from '../../../triage/kubernetes/read-objects.js';
+import { isHostApiServerDown } from '../../../triage/kubernetes/rules/host-api-server.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
+import type { Services } from '../../effects/services.js';
+import { createHostPorts } from './host-ports.js';
+import { RegistryFeed } from './registry-feed.js';
+import { getStorageSurveys, surveyBudget } from './storage-surveys.js';
+
+interface Owner {
+  readonly signal: AbortSignal;
+  report(check: JudgedKubernetes): void;
+  fail(error: unknown): void;
+  /** Reads everything again. */
+  restart(): void;
+}
+
+/** The inspector reads without being asked for it, so it reads fewer system pods than `etcdscope kube triage`. */
+const systemPodsMax = 1_000;
+
+/** The ages at which this host's files are read again, and its API server is asked. */
+const hostAgeMaxMs = { usual: 60_000, troubled: 3_000 } as const;
+const retryMs = 30_000;
+/** Figures of passed checks, such as the age of the last write, are worth no more frames than this. */
+const reportAgeMaxMs = 30_000;
+/** The pause between two verdicts, for each node: 10 s for 5,000 nodes, whose leases all rules go through. */
+const pauseForNodeMs = 2;
+
+/**
+ * Keeps the verdict about one Kubernetes up to date. It reads the objects once, and then takes their changes from the
+ * inspector's watch. The first verdict needs few objects; the count of all pods and the survey of stored values follow.
+ */
+export class FollowedKubernetes {
+  readonly #services: Services;
+  readonly #owner: Owner;
+  readonly #reader: ObjectReader;
+  /** Undefined for a file. */
+  readonly #feed: RegistryFeed | undefined;
+  #etcd: ClusterEvidence;
+  #surroundings: Surroundings | undefined;
+  #evidence: KubernetesEvidence | undefined;
+  #stage: 'judging' | 'surveying' | 'following' = 'judging';
+  #askingHost: Promise<void> | undefined;
+  #hostAskedMs = 0;
+  #judgedMs = 0;
+  #retriedMs: number;
+  #latestRun = 0;
+  #reported: { readonly summary: string; readonly atMs: number } | undefined;
+
+  constructor(services: Services, root: ByteString, etcd: ClusterEvidence, owner: Owner) {
+    [this.#services, this.#etcd, this.#owner] = [services, etcd, owner];
+    const { signal } = owner;
+    const source = new EtcdObjects(getDecryptingClient(services), root);
+    this.#reader = new ObjectReader(source, signal, surveyBudget.bytes);
+    this.#retriedMs = services.nowMs();
+    this.#feed = services.isFile
+      ? undefined
+      : new RegistryFeed(services, root, {
+          signal,
+          onEvent: (event) => this.#reader.apply(event),
+          onServersChanged: () => void this.#askHost().catch(owner.fail),
+          onHole: owner.restart,
+        });
+    this.#begin().catch(owner.fail);
+  }
+
+  /** @param wasSilent true if etcd did not respond to the probe before */
+  update(etcd: ClusterEvidence, wasSilent: boolean): void {
+    this.#etcd = etcd;
+    const [feed, evidence, nowMs] = [this.#feed, this.#evidence, this.#services.nowMs()];
+    if (feed === undefined || evidence === undefined) {
+      return;
+    }
+    if (wasSilent || nowMs - this.#retriedMs >= retryMs) {
+      this.#reader.forgetFailures();
+      [this.#retriedMs, this.#reported] = [nowMs, wasSilent ? undefined : this.#reported];
+    }
+    const isTroubled = wasSilent || feed.isSilent || isHostApiServerDown(evidence);
+    if (nowMs - this.#hostAskedMs >= hostAgeMaxMs[isTroubled ? 'troubled' : 'usual']) {
+      this.#askHost().catch(this.#owner.fail);
+    }
+    if (wasSilent || nowMs - this.#judgedMs >= pauseForNodeMs * evidence.nodeLeases.read) {
+      this.#judge().catch(this.#owner.fail);
+    }
+  }
+
+  async #begin(): Promise<void> {
+    const asking = this.#askHost();
+    const counting = this.#judge().then(async (evidence) => {
+      await Promise.all([countNodes(this.#reader, evidence), countPods(this.#reader, evidence)]);
+      this.#stage = 'surveying';
+      await this.#judge();
+    });
+    await Promise.all([asking, counting]);
+    await getStorageSurveys(this.#services).renew(this.#reader, this.#surroundings, this.#owner.signal);
+    this.#stage = 'following';
+    await this.#judge();
+  }
+
+  #askHost(): Promise<void> {
+    const ask = async (): Promise<void> => {
+      const ports = createHostPorts(this.#services, this.#etcd, this.#owner.signal);
+      this.#surroundings = await probeSurroundings(this.#reader, ports);
+      [this.#askingHost, this.#hostAskedMs] = [undefined, this.#services.nowMs()];
+      await this.#judge();
+    };
+    this.#askingHost ??= ask();
+    return this.#askingHost;
+  }
+
+  /** Asks etcd only for what it has not read before. Of runs that overlap, the last one reports. */
+  async #judge(): Promise<KubernetesEvidence> {
+    this.#latestRun += 1;
+    const [run, stage] = [this.#latestRun, this.#stage];
+    const evidence = await this.#collect();
+    const [nodes, pods] =
+      stage === 'judging'
+        ? []
+        : await Promise.all([countNodes(this.#reader, evidence), countPods(this.#reader, evidence)]);
+    if (run === this.#latestRun) {
+      [this.#evidence, this.#judgedMs] = [evidence, this.#services.nowMs()];
+      const { probedAtMs, objectsRead, bytesRead } = evidence;
+      const findings = this.#selectKnown(judgeKubernetes(evidence));
+      getStorageSurveys(this.#services).noteFindings(findings);
+      const isReading = stage !== 'following';
+      this.#report({ kind: 'judged', findings, nodes, pods, probedAtMs, objectsRead, bytesRead, isReading });
+    }
+    return evidence;
+  }
+
+  async #collect(): Promise<KubernetesEvidence> {
+    const [services, before] = [this.#services, this.#evidence];
+    const objects = await readObjectEvidence(this.#reader, systemPodsMax, {
+      probedAtMs: this.#feed?.knownUntilMs ?? services.dataTimeMs?.() ?? services.nowMs(),
+      keepsMasterLeases:
+        before?.keepsMasterLeases === true || (before?.aliveApiServers.items.length ?? 0) > 0,
+    });
+    return {
+      ...objects,
+      host: undefined,
+      ...this.#surroundings,
+      etcd: services.isFile ? undefined : this.#etcd,
+      ...sumUpReads(this.#reader, getStorageSurveys(services).getEvidence(this.#surroundings)),
+      durationMs: 0,
+    };
+  }
+
+  /** Leaves out what a probe that still runs will answer. Nothing is healthy before this host's API server has responded. */
+  #selectKnown(findings: readonly KubernetesFinding[]): readonly KubernetesFinding[] {
+    return findings.filter(
+      ({ rule, severity }) =>
+        (this.#stage === 'following' || rule !== 'coverage') &&
+        (this.#surroundings !== undefined || severity === 'critical' || severity === 'warning'),
+    );
+  }
+
+  #report(check: JudgedKubernetes): void {
+    const { findings, nodes, pods, isReading } = check;
+    const titles = findings.map(({ rule, severity, title }) => (severity === 'ok' ? rule : severity + title));
+    const [summary, atMs] = [JSON.stringify([titles, nodes, pods, isReading]), this.#services.nowMs()];
+    if (summary !== this.#reported?.summary || atMs - this.#reported.atMs >= reportAgeMaxMs) {
+      this.#reported = { summary, atMs };
+      this.#owner.report(check);
+    }
+  }
+}

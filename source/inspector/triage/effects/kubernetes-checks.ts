@@ -1,0 +1,129 @@
+import { fromBytes } from '../../../base/bytes/byte-string.js';
+import { explainError } from '../../../base/errors/explain-error.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { registrySign } from '../../../kubernetes/codec/registry-children.js';
+import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { findObjectsRoot } from '../../../kubernetes/objects/find-root.js';
+import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import { isSilent } from '../../../triage/etcd/responding-members.js';
+import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
+import { changeFeed } from '../../effects/change-feed.js';
+import { perSession } from '../../effects/per-session.js';
+import type { Services } from '../../effects/services.js';
+import type { FollowedKubernetes } from './followed-kubernetes.js';
+
+/** The pause after a check that failed. A user who may not read the registry fails each time. */
+const retryMs = 60_000;
+
+/** Finds out whether an API server keeps its objects in this etcd, and has them followed if so. */
+class KubernetesChecks {
+  readonly #services: Services;
+  #report: (check: KubernetesCheck) => void = () => {};
+  #etcd: ClusterEvidence | undefined;
+  #followed: FollowedKubernetes | undefined;
+  /** Ends the search, the following, or the wait for a Kubernetes. */
+  #ending = new AbortController();
+  #searchAtMs = 0;
+  #isFound = false;
+  #isAskingHost = false;
+
+  constructor(services: Services) {
+    this.#services = services;
+  }
+
+  /** Takes the evidence of a probe. Probes set the pace, so that Kubernetes needs no timer of its own. */
+  follow(etcd: ClusterEvidence, report: (check: KubernetesCheck) => void): void {
+    const wasSilent = this.#isEtcdSilent();
+    [this.#etcd, this.#report] = [etcd, report];
+    if (this.#isEtcdSilent()) {
+      void this.#askHost(etcd);
+    } else if (this.#followed !== undefined) {
+      this.#followed.update(etcd, wasSilent);
+    } else if (wasSilent || this.#services.nowMs() >= this.#searchAtMs) {
+      void this.#search(etcd);
+    }
+  }
+
+  checkAgain(): void {
+    if (this.#etcd !== undefined) {
+      void (this.#isEtcdSilent() ? this.#askHost(this.#etcd) : this.#search(this.#etcd));
+    }
+  }
+
+  #isEtcdSilent(): boolean {
+    return this.#etcd !== undefined && this.#services.isFile !== true && isSilent(this.#etcd);
+  }
+
+  async #search(etcd: ClusterEvidence): Promise<void> {
+    const { client, registryRoot } = this.#services;
+    this.#ending.abort();
+    [this.#ending, this.#followed, this.#searchAtMs] = [new AbortController(), undefined, Infinity];
+    const signal = AbortSignal.any([this.#ending.signal, this.#services.signal]);
+    const report = (check: KubernetesCheck): void => {
+      if (!signal.aborted && !this.#isEtcdSilent()) {
+        this.#report(check);
+      }
+    };
+    const fail = (error: unknown): void => {
+      if (!signal.aborted) {
+        report(this.#describeFailure(error));
+        this.#ending.abort();
+        [this.#followed, this.#searchAtMs] = [undefined, this.#services.nowMs() + retryMs];
+      }
+    };
+    try {
+      const root = await findObjectsRoot(client, likelyRoots(registryRoot), signal);
+      this.#isFound = root !== undefined;
+      if (root === undefined) {
+        report({ kind: 'absent' });
+        this.#awaitFirstObject(signal);
+        return;
+      }
+      report({ kind: 'reading' });
+      const { FollowedKubernetes } = await import('./followed-kubernetes.js');
+      signal.throwIfAborted();
+      const owner = { signal, report, fail, restart: () => this.checkAgain() };
+      this.#followed = new FollowedKubernetes(this.#services, root, this.#etcd ?? etcd, owner);
+    } catch (error) {
+      fail(error);
+    }
+  }
+
+  #describeFailure(error: unknown): KubernetesCheck {
+    return { kind: 'failed', message: safeText(explainError(error)), isFound: this.#isFound };
+  }
+
+  /** An API server may be started on this etcd later. */
+  #awaitFirstObject(signal: AbortSignal): void {
+    if (this.#services.isFile === true || signal.aborted) {
+      return;
+    }
+    const signs = likelyRoots(this.#services.registryRoot).map(registrySign);
+    const isSign = (key: string): boolean => signs.some((sign) => key.startsWith(sign));
+    const stop = changeFeed(this.#services).listen((message) => {
+      if (
+        message.kind === 'events' &&
+        message.events.some(({ kv }) => kv?.version === 1 && isSign(fromBytes(kv.key)))
+      ) {
+        this.#searchAtMs = 0;
+      }
+    });
+    signal.addEventListener('abort', stop, { once: true });
+  }
+
+  async #askHost(etcd: ClusterEvidence): Promise<void> {
+    if (this.#isAskingHost) {
+      return;
+    }
+    this.#isAskingHost = true;
+    const check = await import('./host-ports.js')
+      .then(({ checkHostAlone }) => checkHostAlone(this.#services, etcd, this.#isFound))
+      .catch((error: unknown) => this.#describeFailure(error));
+    this.#isAskingHost = false;
+    if (!this.#services.signal.aborted && this.#isEtcdSilent()) {
+      this.#report(check);
+    }
+  }
+}
+
+export const getKubernetesChecks = perSession((services) => new KubernetesChecks(services));

@@ -1,0 +1,219 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { cellWidth } from '../../../../source/base/text/cells.js';
+import { rowText } from '../../../../source/base/text/rows.js';
+import { EtcdError } from '../../../../source/etcd/client/errors.js';
+import { verdictsRow } from '../../../../source/inspector/app/screen/status-verdicts.js';
+import { EtcdObjects } from '../../../../source/kubernetes/objects/etcd-objects.js';
+import { rangeOf } from '../../../../source/triage/kubernetes/collect.js';
+import { ObjectReader } from '../../../../source/triage/kubernetes/read-objects.js';
+import { severityOrder } from '../../../../source/triage/severity.js';
+import { FakeClient } from '../../../support/inspector/fake-client.js';
+import { type Screen, withScreen } from '../../../support/inspector/harness.js';
+import {
+  clusterWith,
+  type FakeKubernetes,
+  type FakeObject,
+  keyOf,
+} from '../../../support/kubernetes/fake-kubernetes.js';
+import {
+  apiServerLease,
+  crashing,
+  healthyObjects,
+  kubernetesWith,
+  lease,
+  neverStarted,
+  node,
+  nowMs,
+  pod,
+  timeBefore,
+  webhook,
+} from '../../../support/kubernetes/objects.js';
+import { seededRandom } from '../../../support/seeded-random.js';
+
+const masterLease = '/registry/masterleases/10.0.0.1';
+
+class LiveCluster {
+  readonly client: FakeClient;
+  readonly screen: Screen;
+
+  constructor(client: FakeClient, screen: Screen) {
+    this.client = client;
+    this.screen = screen;
+  }
+
+  get top(): string {
+    return this.screen.lines[0] ?? '';
+  }
+
+  get check() {
+    const { kubernetes } = this.screen.inspector.runtime.getState().triage;
+    assert.equal(kubernetes.kind, 'judged');
+    return kubernetes;
+  }
+
+  write(key: string, value: object | undefined): void {
+    this.client.write(key, value && JSON.stringify(value), this.screen.clock.nowMs());
+  }
+
+  /** Lets time pass while all leases are renewed. */
+  async run(ms: number): Promise<void> {
+    for (let left = ms; left > 0; left -= 15_000) {
+      const ageMs = nowMs - this.screen.clock.nowMs();
+      const leases = [
+        ...['master-1', 'worker-1'].map((name) => lease('kube-node-lease', name, ageMs)),
+        ...['kube-controller-manager', 'kube-scheduler'].map((name) => lease('kube-system', name, ageMs)),
+        apiServerLease('master-1', ageMs),
+      ];
+      for (const each of leases) {
+        this.write(keyOf(each), each);
+      }
+      await this.screen.advance(Math.min(left, 15_000));
+    }
+  }
+}
+
+function withCluster(
+  kubernetes: FakeKubernetes,
+  use: (cluster: LiveCluster) => Promise<void>,
+): Promise<void> {
+  const client = new FakeClient(clusterWith(kubernetes)).up();
+  const environment = { ETCDSCOPE_ROOT: '/nonexistent' };
+  return withScreen({ client, environment }, (screen) => use(new LiveCluster(client, screen)));
+}
+
+const inShop = (object: FakeObject, metadata: object = {}): FakeObject => ({
+  ...object,
+  metadata: { ...object.metadata, namespace: 'shop', ...metadata },
+});
+
+test('the top line follows the end and the return of the API server, and nothing is read for that', async (t) => {
+  await withCluster(kubernetesWith([]), async (cluster) => {
+    assert.match(cluster.top, /● etcd healthy {2}● Kubernetes healthy/u);
+    const range = t.mock.method(cluster.client.store, 'range');
+    cluster.write(masterLease, undefined);
+    await cluster.screen.settle();
+    assert.match(cluster.top, /● etcd {2}✖ Kubernetes: no API server has run for/u);
+    cluster.write(masterLease, { apiVersion: 'v1', kind: 'Endpoints', metadata: {} });
+    await cluster.run(2_000);
+    assert.match(cluster.top, /● Kubernetes healthy/u);
+    const keys = range.mock.calls.map(({ arguments: [request] }) => String(Buffer.from(request?.key ?? [])));
+    assert.deepEqual(
+      keys.filter((key) => /leases|pods|minions/u.test(key)),
+      [],
+    );
+  });
+});
+
+test('leases whose renewals cannot arrive do not count as old, and without etcd Kubernetes is unknown', async () => {
+  await withCluster(kubernetesWith([], { apiServers: [] }), async (cluster) => {
+    const { client, screen } = cluster;
+    const error = new EtcdError('unreachable', 'The watch broke.', '');
+    client.tell({ kind: 'interrupted', error, nextRevision: client.store.revision + 1 });
+    await screen.advance(25_000);
+    assert.match(cluster.top, /● Kubernetes healthy/u);
+    client.down(screen.clock.nowMs());
+    await screen.advance(6_000);
+    assert.match(cluster.top, /✖ etcd: no response for .*○ Kubernetes/u);
+    client.up().tell({ kind: 'created', revision: client.store.revision, endpoint: '' });
+    await cluster.run(2_000);
+    assert.match(cluster.top, /● etcd healthy {2}● Kubernetes healthy/u);
+  });
+});
+
+test('unhealthy pods and nodes are counted in all namespaces, as they change and as time passes', async () => {
+  const pods = Array.from({ length: 1_200 }, (_, at) =>
+    inShop(pod(`web-${at}`, at % 400 === 399 ? crashing('web') : {})),
+  );
+  const young = inShop(pod('new', neverStarted('ContainerCreating', '')), {
+    creationTimestamp: timeBefore(117_000),
+  });
+  await withCluster(kubernetesWith([...pods, young]), async (cluster) => {
+    const counts = () =>
+      [cluster.check.pods, cluster.check.nodes].map((each) => `${each?.unhealthy}/${each?.total}`);
+    assert.deepEqual(counts(), ['3/1203', '0/2']);
+    cluster.write('/registry/pods/shop/web-399', undefined);
+    cluster.write('/registry/minions/worker-1', node('worker-1', { status: 'False' }));
+    await cluster.run(6_000);
+    assert.deepEqual(counts(), ['3/1202', '1/2']);
+    assert.deepEqual(
+      cluster.check.pods?.worst.map(({ status }) => status),
+      ['CrashLoopBackOff', 'CrashLoopBackOff', 'ContainerCreating'],
+    );
+  });
+});
+
+test('a Kubernetes that begins later is found, and so is the service of a new webhook', async () => {
+  await withCluster({ objects: [] }, async (cluster) => {
+    assert.doesNotMatch(cluster.top, /Kubernetes/u);
+    for (const each of healthyObjects) {
+      cluster.write(keyOf(each), each);
+    }
+    await cluster.run(3_000);
+    assert.match(cluster.top, /● Kubernetes healthy/u);
+    const guard = webhook('policy', 'guard');
+    cluster.write(keyOf(guard), guard);
+    await cluster.run(3_000);
+    assert.match(cluster.top, /✖ K8s: webhook guard/u);
+  });
+});
+
+test('a range that follows changes equals a new read of it, and knows its total beyond its limit', async () => {
+  for (let seed = 1; seed <= 20; seed += 1) {
+    const random = seededRandom(seed);
+    const { kv, watch, store } = new FakeClient(clusterWith({ objects: [] })).up();
+    const createReader = () =>
+      new ObjectReader(new EtcdObjects({ kv, watch }, '/registry/'), new AbortController().signal);
+    const read = (reader: ObjectReader, limit: number) =>
+      reader.read(rangeOf('pods', [], limit), (_, { key, revision }) => [`${key} ${revision}`]);
+    const change = () => {
+      const name = `web-${random.below(12)}`;
+      const value = [JSON.stringify(pod(name)), JSON.stringify(pod(name)), 'k8s\0damaged', undefined][
+        random.below(4)
+      ];
+      return store.write(`/registry/pods/shop/${name}`, value);
+    };
+    const follower = createReader();
+    // The watch lags behind the read.
+    const late = Array.from({ length: 10 }, change);
+    const reading = Promise.all([read(follower, 100), read(follower, 3)]);
+    late.slice(0, 5).forEach(follower.apply, follower);
+    await reading;
+    late.slice(5).forEach(follower.apply, follower);
+    for (let step = 0; step < 30; step += 1) {
+      const event = change();
+      // etcd has no event for the deletion of a key that is not there.
+      if (event.kv?.version !== 0 || event.prevKv !== undefined) {
+        follower.apply(event);
+      }
+    }
+    const [followed, fresh] = [await read(follower, 100), await read(createReader(), 100)];
+    assert.deepEqual(
+      { ...followed, items: followed.items.toSorted() },
+      { ...fresh, items: fresh.items.toSorted() },
+      `seed ${seed}`,
+    );
+    assert.equal((await read(follower, 3)).total, fresh.total, `seed ${seed}`);
+  }
+});
+
+test('both verdicts fit the top line of 80 columns, and the worse one keeps a reason', () => {
+  const verdicts = severityOrder.map((severity) =>
+    severity === 'ok'
+      ? { severity, text: 'healthy', others: 0 }
+      : {
+          severity,
+          text: `${severity} because of something with a long name: and its long explanation`,
+          others: 2,
+        },
+  );
+  const roomBesideLongestName = 43;
+  for (const [at, etcd] of verdicts.entries()) {
+    for (const [other, kubernetes] of verdicts.entries()) {
+      const text = rowText(verdictsRow(etcd, kubernetes, roomBesideLongestName));
+      assert.ok(cellWidth(text) <= roomBesideLongestName, text);
+      assert.match(text, /^. etcd.* {2}. (?:Kubernetes|K8s)/u);
+      assert.ok(text.includes(verdicts[Math.min(at, other)]?.text.slice(0, 7) ?? ''), text);
+    }
+  }
+});
