@@ -92,6 +92,8 @@ export const clusterShapes: readonly Shape[] = [
       ['verdict', severity, 'the worst severity of what was checked; `ok` says nothing about `unknown`'],
       ['unknown', 'prose[]', 'what could not be checked: the titles of the findings with that severity'],
       ['findings', arrayOf('Finding'), 'worst first'],
+      ['etcdVerdict', severity, 'the verdict about etcd alone', '`triage --kubernetes`'],
+      ['kubernetesVerdict', severity, 'the verdict about Kubernetes alone', '`triage --kubernetes`'],
     ],
   },
   {

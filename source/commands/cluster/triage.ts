@@ -4,19 +4,18 @@ import { auditPath } from '../../actions/plans/audit-file.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { likelyRoots } from '../../kubernetes/codec/resources.js';
-import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import { findLostOutput } from '../../process-io.js';
 import { collectEvidenceRepeatedly } from '../../triage/collect/collect-repeatedly.js';
 import { compareData } from '../../triage/collect/compare-data.js';
 import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/etcd/evidence.js';
+import type { Finding } from '../../triage/etcd/finding.js';
 import { judgeCluster, triageExitCode, worstSeverity } from '../../triage/etcd/judge.js';
 import { findRespondingMembers, memberLabel } from '../../triage/etcd/responding-members.js';
 import { comparisonCost } from '../../triage/etcd/rules/data.js';
-import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { LocalEvidence } from '../../triage/host/local-evidence.js';
 import type { ReportSubject } from '../../triage/report/report.js';
 import type { ReportFiles } from '../../triage/report/save-report.js';
+import { exitCodes, sortWorstFirst, worseSeverity } from '../../triage/severity.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -28,6 +27,7 @@ import { createPacedReads } from '../shared/paced-reads.js';
 import { withProgress } from '../shared/progress.js';
 import { confirmCost } from '../shared/read-cost.js';
 import { triageExitCodes, uncheckedExitCode } from '../shared/triage-exit-codes.js';
+import type { JudgedEtcd } from './triage-kubernetes.js';
 
 export const triageCommand: Command = {
   name: 'triage',
@@ -37,11 +37,16 @@ export const triageCommand: Command = {
   maxOperands: 0,
   connects: true,
   flags: [
-    { name: 'all', type: 'boolean', description: 'also list the checks that passed, one line each' },
+    { name: 'all', type: 'boolean', description: 'list each check that passed, in place of their summary' },
     {
       name: 'data',
       type: 'boolean',
       description: 'also compare the data of all members; each reads its whole database for this',
+    },
+    {
+      name: 'kubernetes',
+      type: 'boolean',
+      description: 'also do what kube triage does; findings, verdict and exit code then cover both',
     },
     {
       name: 'report',
@@ -78,6 +83,10 @@ export const triageCommand: Command = {
       does: 'list the findings; exit code 0 healthy, 1 warnings, 2 critical, 3 could not check',
     },
     { line: 'etcdscope triage -w json || page-somebody', does: 'as a monitoring check' },
+    {
+      line: 'etcdscope triage --kubernetes',
+      does: 'all findings about etcd and Kubernetes, with one exit code',
+    },
     {
       line: 'etcdscope triage --data',
       does: 'check that all members hold the same data; shows the cost and asks first',
@@ -118,26 +127,64 @@ async function showTriage(
   files: ReportFiles | undefined,
 ): Promise<number> {
   const { flags, io } = invocation;
-  const { readHost, commandFlags, registryRoot } = target;
+  const { readHost, commandFlags } = target;
   const probed = await probeCluster(client, readHost, io);
   const dataCheck = flags.has('data') ? await checkData(client, probed, flags.has('yes'), io) : undefined;
   const recalled = readHost === undefined ? probed : await recallCluster(client, probed, { flags, io });
   const evidence = { ...recalled, dataCheck };
   const findings = judgeCluster(evidence);
-  const view = { verdict: worstSeverity(findings), durationMs: evidence.durationMs, commandFlags };
-  await createPrinter(invocation).print({
-    ...describeFindings(findings, view, invocation),
-    notes: async () =>
-      io.stdout.isTTY === true && (await holdsKubernetes(client, registryRoot, io.signal))
-        ? `This is about etcd. For the Kubernetes that keeps its objects here: ${commandText(etcdscopeCommand('kube', 'triage'), commandFlags)}\n`
-        : '',
-  });
+  const code = await printVerdicts({ client, target, evidence }, findings, invocation);
   const connection = { source: target.source, endpoints: target.options.endpoints };
   const subject = { evidence, findings, commandFlags, connection };
   if (files !== undefined && !(await writeReport(client, target, subject, files, io))) {
     return uncheckedExitCode;
   }
-  return triageExitCode(evidence, findings);
+  return code;
+}
+
+/** Prints the findings, and returns the exit code. Text about etcd is printed before Kubernetes is looked at. */
+async function printVerdicts(
+  etcd: JudgedEtcd,
+  findings: readonly Finding[],
+  invocation: Invocation,
+): Promise<number> {
+  const { flags, io } = invocation;
+  const { evidence, target } = etcd;
+  const printer = createPrinter(invocation);
+  const verdict = worstSeverity(findings);
+  const view = {
+    verdict,
+    durationMs: evidence.durationMs,
+    commandFlags: target.commandFlags,
+    subject: 'etcd',
+  };
+  const code = triageExitCode(evidence, findings);
+  const isText = (flags.get(formatFlag.name) ?? 'simple') === 'simple';
+  if (isText || !flags.has('kubernetes')) {
+    await printer.print(describeFindings(findings, view, invocation));
+  }
+  if (!flags.has('kubernetes')) {
+    if (isText) {
+      const { formatKubernetesLine } = await import('./triage-kubernetes.js');
+      await write(io.stdout, await formatKubernetesLine(etcd, io));
+    }
+    return code;
+  }
+  const { includeKubernetes } = await import('./triage-kubernetes.js');
+  const kubernetes = await includeKubernetes(etcd, invocation);
+  const verdicts = { etcdVerdict: verdict, kubernetesVerdict: kubernetes.view.verdict };
+  const both = describeFindings(
+    sortWorstFirst([...findings, ...kubernetes.findings]),
+    { ...view, verdict: worseSeverity(verdict, kubernetes.view.verdict) },
+    invocation,
+  );
+  await printer.print({
+    ...both,
+    json: () => ({ ...both.json(), ...verdicts }),
+    text: () => `\n${describeFindings(kubernetes.findings, kubernetes.view, invocation).text?.()}`,
+  });
+  // An etcd that does not respond has a critical finding, and still the code for unknown.
+  return exitCodes[worseSeverity(code === exitCodes.unknown ? 'unknown' : verdict, kubernetes.view.verdict)];
 }
 
 /** Returns false when the report could not be written, after saying why. */
@@ -210,17 +257,6 @@ async function recallCluster(
   }
   return local.add(probed);
 }
-
-/** Costs a key or two. */
-const holdsKubernetes = (
-  client: EtcdClient,
-  registryRoot: string | undefined,
-  signal: AbortSignal,
-): Promise<boolean> =>
-  findObjectsRoot(client, likelyRoots(registryRoot), signal).then(
-    (root) => root !== undefined,
-    () => false,
-  );
 
 /** Compares the data of the members that respond. undefined when fewer than two do. */
 async function checkData(

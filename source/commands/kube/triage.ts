@@ -27,7 +27,7 @@ import { reportEtcdOutage } from './etcd-outage.js';
 import { type OpenObjects, openObjects } from './open-objects.js';
 import { parseWholeClusterFormat } from './whole-cluster-format.js';
 
-const podsMax = 10_000;
+export const podsMax = 10_000;
 
 /** `kube triage`: why Kubernetes does not work, from what etcd and this host's files hold. */
 export async function runKubeTriage(invocation: Invocation, operands: readonly string[]): Promise<number> {
@@ -78,6 +78,12 @@ async function showFindings(
   printer: Printer,
   nowMs: () => number,
 ): Promise<number> {
+  const { evidence, findings, view } = await examineKubernetes(objects, invocation, nowMs);
+  await printer.print(describeFindings(findings, view, invocation));
+  return kubernetesExitCode(evidence, findings);
+}
+
+export async function examineKubernetes(objects: OpenObjects, invocation: Invocation, nowMs: () => number) {
   const { flags, io } = invocation;
   const { client, target } = objects;
   const { root, revision } = objects.source;
@@ -108,6 +114,5 @@ async function showFindings(
     commandFlags: target.commandFlags,
     heading: `Kubernetes, from etcd ${evidence.hostApiServer === undefined ? 'alone' : 'and this host'} (${cost} read)\n`,
   };
-  await printer.print(describeFindings(findings, view, invocation));
-  return kubernetesExitCode(evidence, findings);
+  return { evidence, findings, view };
 }

@@ -150,6 +150,7 @@ async function readKeys({ run, start, finish, client }: Stage): Promise<void> {
   await run('diff of a prefix', 'diff --prefix / --from 4');
   await run('undelete', 'undelete --prefix /registry/configmaps/ --rev 13 --dry-run');
   await run('triage', 'kube triage');
+  await run('triage', 'triage --kubernetes');
   await client.kv.put({
     key: bytes('/registry/cronjobs/shop/old'),
     value: bytes('{"apiVersion":"batch/v2alpha1","kind":"CronJob"}'),

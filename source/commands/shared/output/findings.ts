@@ -1,36 +1,40 @@
+import type { Json } from '../../../base/text/json-output.js';
 import { duration, formatCount } from '../../../base/text/quantities.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
-import { type Finding, isRemark, joinUnknown, nextText } from '../../../triage/etcd/finding.js';
+import { type Finding, joinUnknown, nextText } from '../../../triage/etcd/finding.js';
 import { countFindings } from '../../../triage/etcd/judge.js';
 import { type CommandFlags, commandText } from '../../../triage/etcd/typed-command.js';
+import { isPassed, listPassedChecks } from '../../../triage/passed-checks.js';
 import { findingJson } from '../../../triage/report/finding-json.js';
 import type { Severity } from '../../../triage/severity.js';
 import type { Invocation } from '../command.js';
 import { indent } from './indent.js';
 import type { Result } from './printer.js';
 
-interface FindingsView {
+export interface FindingsView {
   readonly verdict: Severity;
   readonly durationMs: number;
   readonly commandFlags: CommandFlags;
   /** The text before the summary. */
   readonly heading?: string;
+  /** What was checked, for the summary. */
+  readonly subject?: string;
 }
 
 /** The result of `triage` and `kube triage`. */
 export function describeFindings(
   findings: readonly Finding<string>[],
-  { verdict, durationMs, commandFlags, heading = '' }: FindingsView,
+  view: FindingsView,
   { flags, io }: Invocation,
-): Result {
+): Omit<Result, 'json'> & { readonly json: () => Readonly<Record<string, Json>> } {
+  const { verdict, commandFlags, heading = '' } = view;
   return {
     json: () => ({
       verdict,
       unknown: findings.filter(({ severity }) => severity === 'unknown').map(({ title }) => title),
       findings: findings.map((finding) => findingJson(finding, commandFlags)),
     }),
-    text: () =>
-      heading + findingsText(durationMs, findings, commandFlags, flags.has('all'), io.stdout.columns),
+    text: () => heading + findingsText(findings, view, flags.has('all'), io.stdout.columns),
     table: () => ({
       columns: ['', 'RULE', 'SUBJECT', 'FINDING', 'NEXT'],
       rows: findings.map((finding) => [
@@ -44,34 +48,43 @@ export function describeFindings(
   };
 }
 
-/** Problems and remarks with all they say, and the others in one line, or one line each if `all` is true. */
+/** Problems and remarks with all they say, and the others by subject, or one line each if `all` is true. */
 function findingsText(
-  durationMs: number,
   findings: readonly Finding<string>[],
-  flags: CommandFlags,
+  view: FindingsView,
   all: boolean,
   columns: number | undefined,
 ): string {
-  const shown = findings.filter((finding) => finding.severity !== 'ok' || isRemark(finding));
-  const healthy = findings.filter((finding) => !shown.includes(finding));
-  const passed =
-    healthy.length === 0 ? [] : [`● ${formatCount(healthy.length, 'check')} passed (--all shows them)`];
-  const healthyLines = all ? healthy.map(({ title }) => `● ${title}`) : passed;
+  const shown = findings.filter((finding) => !isPassed(finding));
+  const passed = findings.filter(isPassed);
+  const healthyLines = all ? passed.map(({ title }) => `● ${title}`) : formatPassed(passed, columns);
   return `${[
-    formatSummary(durationMs, findings),
-    ...joinUnknown(shown).map((finding) => findingText(finding, flags, columns)),
+    formatSummary(findings, view),
+    ...joinUnknown(shown).map((finding) => findingText(finding, view.commandFlags, columns)),
     ...healthyLines,
   ].join('\n')}\n`;
 }
 
-function formatSummary(durationMs: number, findings: readonly Finding<string>[]): string {
+function formatPassed(passed: readonly Finding<string>[], columns = 100): readonly string[] {
+  const margin = '    ';
+  return passed.length === 0
+    ? []
+    : [
+        `● ${formatCount(passed.length, 'check')} passed (--all shows each)`,
+        ...listPassedChecks(passed, columns - margin.length).map(
+          ({ subject, text }) => margin + subject + text,
+        ),
+      ];
+}
+
+function formatSummary(findings: readonly Finding<string>[], { durationMs, subject }: FindingsView): string {
   const counts = countFindings(findings);
   const parts = [
     counts.critical > 0 ? `${counts.critical} critical` : '',
     counts.warning > 0 ? formatCount(counts.warning, 'warning') : '',
     counts.unknown > 0 ? `${counts.unknown} unknown` : '',
   ].filter((part) => part !== '');
-  const took = `${formatCount(findings.length, 'check')} in ${duration(durationMs)}`;
+  const took = `${formatCount(findings.length, 'check')}${subject === undefined ? '' : ` of ${subject}`} in ${duration(durationMs)}`;
   return `${took}: ${parts.length === 0 ? 'healthy' : parts.join(', ')}`;
 }
 

@@ -1,0 +1,131 @@
+/** What `etcdscope triage` says about Kubernetes. No failure in here may take away the verdict about etcd. */
+
+import { explainError } from '../../base/errors/explain-error.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { severitySign } from '../../base/text/severity-sign.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
+import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
+import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { reportUnknown } from '../../triage/etcd/finding.js';
+import { isSilent } from '../../triage/etcd/responding-members.js';
+import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { checkApiServer, checkWithoutEtcd } from '../../triage/kubernetes/api-server-check.js';
+import type { KubernetesOutcome } from '../../triage/kubernetes/check.js';
+import { collectKubernetesEvidence, type SurroundingsPorts } from '../../triage/kubernetes/collect.js';
+import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
+import { judgeKubernetes, worstKubernetesSeverity } from '../../triage/kubernetes/judge.js';
+import { reuseProbe } from '../../triage/kubernetes/live-ports.js';
+import { ObjectReader } from '../../triage/kubernetes/read-objects.js';
+import { summarizeSubject } from '../../triage/subject-verdict.js';
+import { openObjects } from '../kube/open-objects.js';
+import { examineKubernetes, podsMax } from '../kube/triage.js';
+import type { CommandIo, Invocation } from '../shared/command.js';
+import type { ConnectionTarget } from '../shared/connection.js';
+import type { FindingsView } from '../shared/output/findings.js';
+import { withProgress } from '../shared/progress.js';
+
+export interface JudgedEtcd {
+  readonly client: EtcdClient;
+  readonly target: ConnectionTarget;
+  readonly evidence: ClusterEvidence;
+}
+
+/** `/readyz` of an API server that hangs takes 6 s. */
+const lineTimeoutMs = 8_000;
+
+const createHostPorts = (etcd: ClusterEvidence, io: CommandIo, signal: AbortSignal): SurroundingsPorts => ({
+  host: machineHostFiles(io.env['ETCDSCOPE_ROOT'] || '/'),
+  isHostOfCluster: etcd.host?.isSource === true,
+  live: reuseProbe(etcd),
+  nowMs: io.now,
+  signal,
+});
+
+/**
+ * Returns the verdict about Kubernetes as a line; empty where there is none. Output that is no terminal may be that of
+ * a monitoring check, which must stay cheap: only the leases of the control plane are read then.
+ */
+export async function formatKubernetesLine(etcd: JudgedEtcd, io: CommandIo): Promise<string> {
+  const isBrief = io.stdout.isTTY !== true;
+  const verdict = summarizeSubject({ name: 'Kubernetes', check: await checkQuickly(etcd, isBrief, io) });
+  if (verdict === undefined) {
+    return '';
+  }
+  const { severity, text, others } = verdict;
+  const healthy = isBrief ? 'its API server runs. To check the rest' : 'healthy. To check stored values, too';
+  const trouble = `${text.replace(/\.$/u, '')}${others > 0 ? ` (+${others})` : ''}. For more`;
+  const command = commandText(etcdscopeCommand('kube', 'triage'), etcd.target.commandFlags);
+  return `${severitySign(severity).text} Kubernetes: ${severity === 'ok' ? healthy : trouble}: ${command}\n`;
+}
+
+async function checkQuickly(
+  { client, target, evidence }: JudgedEtcd,
+  isBrief: boolean,
+  io: CommandIo,
+): Promise<KubernetesOutcome> {
+  const signal = AbortSignal.any([io.signal, AbortSignal.timeout(lineTimeoutMs)]);
+  const ports = createHostPorts(evidence, io, signal);
+  let isFound = false;
+  try {
+    if (isSilent(evidence)) {
+      return await checkWithoutEtcd(evidence, ports, isFound);
+    }
+    const root = await findObjectsRoot(client, likelyRoots(target.registryRoot), signal);
+    if (root === undefined) {
+      return { kind: 'absent' };
+    }
+    isFound = true;
+    const source = new EtcdObjects(createDecryptingClient(client, target.openKeyring), root);
+    const findings = await withProgress(io, async ({ onProgress }) => {
+      onProgress('checking Kubernetes');
+      const probeStorage = async () => ({ survey: undefined });
+      return isBrief
+        ? checkApiServer(new ObjectReader(source, signal), ports)
+        : judgeKubernetes(await collectKubernetesEvidence({ ...ports, source, podsMax, probeStorage }));
+    });
+    return { kind: 'judged', findings };
+  } catch (error) {
+    io.signal.throwIfAborted();
+    const reason = signal.aborted ? `it was not read within ${lineTimeoutMs / 1000} s` : explainError(error);
+    return { kind: 'failed', message: safeText(reason), isFound };
+  }
+}
+
+export interface KubernetesPart {
+  readonly findings: readonly KubernetesFinding[];
+  readonly view: FindingsView;
+}
+
+/** Does all that `kube triage` does. Whoever asks for Kubernetes expects one, so its absence is `unknown`. */
+export async function includeKubernetes(
+  { client, target, evidence }: JudgedEtcd,
+  invocation: Invocation,
+): Promise<KubernetesPart> {
+  const { io } = invocation;
+  const startMs = io.now();
+  const describe = (findings: readonly KubernetesFinding[]): KubernetesPart => ({
+    findings,
+    view: {
+      verdict: worstKubernetesSeverity(findings),
+      durationMs: io.now() - startMs,
+      commandFlags: target.commandFlags,
+      heading: 'Kubernetes: its objects could not be read\n',
+    },
+  });
+  const describeFailure = (reason: string): KubernetesPart =>
+    describe([{ rule: 'reading', ...reportUnknown('Kubernetes', reason) }]);
+  try {
+    if (!isSilent(evidence)) {
+      return await examineKubernetes(await openObjects(client, target, invocation), invocation, io.now);
+    }
+    const check = await checkWithoutEtcd(evidence, createHostPorts(evidence, io, io.signal), true);
+    return check.kind === 'judged' ? describe(check.findings) : describeFailure(check.message);
+  } catch (error) {
+    io.signal.throwIfAborted();
+    return describeFailure(safeText(explainError(error)));
+  }
+}
