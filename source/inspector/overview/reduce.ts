@@ -57,7 +57,10 @@ const waiting = { kind: 'waiting' } as const;
 /** Measures only for somebody who looks, and only after the verdicts, which it must not delay. */
 function measureIfDue(state: OverviewState): OverviewStep {
   const { usage, room, kubernetes } = state;
-  const isJudging = kubernetes.kind === 'searching' || kubernetes.kind === 'reading';
+  const isJudging =
+    kubernetes.kind === 'judged'
+      ? kubernetes.pods === undefined
+      : ['searching', 'reading'].includes(kubernetes.kind);
   if (usage.kind !== 'waiting' || room === undefined || isJudging || isCutOff(state)) {
     return step(state);
   }

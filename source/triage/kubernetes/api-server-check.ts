@@ -79,6 +79,7 @@ export async function checkWithoutEtcd(
   const uncounted = { total: 0, read: 0, unhealthy: 0, worst: [], problem: silence };
   return {
     kind: 'judged',
+    root: undefined,
     findings: [...found.filter(({ severity }) => severity !== 'ok'), unknown],
     nodes: uncounted,
     pods: uncounted,

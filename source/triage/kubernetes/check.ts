@@ -17,8 +17,8 @@ export type KubernetesOutcome =
 
 export interface JudgedKubernetes {
   readonly kind: 'judged';
-  /** The root of the registry, as a ByteString. */
-  readonly root: string;
+  /** The root of the registry, as a ByteString. Undefined while etcd does not respond. */
+  readonly root: string | undefined;
   /** Worst first. What could not be judged has the severity `unknown`. */
   readonly findings: readonly KubernetesFinding[];
   /** The verdict does not wait for nodes and pods: each is undefined until it is counted. */

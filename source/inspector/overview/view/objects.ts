@@ -28,9 +28,10 @@ interface Listed {
 
 export function objectSections(state: OverviewState, width: number): readonly Section[] {
   const check = state.kubernetes;
-  if (check.kind !== 'judged') {
+  if (check.kind !== 'judged' || check.root === undefined) {
     return [];
   }
+  const rooted = { ...check, root: check.root };
   const nodes = (check.nodes?.worst ?? []).map(({ name, status }) => ({
     name,
     status,
@@ -42,15 +43,15 @@ export function objectSections(state: OverviewState, width: number): readonly Se
     target: { argument: namespace, selected: key },
   }));
   return [
-    { label: 'Nodes', items: kindItems('nodes', nodes, check, isCutOff(state), width) },
-    { label: 'Pods', items: kindItems('pods', pods, check, isCutOff(state), width) },
+    { label: 'Nodes', items: kindItems('nodes', nodes, rooted, isCutOff(state), width) },
+    { label: 'Pods', items: kindItems('pods', pods, rooted, isCutOff(state), width) },
   ];
 }
 
 function kindItems(
   kind: ShowObjects['kind'],
   listed: readonly Listed[],
-  { root, probedAtMs, [kind]: census }: JudgedKubernetes,
+  { root, probedAtMs, [kind]: census }: JudgedKubernetes & { readonly root: string },
   isStale: boolean,
   width: number,
 ): readonly Item[] {

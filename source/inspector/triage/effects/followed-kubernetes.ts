@@ -136,7 +136,17 @@ export class FollowedKubernetes {
       const findings = this.#selectKnown(judgeKubernetes(evidence));
       getStorageSurveys(this.#services).noteFindings(findings);
       const isReading = stage !== 'following';
-      this.#report({ kind: 'judged', findings, nodes, pods, probedAtMs, objectsRead, bytesRead, isReading });
+      this.#report({
+        kind: 'judged',
+        root: this.#reader.root,
+        findings,
+        nodes,
+        pods,
+        probedAtMs,
+        objectsRead,
+        bytesRead,
+        isReading,
+      });
     }
     return evidence;
   }

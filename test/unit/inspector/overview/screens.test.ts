@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-// Loaded here, it is there at once, as `settle` expects.
-import '../../../../source/inspector/triage/effects/kubernetes.js';
 import { defaultSettings } from '../../../../source/inspector/ui/settings.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -93,7 +91,7 @@ describe('the overview', () => {
       for (const waitMs of [0, 6_000]) {
         await screen.advance(waitMs);
         const pane = screen.lines.slice(2).join('\n');
-        assert.match(pane, /Kubernetes ○ stale, at 10:42:0\d/u);
+        assert.match(pane, /Kubernetes ○ unknown: etcd does not respond/u);
         assert.doesNotMatch(pane, /●/u);
       }
       client.up();
