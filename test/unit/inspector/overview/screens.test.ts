@@ -88,10 +88,14 @@ describe('the overview', () => {
     withOverview(clusterWith(kubernetesWith([])), async (screen, client) => {
       assert.match(screen.frame, /● etcd and Kubernetes are healthy/u);
       client.down(screen.clock.nowMs());
-      for (const waitMs of [0, 6_000]) {
+      const verdicts = [
+        [0, /Kubernetes ○ stale, at 10:42:0\d/u],
+        [6_000, /Kubernetes ○ unknown: etcd does not respond/u],
+      ] as const;
+      for (const [waitMs, verdict] of verdicts) {
         await screen.advance(waitMs);
         const pane = screen.lines.slice(2).join('\n');
-        assert.match(pane, /Kubernetes ○ unknown: etcd does not respond/u);
+        assert.match(pane, verdict);
         assert.doesNotMatch(pane, /●/u);
       }
       client.up();
