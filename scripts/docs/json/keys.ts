@@ -150,7 +150,12 @@ export const keyShapes: readonly Shape[] = [
       ['noise', 'string', 'the kind of routine change, such as `leases` or `events`', 'it is routine'],
       ['replayed', 'boolean', 'true: it happened before the watch began', 'with `--rev`'],
       ['changes', 'prose[]', 'what changed in the value', 'it can be described'],
-      ['writer', 'string', 'the field manager that wrote it', '`managedFields` show it'],
+      [
+        'writer',
+        'string',
+        'the field manager that wrote it, or `scheduler` for a binding',
+        'the values show it',
+      ],
       ['revision', 'number', "the cluster's revision", '`created`, `progress`'],
       ['endpoint', 'string', 'the member that serves the watch', '`created`'],
       ['nextRevision', 'number', 'where the watch will resume', '`interrupted`, but not in an export'],

@@ -1,6 +1,6 @@
 /** The length of a period in milliseconds. */
 const periodMs = 100;
-/** The most bytes of values to read in a period to find out who wrote them. That takes about 2 ms. */
+/** The most bytes of values to read in a period to find out who wrote them. That takes 2 ms, or 8 ms if all are decoded. */
 const periodBytesMax = 200_000;
 
 /** Limits the cost of looking up writers. Changes beyond the limit are counted without their writer. */

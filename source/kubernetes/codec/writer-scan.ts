@@ -4,7 +4,7 @@ import { isKubernetesProtobuf, readEnvelope } from './envelope.js';
 import { textOf } from './text.js';
 import { timeText } from './time.js';
 import { int64, type Range, scanFields, type WireField } from './wire.js';
-import { findLatestManager, findWriter, managersOf } from './writer.js';
+import { findLatestManager, findWriter, type ManagerEntry } from './writer.js';
 
 /** Finds the writer of an object without decoding all of it. */
 
@@ -43,18 +43,16 @@ function timeIn(bytes: Buffer, entry: Range): string {
 }
 
 /** Finds the managers of an object without decoding the rest of it. */
-function managersIn(bytes: Buffer, raw: Range) {
+function managersIn(bytes: Buffer, raw: Range): readonly ManagerEntry[] {
   const isMessage = ({ wireType }: WireField): boolean => wireType === 2;
   const metadata = fieldsIn(bytes, [raw], fieldNumbers.metadata).filter(isMessage);
   const entries = fieldsIn(bytes, metadata, fieldNumbers.managedFields).filter(isMessage);
-  return managersOf(
-    entries.map((entry) => ({
-      manager: textIn(bytes, entry, fieldNumbers.manager),
-      operation: textIn(bytes, entry, fieldNumbers.operation),
-      subresource: textIn(bytes, entry, fieldNumbers.subresource),
-      time: timeIn(bytes, entry),
-    })),
-  );
+  return entries.map((entry) => ({
+    manager: textIn(bytes, entry, fieldNumbers.manager),
+    operation: textIn(bytes, entry, fieldNumbers.operation),
+    subresource: textIn(bytes, entry, fieldNumbers.subresource),
+    time: timeIn(bytes, entry),
+  }));
 }
 
 /** Kinds that name their source themselves, outside their managedFields. */
@@ -65,10 +63,6 @@ const writerMarks = ['managedFields', 'Event'];
 
 /** Finds the writer with `findWriter`, after decoding both values. */
 function findDecodedWriter(before: Uint8Array | undefined, after: Uint8Array): string {
-  const bytes = bufferOf(after);
-  if (!writerMarks.some((mark) => bytes.includes(mark))) {
-    return '';
-  }
   const now = describeValue(after);
   if (now.kind !== 'object') {
     return '';
@@ -78,12 +72,13 @@ function findDecodedWriter(before: Uint8Array | undefined, after: Uint8Array): s
 }
 
 /**
- * Returns the probable writer of `after`, as `findWriter` does, or an empty text. Of protobuf it reads only
- * the managedFields, which is several times cheaper than decoding both values.
+ * Returns the writer of `after`, as `findWriter` does, or an empty text. Of protobuf it first reads only
+ * the managedFields, which is several times cheaper than decoding both values, and mostly enough.
  */
 export function findWriterOfValues(before: Uint8Array | undefined, after: Uint8Array): string {
   if (!isKubernetesProtobuf(after)) {
-    return findDecodedWriter(before, after);
+    const bytes = bufferOf(after);
+    return writerMarks.some((mark) => bytes.includes(mark)) ? findDecodedWriter(before, after) : '';
   }
   const envelope = readEnvelope(after);
   if (typeof envelope === 'string') {
@@ -95,7 +90,10 @@ export function findWriterOfValues(before: Uint8Array | undefined, after: Uint8A
   const old = before !== undefined && isKubernetesProtobuf(before) ? readEnvelope(before) : undefined;
   const oldManagers =
     before === undefined || old === undefined || typeof old === 'string'
-      ? undefined
+      ? []
       : managersIn(bufferOf(before), old.raw);
-  return findLatestManager(oldManagers, managersIn(bufferOf(after), envelope.raw));
+  const managers = managersIn(bufferOf(after), envelope.raw);
+  return managers.length === 0
+    ? ''
+    : (findLatestManager(oldManagers, managers) ?? findDecodedWriter(before, after));
 }

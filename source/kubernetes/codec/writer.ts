@@ -1,60 +1,114 @@
-/** Finds out from `managedFields` which program has changed an object. */
+/**
+ * Finds out from `managedFields` which program has changed an object. The API server gives each field that a request
+ * adds or changes to its manager, and sets the time of that entry, in whole seconds. It records nothing for a field
+ * that is removed, for a deletion, an eviction or a binding.
+ */
 
-import { isMap, type KubeMap, type KubeTree, listAt, textAt } from './tree.js';
+import { ownsNewValue } from './field-owners.js';
+import { isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from './tree.js';
 
-/** An entry of an object's managedFields: a program that wrote some of its fields. */
-interface Manager {
+/** An entry of an object's managedFields. A manager has one entry for each way in which it writes. */
+export interface ManagerEntry {
   readonly manager: string;
-  /** RFC 3339, so that texts sort like times. Empty when there is none. */
+  readonly operation: string;
+  readonly subresource: string;
+  /** RFC 3339, so that texts sort like times. Empty when there is none, as after `kubectl scale`. */
   readonly time: string;
 }
 
-/** An entry with the parts that identify it. A manager has one entry for each way in which it writes. */
-interface ManagerEntry extends Manager {
-  readonly operation: string;
-  readonly subresource: string;
+interface DecodedEntry extends ManagerEntry {
+  readonly fields: KubeMap;
 }
 
-type Managers = ReadonlyMap<string, Manager>;
-
-export function managersOf(entries: readonly ManagerEntry[]): Managers {
-  return new Map(
-    entries.map(({ manager, operation, subresource, time }) => [
-      [manager, operation, subresource].join(' '),
-      { manager, time },
-    ]),
-  );
-}
-
-function managersIn(tree: KubeTree | undefined): Managers {
-  const entries = listAt(tree, 'metadata', 'managedFields').filter(isMap);
-  return managersOf(
-    entries.map((entry) => ({
+function readEntries(tree: KubeTree | undefined): readonly DecodedEntry[] {
+  return listAt(tree, 'metadata', 'managedFields')
+    .filter(isMap)
+    .map((entry) => ({
       manager: textAt(entry, 'manager'),
       operation: textAt(entry, 'operation'),
       subresource: textAt(entry, 'subresource'),
       time: textAt(entry, 'time'),
-    })),
-  );
+      fields: mapAt(entry, 'fieldsV1'),
+    }));
 }
 
-/** Returns the manager whose entry is new or has a new time. Empty when there is none. */
-export function findLatestManager(old: Managers | undefined, now: Managers): string {
-  const changed = [...now].filter(([id, { time }]) => old?.get(id)?.time !== time);
-  const latest = changed.reduce<Manager | undefined>(
-    (best, [, each]) => (best === undefined || each.time > best.time ? each : best),
-    undefined,
-  );
-  return latest?.manager ?? '';
+const findNewestTime = (entries: readonly ManagerEntry[]): string =>
+  entries
+    .map(({ time }) => time)
+    .toSorted()
+    .at(-1) ?? '';
+
+function findStamped(old: readonly ManagerEntry[], now: readonly ManagerEntry[]): readonly ManagerEntry[] {
+  const identify = ({ manager, operation, subresource, time }: ManagerEntry): string =>
+    [manager, operation, subresource, time].join(' ');
+  const known = new Set(old.map(identify));
+  return now.filter((entry) => !known.has(identify(entry)));
 }
 
 /**
- * Returns the probable writer of `after`: the manager whose entry is new or has another time than in
- * `before`. The API server changes the time only when the fields of an entry change, so the writer is often
- * not known.
+ * Returns the manager whose entry is new or has a new time; undefined if there is none. It returns an empty text
+ * if that time is in the past, as when an older value was put back into etcd.
  */
+export function findLatestManager(
+  old: readonly ManagerEntry[],
+  now: readonly ManagerEntry[],
+): string | undefined {
+  const stamped = findStamped(old, now);
+  const newest = findNewestTime(stamped);
+  const manager = stamped.find(({ time }) => time === newest)?.manager;
+  return newest !== '' && newest < findNewestTime(old) ? '' : manager;
+}
+
+/**
+ * Returns the manager that wrote again within the second of its last write: the only owner of the new values.
+ * A put straight into etcd would look the same, so there has to be a sign of an API server or a controller.
+ */
+function findRepeatingManager(before: KubeMap, after: KubeMap): string {
+  const entries = readEntries(after);
+  const all = [...readEntries(before), ...entries].map(({ fields }) => fields);
+  const newest = findNewestTime(entries);
+  const owners = entries.filter(({ fields }) => ownsNewValue(fields, all, before, after));
+  const [owner] = owners;
+  if (owner === undefined || owners.length > 1 || (owner.time !== '' && owner.time !== newest)) {
+    return '';
+  }
+  const isServed =
+    owner.subresource !== '' ||
+    hasChanged(before, after, 'metadata', 'generation') ||
+    after.get('kind') === 'Endpoints';
+  return isServed ? owner.manager : '';
+}
+
+const hasChanged = (before: KubeMap, after: KubeMap, ...path: readonly string[]): boolean =>
+  valueAt(before, ...path) !== valueAt(after, ...path);
+
+const isEvicted = (pod: KubeMap): boolean =>
+  listAt(pod, 'status', 'conditions').some((each) => textAt(each, 'reason') === 'EvictionByEvictionAPI');
+
+/** Whoever binds a pod to a node acts as its scheduler. The name of that program is not stored. */
+export const bindingWriter = 'scheduler';
+
+/** Finds the writer of an update that stamped no entry. */
+function inferWriter(before: KubeMap, after: KubeMap): string {
+  const isPod = after.get('kind') === 'Pod' && after.get('apiVersion') === 'v1';
+  // Only a binding gives an existing pod its node.
+  if (isPod && textAt(before, 'spec', 'nodeName') === '' && textAt(after, 'spec', 'nodeName') !== '') {
+    return bindingWriter;
+  }
+  // These requests may change fields that others own.
+  const isUnrecorded =
+    hasChanged(before, after, 'metadata', 'deletionTimestamp') ||
+    (isPod && isEvicted(after) && !isEvicted(before));
+  return isUnrecorded ? '' : findRepeatingManager(before, after);
+}
+
+/** Returns the writer of `after`, or undefined if the two objects do not show it. */
 export function findWriter(before: KubeMap | undefined, after: KubeMap): string | undefined {
-  const name = findLatestManager(managersIn(before), managersIn(after)) || eventSource(after);
+  const entries = readEntries(after);
+  const manager =
+    findLatestManager(readEntries(before), entries) ??
+    (before === undefined || entries.length === 0 ? '' : inferWriter(before, after));
+  const name = manager || eventSource(after);
   return name === '' ? undefined : name;
 }
 

@@ -13,6 +13,7 @@ import { holdsSecrets } from '../../../keyspace/watch/secrets.js';
 import { storedBytesOf } from '../../../kubernetes/codec/decryption-record.js';
 import { describeStorage, explainFailedDecryption } from '../../../kubernetes/codec/describe-storage.js';
 import { noiseRules } from '../../../kubernetes/codec/noise-rules.js';
+import { bindingWriter } from '../../../kubernetes/codec/writer.js';
 import { keyName } from '../../components/key-name.js';
 import type { PaneSize } from '../../components/pane-model.js';
 import type { ChangeDialog } from '../dialog.js';
@@ -56,6 +57,9 @@ function writerText(change: LoggedChange): string {
     return 'unknown: etcd does not record who deletes';
   }
   const writer = findWriterOfChange(change);
+  if (writer === bindingWriter) {
+    return 'the scheduler, by a binding; its name is not stored';
+  }
   if (writer !== '') {
     return `${safeText(writer)}, according to managedFields`;
   }
