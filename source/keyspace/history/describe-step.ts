@@ -16,7 +16,8 @@ export function describeStep(
   isSecret: boolean,
 ): string {
   if (step.kind === 'deleted') {
-    return step.unseen === 0 ? 'deleted' : `deleted; afterwards ${describeUnseen(step.unseen)}`;
+    const words = older?.kind === 'written' && older.kv.lease !== 0n ? 'lease ended, or deleted' : 'deleted';
+    return step.unseen === 0 ? words : `${words}; afterwards ${describeUnseen(step.unseen)}`;
   }
   if (step.kv.version === 1) {
     return 'created';

@@ -1,17 +1,17 @@
-import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
 import type { KubeObject } from '../../kubernetes/codec/describe.js';
 import { type Change, diffObjects, pathText } from '../../kubernetes/codec/diff.js';
 import { type Facet, facetsOf } from '../../kubernetes/codec/facets.js';
 import { isSecret, isSecretPlace } from '../../kubernetes/codec/mask.js';
 import { isList, isMap, type KubeMap, type KubeTree } from '../../kubernetes/codec/tree.js';
 import { findWriter } from '../../kubernetes/codec/writer.js';
+import { describeConditions, describeLifecycle, lifecyclePaths } from './summarise-lifecycle.js';
 import { summariseText } from './summarise-text.js';
 
 /** A change of a Kubernetes object in words. Not safe text: names and values come from the cluster. */
 export interface ObjectSummary {
   /** Phrases such as `phase Pending→Running` or `node –→n2`, to be joined by ` · `. */
   readonly words: readonly string[];
-  /** The probable writer. */
+  /** Undefined if the objects do not show it. */
   readonly writer: string | undefined;
 }
 
@@ -22,6 +22,7 @@ export const sameFields = 'same fields, different bytes';
 const wordsMax = 5;
 const restMax = 3;
 const valueMax = 40;
+const sentenceMax = 120;
 const nothing = '–';
 
 /** The time of the oldest change that an Endpoints or EndpointSlice object reflects. */
@@ -30,7 +31,9 @@ const triggerTime = 'metadata.annotations[endpoints.kubernetes.io/last-change-tr
 /** Fields that change all the time and mean nothing by themselves. */
 const uneventful: readonly RegExp[] = [
   /^metadata\.(?:managedFields|resourceVersion|generation|selfLink)\b/,
-  /^status\.observedGeneration$/,
+  /^metadata\.annotations\[deployment\.kubernetes\.io\/(?:desired-replicas|max-replicas|revision-history)\]$/,
+  /^status\.(?:observedGeneration|fullyLabeledReplicas)$/,
+  /^(?:lastTimestamp|series\.lastObservedTime)$/,
   /\.(?:lastHeartbeatTime|lastProbeTime|lastUpdateTime|lastTransitionTime|observedGeneration)$/,
   /^spec\.renewTime$/,
 ];
@@ -38,9 +41,9 @@ const uneventful: readonly RegExp[] = [
 const isUneventful = (place: string): boolean =>
   place === triggerTime || uneventful.some((pattern) => pattern.test(place));
 
-function cutToLine(text: string): string {
+function cutToLine(text: string, max = valueMax): string {
   const line = text.replaceAll(/\s+/g, ' ').trim();
-  return line.length > valueMax ? `${line.slice(0, valueMax - 1)}…` : line;
+  return line.length > max ? `${line.slice(0, max - 1)}…` : line;
 }
 
 /** Prints a value on one line, without cutting it. */
@@ -87,10 +90,13 @@ function describeImages(label: string, old: string, now: string): readonly strin
 }
 
 function describeFacets(facets: readonly Facet[], before: KubeMap, after: KubeMap): readonly string[] {
-  return facets.flatMap(({ label, of, isImages }) => {
+  return facets.flatMap(({ label, of, isImages, isSentence, essenceOf }) => {
     const [old, now] = [of(before), of(after)];
-    if (old === now) {
+    if (old === now || (essenceOf !== undefined && essenceOf(before) === essenceOf(after))) {
       return [];
+    }
+    if (isSentence === true) {
+      return [`${label} ${cutToLine(now, sentenceMax) || nothing}`];
     }
     return isImages === true ? describeImages(label, old, now) : [`${label} ${summariseText(old, now)}`];
   });
@@ -98,7 +104,7 @@ function describeFacets(facets: readonly Facet[], before: KubeMap, after: KubeMa
 
 /** Returns a text such as `data.mode on→off` or `+labels.app web`. It never has the values of a Secret. */
 function describeChange({ path, before, after }: Change, isHidden: boolean): string {
-  const place = pathText(path).replace(/^metadata\.(labels|annotations|finalizers)\b/, '$1');
+  const place = pathText(path).replace(/^metadata\.(labels|annotations)\b/, '$1');
   const showsValues = !isHidden || !isSecretPlace(pathText(path));
   if (before === undefined) {
     return showsValues ? `+${place} ${shortValue(after)}` : `+${place}`;
@@ -112,8 +118,35 @@ function describeChange({ path, before, after }: Change, isHidden: boolean): str
 function isCovered(place: string, facets: readonly Facet[]): boolean {
   const plain = place.replaceAll(/\[[^\]]*\]/g, '');
   return facets.some(({ covers }) =>
-    covers.some((path) => plain === path || plain.startsWith(`${path}.`) || plain.startsWith(`${path}[`)),
+    covers.some(
+      (path) =>
+        place === path || plain === path || plain.startsWith(`${path}.`) || plain.startsWith(`${path}[`),
+    ),
   );
+}
+
+/** The first label or annotation creates their map, and the last one removes it. This names them instead. */
+function splitMap(change: Change): readonly Change[] {
+  const { path, before, after } = change;
+  const whole = before ?? after;
+  const isWhole = before === undefined || after === undefined;
+  if (
+    !isWhole ||
+    !isMap(whole) ||
+    whole.size === 0 ||
+    !/(?:^|\.)metadata\.(?:labels|annotations)$/.test(pathText(path))
+  ) {
+    return [change];
+  }
+  return [...whole].map(([name, value]) => ({
+    path: [...path, { kind: 'member', name }],
+    before: before === undefined ? undefined : value,
+    after: after === undefined ? undefined : value,
+  }));
+}
+
+function limitWords(words: readonly string[], count = words.length): readonly string[] {
+  return count > restMax ? [...words.slice(0, restMax), `+${count - restMax} more`] : words;
 }
 
 /** Describes changes that no facet covers. Changes of the status count only when there are no other words. */
@@ -125,27 +158,27 @@ function describeOtherChanges(
 ): readonly string[] {
   const shown = changes.filter(({ path }) => {
     const place = pathText(path);
-    const isQuiet = isUneventful(place) || isCovered(place, facets);
+    const isQuiet = isUneventful(place) || lifecyclePaths.test(place) || isCovered(place, facets);
     return !isQuiet && !(hasWords && place.startsWith('status'));
   });
   const words = shown.slice(0, restMax).map((change) => describeChange(change, isHidden));
-  return shown.length > restMax ? [...words, `+${shown.length - restMax} more`] : words;
-}
-
-function describeDeletion(before: KubeMap, after: KubeMap): readonly string[] {
-  return isBeingDeleted(after) && !isBeingDeleted(before) ? ['being deleted'] : [];
+  return limitWords(words, shown.length);
 }
 
 function describeUpdate(before: KubeObject, after: KubeObject): readonly string[] {
   const facets = facetsOf(after.objectKind);
-  const { changes } = diffObjects(before.tree, after.tree);
+  const changes = diffObjects(before.tree, after.tree).changes.flatMap(splitMap);
   if (changes.length === 0) {
     return [sameFields];
   }
-  const words = [
-    ...describeDeletion(before.tree, after.tree),
+  const main = [
+    ...describeLifecycle(before.tree, after.tree).map((word) => cutToLine(word, sentenceMax)),
     ...describeFacets(facets, before.tree, after.tree),
   ];
+  const words =
+    main.length > 0 || isSecret(after)
+      ? main
+      : limitWords(describeConditions(before.tree, after.tree)).map((word) => cutToLine(word, sentenceMax));
   const rest = describeOtherChanges(changes, facets, words.length > 0, isSecret(after));
   const all = [...words, ...rest];
   return all.length === 0 ? [describeQuietChange(changes)] : all.slice(0, wordsMax);
@@ -170,8 +203,11 @@ const imagesText = (images: string): string => images.split(' ').map(shortImage)
 function describeCreation({ objectKind, tree }: KubeObject): readonly string[] {
   return facetsOf(objectKind)
     .map(
-      ({ label, of, isImages }) =>
-        [label, isImages === true ? imagesText(of(tree)) : cutToLine(of(tree))] as const,
+      ({ label, of, isImages, isSentence }) =>
+        [
+          label,
+          isImages === true ? imagesText(of(tree)) : cutToLine(of(tree), isSentence && sentenceMax),
+        ] as const,
     )
     .filter(([, value]) => value !== '')
     .map(([label, value]) => `${label} ${value}`)
@@ -182,7 +218,7 @@ function describeCreation({ objectKind, tree }: KubeObject): readonly string[] {
 export function summariseJson(before: KubeTree, after: KubeTree, isHidden: boolean): readonly string[] {
   const { changes } = diffObjects(before, after);
   const words = changes.slice(0, restMax).map((change) => describeChange(change, isHidden));
-  return changes.length > restMax ? [...words, `+${changes.length - restMax} more`] : words;
+  return limitWords(words, changes.length);
 }
 
 /**

@@ -1,10 +1,11 @@
 /** Describes what a change did to its object: `phase Pending→Running`, by kubelet. */
 
+import { hexLease } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
+import { describeValue, type KubeObject, type KubeValue } from '../../kubernetes/codec/describe.js';
 import { describeReencryption } from '../../kubernetes/codec/describe-storage.js';
 import { isSecret, isSecretKind } from '../../kubernetes/codec/mask.js';
-import { isSecretKey } from '../../kubernetes/codec/registry-key.js';
+import { isMasterLeaseKey, isSecretKey } from '../../kubernetes/codec/registry-key.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
 import { sameFields, summariseJson, summariseObject } from '../history/summarise-object.js';
 import { describeDiff, diffValues } from '../history/value-diff.js';
@@ -27,12 +28,51 @@ function describeBytes(bytes: Uint8Array | undefined): KubeValue | undefined {
   return bytes === undefined ? undefined : describeValue(bytes);
 }
 
+/** etcd reports the end of a lease as a deletion of its keys, and nothing tells the two apart. */
+function describeEndOfLease({ was }: LoggedChange, before: KubeValue | undefined): readonly string[] {
+  if (was === undefined || was.lease === 0n) {
+    return [];
+  }
+  return [
+    before?.kind === 'object' ? 'expired, or deleted' : `lease ${hexLease(was.lease)} ended, or deleted`,
+  ];
+}
+
 function describeDeletion(change: LoggedChange): ChangeWords | undefined {
   const before = describeBytes(change.before);
-  if (isPossiblySecret(change, before)) {
+  const end = describeEndOfLease(change, before);
+  if (before?.kind !== 'object' || isPossiblySecret(change, before)) {
+    return toChangeWords(end);
+  }
+  return toChangeWords(
+    isMasterLeaseKey(change.key)
+      ? ['API server no longer registered', ...end]
+      : [...end, ...summariseObject(undefined, before).words],
+  );
+}
+
+/** Describes a write of the same bytes. */
+function describeRewrite({ was, now }: LoggedChange): string {
+  if (was === undefined || now === undefined || was.lease === now.lease) {
+    return 'written again, unchanged';
+  }
+  return now.lease === 0n ? 'same value, no lease any more' : `same value, new lease ${hexLease(now.lease)}`;
+}
+
+function describeObject(
+  change: LoggedChange,
+  before: KubeValue | undefined,
+  after: KubeObject,
+): ChangeWords | undefined {
+  if (isMasterLeaseKey(change.key)) {
+    return toChangeWords([change.type === 'created' ? 'API server registered' : 'renewed']);
+  }
+  // Without the previous value, an update would read as if all of it were new.
+  if (change.type === 'updated' && before?.kind !== 'object') {
     return undefined;
   }
-  return before?.kind === 'object' ? toChangeWords(summariseObject(undefined, before).words) : undefined;
+  const { words, writer } = summariseObject(before?.kind === 'object' ? before : undefined, after);
+  return toChangeWords(words.length === 0 && writer !== undefined ? ['created'] : words, writer);
 }
 
 function describeWrite(change: LoggedChange): ChangeWords | undefined {
@@ -46,15 +86,10 @@ function describeWrite(change: LoggedChange): ChangeWords | undefined {
     change.after !== undefined &&
     Buffer.compare(change.before, change.after) === 0
   ) {
-    return toChangeWords([describeReencryption(change.before, change.after) ?? 'written again, unchanged']);
+    return toChangeWords([describeReencryption(change.before, change.after) ?? describeRewrite(change)]);
   }
   if (after?.kind === 'object') {
-    // Without the previous value, an update would read as if all of it were new.
-    if (change.type === 'updated' && before?.kind !== 'object') {
-      return undefined;
-    }
-    const { words, writer } = summariseObject(before?.kind === 'object' ? before : undefined, after);
-    return toChangeWords(words, writer);
+    return describeObject(change, before, after);
   }
   if (after?.kind === 'text' && before?.kind === 'text') {
     return toChangeWords([describeDiff(diffValues(change.before, change.after))]);

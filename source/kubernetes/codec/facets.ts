@@ -9,6 +9,10 @@ export interface Facet {
   readonly covers: readonly string[];
   /** True when `of` returns container images, separated by spaces. */
   readonly isImages?: true;
+  /** True when `of` returns a sentence, which a change replaces as a whole. */
+  readonly isSentence?: true;
+  /** The part of the property that has to change, if another facet already tells of the rest. */
+  readonly essenceOf?: (object: KubeMap) => string;
 }
 
 const text = (value: KubeTree | undefined): string =>
@@ -29,6 +33,19 @@ function ratioFacet(label: string, part: readonly string[], whole: readonly stri
     },
     covers: [part.join('.')],
   };
+}
+
+/** A number of pods among the replicas. */
+function replicasFacet(label: string, field: string): Facet {
+  return {
+    ...ratioFacet(label, ['status', field], ['spec', 'replicas']),
+    essenceOf: (object) => text(valueAt(object, 'status', field)) || '0',
+  };
+}
+
+function annotationFacet(label: string, name: string, ...holder: readonly string[]): Facet {
+  const path = [...holder, 'metadata', 'annotations'];
+  return { label, of: (object) => textAt(object, ...path, name), covers: [`${path.join('.')}[${name}]`] };
 }
 
 const countItems = (items: readonly KubeTree[], isCounted: (item: KubeMap) => boolean): number =>
@@ -99,14 +116,16 @@ function pressureFacet(type: string): Facet {
   return { label: type, of: (node) => (of(node) === 'False' ? '' : of(node)), covers };
 }
 
-const servicePorts: Facet = {
-  label: 'ports',
-  of: (service) =>
-    listAt(service, 'spec', 'ports')
-      .map((port) => text(valueAt(port, 'port')))
-      .join(','),
-  covers: [],
-};
+function portsFacet(...path: readonly string[]): Facet {
+  return {
+    label: 'ports',
+    of: (object) =>
+      listAt(object, ...path)
+        .map((port) => text(valueAt(port, 'port')))
+        .join(','),
+    covers: [],
+  };
+}
 
 /** The ready endpoints among all. An endpoint without that information counts as ready. */
 const sliceReady: Facet = {
@@ -155,12 +174,12 @@ const jobState: Facet = {
   covers: [],
 };
 
-const workload: readonly Facet[] = [
-  scalarFacet('replicas', 'spec', 'replicas'),
-  ratioFacet('ready', ['status', 'readyReplicas'], ['spec', 'replicas']),
-  ratioFacet('updated', ['status', 'updatedReplicas'], ['spec', 'replicas']),
-  imagesFacet('spec', 'template', 'spec', 'containers'),
-];
+const replicas = [scalarFacet('replicas', 'spec', 'replicas'), replicasFacet('ready', 'readyReplicas')];
+const updated = replicasFacet('updated', 'updatedReplicas');
+const templateImages = imagesFacet('spec', 'template', 'spec', 'containers');
+const revision = annotationFacet('revision', 'deployment.kubernetes.io/revision');
+/** `kubectl rollout restart` sets it. */
+const restarted = annotationFacet('restarted', 'kubectl.kubernetes.io/restartedAt', 'spec', 'template');
 
 /** The properties of each kind, the most important first. */
 const facetsByKind: Readonly<Record<string, readonly Facet[]>> = {
@@ -172,14 +191,15 @@ const facetsByKind: Readonly<Record<string, readonly Facet[]>> = {
     scalarFacet('node', 'spec', 'nodeName'),
     imagesFacet('spec', 'containers'),
   ],
-  Deployment: workload,
-  StatefulSet: workload,
-  ReplicaSet: workload,
-  ReplicationController: workload,
+  Deployment: [...replicas, updated, templateImages, revision, restarted],
+  StatefulSet: [...replicas, updated, templateImages, restarted],
+  ReplicaSet: [...replicas, templateImages, revision],
+  ReplicationController: [...replicas, templateImages],
   DaemonSet: [
     ratioFacet('ready', ['status', 'numberReady'], ['status', 'desiredNumberScheduled']),
     ratioFacet('updated', ['status', 'updatedNumberScheduled'], ['status', 'desiredNumberScheduled']),
-    imagesFacet('spec', 'template', 'spec', 'containers'),
+    templateImages,
+    restarted,
   ],
   Job: [
     jobState,
@@ -210,8 +230,12 @@ const facetsByKind: Readonly<Record<string, readonly Facet[]>> = {
     scalarFacet('volume', 'spec', 'volumeName'),
     scalarFacet('capacity', 'status', 'capacity', 'storage'),
   ],
-  Service: [scalarFacet('type', 'spec', 'type'), scalarFacet('clusterIP', 'spec', 'clusterIP'), servicePorts],
-  EndpointSlice: [sliceReady],
+  Service: [
+    scalarFacet('type', 'spec', 'type'),
+    scalarFacet('clusterIP', 'spec', 'clusterIP'),
+    portsFacet('spec', 'ports'),
+  ],
+  EndpointSlice: [sliceReady, { ...portsFacet('ports'), covers: ['ports'] }],
   Endpoints: [endpointsReady],
   Lease: [scalarFacet('holder', 'spec', 'holderIdentity')],
   HorizontalPodAutoscaler: [
@@ -219,7 +243,11 @@ const facetsByKind: Readonly<Record<string, readonly Facet[]>> = {
     scalarFacet('min', 'spec', 'minReplicas'),
     scalarFacet('max', 'spec', 'maxReplicas'),
   ],
-  Event: [scalarFacet('reason', 'reason'), scalarFacet('count', 'count'), scalarFacet('message', 'message')],
+  Event: [
+    scalarFacet('reason', 'reason'),
+    scalarFacet('count', 'count'),
+    { ...scalarFacet('message', 'message'), isSentence: true },
+  ],
   RoleBinding: [roleRef],
   ClusterRoleBinding: [roleRef],
   APIService: [conditionFacet('Available', 'available')],

@@ -1,5 +1,5 @@
 import { isKubernetesProtobuf, readEnvelope } from './envelope.js';
-import { type RegistryKey, registryKey } from './registry-key.js';
+import { isMasterLeaseKey, type RegistryKey, registryKey } from './registry-key.js';
 import { type Range, scanFields, type WireField } from './wire.js';
 
 /** The parts of a key's change that noise rules read. */
@@ -50,7 +50,7 @@ export const noiseRules: readonly NoiseRule[] = [
     name: 'API servers',
     why: 'each API server writes its address every 10 s',
     byDefault: true,
-    isNoise: ({ key }) => /\/(?:masterleases|peerserverleases)\//.test(key),
+    isNoise: ({ key }) => isMasterLeaseKey(key),
   },
   {
     id: 'events',

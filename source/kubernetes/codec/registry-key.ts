@@ -180,3 +180,6 @@ export function isRegistryKey(key: string, value?: Uint8Array): boolean {
 export function isSecretKey(key: string): boolean {
   return key.split('/').slice(0, -1).includes('secrets');
 }
+
+/** True for a key by which an API server shows that it runs. It writes it every 10 s, with a new lease. */
+export const isMasterLeaseKey = (key: string): boolean => /\/(?:masterleases|peerserverleases)\//.test(key);

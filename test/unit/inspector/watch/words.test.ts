@@ -31,6 +31,21 @@ describe('the words of a change', () => {
     assert.equal(words(widget(1), widget(2)), 'spec.size 1→2');
   });
 
+  test('say that the deletion of a key with a lease may be its end', () => {
+    const facts = (lease: bigint) => ({ createRevision: 1, modRevision: 1, version: 1, lease });
+    const [text, was] = [Buffer.from('n1'), facts(0x694dn)];
+    assert.equal(words(text, undefined, { was: facts(0n) }), undefined);
+    assert.match(words(text, undefined, { was }) ?? '', /^lease 0*694d ended, or deleted$/);
+    assert.match(words(text, text, { was, now: facts(0x694en) }) ?? '', /^same value, new lease 0*694e$/);
+    const event = json({ apiVersion: 'v1', kind: 'Event', reason: 'Pulled' });
+    assert.equal(words(event, undefined, { was }), 'expired, or deleted · reason Pulled');
+    const master = { was, key: '/registry/masterleases/10.0.0.1' };
+    assert.equal(
+      words(stored('v1', 'Endpoints'), undefined, master),
+      'API server no longer registered · expired, or deleted',
+    );
+  });
+
   test('are those of any JSON', () => {
     assert.equal(words(json({ rate: 200 }), json({ rate: 500, burst: 9 })), 'rate 200→500 · +burst 9');
     assert.equal(words(json([1]), json([1])), 'written again, unchanged');

@@ -59,6 +59,48 @@ describe('a change in words', () => {
     );
   });
 
+  test('of a deletion: what it waits for, and no raw fields', () => {
+    const deleted = (seconds: number, ...finalizers: readonly string[]): Fields => ({
+      metadata: {
+        deletionTimestamp: `2026-07-01T00:00:${10 + seconds}Z`,
+        deletionGracePeriodSeconds: seconds,
+        finalizers,
+      },
+    });
+    assert.equal(told('Pod', { metadata: {} }, deleted(30)), 'being deleted · grace period 30 s');
+    assert.equal(told('Pod', deleted(30), deleted(0)), 'grace period 30→0 s');
+    assert.equal(
+      told('Widget', { metadata: {} }, deleted(0, 'acme.io/a')),
+      'being deleted · waits for acme.io/a',
+    );
+    assert.equal(told('Widget', deleted(0, 'a', 'b'), deleted(0, 'b')), '−finalizer a');
+  });
+
+  test('of a ReplicaSet: no updated pods, and only the number that changed', () => {
+    const set = (replicas: number): Fields => ({ spec: { replicas }, status: { readyReplicas: 3 } });
+    for (const kind of ['ReplicaSet', 'ReplicationController']) {
+      assert.equal(told(kind, undefined, set(3)), 'replicas 3 · ready 3/3');
+      assert.equal(told(kind, set(3), set(2)), 'replicas 3→2');
+    }
+  });
+
+  test('of a condition, with its reason', () => {
+    const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }];
+    assert.equal(
+      told('Pod', { status: {} }, { status: { conditions } }),
+      'PodScheduled –→False (Unschedulable)',
+    );
+  });
+
+  test('of the first label, and the last annotation', () => {
+    const [before, after] = [
+      { metadata: { annotations: { a: '1' } } },
+      { metadata: { labels: { disk: 'ssd' } } },
+    ];
+    assert.equal(told('Node', before, after), '−annotations.a · +labels.disk ssd');
+    assert.equal(told('Secret', after, before), '−labels.disk · +annotations.a');
+  });
+
   test('of images with long names: what differs, and of a new object the version', () => {
     const registry = 'registry.example.com/team/platform';
     const images = (...names: readonly string[]): Fields => ({
