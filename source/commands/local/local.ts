@@ -86,7 +86,7 @@ async function makeDataDirectory(directory: string): Promise<string> {
 }
 
 const drillNote = 'Press 4, then D for drills, such as losing the leader.';
-const demoNote = 'Try it: 3 follows the rollout of shop/web, 5 explains the finding.';
+const demoNote = 'Try it: p follows the rollout of shop/web, 5 explains the finding.';
 
 async function inspectLocal(cluster: LocalCluster, invocation: Invocation): Promise<number> {
   const { flags, io } = invocation;
