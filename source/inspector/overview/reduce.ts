@@ -1,8 +1,11 @@
 /** The overview keeps what other domains report. Its only read of its own is what fills the database. */
 
 import { chooseFolds } from '../../keyspace/watch/filter.js';
+import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import {
+  type Fullness,
   isCutOff,
   type LatestChanges,
   type OverviewEffect,
@@ -26,7 +29,9 @@ export const reduceOverview: Reduce<OverviewState, OverviewEvent, OverviewEffect
     case 'second-passed':
       return step(state);
     case 'cluster-judged':
-      return measureIfDue({ ...state, evidence: event.evidence, findings: event.findings });
+      return measureIfDue(
+        dropOutdatedUsage({ ...state, evidence: event.evidence, findings: event.findings }),
+      );
     case 'kubernetes-judged':
       return measureIfDue({ ...state, kubernetes: event.check });
     case 'log-changed': {
@@ -54,6 +59,28 @@ function updateConnection(state: OverviewState, downSinceMs: number | undefined)
 
 const waiting = { kind: 'waiting' } as const;
 
+function readFullness({ evidence }: OverviewState): Fullness | undefined {
+  const sizes =
+    evidence === undefined ? [] : findRespondingMembers(evidence).map(({ status }) => status.dbSize);
+  return evidence === undefined || sizes.length === 0
+    ? undefined
+    : { dbSize: Math.max(...sizes), hasNoSpace: hasAlarm(evidence, 'NOSPACE') };
+}
+
+/** A smaller change of the file is not worth a measurement, whatever its ratio. */
+const changeMinBytes = 10_000_000;
+
+/** The old fillers would mislead once the file has doubled or halved, or NOSPACE has come or gone. */
+function dropOutdatedUsage(state: OverviewState): OverviewState {
+  const [before, now] = [state.measured, readFullness(state)];
+  if (state.usage.kind !== 'measured' || before === undefined || now === undefined) {
+    return state;
+  }
+  const change = Math.abs(now.dbSize - before.dbSize);
+  const isResized = change >= Math.max(changeMinBytes, Math.min(now.dbSize, before.dbSize));
+  return isResized || now.hasNoSpace !== before.hasNoSpace ? { ...state, usage: waiting } : state;
+}
+
 /** Measures only for somebody who looks, and only after the verdicts, which it must not delay. */
 function measureIfDue(state: OverviewState): OverviewStep {
   const { usage, room, kubernetes } = state;
@@ -65,7 +92,9 @@ function measureIfDue(state: OverviewState): OverviewStep {
     return step(state);
   }
   const root = kubernetes.kind === 'judged' ? kubernetes.root : undefined;
-  return step({ ...state, usage: { kind: 'measuring' } }, [{ type: 'measure-usage', root }]);
+  return step({ ...state, usage: { kind: 'measuring' }, measured: readFullness(state) }, [
+    { type: 'measure-usage', root },
+  ]);
 }
 
 function refresh(state: OverviewState): OverviewStep {

@@ -18,13 +18,19 @@ export interface Filler {
   readonly isEstimate: boolean;
 }
 
-/** What fills the database. It is measured once, and again only on request. */
+/** What fills the database. It is measured once, and again on request or after the database has changed a lot. */
 export type Usage =
   | { readonly kind: 'waiting' | 'measuring' }
   /** `reason` is safe text. */
   | { readonly kind: 'failed'; readonly reason: string }
   /** The largest filler comes first. Either all have bytes, or none. */
   | { readonly kind: 'measured'; readonly fillers: readonly Filler[]; readonly atMs: number };
+
+export interface Fullness {
+  /** The largest file of any member, in bytes. */
+  readonly dbSize: number;
+  readonly hasNoSpace: boolean;
+}
 
 /** The log of the Watch pane. */
 export interface WatchedLog {
@@ -49,6 +55,8 @@ export interface OverviewState {
   readonly findings: readonly Finding[];
   readonly kubernetes: KubernetesCheck;
   readonly usage: Usage;
+  /** The database when its last measurement began. */
+  readonly measured: Fullness | undefined;
   readonly changes: LatestChanges | undefined;
   readonly file: ShownFile | undefined;
   /** Wall time since when no endpoint responds; undefined while one does. */
@@ -80,6 +88,7 @@ export const initialOverview: OverviewState = {
   findings: [],
   kubernetes: { kind: 'searching' },
   usage: { kind: 'waiting' },
+  measured: undefined,
   changes: undefined,
   file: undefined,
   downSinceMs: undefined,

@@ -84,6 +84,13 @@ function createHistoryBinding(
   };
 }
 
+function explainNoZoom({ ui }: AppState): string | undefined {
+  if (arrangementFor(ui) !== 'dashboard') {
+    return 'This terminal has room for one pane only.';
+  }
+  return ui.focus === 'overview' ? 'The overview always has the whole screen.' : undefined;
+}
+
 /** Keys that work everywhere except in a text field or a dialog. Panes use none of them but escape. */
 export const globalBindings: readonly AppBinding[] = [
   {
@@ -105,8 +112,7 @@ export const globalBindings: readonly AppBinding[] = [
     action: 'app.zoom',
     description: 'show this pane alone, or all panes again',
     hint: 'zoom',
-    disabled: ({ ui }) =>
-      arrangementFor(ui) === 'dashboard' ? undefined : 'This terminal has room for one pane only.',
+    disabled: explainNoZoom,
     run: () => [{ to: 'ui', event: { type: 'zoom-toggled' } }],
   },
   {

@@ -40,7 +40,7 @@ function formatSpoken(text: string): string {
   return text
     .trim()
     .replaceAll(/(?<=^| )[▸▾▲✖•](?= |$)/g, (sign) => signWords[sign] ?? sign)
-    .replaceAll(/(?<=^| )[●○▁-█┄─]+(?: |$)/g, '')
+    .replaceAll(/(?<=^| )[●○▁-▏░┄─]+(?: |$)/g, '')
     .trim()
     .replaceAll(/ {2,}/g, ', ');
 }

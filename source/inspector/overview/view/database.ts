@@ -1,5 +1,5 @@
 import { toBytes } from '../../../base/bytes/byte-string.js';
-import { fitMiddle, fitRight } from '../../../base/text/cells.js';
+import { fit, fitRight } from '../../../base/text/cells.js';
 import { byteSize, clockTime, formatCount, percent } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { rowWidth, span } from '../../../base/text/rows.js';
@@ -158,7 +158,7 @@ function fillerRows(all: readonly Filler[], width: number): readonly { filler: F
     const { bytes, keys, isEstimate } = filler;
     const size = bytes === undefined ? '' : fitRight(`${isEstimate ? '~' : ''}${byteSize(bytes)}`, 10);
     const row = [
-      span(`  ${fitMiddle(nameFiller(filler), nameWidth)}`, 'key'),
+      span(`  ${fit(nameFiller(filler), nameWidth)}`, 'key'),
       span(size),
       span(fitRight(formatCount(keys, 'key'), 16), bytes === undefined ? 'plain' : 'dim'),
       ...(cells < barWidth / 4 ? [] : [span('  '), ...progressBar((bytes ?? keys) / total, cells)]),

@@ -7,15 +7,7 @@ import type { Census, JudgedKubernetes } from '../../../triage/kubernetes/check.
 import { columnWidth } from '../../components/table.js';
 import type { Intent } from '../../state/intent.js';
 import { isCutOff, type OverviewState } from '../state.js';
-import {
-  createSummary,
-  hintWidth,
-  type Item,
-  markStale,
-  rankWrong,
-  type Section,
-  type Statement,
-} from './item.js';
+import { createSummary, type Item, markStale, rankWrong, type Section, type Statement } from './item.js';
 
 type ShowObjects = Extract<Intent, { type: 'show-objects' }>;
 
@@ -48,6 +40,16 @@ export function objectSections(state: OverviewState, width: number): readonly Se
   ];
 }
 
+/** `1 node and 2 pods unhealthy`; undefined if none is known to be. */
+export function countUnhealthy(state: OverviewState): string | undefined {
+  const { nodes, pods } = state.kubernetes.kind === 'judged' && !isCutOff(state) ? state.kubernetes : {};
+  const parts = [
+    ...(nodes?.unhealthy ? [formatCount(nodes.unhealthy, 'node')] : []),
+    ...(pods?.unhealthy ? [formatCount(pods.unhealthy, 'pod')] : []),
+  ];
+  return parts.length === 0 ? undefined : `${parts.join(' and ')} unhealthy`;
+}
+
 function kindItems(
   kind: ShowObjects['kind'],
   listed: readonly Listed[],
@@ -63,7 +65,7 @@ function kindItems(
     0,
     32,
   );
-  const nameRoom = Math.max(24, width - hintWidth(width) - statusWidth - 4);
+  const nameRoom = Math.max(24, width - statusWidth - 4);
   const nameWidth = columnWidth(
     listed.map(({ name }) => name),
     0,

@@ -7,6 +7,7 @@ import type { OverviewEvent, OverviewState } from '../state.js';
 import { type Arrangement, arrange, labelWidth, type PlacedItem } from './arrange.js';
 import { overviewBindings } from './bindings.js';
 import { hintWidth } from './item.js';
+import { countUnhealthy } from './objects.js';
 
 export const overviewPane: PaneModel<OverviewState, OverviewEvent> = {
   id: 'overview',
@@ -27,11 +28,13 @@ export function overviewContent(state: OverviewState, size: PaneSize): PaneConte
   };
 }
 
-function titleRow({ verdict, hiddenFindings }: Arrangement, { isPast }: OverviewState): Row {
+function titleRow({ verdict, hiddenFindings }: Arrangement, state: OverviewState): Row {
+  const unhealthy = countUnhealthy(state);
   const { text, tone } = severitySign(verdict.severity);
   return [
-    ...(isPast ? [span('the present', 'warning'), span(' ─ ', 'dim')] : []),
+    ...(state.isPast ? [span('the present', 'warning'), span(' ─ ', 'dim')] : []),
     span(`${text} ${verdict.text}`, tone, true),
+    ...(unhealthy === undefined ? [] : [span(' ─ ', 'dim'), span(unhealthy, 'warning')]),
     ...(hiddenFindings > 0
       ? [span(` ─ ${formatCount(hiddenFindings, 'more finding')} in Triage`, 'dim')]
       : []),

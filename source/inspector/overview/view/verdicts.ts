@@ -5,7 +5,7 @@ import { clockTime, formatCount, formatNumber, formatProgress } from '../../../b
 import { span } from '../../../base/text/rows.js';
 import type { Finding } from '../../../triage/etcd/finding.js';
 import { formatList } from '../../../triage/etcd/responding-members.js';
-import { type Severity, severityOrder } from '../../../triage/severity.js';
+import { severityOrder } from '../../../triage/severity.js';
 import { summarizeSubject } from '../../../triage/subject-verdict.js';
 import type { ShownFile } from '../../state/session.js';
 import { isCutOff, type OverviewState } from '../state.js';
@@ -76,7 +76,7 @@ function judgeKubernetes(state: OverviewState): readonly Judged[] {
   if (isCutOff(state)) {
     return [{ name, ...markStale(verdict, probedAtMs), findings, staleSinceMs: probedAtMs }];
   }
-  const passed = `${text}, ${countPassed(findings)} at ${clockTime(probedAtMs)}`;
+  const passed = `${text}, ${countPassed(findings)}${check.isReading ? ' so far' : ''}`;
   return [{ name, severity, text: severity === 'ok' ? passed : text, findings }];
 }
 
@@ -127,7 +127,9 @@ export function describeAll(all: readonly Judged[]): Statement {
     const verb = healthy.length === 1 ? 'is' : 'are';
     return { severity, text: healthy.length === 0 ? 'a file' : `${formatList(healthy)} ${verb} healthy` };
   }
-  return { severity, text: `${verdictWords[severity]} ${names}` };
+  const isChecking =
+    severity === 'unknown' && alike.every(({ name, text }) => text === 'checking' || name === 'File');
+  return { severity, text: isChecking ? `checking ${names}` : `${severity}: ${names}` };
 }
 
 const subjectNames = {
@@ -136,12 +138,6 @@ const subjectNames = {
   Backups: 'backups',
   File: 'the file',
 } as const;
-
-const verdictWords: Readonly<Record<Exclude<Severity, 'ok'>, string>> = {
-  critical: 'critical:',
-  warning: 'warning:',
-  unknown: 'not known yet:',
-};
 
 function linkToTriage({ name }: Judged, finding: AnyFinding | undefined): Link {
   const about = name === 'Kubernetes' ? 'kubernetes' : 'etcd';

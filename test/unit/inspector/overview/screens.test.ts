@@ -6,7 +6,7 @@ import { FakeClient } from '../../../support/inspector/fake-client.js';
 import type { FakeCluster } from '../../../support/inspector/fake-cluster.js';
 import { type Screen, type ScreenOptions, startMs, withScreen } from '../../../support/inspector/harness.js';
 import { troubledCluster } from '../../../support/inspector/troubled-cluster.js';
-import { clusterWith } from '../../../support/kubernetes/fake-kubernetes.js';
+import { clusterWith, refusal } from '../../../support/kubernetes/fake-kubernetes.js';
 import { crashing, kubernetesWith, node, pod } from '../../../support/kubernetes/objects.js';
 
 const environment = { ETCDSCOPE_FIRST_PANE: '' };
@@ -29,13 +29,13 @@ function withOverview(
   });
 }
 
-/** Clicks the row of the overview that has this text, and presses return. */
+/** Clicks the row of the overview that has this text, and then clicks the selected row, which follows it. */
 async function open(screen: Screen, text: RegExp): Promise<void> {
   await screen.press('0');
   const row = screen.lines.findIndex((line, index) => index > 2 && text.test(line));
   assert.ok(row > 0, `${text} is on the overview\n${screen.frame}`);
   await screen.click(20, row);
-  await screen.press('return');
+  await screen.click(20, row);
   await screen.advance(200);
 }
 
@@ -78,11 +78,53 @@ describe('the overview', () => {
         assert.match(screen.frame, /Watch.*paused.*❯[^\n]*\/config\/a/su);
         await screen.press('[');
         assert.match(screen.frame, /╭ Overview/u);
+        await open(screen, /web-7d9f-p8qq +CrashLoopBackOff/u);
+        assert.match(screen.frame, /Objects ─ pods.*❯▲ web-7d9f-p8qq/su);
+        await open(screen, /^│ +worker-1 +NotReady/u);
+        assert.match(screen.frame, /Objects ─ nodes.*❯▲ worker-1/su);
+        await screen.press('[');
+        assert.match(screen.frame, /╭ Overview/u);
         await open(screen, /Database/u);
         assert.match(screen.frame, /Keys and bytes ─ by kind/u);
       },
-      { rows: 39 },
+      { rows: 60 },
     ));
+
+  test('costs no more requests and frames at rest than the tree', async (t) => {
+    const measureRest = async (pane: string) => {
+      const cost = { requests: 0, frames: 0 };
+      const rest = async (screen: Screen, client: FakeClient): Promise<void> => {
+        await screen.advance(25_000);
+        const calls = [
+          t.mock.method(client.store, 'range'),
+          t.mock.method(client.store, 'status'),
+          t.mock.method(client.store, 'memberList'),
+          t.mock.method(client, 'metricsPage'),
+          t.mock.method(client, 'watch'),
+        ];
+        const writes = t.mock.method(screen.terminal.stdout, 'write');
+        await screen.advance(30_000);
+        cost.requests = calls.reduce((sum, { mock }) => sum + mock.callCount(), 0);
+        cost.frames = writes.mock.calls.filter(({ arguments: [text] }) => /\d:\d\d/u.test(`${text}`)).length;
+      };
+      await withOverview(kubernetes, rest, { environment: { ETCDSCOPE_FIRST_PANE: pane } });
+      return cost;
+    };
+    const tree = await measureRest('keys');
+    assert.ok(tree.requests > 0 && tree.frames > 0);
+    assert.deepEqual(await measureRest('overview'), tree);
+  });
+
+  test('says why the contents and the changes are unknown to a user who may not read them', async () => {
+    const client = new FakeClient(kubernetes).up();
+    Object.assign(client.kv, { range: () => Promise.reject(refusal), txn: () => Promise.reject(refusal) });
+    await withScreen({ client, environment }, async (screen) => {
+      client.tell({ kind: 'refused', error: refusal });
+      await screen.advance(1_000);
+      assert.match(screen.frame, /contents unknown: User ann may not read this/u);
+      assert.match(screen.frame, /Changes +○ unknown: User ann may not read this/u);
+    });
+  });
 
   test('calls nothing healthy once the connection is cut', () =>
     withOverview(clusterWith(kubernetesWith([])), async (screen, client) => {

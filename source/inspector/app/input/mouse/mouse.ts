@@ -152,7 +152,9 @@ function click(target: Target, report: MouseReport): void {
     return;
   }
   const line = report.row - placement.top - 1;
-  if (line >= 0 && line < paneRoom(placement).rows) {
+  if (placement.pane === 'overview' && linesOf(state, placement)[line]?.selected === true) {
+    pressInPane(target, 'overview', 'return');
+  } else if (line >= 0 && line < paneRoom(placement).rows) {
     selectLine(target, placement, line);
   }
 }
@@ -176,7 +178,7 @@ function moveSplit({ ui }: AppState, column: number): AppEvent {
 }
 
 /**
- * Handles a mouse event. A click focuses a pane and selects a line of it. The wheel scrolls the pane under
+ * Handles a mouse event. A click focuses a pane and selects a line of it, or follows the selected one of the overview. The wheel scrolls the pane under
  * the pointer.
  */
 export function handleMouse(target: Target, report: MouseReport): void {

@@ -1,0 +1,133 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { rowText } from '../../../../source/base/text/rows.js';
+import { reduceOverview } from '../../../../source/inspector/overview/reduce.js';
+import {
+  initialOverview,
+  type OverviewEvent,
+  type OverviewState,
+} from '../../../../source/inspector/overview/state.js';
+import { overviewBindings } from '../../../../source/inspector/overview/view/bindings.js';
+import { overviewContent } from '../../../../source/inspector/overview/view/pane.js';
+import { toLoggedChange } from '../../../../source/keyspace/watch/logged-change.js';
+import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
+import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import type { JudgedKubernetes } from '../../../../source/triage/kubernetes/check.js';
+import { demoCluster } from '../../../support/inspector/demo-cluster.js';
+import { FakeStore } from '../../../support/inspector/fake-cluster.js';
+import { fullEtcd } from '../../../support/kubernetes/example-faults.js';
+import { lease } from '../../../support/kubernetes/objects.js';
+
+const reduceAll = (state: OverviewState, ...events: readonly OverviewEvent[]): OverviewState =>
+  events.reduce((before, event) => reduceOverview(before, event).state, state);
+
+const judge = (evidence: ClusterEvidence): OverviewEvent => ({
+  type: 'cluster-judged',
+  evidence,
+  findings: judgeCluster(evidence),
+});
+
+const names = Array.from({ length: 20 }, (_, index) => `web-${index}`);
+
+const kubernetes: JudgedKubernetes = {
+  kind: 'judged',
+  root: '/registry/',
+  findings: names.map((name) => ({
+    rule: 'nodes',
+    severity: 'warning',
+    subject: name,
+    title: `node ${name} has not reported`,
+    why: 'its pods are evicted',
+    evidence: '',
+    next: 'look at its kubelet',
+  })),
+  nodes: { total: 3, read: 3, unhealthy: 0, worst: [], problem: undefined },
+  pods: {
+    total: 900,
+    read: 900,
+    unhealthy: 40,
+    worst: names.map((name) => ({ key: name, namespace: 'shop', name, status: 'OOMKilled', restarts: 1 })),
+    problem: undefined,
+  },
+  probedAtMs: 0,
+  objectsRead: 0,
+  bytesRead: 0,
+  isReading: false,
+};
+
+const troubled = reduceAll(initialOverview, judge(fullEtcd), {
+  type: 'kubernetes-judged',
+  check: kubernetes,
+});
+
+const press = (state: OverviewState, key: string): OverviewState =>
+  reduceAll(state, ...(overviewBindings.find(({ keys }) => keys.includes(key))?.run(state) ?? []));
+
+function createLog() {
+  const [log, store] = [new WatchLog(), new FakeStore({ ...demoCluster, keys: {} })];
+  return (key: string, value: string): OverviewEvent => {
+    const change = toLoggedChange(store.write(key, value), 0, 1_000);
+    assert.ok(change);
+    log.push(change);
+    return { type: 'log-changed', log, prefix: '', isLive: true, problem: undefined };
+  };
+}
+
+const draw = (state: OverviewState): string =>
+  overviewContent(state, state.room ?? { columns: 77, rows: 19 })
+    .lines.map(({ row, selected }) => `${selected === true ? '❯' : ''}${rowText(row)}`)
+    .join('\n');
+
+describe('the state of the overview', () => {
+  test('fits every height, with what is wrong before what is fine, and moving the cursor moves no row', () => {
+    for (let rows = 5; rows <= 60; rows += 1) {
+      const state = reduceAll(troubled, { type: 'overview-resized', columns: 77, rows });
+      const text = draw(state);
+      assert.ok(text.split('\n').length <= rows, text);
+      assert.match(text, /^❯etcd +✖ .*\nKubernetes ▲.*\nDatabase +✖.*\nPods +▲ 40 of 900/su);
+      assert.ok(!text.includes('follower') || text.includes('shop/web-19'), text);
+      const keysOf = (each: OverviewState) =>
+        overviewContent(each, { columns: 77, rows }).lines.map(({ key }) => key);
+      assert.deepEqual(keysOf(press(state, 'end')), keysOf(state));
+    }
+  });
+
+  test('keeps the selected change while others come, and is not touched by the renewal of a lease', () => {
+    const write = createLog();
+    let state = press(reduceAll(initialOverview, write('/config/first', 'on')), 'end');
+    for (const name of [...names, ...names]) {
+      state = reduceAll(state, write(`/config/${name}`, 'on'));
+    }
+    assert.match(draw(state), /\/config\/web-19.*❯.*\/config\/first/su);
+    const renew = (ageMs: number) =>
+      write('/registry/leases/kube-node-lease/a', JSON.stringify(lease('kube-node-lease', 'a', ageMs)));
+    state = reduceAll(state, renew(9_000));
+    assert.equal(reduceAll(state, renew(1_000)), state);
+  });
+
+  test('measures the contents once it is shown, and again only when NOSPACE comes or goes', () => {
+    const measured: OverviewEvent = {
+      type: 'usage-ended',
+      usage: { kind: 'measured', fillers: [], atMs: 0 },
+    };
+    const members = fullEtcd.members.map(({ status, ...member }) => ({
+      ...member,
+      status: status.known ? { ...status, value: { ...status.value, alarms: [] } } : status,
+    }));
+    const script: readonly (readonly [OverviewEvent, number])[] = [
+      [judge(fullEtcd), 0],
+      [{ type: 'overview-resized', columns: 77, rows: 19 }, 1],
+      [judge(fullEtcd), 0],
+      [measured, 0],
+      [judge(fullEtcd), 0],
+      [judge({ ...fullEtcd, members }), 1],
+    ];
+    let state = troubled;
+    for (const [event, measurements] of script) {
+      const next = reduceOverview(state, event);
+      assert.equal(next.effects.length, measurements, event.type);
+      state = next.state;
+    }
+  });
+});
