@@ -17,7 +17,7 @@ import {
 /** Opens the demo and waits until its tree is loaded. */
 async function openDemo(t: TestContext): Promise<Shell> {
   const shell = await openShell(t, ['local', '--demo']);
-  await shell.see('● healthy');
+  await shell.see(/● etcd +▲ .*metrics-server/u);
   await shell.see('/registry/');
   return shell;
 }
@@ -31,10 +31,22 @@ async function memberPid(shell: Shell): Promise<number> {
   return member;
 }
 
+test('the demo opens on an overview with one finding, and says what to try', async (t) => {
+  const shell = await openShell(t, ['local', '--demo'], { env: { ETCDSCOPE_FIRST_PANE: '' } });
+  await shell.see('Try it: p follows the rollout');
+  await shell.see('1 of 1 responding, leader local');
+  await shell.see(/Kubernetes ▲ kube-system\/metrics-server/u);
+  await shell.see(/Pods +▲ 1 of \d+ unhealthy/u);
+  shell.type('p');
+  await shell.see(/shop\/web.*1\.\d+\.0/u);
+  shell.type('q');
+  assert.equal(await shell.backInShell(), 0);
+});
+
 test('a walk through the demo: a key, the log, the help, a compaction, and out', async (t) => {
   const shell = await openDemo(t);
   const member = await memberPid(shell);
-  assert.match(shell.screen(), /1\/1 member .* leader local .* RW .* local demo/u);
+  assert.match(shell.screen(), / RW .* local demo/u);
 
   shell.type('\r');
   await shell.see('motd');

@@ -5,7 +5,7 @@ import { buildEvent, buildPod, type ContainerState, type DemoPod, namePod } from
 import type { Clock, Script } from './script.js';
 
 const firstRestarts = 3;
-const firstBackOffMs = 3_000;
+const firstBackOffMs = 10_000;
 const backOffMs = 20_000;
 const lifeMs = 2_000;
 

@@ -47,7 +47,7 @@ function isFrame(shell: Shell, [columns, rows]: Size): boolean {
     (panes.at(-1) ?? '').startsWith('╰') &&
     /\S/u.test(lines.at(-1) ?? '') &&
     text.split('q quit').length <= 2 &&
-    text.split('● healthy').length <= 2
+    text.split(/● etcd|● healthy +\d/u).length <= 2
   );
 }
 

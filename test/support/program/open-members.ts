@@ -7,7 +7,7 @@ export async function openMembers(
   env: Readonly<Record<string, string>> = {},
 ): Promise<Shell> {
   const shell = await openShell(t, ['local', '--members', '3', ...flags], { env });
-  await shell.see(/3\/3 members/u);
+  await shell.see(/● (?:healthy|etcd)/u);
   shell.type('4');
   await shell.see('3 of 3 members responding');
   return shell;
