@@ -4,7 +4,7 @@
 const orders = {
   source: ['base', 'etcd', 'kubernetes', 'keyspace', 'triage', 'local', 'actions', 'inspector', 'commands'],
   'source/etcd': ['distributions', 'metrics', 'snapshots', 'connect', 'client'],
-  'source/kubernetes': ['codec', 'objects', 'encryption', 'serve'],
+  'source/kubernetes': ['codec', 'objects', 'encryption', 'serve', 'tail'],
   'source/keyspace': ['tree', 'search', 'storage', 'history', 'values', 'watch'],
   'source/triage': ['etcd', 'collect', 'host', 'upgrade', 'kubernetes', 'report'],
   'source/actions': ['plans', 'prepare', 'edit', 'copy', 'undelete', 'rescue'],
@@ -60,7 +60,7 @@ module.exports = {
       'pure folders do no I/O',
       {
         path: [
-          '^source/(base/text|etcd/metrics|kubernetes/(codec|objects)|keyspace/(tree|search|history|values))/',
+          '^source/(base/text|etcd/metrics|kubernetes/(codec|objects|tail)|keyspace/(tree|search|history|values))/',
           '^source/triage/(etcd|kubernetes/rules)/',
           `^source/inspector/(state|ui|keymap|${domains}/view)/|^source/inspector/${domains}/[^/]+\\.ts$`,
           '^node-core/(raft|formats/schema)/',

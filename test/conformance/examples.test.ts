@@ -27,7 +27,7 @@ interface Place {
 
 /** True for commands that run until control-C. */
 const follows = (line: string): boolean =>
-  /^etcdscope (watch|tail|top|copy)\b/u.test(line) && !/--once|--dry-run/u.test(line);
+  /^etcdscope (watch|kube watch|tail|top|copy)\b/u.test(line) && !/--once|--dry-run/u.test(line);
 
 /** `copy` shows its plan first, and an interruption would end it before it follows. */
 const followsFrom = (line: string): string => (line.startsWith('etcdscope copy') ? 'following ' : '');
@@ -71,7 +71,10 @@ async function paste(line: string, { directory, etcd }: Place): Promise<Ended> {
       file === undefined
         ? stdout !== '' && stdout.includes(followsFrom(line))
         : (statSync(path.join(directory, file), { throwIfNoEntry: false })?.size ?? 0) > 0;
-    await changeUntil(etcd, () => child.exitCode !== null || hasShown());
+    // The objects that `kube watch` names need not exist.
+    const isFollowing = (): boolean =>
+      line.startsWith('etcdscope kube') && /^read |^following from/mu.test(stderr + stdout);
+    await changeUntil(etcd, () => child.exitCode !== null || hasShown() || isFollowing());
     if (child.exitCode === null) {
       process.kill(-(child.pid ?? 0), 'SIGINT');
     }
@@ -224,7 +227,10 @@ test('the examples in every --help work when they are pasted', async (t) => {
       const told = `${line}\nended with ${code}\n${stdout.slice(-1_500)}\n${stderr}`;
       assert.ok(allowed.includes(code ?? -1) || (code === 130 && follows(line)), told);
       assert.doesNotMatch(stderr, /^\s+at |^etcdscope: /mu, told);
-      if (/(?:-w|-o) json\b[^|]*$/u.test(line) && !/^etcdscope (?:watch|tail|top|decode)/u.test(line)) {
+      if (
+        /(?:-w|-o) json\b[^|]*$/u.test(line) &&
+        !/^etcdscope (?:watch|kube watch|tail|top|decode)/u.test(line)
+      ) {
         JSON.parse(stdout);
       }
     }

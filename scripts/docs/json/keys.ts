@@ -132,7 +132,8 @@ export const keyShapes: readonly Shape[] = [
   },
   {
     title: 'watch',
-    about: "`etcdscope watch` prints JSON Lines, and so does the export of the inspector's watch log.",
+    about:
+      "`etcdscope watch` prints JSON Lines, and so do the log of `kube watch` and the export of the inspector's watch log.",
     fields: [
       [
         'type',

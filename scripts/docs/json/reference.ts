@@ -6,11 +6,13 @@ import { fileShapes } from './files.js';
 import { keyShapes } from './keys.js';
 import type { FieldType, Shape } from './shape.js';
 import { storageShape } from './storage.js';
+import { tailShape } from './tail.js';
 
 export const shapes: readonly Shape[] = [
   ...clusterShapes,
   ...keyShapes,
   storageShape,
+  tailShape,
   ...actionShapes,
   ...fileShapes,
   auditShape,

@@ -53,3 +53,13 @@ export function asciiText(text: string): string {
     isAscii.test(segment) ? segment : (signs[segment] ?? '?'.repeat(cellWidth(segment))),
   ).join('');
 }
+
+/**
+ * True for consoles, whose fonts lack most signs. The locale does not count: containers, services and `sudo`
+ * leave `LC_ALL=C`, or none, to terminals that draw UTF-8.
+ */
+export function drawsAsciiOnly({
+  TERM: terminal = '',
+}: Readonly<Record<string, string | undefined>>): boolean {
+  return /^(linux|vt\d|ansi|cons25|sun)/u.test(terminal);
+}

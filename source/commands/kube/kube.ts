@@ -10,14 +10,14 @@ import { registryFlag } from './open-objects.js';
 const getFlags: readonly FlagSpec[] = [
   {
     name: 'all-namespaces',
-    actions: ['get', 'describe'],
+    actions: ['get', 'describe', 'watch'],
     short: 'A',
     type: 'boolean',
     description: 'show objects of all namespaces',
   },
   {
     name: 'selector',
-    actions: ['get', 'describe'],
+    actions: ['get', 'describe', 'watch'],
     short: 'l',
     type: 'string',
     placeholder: 'LABELS',
@@ -42,15 +42,15 @@ const getFlags: readonly FlagSpec[] = [
     type: 'string',
     placeholder: 'FORM',
     description:
-      'output format: wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=TITLE:PATH,…; for triage json or table; for storage json',
-    actions: ['get', 'triage', 'storage'],
+      'output format: wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=TITLE:PATH,…; for triage json or table; for storage and watch json',
+    actions: ['get', 'triage', 'storage', 'watch'],
   },
   {
     name: 'watch',
     short: 'w',
     type: 'boolean',
-    description: 'then follow the changes, and print each changed object; triage -w json means -o json',
-    actions: ['get', 'triage', 'storage'],
+    description: 'then follow the changes, and print each changed object; elsewhere -w json means -o json',
+    actions: ['get', 'triage', 'storage', 'watch'],
   },
   {
     name: 'sort-by',
@@ -83,6 +83,33 @@ const getFlags: readonly FlagSpec[] = [
   },
 ].map((flag): FlagSpec => ({ actions: ['get'], ...flag }) as FlagSpec);
 
+const watchFlags: readonly FlagSpec[] = [
+  {
+    name: 'log',
+    type: 'boolean',
+    actions: ['watch'],
+    description:
+      'print a line for each change of pods and workloads, as for other kinds; --rev starts it in the past',
+  },
+  {
+    name: 'once',
+    type: 'boolean',
+    actions: ['watch'],
+    description: 'print the view by workload once, and exit',
+  },
+  {
+    name: 'max-events',
+    type: 'string',
+    placeholder: 'N',
+    actions: ['watch'],
+    description: 'exit after N lines of the log',
+  },
+];
+
+/** These flags name a state that does not change. */
+const notForWatch = (flag: FlagSpec): FlagSpec =>
+  flag.name === 'rev' ? flag : { ...flag, actions: ['get', 'describe', 'triage', 'storage', 'serve'] };
+
 const serveFlags: readonly FlagSpec[] = [
   {
     name: 'port',
@@ -103,10 +130,12 @@ const serveFlags: readonly FlagSpec[] = [
 export const kubeCommand: Command = {
   name: 'kube',
   summary: 'show Kubernetes objects as kubectl does, without an API server',
-  operands: 'get KIND [NAME...] | describe KIND [NAME...] | triage | storage | serve',
+  operands:
+    'get KIND [NAME...] | describe KIND [NAME...] | watch [KIND] [NAME...] | triage | storage | serve',
   actionSummaries: {
     get: 'list objects, or print them as YAML or JSON, as kubectl get does',
     describe: 'show objects in words, with their conditions and events',
+    watch: 'follow pods by workload: rollouts, and why pods die or wait; other kinds as a log',
     triage: "diagnose the control plane from etcd and this host's files",
     storage: 'show how each kind is stored: sizes, API versions and encryption keys',
     serve: 'serve the objects as a read-only Kubernetes API, for kubectl, k9s and helm',
@@ -114,21 +143,22 @@ export const kubeCommand: Command = {
   minOperands: 1,
   maxOperands: Number.POSITIVE_INFINITY,
   connects: true,
-  isListing: ([action]) => action === 'get' || action === 'describe',
+  isListing: ([action]) => action === 'get' || action === 'describe' || action === 'watch',
   flags: [
     {
       name: 'namespace',
       short: 'n',
       type: 'string',
       placeholder: 'NAMESPACE',
-      description: 'the namespace of the objects (default "default")',
+      description: 'the namespace of the objects (default "default"; watch follows all)',
     },
     ...getFlags,
+    ...watchFlags,
     ...serveFlags,
     {
       name: 'show-secrets',
       type: 'boolean',
-      actions: ['get', 'describe', 'serve'],
+      actions: ['get', 'describe', 'watch', 'serve'],
       description: 'show the contents of Secrets, which are masked by default',
     },
     {
@@ -144,9 +174,9 @@ export const kubeCommand: Command = {
       actions: ['storage'],
       description: 'also read which keys these backups need; the directory of snapshot save --dir is known',
     },
-    fileFlag,
+    notForWatch(fileFlag),
     ...keyringFlags,
-    ...momentFlags,
+    ...momentFlags.map(notForWatch),
     registryFlag,
   ],
   exitCodes: [
@@ -167,6 +197,16 @@ export const kubeCommand: Command = {
       line: 'etcdscope kube describe pod web-1 -n shop',
       does: 'describe a pod: its containers, conditions and events',
     },
+    {
+      line: 'etcdscope kube watch pods',
+      does: 'follow the pods of all namespaces, troubled workloads first',
+    },
+    { line: 'etcdscope kube watch deploy/web -n shop', does: 'follow the rollout of one Deployment' },
+    {
+      line: 'etcdscope kube watch pods -n shop -l app=web --log',
+      does: 'a line for each change of these pods',
+    },
+    { line: 'etcdscope kube watch nodes -o json', does: 'the changes of nodes, one JSON object per line' },
     { line: 'etcdscope kube get helm -A', does: "Helm's releases, with their status and chart" },
     {
       line: 'etcdscope kube get network',
@@ -195,6 +235,7 @@ type RunAction = (invocation: Invocation, operands: readonly string[]) => Promis
 const actions: ReadonlyMap<string, () => Promise<RunAction>> = new Map([
   ['get', async () => (await import('./get.js')).runGet],
   ['describe', async () => (await import('./describe.js')).runDescribe],
+  ['watch', async () => (await import('./watch/run.js')).runKubeWatch],
   ['serve', async () => (await import('./serve.js')).runServe],
   ['storage', async () => (await import('./storage/run.js')).runKubeStorage],
   ['triage', async () => (await import('./triage.js')).runKubeTriage],

@@ -30,7 +30,7 @@ export type FlagValues = ReadonlyMap<string, string | boolean>;
 /** The outside of a command: everything it reads, writes or waits for. */
 export interface CommandIo {
   readonly stdin: Readable & { readonly isTTY?: boolean };
-  readonly stdout: Writable & { readonly isTTY?: boolean; readonly columns?: number };
+  readonly stdout: Writable & { readonly isTTY?: boolean; readonly columns?: number; readonly rows?: number };
   readonly stderr: Writable & { readonly columns?: number };
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Fires when the operator asks the command to stop (Ctrl-C, SIGTERM, SIGHUP, a closed pipe). */

@@ -7,13 +7,13 @@ const unrepeated: ReadonlySet<string> = new Set(['user', 'password', 'rev', 'max
 
 /** The command line that resumes where this one stopped. A password has to be given again. */
 export function formatResumeCommand(
-  operands: readonly string[],
+  commandAndOperands: readonly string[],
   flags: FlagValues,
   nextRevision: number,
 ): string {
   const repeated = [...flags]
     .filter(([name]) => !unrepeated.has(name))
     .map(([name, value]) => (typeof value === 'boolean' ? `--${name}` : `--${name}=${shellWord(value)}`));
-  const words = ['etcdscope', 'watch', ...operands.map(shellWord), `--rev=${nextRevision}`, ...repeated];
+  const words = ['etcdscope', ...commandAndOperands.map(shellWord), `--rev=${nextRevision}`, ...repeated];
   return safeText(words.join(' '));
 }

@@ -21,6 +21,7 @@ import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
 import { eventLine } from './event-line.js';
 import { findFatalError } from './fatal-error.js';
+import { pointToKubeWatch } from './kube-hint.js';
 import { formatResumeCommand } from './resume-command.js';
 import { filterFlags, parseFilterFlags } from './watch-flags.js';
 
@@ -66,19 +67,39 @@ export const watchCommand: Command = {
   ],
   run: (invocation) => {
     const options = parseWatchFlags(invocation);
-    return withDecryptingClient(invocation, (client) => new Tail(invocation, options).run(client));
+    return withDecryptingClient(invocation, async (client, target) => {
+      const ended = new AbortController();
+      const [code] = await Promise.all([
+        printChanges(client, invocation, options).finally(() => ended.abort()),
+        pointToKubeWatch(client, target, invocation, ended.signal),
+      ]);
+      return code;
+    });
   },
 };
 
-interface TailOptions {
+export interface TailOptions {
   readonly range: KeyRange;
   readonly startRevision: number;
   readonly eventsMax: number;
   readonly filter: WatchFilter;
   readonly showsSecrets: boolean;
+  /** A test of the command itself, before the filter. */
+  readonly selects?: (change: LoggedChange) => boolean;
+  /** The name of the command, for the line that resumes it. */
+  readonly command: string;
+  readonly printer: Printer;
 }
 
-function parseWatchFlags({ operands, flags }: Invocation): TailOptions {
+/** Prints changes until the signal is aborted, or enough were printed. Returns the exit code. */
+export const printChanges = (
+  client: EtcdClient,
+  invocation: Invocation,
+  options: TailOptions,
+): Promise<number> => new Tail(invocation, options).run(client);
+
+function parseWatchFlags(invocation: Invocation): TailOptions {
+  const { operands, flags } = invocation;
   const key = parseKeyOperand(operands[0] ?? '', flags.has('hex'));
   return {
     range: flags.has('exact') ? { key, rangeEnd: new Uint8Array() } : prefixRange(key),
@@ -86,6 +107,8 @@ function parseWatchFlags({ operands, flags }: Invocation): TailOptions {
     eventsMax: parseCountFlag(flags, 'max-events', Number.POSITIVE_INFINITY, 1),
     filter: parseFilterFlags(flags, key),
     showsSecrets: flags.has('show-secrets'),
+    command: 'watch',
+    printer: createPrinter(invocation),
   };
 }
 
@@ -114,7 +137,7 @@ class Tail {
   constructor(invocation: Invocation, options: TailOptions) {
     this.#invocation = invocation;
     this.#options = options;
-    this.#printer = createPrinter(invocation);
+    this.#printer = options.printer;
     this.#left = options.eventsMax;
   }
 
@@ -226,6 +249,9 @@ class Tail {
   }
 
   #passes(change: LoggedChange): boolean {
+    if (this.#options.selects?.(change) === false) {
+      return false;
+    }
     const verdict = judgeEntry(change, this.#options.filter, readChange);
     if (verdict === 'folded' && change.noise !== undefined) {
       this.#folded.set(change.noise, (this.#folded.get(change.noise) ?? 0) + 1);
@@ -247,7 +273,9 @@ class Tail {
     const { io, operands, flags } = this.#invocation;
     const resume =
       io.signal.aborted && this.#nextRevision !== undefined
-        ? [`to resume: ${formatResumeCommand(operands, flags, this.#nextRevision)}`]
+        ? [
+            `to resume: ${formatResumeCommand([this.#options.command, ...operands], flags, this.#nextRevision)}`,
+          ]
         : [];
     await write(
       io.stderr,

@@ -226,7 +226,10 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
         { to: 'time', event: intent },
       ];
     case 'kubernetes-judged':
-      return [{ to: 'overview', event: intent }];
+      return [
+        { to: 'overview', event: intent },
+        { to: 'watch', event: intent },
+      ];
     case 'select-finding':
     case 'check-again':
       return [{ to: 'triage', event: intent }];

@@ -29,6 +29,7 @@ import {
   settleSelection,
 } from './selection.js';
 import type { LogBeginning, WatchEffect, WatchEvent, WatchState, WatchStream } from './state.js';
+import { hideTail, reduceTail, type TailEffect, type TailEvent, type TailState } from './tail.js';
 
 type WatchStep = Step<WatchState, WatchEffect>;
 
@@ -257,7 +258,27 @@ function restoreDeletedKey(state: WatchState): WatchStep {
   return step({ ...state, dialog: undefined }, [], [{ ...wanted, revision: undefined }]);
 }
 
+const isOfTail = (event: WatchEvent): event is TailEvent => event.type.startsWith('tail-');
+
+/** Other panes send these events to show something in the log. */
+const needsLog: ReadonlySet<WatchEvent['type']> = new Set(['watch-prefix', 'watch-since', 'select-change']);
+
+const withTail = (state: WatchState, next: Step<TailState, TailEffect>): WatchStep =>
+  step({ ...state, tail: next.state }, next.effects, next.intents);
+
 export const reduceWatch: Reduce<WatchState, WatchEvent, WatchEffect> = (state, event) => {
+  if (isOfTail(event)) {
+    return withTail(state, reduceTail(state.tail, event, state));
+  }
+  if (!needsLog.has(event.type)) {
+    return reduceLog(state, event);
+  }
+  const hidden = withTail(state, hideTail(state.tail));
+  const next = reduceLog(hidden.state, event);
+  return step(next.state, [...hidden.effects, ...next.effects], next.intents);
+};
+
+const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect> = (state, event) => {
   switch (event.type) {
     case 'session-started':
       return openWatch({ ...state, file: event.facts.file }, state.prefix);
@@ -276,14 +297,18 @@ export const reduceWatch: Reduce<WatchState, WatchEvent, WatchEffect> = (state, 
     }
     case 'watch-since':
       return openWatch(state, state.prefix, { revision: event.revision, newest: event.newest });
-    case 'tail-pods':
-      return step(state, [], [{ type: 'focus', pane: 'watch', isAlone: true }]);
+    case 'kubernetes-judged': {
+      const { check } = event;
+      const hasKubernetes =
+        check.kind === 'failed' ? check.isFound : check.kind === 'reading' || check.kind === 'judged';
+      return step(hasKubernetes === state.hasKubernetes ? state : { ...state, hasKubernetes });
+    }
     case 'watch-opened':
       return attachLog(state, event);
     case 'watch-ticked':
       return applyTick(state, event.log, event.stream);
     case 'watch-resized':
-      return step({ ...state, rows: Math.max(1, event.rows) });
+      return step({ ...state, rows: Math.max(1, event.rows), columns: event.columns });
     case 'pause-toggled':
       return step(state.pause === undefined ? pauseLog(state) : { ...state, pause: undefined });
     case 'log-moved':

@@ -7,6 +7,7 @@ import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
 import type { WatchDialog } from './dialog.js';
+import { initialTail, type TailEffect, type TailEvent, type TailState } from './tail.js';
 
 /** The state of the stream; `reason` is a sentence. */
 export type WatchStream =
@@ -60,11 +61,15 @@ export interface WatchState {
   /** The number of new changes at each of the last seconds, oldest first. */
   readonly samples: readonly { readonly atMs: number; readonly changes: number }[];
   readonly rows: number;
+  readonly columns: number;
+  readonly hasKubernetes: boolean;
+  readonly tail: TailState;
 }
 
 export type WatchEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'watch-prefix' | 'watch-since' | 'select-change' | 'tail-pods' }>
+  | Extract<Intent, { type: 'watch-prefix' | 'watch-since' | 'select-change' | 'kubernetes-judged' }>
+  | TailEvent
   | {
       readonly type: 'watch-opened';
       readonly prefix: ByteString;
@@ -74,7 +79,7 @@ export type WatchEvent =
     }
   /** The log or its stream changed. Sent at most ten times a second. */
   | { readonly type: 'watch-ticked'; readonly log: WatchLogView; readonly stream: WatchStream }
-  | { readonly type: 'watch-resized'; readonly rows: number }
+  | { readonly type: 'watch-resized'; readonly rows: number; readonly columns: number }
   | { readonly type: 'pause-toggled' }
   | { readonly type: 'log-moved'; readonly by: number }
   | { readonly type: 'log-followed' }
@@ -112,6 +117,7 @@ export interface LogBeginning {
 }
 
 export type WatchEffect =
+  | TailEffect
   /**
    * Opens a watch. `since` is the beginning of earlier changes to read again; undefined for new changes only.
    */
@@ -144,6 +150,9 @@ export const initialWatch: WatchState = {
   nowMs: 0,
   samples: [],
   rows: 1,
+  columns: 80,
+  hasKubernetes: false,
+  tail: initialTail,
 };
 
 /** Returns changes per second over the last seconds; undefined before there are two samples. */

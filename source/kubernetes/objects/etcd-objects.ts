@@ -116,12 +116,7 @@ export class EtcdObjects implements ObjectSource {
       : [range];
     for (const { from, to } of watched.map((each) => keysOf(this.root, each))) {
       const options = { ...requestOf(from, to), startRevision: revision + 1, prevKv: true, signal };
-      this.#client.watch(options, (message) => {
-        const translated = this.#translate(range, message);
-        if (translated !== undefined) {
-          listener(translated);
-        }
-      });
+      this.#client.watch(options, (message) => listener(this.#translate(range, message)));
     }
   }
 
@@ -130,7 +125,7 @@ export class EtcdObjects implements ObjectSource {
     return this.#client.kv.range({ ...request, serializable: true }, options);
   }
 
-  #translate(range: ObjectRange, message: WatchMessage): ObjectWatchMessage | undefined {
+  #translate(range: ObjectRange, message: WatchMessage): ObjectWatchMessage {
     switch (message.kind) {
       case 'events': {
         const changes = message.events.flatMap(({ type, kv, prevKv }): readonly ObjectChange[] => {
@@ -142,13 +137,13 @@ export class EtcdObjects implements ObjectSource {
             return [];
           }
           return type === Event_EventType.DELETE
-            ? [{ kind: 'deleted', previous, revision: kv.modRevision }]
+            ? [{ kind: 'deleted', key: fromBytes(kv.key), previous, revision: kv.modRevision }]
             : [{ kind: 'written', object: this.#toObject(range, kv), previous }];
         });
-        return { kind: 'changes', changes, revision: message.revision };
+        return { kind: 'changes', changes, revision: message.revision, receivedMs: message.receivedMs };
       }
       case 'created':
-        return undefined;
+        return { kind: 'created' };
       case 'progress':
         return { kind: 'progress', revision: message.revision };
       case 'interrupted':

@@ -44,10 +44,22 @@ export interface ReadObjectsOptions {
 /** One change of an object. A watch reports them in order. */
 export type ObjectChange =
   | { readonly kind: 'written'; readonly object: StoredObject; readonly previous: StoredObject | undefined }
-  | { readonly kind: 'deleted'; readonly previous: StoredObject | undefined; readonly revision: number };
+  | {
+      readonly kind: 'deleted';
+      readonly key: ByteString;
+      readonly previous: StoredObject | undefined;
+      readonly revision: number;
+    };
 
 export type ObjectWatchMessage =
-  | { readonly kind: 'changes'; readonly changes: readonly ObjectChange[]; readonly revision: number }
+  | {
+      readonly kind: 'changes';
+      readonly changes: readonly ObjectChange[];
+      readonly revision: number;
+      readonly receivedMs: number;
+    }
+  /** The server has created the watch, at first or after an interruption. */
+  | { readonly kind: 'created' }
   /** Nothing at or below `revision` is missing. */
   | { readonly kind: 'progress'; readonly revision: number }
   /** No member responds; the watch reconnects by itself. */

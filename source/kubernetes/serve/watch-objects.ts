@@ -104,6 +104,7 @@ export function watchObjects(watch: ObjectWatch): void {
           send(errorEvent(new ApiError(403, 'Forbidden', message.error.message)));
           end();
           return;
+        case 'created':
         case 'progress':
         case 'interrupted':
           return;

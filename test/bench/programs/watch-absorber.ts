@@ -52,7 +52,7 @@ function countLogged(client: EtcdClient): () => Pick<Absorbed, 'events' | 'behin
     watchPane.view(state, { columns: 118, rows: 36 }, { nowMs: Date.now() });
     effects.forEach(run);
   }
-  dispatch({ type: 'watch-resized', rows: 36 });
+  dispatch({ type: 'watch-resized', rows: 36, columns: 118 });
   run({ type: 'open-watch', prefix: '', since: undefined });
   if (filter !== '') {
     dispatch({ type: 'filter-typed', text: filter });

@@ -15,6 +15,7 @@ import { bytes, connect } from '../../support/etcd/connect.js';
 import { type NodeClusterMember, startNodeCluster } from '../../support/etcd/node-cluster.js';
 import { eventually } from '../../support/eventually.js';
 import { createHostTree } from '../../support/hosts/host-tree.js';
+import { readyStatus, replica, stuckRollout } from '../../support/kubernetes/workloads.js';
 import { freePorts } from '../../support/network/free-ports.js';
 import { JsonReference } from '../../support/program/json-reference.js';
 import { type RunningProgram, startProgram } from '../../support/program/run-program.js';
@@ -39,7 +40,7 @@ const rareFields: ReadonlySet<string> = new Set([
   'Audit log: found_revision',
 ]);
 
-const lineShapes: ReadonlySet<string> = new Set(['search', 'watch', 'top', 'Audit log']);
+const lineShapes: ReadonlySet<string> = new Set(['search', 'watch', 'kube watch', 'top', 'Audit log']);
 const arrayShapes: ReadonlySet<string> = new Set(['health', 'open with several directories']);
 
 const reference = new JsonReference();
@@ -144,6 +145,7 @@ async function readKeys({ run, start, finish, client }: Stage): Promise<void> {
   await run('search', 'search web');
   await run('damaged', 'damaged');
   await run('watch', 'watch / --rev 1 --max-events 12');
+  await run('watch', 'kube watch pods --rev 1 --max-events 2');
   await run('history', 'history /config/gone');
   await run('diff', 'diff /config/a');
   await run('diff', 'diff /registry/secrets/shop/token');
@@ -232,8 +234,16 @@ async function changeKeys({ run, client }: Stage): Promise<void> {
 }
 
 async function loseOnlyMember(stage: Stage): Promise<void> {
-  const { start, finish, run, members } = stage;
+  const { start, finish, run, members, client } = stage;
   const member = firstOf(members);
+  for (const each of stuckRollout(Date.now())) {
+    await client.kv.put({ key: bytes(each.key), value: each.value });
+  }
+  const tail = start('kube watch deploy/web');
+  await tail.see('"workload"');
+  const { key, value } = replica('web-7d9f-late', Date.now(), readyStatus(Date.now()));
+  await client.kv.put({ key: bytes(key), value });
+  await tail.see('"readyMs"');
   const watch = start('watch / --rev 2');
   const top = start('top --interval 1s');
   await watch.see('"hole"');
@@ -241,6 +251,9 @@ async function loseOnlyMember(stage: Stage): Promise<void> {
   await member.end('SIGKILL');
   await watch.see('"interrupted"');
   await top.see('"interrupted"');
+  await tail.see('"interrupted"');
+  tail.signal('SIGINT');
+  await finish('kube watch', tail);
   watch.signal('SIGINT');
   top.signal('SIGINT');
   await finish('watch', watch);

@@ -1,3 +1,4 @@
+import { drawsAsciiOnly } from '../../../base/text/ascii-text.js';
 import { colourBlindSkin, darkSkin, lightSkin, monochromeSkin, type Skin } from '../../theme/skin.js';
 import type { Settings, SkinName } from '../../ui/settings.js';
 
@@ -22,12 +23,4 @@ export function chooseSkin(environment: Environment, { skin: chosen, ascii }: Pa
   const fallback = environment['NO_COLOR'] ? monochromeSkin : darkSkin;
   const skin = chosen === undefined ? fallback : skins[chosen];
   return (ascii ?? drawsAsciiOnly(environment)) ? (asciiSkins.get(skin) ?? skin) : skin;
-}
-
-/**
- * True for consoles, whose fonts lack most signs. The locale does not count: containers, services and `sudo`
- * leave `LC_ALL=C`, or none, to terminals that draw UTF-8.
- */
-function drawsAsciiOnly({ TERM: terminal = '' }: Environment): boolean {
-  return /^(linux|vt\d|ansi|cons25|sun)/u.test(terminal);
 }

@@ -1,5 +1,6 @@
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { fit, fitRight } from '../../../base/text/cells.js';
+import { progressBar } from '../../../base/text/progress-bar.js';
 import { byteSize, clockTime, formatCount, percent } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { rowWidth, span } from '../../../base/text/rows.js';
@@ -8,7 +9,6 @@ import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { findRespondingMembers, type RespondingMember } from '../../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../../triage/etcd/rules/alarms.js';
 import { fullRatio, measureQuotaUse, quotaWarning } from '../../../triage/etcd/rules/storage.js';
-import { progressBar } from '../../components/progress-bar.js';
 import { columnWidth } from '../../components/table.js';
 import { type Filler, isCutOff, type OverviewState } from '../state.js';
 import {

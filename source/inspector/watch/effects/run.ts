@@ -19,6 +19,7 @@ import { sharedTicks } from '../../effects/shared-ticks.js';
 import type { RunEffect } from '../../state/step.js';
 import type { LogBeginning, WatchEffect, WatchEvent, WatchStream } from '../state.js';
 import { exportLog } from './export-log.js';
+import { TailRun } from './tail-run.js';
 
 type Dispatch = (event: WatchEvent) => void;
 
@@ -156,7 +157,10 @@ class LoggedWatch {
 }
 
 /** The open watch of each session, which has one log at a time. */
-const openWatches = perSession(() => ({ current: undefined as LoggedWatch | undefined }));
+const openWatches = perSession(() => ({
+  current: undefined as LoggedWatch | undefined,
+  tail: undefined as TailRun | undefined,
+}));
 
 /** Explains a refused watch. If permission is missing, a smaller prefix may be allowed. */
 function refusalText({ kind, message }: EtcdError): string {
@@ -172,6 +176,16 @@ export const runWatchEffect: RunEffect<WatchEffect, WatchEvent, Services> = (eff
       open.current?.close();
       open.current = new LoggedWatch(services, dispatch);
       open.current.open(effect);
+      break;
+    case 'show-tail':
+      if (open.tail === undefined || open.tail.hasFailed || open.tail.namespace !== effect.namespace) {
+        open.tail?.stop();
+        open.tail = new TailRun(services, effect.namespace, dispatch);
+      }
+      open.tail.setShown(true);
+      break;
+    case 'hide-tail':
+      open.tail?.setShown(false);
       break;
     case 'filter-more':
       open.current?.lookAgain();

@@ -3,6 +3,7 @@ import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { currentChange } from '../selection.js';
 import type { WatchEvent, WatchState } from '../state.js';
+import { addTailMeaning } from './tail-bindings.js';
 
 /** Key bindings of the Watch pane. */
 
@@ -14,7 +15,7 @@ const explainNoChange = (state: WatchState): string | undefined =>
 export const explainNoDeletion = (state: WatchState): string | undefined =>
   currentChange(state)?.type === 'deleted' ? undefined : 'Select a deletion first; p shows only those.';
 
-export const watchBindings: readonly WatchBinding[] = [
+const logBindings: readonly WatchBinding[] = [
   {
     keys: ['space'],
     action: 'watch.pause',
@@ -25,7 +26,7 @@ export const watchBindings: readonly WatchBinding[] = [
   {
     keys: ['return', 'd'],
     action: 'watch.detail',
-    description: 'show a change in full: what differs, who wrote it, when',
+    description: 'show a change in full: what differs, who wrote it, when; by workload: all its pods',
     hint: 'detail',
     disabled: explainNoChange,
     run: () => [{ type: 'detail-opened' }],
@@ -116,4 +117,15 @@ export const watchBindings: readonly WatchBinding[] = [
       },
     },
   }),
+];
+
+export const watchBindings: readonly WatchBinding[] = [
+  {
+    keys: ['w'],
+    action: 'watch.workloads',
+    description: 'show the pods of Kubernetes by workload, or the log again',
+    hint: ({ tail, hasKubernetes }) => (tail.isShown ? 'log' : hasKubernetes ? 'by workload' : undefined),
+    run: () => [{ type: 'tail-toggled' }],
+  },
+  ...logBindings.map(addTailMeaning),
 ];

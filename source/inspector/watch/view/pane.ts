@@ -16,6 +16,7 @@ import { changeBindings, noiseBindings, topBindings } from './dialog-bindings.js
 import { entryRows } from './entry-rows.js';
 import { nameSpans, nameWidth } from './key-name.js';
 import { noiseLines, noiseTitle } from './noise-dialog.js';
+import { tailContent } from './tail-content.js';
 import { topLines, topTitle } from './top-dialog.js';
 
 const separator = span(' ─ ', 'dim');
@@ -197,6 +198,9 @@ function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
 }
 
 export function watchContent(state: WatchState, size: PaneSize): PaneContent {
+  if (state.tail.isShown) {
+    return tailContent(state.tail, size, state.file !== undefined);
+  }
   const lines = logLines({ ...state, rows: Math.max(0, size.rows) }, size);
   return {
     title: titleRow(state, size.columns),
@@ -230,19 +234,31 @@ function dialogView(state: WatchState, size: PaneSize): DialogModel<WatchState, 
   }
 }
 
+const typeTailFilter = (filter: string) =>
+  createTypingHandler<WatchEvent>(filter, {
+    onText: (text) => [{ type: 'tail-filter-typed', text, isTyping: true }],
+    onEnter: () => [{ type: 'tail-filter-typed', text: filter, isTyping: false }],
+    onLeave: () => [{ type: 'tail-filter-typed', text: '', isTyping: false }],
+  });
+
+const typeLogFilter = (typed: string) =>
+  createTypingHandler<WatchEvent>(typed, {
+    onText: (text) => [{ type: 'filter-typed', text }],
+    onEnter: () => [{ type: 'filter-entered' }],
+    onLeave: () => [{ type: 'filter-cleared' }],
+  });
+
 export const watchPane: PaneModel<WatchState, WatchEvent> = {
   id: 'watch',
   name: 'Watch',
   bindings: watchBindings,
   view: watchContent,
   dialog: dialogView,
-  typing: ({ typed }) =>
-    typed === undefined
-      ? null
-      : createTypingHandler<WatchEvent>(typed, {
-          onText: (text) => [{ type: 'filter-typed', text }],
-          onEnter: () => [{ type: 'filter-entered' }],
-          onLeave: () => [{ type: 'filter-cleared' }],
-        }),
-  createResizeEvent: ({ rows }) => ({ type: 'watch-resized', rows }),
+  typing: ({ typed, tail }) => {
+    if (tail.isShown) {
+      return tail.isTyping ? typeTailFilter(tail.filter) : null;
+    }
+    return typed === undefined ? null : typeLogFilter(typed);
+  },
+  createResizeEvent: ({ rows, columns }) => ({ type: 'watch-resized', rows, columns }),
 };

@@ -8,6 +8,9 @@ import { watchContent, watchPane } from './pane.js';
 
 /** There is a new sample every second, but only a change of the rate is visible. */
 function pickVisible(state: WatchState): object {
+  if (state.tail.isShown) {
+    return { tail: state.tail };
+  }
   const { nowMs: _now, samples: _samples, dialog: _dialog, ...visible } = state;
   return { ...visible, rate: changeRate(state) };
 }

@@ -33,7 +33,10 @@ function watching(count: number, entries = 100) {
     }
     return send({ type: 'watch-ticked', log, stream: { kind: 'live' } });
   };
-  send({ type: 'watch-opened', prefix: '', log, rates, parseTerms }, { type: 'watch-resized', rows: 4 });
+  send(
+    { type: 'watch-opened', prefix: '', log, rates, parseTerms },
+    { type: 'watch-resized', rows: 4, columns: 76 },
+  );
   push(count);
   return { send, push, log, rates, shown: () => shownEntries(state), state: () => state };
 }

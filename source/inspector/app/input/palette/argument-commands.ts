@@ -52,13 +52,16 @@ function watchPrefix(argument: string): readonly AppEvent[] {
 }
 
 /** Searches in Keys if that pane is focused; else filters the log. */
-function applyFilter({ ui }: AppState, text: string): readonly AppEvent[] {
+function applyFilter({ ui, watch }: AppState, text: string): readonly AppEvent[] {
   if (ui.focus === 'keys') {
     return [
       { to: 'keys', event: { type: 'search-begun' } },
       { to: 'keys', event: { type: 'search-typed', text } },
       { to: 'keys', event: { type: 'search-entered' } },
     ];
+  }
+  if (watch.tail.isShown) {
+    return [focusPane('watch'), { to: 'watch', event: { type: 'tail-filter-typed', text, isTyping: false } }];
   }
   return [
     focusPane('watch'),
@@ -161,6 +164,16 @@ export const argumentCommands: readonly Command[] = [
     description: 'show the log, or watch the keys under a prefix',
     keys: keysOf(numberedBindings, 'app.show-watch'),
     run: (_, prefix) => watchPrefix(prefix),
+  },
+  {
+    name: 'tail',
+    argument: { label: 'NAMESPACE', isRequired: false },
+    description: 'follow the pods of a namespace, or of all, by workload',
+    keys: '',
+    isOffered: ({ watch }) => watch.hasKubernetes,
+    run: (_, namespace) => [
+      { to: 'watch', event: { type: 'tail-pods', ...(namespace === '' ? {} : { namespace }) } },
+    ],
   },
   {
     name: 'since',

@@ -1,5 +1,5 @@
-import type { Row } from '../../base/text/row.js';
-import { span } from '../../base/text/rows.js';
+import type { Row } from './row.js';
+import { span } from './rows.js';
 
 const eighths = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
 

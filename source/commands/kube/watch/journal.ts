@@ -1,0 +1,156 @@
+import type { Json } from '../../../base/text/json-output.js';
+import { clockTime, formatCount } from '../../../base/text/quantities.js';
+import { rowText } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
+import { isQuiet, type PodView, type WorkloadView } from '../../../kubernetes/tail/workload-view.js';
+import {
+  compareNames,
+  describeAuthor,
+  describeFold,
+  describePod,
+  describeProgress,
+  describeVersion,
+  foldTroubles,
+  nameNodes,
+  namePods,
+  nameWorkload,
+  stateSign,
+  sumUpPods,
+  sumUpWorkloads,
+} from '../../../kubernetes/tail/workload-words.js';
+import type { CommandIo } from '../../shared/command.js';
+import { createPrinter, type Printer } from '../../shared/output/printer.js';
+import { linesText, write } from '../../shared/output/write.js';
+import { podJson, workloadJson } from './json.js';
+
+/** What was printed last about a workload and each of its pods. */
+interface Printed {
+  readonly view: WorkloadView;
+  readonly head: string;
+  readonly pods: ReadonlyMap<string, string>;
+}
+
+/** More pods that become ready at once are only counted. */
+const readyPodsMax = 3;
+
+/** Appends what differs from the last picture, as lines of text or of JSON. */
+export class TailJournal {
+  readonly intervalMs = 1_000;
+  readonly #io: CommandIo;
+  readonly #printer: Printer;
+  #printed: ReadonlyMap<string, Printed> | undefined;
+  #notes: readonly string[] = [];
+  #isCut = false;
+  #rereads = -1;
+
+  constructor(io: CommandIo, isJson: boolean) {
+    this.#io = io;
+    this.#printer = createPrinter({ flags: new Map(), io }, isJson ? 'json' : 'simple');
+  }
+
+  async show(picture: TailPicture): Promise<void> {
+    const { views, nowMs } = picture;
+    if (views === undefined) {
+      return;
+    }
+    await this.#printStream(picture);
+    const before = this.#printed;
+    const now = new Map(views.map((view) => [view.id, toPrinted(view)]));
+    this.#printed = now;
+    const time = new Date(nowMs).toISOString();
+    const toRecord = (json: () => Json, lines: () => readonly string[]) => ({
+      json,
+      text: () => linesText(lines().map((line) => `${clockTime(nowMs)}  ${line}`)),
+    });
+    const changed = [...now.values()].flatMap(({ view, head, pods }) => {
+      const old = before?.get(view.id);
+      const isNews = (pod: PodView): boolean =>
+        before === undefined
+          ? pod.trouble !== undefined
+          : old?.pods.get(identifyPod(pod)) !== pods.get(identifyPod(pod));
+      const news = view.pods.filter(isNews).sort(compareNames);
+      if (head === old?.head && news.length === 0) {
+        return [];
+      }
+      const isSummedUp = before === undefined && views.length > 1 && isQuiet(view);
+      const json = () => ({ type: 'workload', time, ...workloadJson(view), pods: news.map(podJson) });
+      return [toRecord(json, () => (isSummedUp ? [] : describeNews(view, news, nowMs)))];
+    });
+    const gone = [...(before?.values() ?? [])].flatMap(({ view }) => {
+      const json = () => ({ type: 'gone', time, namespace: view.namespace, ...view.workload });
+      return now.has(view.id) ? [] : [toRecord(json, () => [`− ${rowText(nameWorkload(view))}  gone`])];
+    });
+    await this.#printer.printRecords([...changed, ...gone]);
+    const quiet = before === undefined && views.length > 1 ? views.filter(isQuiet) : [];
+    await this.#printer.hint(quiet.length === 0 ? '' : `${sumUpWorkloads(quiet, 'unlisted workload')}\n`);
+  }
+
+  /** The state of the connection goes to stderr, or into the JSON Lines, as in `etcdscope watch`. */
+  async #printStream({ stream, rereads, cost, gaps, views = [] }: TailPicture): Promise<void> {
+    const records: { readonly json: Json; readonly note: string }[] = [];
+    if (stream.kind === 'cut' && !this.#isCut) {
+      records.push({
+        json: { type: 'interrupted', error: stream.reason },
+        note: `interrupted: ${safeText(stream.reason)} Retrying …`,
+      });
+    }
+    if (rereads !== this.#rereads) {
+      const found = views.length === 0 ? '; nothing matches' : '';
+      records.push({ json: { type: rereads === 0 ? 'read' : 'reread' }, note: `${cost}${found}` });
+    } else if (stream.kind === 'live' && this.#isCut) {
+      records.push({ json: { type: 'resumed' }, note: 'connected again' });
+    }
+    const newGaps = gaps.filter((gap) => !this.#notes.includes(gap));
+    [this.#isCut, this.#rereads, this.#notes] = [stream.kind === 'cut', rereads, gaps];
+    await this.#printer.printRecords(
+      records.map(({ json, note }) => ({ json: () => json, notes: () => `${note}\n` })),
+    );
+    await write(this.#io.stderr, linesText(newGaps));
+  }
+}
+
+const identifyPod = ({ facts }: PodView): string => `${facts.name} ${facts.uid}`;
+
+/** Leaves out all that changes with the time alone. */
+function toPrinted(view: WorkloadView): Printed {
+  const { trouble, images, facts } = view;
+  const head = [
+    describeProgress(view),
+    sumUpPods(view),
+    trouble?.cause,
+    facts?.hold,
+    ...images.values(),
+  ].join(' ');
+  const describe = ({ stage, trouble }: PodView): string => `${stage} ${trouble?.cause} ${trouble?.restarts}`;
+  return { view, head, pods: new Map(view.pods.map((pod) => [identifyPod(pod), describe(pod)])) };
+}
+
+const joinParts = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('  ');
+
+/** Each line names its workload, so that it can be found with grep. */
+function describeNews(view: WorkloadView, news: readonly PodView[], nowMs: number): readonly string[] {
+  const name = rowText(nameWorkload(view));
+  const own = view.trouble === undefined ? [] : [{ trouble: view.trouble, pods: [] }];
+  // A fold is told with all its pods once one of them is new in it.
+  const folds = foldTroubles(view.pods).filter(({ pods }) => pods.some((pod) => news.includes(pod)));
+  const ready = news.filter(({ stage, trouble }) => stage === 'ready' && trouble === undefined);
+  const more = ready.length - readyPodsMax;
+  return [
+    `${stateSign(view.state).text} ${joinParts(name, describeVersion(view), describeAuthor(view, nowMs), describeProgress(view), sumUpPods(view))}`,
+    ...[
+      ...[...own, ...folds].map((fold) =>
+        joinParts(
+          fold.pods.length === 0 ? '' : namePods(fold.pods),
+          describeFold(fold).text,
+          nameNodes(fold.pods),
+          safeText(fold.trouble.detail),
+        ),
+      ),
+      ...ready
+        .slice(0, readyPodsMax)
+        .map((pod) => joinParts(namePods([pod]), describePod(pod, nowMs), nameNodes([pod]))),
+      ...(more > 0 ? [`${formatCount(more, 'more pod')} ready`] : []),
+    ].map((line) => `  ${name}  ${line}`),
+  ];
+}

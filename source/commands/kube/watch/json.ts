@@ -1,0 +1,32 @@
+import type { Json } from '../../../base/text/json-output.js';
+import type { Trouble } from '../../../kubernetes/tail/pod-trouble.js';
+import { listPodTimes, type PodView, type WorkloadView } from '../../../kubernetes/tail/workload-view.js';
+
+type JsonFields = { readonly [name: string]: Json | undefined };
+
+const troubleJson = (trouble: Trouble | undefined): JsonFields => ({
+  cause: trouble?.cause,
+  message: trouble?.detail || undefined,
+});
+
+export function workloadJson(view: WorkloadView): JsonFields {
+  const { namespace, workload, state, replicas, newReady, images, rollout, trouble } = view;
+  return {
+    ...{ namespace, ...workload, state, ...replicas, newReady },
+    podCount: view.pods.filter(({ stage }) => stage !== 'gone').length,
+    images: [...images.values()],
+    previousImages: rollout?.previous && [...rollout.previous.values()],
+    writer: rollout?.writer,
+    changed: rollout?.atMs === undefined ? undefined : new Date(rollout.atMs).toISOString(),
+    ...troubleJson(trouble),
+  };
+}
+
+export function podJson({ facts, stage, trouble }: PodView): Json {
+  return {
+    ...{ name: facts.name, stage, node: facts.node || undefined },
+    restarts: facts.containers.reduce((sum, { restarts }) => sum + restarts, 0),
+    ...Object.fromEntries(listPodTimes(facts).map(({ milestone, ms }) => [`${milestone}Ms`, ms])),
+    ...troubleJson(trouble),
+  };
+}

@@ -1,0 +1,108 @@
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { explainError } from '../../../base/errors/explain-error.js';
+import { findRegistry } from '../../../keyspace/search/find-registry.js';
+import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
+import type { ListingPorts } from '../../../keyspace/tree/listing.js';
+import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
+import { isStoredObject } from '../../../kubernetes/codec/registry-key.js';
+import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
+import { findObjectsRoot } from '../../../kubernetes/objects/find-root.js';
+import { TailFollower } from '../../../kubernetes/tail/follow.js';
+import { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
+import type { Services } from '../../effects/services.js';
+import { createSleep } from '../../effects/sleep.js';
+import { Ticker } from '../../effects/ticker.js';
+import type { TailEvent } from '../tail.js';
+
+/** Shortest time between two pictures, in milliseconds. Lines that change faster cannot be read. */
+const pictureMs = 250;
+
+/** A pod can become overdue without any change, so a picture is made at least this often. */
+const quietMs = 15_000;
+
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
+/** Follows the pods of one namespace, or of all, and sends pictures of them while they are shown. */
+export class TailRun {
+  readonly namespace: string | undefined;
+  hasFailed = false;
+  readonly #services: Services;
+  readonly #dispatch: (event: TailEvent) => void;
+  readonly #stopped = new AbortController();
+  readonly #ticker: Ticker;
+  #follower: TailFollower | undefined;
+  #isShown = false;
+  #cancelClock: () => void = () => {};
+
+  constructor(services: Services, namespace: string | undefined, dispatch: (event: TailEvent) => void) {
+    this.namespace = namespace;
+    this.#services = services;
+    this.#dispatch = dispatch;
+    this.#ticker = new Ticker(services, pictureMs, () => this.#sendPicture());
+    const signal = AbortSignal.any([this.#stopped.signal, services.signal]);
+    this.#follow(signal).catch((error: unknown) => {
+      this.hasFailed = true;
+      this.setShown(false);
+      if (!signal.aborted) {
+        dispatch({ type: 'tail-failed', problem: explainError(error) });
+      }
+    });
+  }
+
+  setShown(isShown: boolean): void {
+    this.#isShown = isShown;
+    this.#ticker.schedule();
+  }
+
+  stop(): void {
+    this.setShown(false);
+    this.#stopped.abort();
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    const services = this.#services;
+    const root =
+      (await findObjectsRoot(services.client, likelyRoots(services.registryRoot), signal)) ??
+      (await findRegistry(undefined, createReads(services), signal, isStoredObject));
+    if (root === undefined) {
+      throw new ExpectedError('No Kubernetes objects were found in this etcd. Press w for the log.');
+    }
+    this.#follower = new TailFollower({
+      source: new EtcdObjects(getDecryptingClient(services), root),
+      namespace: this.namespace,
+      signal,
+      nowMs: () => services.nowMs(),
+      sleep: (delayMs) => (delayMs === 0 ? nextTurn() : createSleep(services)(delayMs, signal)),
+      onChange: () => this.#ticker.schedule(),
+    });
+    await this.#follower.run();
+  }
+
+  #sendPicture(): void {
+    this.#cancelClock();
+    if (!this.#isShown || this.#follower === undefined || this.#services.signal.aborted) {
+      return;
+    }
+    const nowMs = this.#services.dataTimeMs?.() ?? this.#services.nowMs();
+    const picture = new TailPicture(this.#follower, [{ kind: 'Pod' }], nowMs);
+    this.#cancelClock = this.#services.after(picture.hasClock ? 1_000 : quietMs, () =>
+      this.#ticker.schedule(),
+    );
+    this.#dispatch({ type: 'tail-ticked', picture });
+  }
+}
+
+function createReads(services: Services): ListingPorts {
+  const { client } = services;
+  const nowMs = (): number => services.nowMs();
+  return {
+    range: (request, options) => client.kv.range(request, options),
+    stream: (request, options) => client.kv.rangeStream(request, options),
+    batch: new RangeBatch(client.kv),
+    budget: new Budget(ratesFor(client), { nowMs, sleep: createSleep(services) }),
+    pause: nextTurn,
+    nowMs,
+  };
+}

@@ -1,0 +1,151 @@
+/** The view by workload: its part of the state, and its reducer. */
+
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { clampIndex, listWindow } from '../../base/text/list-window.js';
+import type { TailPicture } from '../../kubernetes/tail/tail-picture.js';
+import type { TailLine, TailRoom } from '../../kubernetes/tail/workload-lines.js';
+import type { Intent } from '../state/intent.js';
+import { type Step, step } from '../state/step.js';
+
+/** The cursor stays on its line while that moves, and at its place once the line is gone. */
+interface TailCursor {
+  readonly key: string | undefined;
+  readonly index: number;
+  readonly top: number;
+}
+
+export interface TailState {
+  /** False while the pane shows the log. */
+  readonly isShown: boolean;
+  /** Undefined for all. */
+  readonly namespace: string | undefined;
+  readonly picture: TailPicture | undefined;
+  /** Why nothing can be followed, as a sentence. */
+  readonly problem: string | undefined;
+  readonly isPaused: boolean;
+  readonly cursor: TailCursor;
+  /** The workload that is shown alone, and the cursor to return to. */
+  readonly opened: { readonly id: string; readonly cursor: TailCursor } | undefined;
+  readonly filter: string;
+  readonly isTyping: boolean;
+}
+
+export type TailEvent =
+  | Extract<Intent, { type: 'tail-pods' }>
+  | { readonly type: 'tail-toggled' }
+  | { readonly type: 'tail-ticked'; readonly picture: TailPicture }
+  | { readonly type: 'tail-failed'; readonly problem: string }
+  | { readonly type: 'tail-moved'; readonly by: number }
+  | { readonly type: 'tail-pause-toggled' }
+  | { readonly type: 'tail-entered' }
+  | { readonly type: 'tail-value-wanted' }
+  | { readonly type: 'tail-left' }
+  | { readonly type: 'tail-filter-typed'; readonly text: string; readonly isTyping: boolean };
+
+export type TailEffect =
+  /** Starts to follow, unless these pods are followed already, and sends pictures. */
+  | { readonly type: 'show-tail'; readonly namespace: string | undefined }
+  /** Sends no more pictures. The pods are still followed, so that their times and evictions are not missed. */
+  | { readonly type: 'hide-tail' };
+
+const topCursor: TailCursor = { key: undefined, index: 0, top: 0 };
+
+export const initialTail: TailState = {
+  isShown: false,
+  namespace: undefined,
+  picture: undefined,
+  problem: undefined,
+  isPaused: false,
+  cursor: topCursor,
+  opened: undefined,
+  filter: '',
+  isTyping: false,
+};
+
+export const listTailLines = (
+  { picture, opened, filter, isTyping }: TailState,
+  room: TailRoom,
+): readonly TailLine[] =>
+  picture?.layOut({ columns: room.columns, rows: room.rows - (isTyping ? 1 : 0) }, opened?.id, filter) ?? [];
+
+/** Returns the cursor after a move by `by` lines. On the first line it stays there, with the worst workload. */
+export function placeCursor(state: TailState, room: TailRoom, by = 0): TailCursor {
+  const lines = listTailLines(state, room);
+  const found = lines.findIndex(({ key }) => key === state.cursor.key);
+  const index = clampIndex((found < 0 ? state.cursor.index : found) + by, lines.length);
+  const { top } = listWindow(state.cursor.top, index, lines.length, room.rows);
+  return { key: index === 0 ? undefined : lines[index]?.key, index, top };
+}
+
+export const selectedTailLine = (state: TailState, room: TailRoom): TailLine | undefined =>
+  listTailLines(state, room)[placeCursor(state, room).index];
+
+type TailStep = Step<TailState, TailEffect>;
+
+const showTail = (state: TailState, intents: readonly Intent[] = []): TailStep =>
+  step(
+    { ...state, isShown: true, isPaused: false, problem: undefined },
+    [{ type: 'show-tail', namespace: state.namespace }],
+    intents,
+  );
+
+export const hideTail = (state: TailState): TailStep =>
+  state.isShown ? step({ ...state, isShown: false }, [{ type: 'hide-tail' }]) : step(state);
+
+function showValue(state: TailState, key: ByteString | undefined): TailStep {
+  if (key === undefined) {
+    return step(state);
+  }
+  return step(
+    state,
+    [],
+    [
+      { type: 'show-key', key: toBytes(key) },
+      { type: 'focus', pane: 'value' },
+    ],
+  );
+}
+
+function enterLine(state: TailState, room: TailRoom): TailStep {
+  const line = selectedTailLine(state, room);
+  if (state.opened !== undefined || line?.workload === undefined) {
+    return showValue(state, line?.objectKey);
+  }
+  return step({ ...state, opened: { id: line.workload.id, cursor: state.cursor }, cursor: topCursor });
+}
+
+export function reduceTail(state: TailState, event: TailEvent, room: TailRoom): TailStep {
+  switch (event.type) {
+    case 'tail-pods': {
+      const { namespace } = event;
+      const picture = namespace === state.namespace ? state.picture : undefined;
+      return showTail({ ...initialTail, namespace, picture }, [
+        { type: 'focus', pane: 'watch', isAlone: true },
+      ]);
+    }
+    case 'tail-toggled':
+      return state.isShown ? hideTail(state) : showTail(state);
+    case 'tail-ticked': {
+      const next = { ...state, picture: event.picture };
+      return step(state.isPaused ? state : { ...next, cursor: placeCursor(next, room) });
+    }
+    case 'tail-failed':
+      return step({ ...state, picture: undefined, problem: event.problem });
+    case 'tail-moved':
+      return step({ ...state, cursor: placeCursor(state, room, event.by) });
+    case 'tail-pause-toggled':
+      return state.isPaused ? showTail(state) : step({ ...state, isPaused: true }, [{ type: 'hide-tail' }]);
+    case 'tail-entered':
+      return enterLine(state, room);
+    case 'tail-value-wanted':
+      return showValue(state, selectedTailLine(state, room)?.objectKey);
+    case 'tail-left':
+      return step(
+        state.opened === undefined
+          ? { ...state, filter: '' }
+          : { ...state, opened: undefined, cursor: state.opened.cursor },
+      );
+    case 'tail-filter-typed':
+      return step({ ...state, filter: event.text, isTyping: event.isTyping, cursor: topCursor });
+  }
+}

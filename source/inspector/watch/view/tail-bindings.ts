@@ -1,0 +1,73 @@
+import type { Binding } from '../../keymap/binding.js';
+import { listBindings } from '../../keymap/list-bindings.js';
+import type { WatchEvent, WatchState } from '../state.js';
+import { selectedTailLine } from '../tail.js';
+
+type WatchBinding = Binding<WatchState, WatchEvent>;
+
+const explainNoObject = (state: WatchState): string | undefined =>
+  selectedTailLine(state.tail, state)?.objectKey === undefined
+    ? 'Select one pod or a workload first.'
+    : undefined;
+
+function explainNoEntry(state: WatchState): string | undefined {
+  if (state.tail.opened !== undefined) {
+    return explainNoObject(state);
+  }
+  return selectedTailLine(state.tail, state)?.workload === undefined ? 'Select a workload first.' : undefined;
+}
+
+/** The meaning of the log's keys in the view by workload. */
+const tailBindings: readonly Pick<WatchBinding, 'keys' | 'hint' | 'disabled' | 'run'>[] = [
+  {
+    keys: ['return'],
+    hint: ({ tail }) => (tail.opened === undefined ? 'all its pods' : 'value'),
+    disabled: explainNoEntry,
+    run: () => [{ type: 'tail-entered' }],
+  },
+  {
+    keys: ['escape'],
+    hint: 'back',
+    disabled: ({ tail }) =>
+      tail.opened === undefined && tail.filter === '' ? 'All workloads are shown.' : undefined,
+    run: () => [{ type: 'tail-left' }],
+  },
+  {
+    keys: ['/'],
+    hint: 'filter',
+    run: ({ tail }) => [{ type: 'tail-filter-typed', text: tail.filter, isTyping: true }],
+  },
+  {
+    keys: ['space'],
+    hint: ({ tail }) => (tail.isPaused ? 'follow' : 'pause'),
+    run: () => [{ type: 'tail-pause-toggled' }],
+  },
+  {
+    keys: ['v'],
+    disabled: explainNoObject,
+    run: () => [{ type: 'tail-value-wanted' }],
+  },
+  ...listBindings<WatchState, WatchEvent>('watch', {
+    move: (by) => ({ type: 'tail-moved', by }),
+    pageSize: ({ rows }) => rows,
+  }),
+];
+
+/** Makes a key of the log follow the view that is shown. */
+export function addTailMeaning(log: WatchBinding): WatchBinding {
+  const inTail = tailBindings.find(({ keys }) => keys[0] === log.keys[0]) ?? {
+    keys: log.keys,
+    disabled: () => 'This key works in the log; w shows it.',
+    run: () => [],
+  };
+  const choose = ({ tail }: WatchState) => (tail.isShown ? inTail : log);
+  return {
+    ...log,
+    hint: (state) => {
+      const { hint } = choose(state);
+      return typeof hint === 'function' ? hint(state) : hint;
+    },
+    disabled: (state) => choose(state).disabled?.(state),
+    run: (state) => choose(state).run(state),
+  };
+}

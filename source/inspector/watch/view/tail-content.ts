@@ -1,0 +1,56 @@
+import { wrap } from '../../../base/text/cells.js';
+import { formatNumber } from '../../../base/text/quantities.js';
+import type { Span } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { PaneContent, PaneLine, PaneSize } from '../../components/pane-model.js';
+import { listTailLines, placeCursor, type TailState } from '../tail.js';
+
+const separator = span(' ─ ', 'dim');
+
+function streamSpan({ picture, problem, isPaused }: TailState, isFile: boolean): Span {
+  if (problem !== undefined || isPaused) {
+    return isPaused ? span('paused', 'warning') : span('✖ not followed', 'critical');
+  }
+  return isFile && picture?.stream.kind === 'live'
+    ? span('as the file has them', 'dim')
+    : (picture?.status ?? span('reading', 'dim'));
+}
+
+function visibleLines(state: TailState, size: PaneSize): readonly PaneLine[] {
+  if (state.problem !== undefined) {
+    return wrap(safeText(state.problem), size.columns).map((text, index) => ({
+      key: `problem ${index}`,
+      row: [span(text, 'warning')],
+    }));
+  }
+  const { index, top } = placeCursor(state, size);
+  return listTailLines(state, size)
+    .slice(top, top + size.rows)
+    .map(({ key, row }, at) => ({ key, row, selected: top + at === index }));
+}
+
+function noteText(state: TailState, size: PaneSize): string {
+  const { picture } = state;
+  if (picture?.views === undefined) {
+    return '';
+  }
+  const below = listTailLines(state, size).length - placeCursor(state, size).top - size.rows;
+  return `${below > 0 ? `↓ ${formatNumber(below)} · ` : ''}${picture.summary}`;
+}
+
+export function tailContent(state: TailState, size: PaneSize, isFile: boolean): PaneContent {
+  const { namespace, filter, isTyping, picture } = state;
+  return {
+    title: [
+      span(namespace === undefined ? 'all pods' : `pods of ${safeText(namespace)}`),
+      separator,
+      streamSpan(state, isFile),
+      ...(filter === '' ? [] : [separator, span(`/${safeText(filter)}`, 'accent')]),
+      ...(picture?.views === undefined ? [] : [separator, span(picture.cost, 'dim')]),
+    ],
+    note: [span(noteText(state, size), 'dim')],
+    lines: visibleLines(state, size),
+    ...(isTyping ? { prompt: { label: '/', text: filter } } : {}),
+  };
+}

@@ -1,0 +1,56 @@
+import { type KubeMap, type KubeTree, listAt, textAt, valueAt } from '../codec/tree.js';
+
+/** Names an object in the namespace of the one that refers to it. */
+export interface ObjectName {
+  /** `Deployment` */
+  readonly kind: string;
+  readonly name: string;
+}
+
+/** The part that the tail keeps of every object. Times in all facts are wall milliseconds. */
+export interface ObjectFacts {
+  readonly key: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  readonly createdMs: number | undefined;
+  /** The controller among its owners. */
+  readonly owner: ObjectName | undefined;
+  /** False if the label selector excludes it. */
+  readonly isSelected: boolean;
+}
+
+export const objectFields = [
+  'metadata.uid',
+  'metadata.creationTimestamp',
+  'metadata.deletionTimestamp',
+  'metadata.ownerReferences',
+];
+
+/** The images of a pod template by container name. */
+export type Images = ReadonlyMap<string, string>;
+
+export function readOwner(object: KubeMap): ObjectName | undefined {
+  const owners = listAt(object, 'metadata', 'ownerReferences');
+  const owner = owners.find((each) => valueAt(each, 'controller') === true) ?? owners[0];
+  return owner === undefined ? undefined : { kind: textAt(owner, 'kind'), name: textAt(owner, 'name') };
+}
+
+export function readImages(template: KubeTree | undefined): Images {
+  const containers = ['containers', 'initContainers'].flatMap((list) => listAt(template, 'spec', list));
+  return new Map(containers.map((each) => [textAt(each, 'name'), textAt(each, 'image')]));
+}
+
+export function timeAt(tree: KubeTree | undefined, ...path: readonly string[]): number | undefined {
+  const ms = Date.parse(textAt(tree, ...path));
+  return Number.isNaN(ms) ? undefined : ms;
+}
+
+const messageLengthMax = 400;
+
+/** Returns a message on one line, and bounded: a termination message can be 4 kB of log. */
+export function messageAt(tree: KubeTree | undefined, ...path: readonly string[]): string {
+  const text = textAt(tree, ...path, 'message');
+  const line = text.slice(0, messageLengthMax).replaceAll(/\s+/gu, ' ').trim();
+  return text.length > messageLengthMax ? `${line}…` : line;
+}

@@ -1,0 +1,210 @@
+import { type KubeMap, type KubeTree, listAt, textAt, valueAt } from '../codec/tree.js';
+import { findCondition, isConditionTrue, isSet, numberAt } from '../objects/tables/read-fields.js';
+import { messageAt, type ObjectFacts, type ObjectName, readOwner, timeAt } from './object-facts.js';
+
+/** `starting` has a node, and containers that do not run yet. `running` is not ready. */
+export type PodStage = 'pending' | 'starting' | 'running' | 'ready' | 'terminating' | 'succeeded' | 'failed';
+
+export interface Explanation {
+  readonly reason: string;
+  readonly message: string;
+}
+
+export interface ContainerExit extends Explanation {
+  readonly code: number;
+  readonly startedMs: number | undefined;
+  readonly finishedMs: number | undefined;
+}
+
+/** A container that has failed, has restarted, or waits for more than its usual start. */
+export interface ContainerFacts {
+  readonly name: string;
+  /** `init container migrate`, `container proxy`, or empty for a pod's only container. */
+  readonly label: string;
+  readonly restarts: number;
+  /** True if it is ready again, or is an init container that has succeeded. */
+  readonly hasRecovered: boolean;
+  readonly isRunning: boolean;
+  readonly waiting: Explanation | undefined;
+  readonly exit: ContainerExit | undefined;
+}
+
+export const milestones = ['scheduled', 'started', 'ready'] as const;
+
+export type Milestone = (typeof milestones)[number];
+
+export interface PodFacts extends ObjectFacts {
+  readonly stage: PodStage;
+  readonly node: string;
+  /** The hash of its template, with which the name of its ReplicaSet or ControllerRevision ends. */
+  readonly templateHash: string;
+  /** Kubernetes' own timestamps, which have whole seconds. */
+  readonly reachedMs: Readonly<Record<Milestone, number | undefined>>;
+  /** Since when the pod is not ready. */
+  readonly unreadyMs: number | undefined;
+  /** The end of the grace period of its deletion. */
+  readonly deadlineMs: number | undefined;
+  readonly finalizers: readonly string[];
+  /** The init container that it waits for. */
+  readonly initializing: string | undefined;
+  readonly containers: readonly ContainerFacts[];
+  readonly unscheduled: Explanation | undefined;
+  readonly unready: Explanation | undefined;
+  /** Why Kubernetes ended the pod: an eviction, a preemption, a deadline. */
+  readonly disruption: (Explanation & { readonly atMs: number | undefined }) | undefined;
+}
+
+const statusFields = ['name', 'ready', 'started', 'restartCount', 'state', 'lastState'];
+
+export const podFields = [
+  'metadata.labels',
+  'metadata.finalizers',
+  'spec.nodeName',
+  'status.phase',
+  'status.reason',
+  'status.message',
+  'status.conditions',
+  ...statusFields.flatMap((name) => [
+    `status.containerStatuses.${name}`,
+    `status.initContainerStatuses.${name}`,
+  ]),
+];
+
+export function readPod(base: ObjectFacts, pod: KubeMap): PodFacts {
+  const containers = listAt(pod, 'status', 'containerStatuses');
+  const inits = listAt(pod, 'status', 'initContainerStatuses');
+  const [scheduled, ready] = [findCondition(pod, 'PodScheduled'), findCondition(pod, 'Ready')];
+  const deadlineMs = timeAt(pod, 'metadata', 'deletionTimestamp');
+  const initializing = inits.find(
+    (each) => valueAt(each, 'state', 'running') && !isConditionTrue(pod, 'Initialized'),
+  );
+  return {
+    ...base,
+    stage: deadlineMs === undefined ? readStage(pod, containers) : 'terminating',
+    node: textAt(pod, 'spec', 'nodeName'),
+    templateHash: readTemplateHash(pod),
+    reachedMs: {
+      scheduled: readTransition(scheduled, 'True'),
+      started: readStart(containers),
+      ready: readTransition(ready, 'True'),
+    },
+    unreadyMs: readTransition(ready, 'False'),
+    deadlineMs,
+    finalizers: listAt(pod, 'metadata', 'finalizers').filter((each) => typeof each === 'string'),
+    initializing: initializing === undefined ? undefined : textAt(initializing, 'name'),
+    containers: [
+      ...inits.flatMap((each) => readContainer(each, 'init container')),
+      ...containers.flatMap((each) => readContainer(each, containers.length > 1 ? 'container' : '')),
+    ],
+    unscheduled: explainFalse(scheduled),
+    unready: explainFalse(ready),
+    disruption: readDisruption(pod),
+  };
+}
+
+const readTemplateHash = (pod: KubeMap): string =>
+  textAt(pod, 'metadata', 'labels', 'pod-template-hash') ||
+  textAt(pod, 'metadata', 'labels', 'controller-revision-hash');
+
+/** Returns a pod's workload without its ReplicaSet at hand, whose name is the Deployment's and the hash. */
+export function guessWorkload({
+  owner,
+  templateHash,
+}: Pick<PodFacts, 'owner' | 'templateHash'>): ObjectName | undefined {
+  return owner?.kind === 'ReplicaSet' && owner.name.endsWith(`-${templateHash}`)
+    ? { kind: 'Deployment', name: owner.name.slice(0, -templateHash.length - 1) }
+    : owner;
+}
+
+export const guessWorkloadOfObject = (pod: KubeMap): ObjectName | undefined =>
+  guessWorkload({ owner: readOwner(pod), templateHash: readTemplateHash(pod) });
+
+function readStage(pod: KubeMap, containers: readonly KubeTree[]): PodStage {
+  const phase = textAt(pod, 'status', 'phase');
+  if (phase === 'Succeeded' || phase === 'Failed') {
+    return phase === 'Failed' ? 'failed' : 'succeeded';
+  }
+  // The condition decides, as for Services and controllers. Without it, the containers do.
+  const isReady =
+    findCondition(pod, 'Ready') === undefined
+      ? containers.length > 0 && containers.every((each) => valueAt(each, 'ready') === true)
+      : isConditionTrue(pod, 'Ready');
+  if (isReady || phase === 'Running') {
+    return isReady ? 'ready' : 'running';
+  }
+  return textAt(pod, 'spec', 'nodeName') === '' ? 'pending' : 'starting';
+}
+
+const readTransition = (condition: KubeTree | undefined, status: string): number | undefined =>
+  textAt(condition, 'status') === status ? timeAt(condition, 'lastTransitionTime') : undefined;
+
+const explainFalse = (condition: KubeTree | undefined): Explanation | undefined =>
+  textAt(condition, 'status') === 'False'
+    ? { reason: textAt(condition, 'reason'), message: messageAt(condition) }
+    : undefined;
+
+/** Returns when the last container started. After a restart, the first start is not recorded any more. */
+function readStart(containers: readonly KubeTree[]): number | undefined {
+  const times = containers.flatMap((each) => {
+    const ms =
+      timeAt(each, 'state', 'running', 'startedAt') ?? timeAt(each, 'state', 'terminated', 'startedAt');
+    return ms === undefined || numberAt(each, 'restartCount') > 0 ? [] : [ms];
+  });
+  return times.length > 0 && times.length === containers.length ? Math.max(...times) : undefined;
+}
+
+const usualWaits: ReadonlySet<string> = new Set(['', 'ContainerCreating', 'PodInitializing']);
+
+function readContainer(status: KubeTree, noun: string): readonly ContainerFacts[] {
+  const reason = textAt(status, 'state', 'waiting', 'reason');
+  const restarts = numberAt(status, 'restartCount');
+  const ended = valueAt(status, 'state', 'terminated');
+  const hasFailed = numberAt(ended, 'exitCode') !== 0;
+  if (usualWaits.has(reason) && restarts === 0 && !hasFailed) {
+    return [];
+  }
+  const name = textAt(status, 'name');
+  const exit = hasFailed ? ended : valueAt(status, 'lastState', 'terminated');
+  return [
+    {
+      name,
+      label: noun && `${noun} ${name}`,
+      restarts,
+      hasRecovered:
+        valueAt(status, 'ready') === true || (noun === 'init container' && isSet(ended) && !hasFailed),
+      isRunning: isSet(valueAt(status, 'state', 'running')),
+      waiting: usualWaits.has(reason)
+        ? undefined
+        : { reason, message: messageAt(status, 'state', 'waiting') },
+      exit: isSet(exit) ? readExit(exit) : undefined,
+    },
+  ];
+}
+
+const readExit = (exit: KubeTree): ContainerExit => ({
+  reason: textAt(exit, 'reason'),
+  message: messageAt(exit),
+  code: numberAt(exit, 'exitCode'),
+  startedMs: timeAt(exit, 'startedAt'),
+  finishedMs: timeAt(exit, 'finishedAt'),
+});
+
+/** The reasons of the condition DisruptionTarget, in the words that people use. */
+const disruptions: ReadonlyMap<string, string> = new Map([
+  ['PreemptionByScheduler', 'Preempted'],
+  ['EvictionByEvictionAPI', 'Evicted'],
+  ['DeletionByTaintManager', 'Evicted'],
+]);
+
+function readDisruption(pod: KubeMap): PodFacts['disruption'] {
+  const condition = findCondition(pod, 'DisruptionTarget');
+  const atMs = readTransition(condition, 'True');
+  const reason = textAt(pod, 'status', 'reason');
+  if (reason !== '') {
+    return { reason, message: messageAt(pod, 'status'), atMs };
+  }
+  const cause = textAt(condition, 'reason');
+  return textAt(condition, 'status') === 'True'
+    ? { reason: disruptions.get(cause) ?? cause, message: messageAt(condition), atMs }
+    : undefined;
+}

@@ -1,0 +1,202 @@
+import { mergeSelections, selectFields } from '../codec/field-selection.js';
+import { textAt } from '../codec/tree.js';
+import { UnreadableTally } from '../codec/unreadable-tally.js';
+import { builtInKinds } from '../objects/built-in-kinds.js';
+import type { ObjectKind } from '../objects/kind.js';
+import type { StoredObject } from '../objects/object-source.js';
+import { readStoredObject } from '../objects/read-stored-object.js';
+import type { Selector } from '../objects/selectors.js';
+import { type EventFacts, eventFields, objectId, readEvent } from './event-facts.js';
+import { type ObjectFacts, objectFields, readOwner, timeAt } from './object-facts.js';
+import { type Milestone, milestones, type PodFacts, podFields, readPod } from './pod-facts.js';
+import { recentMs } from './pod-trouble.js';
+import { readWorkload, versionFields, type WorkloadFacts, workloadFields } from './workload-facts.js';
+
+/** For each kind in the order of reading: the fields that are decoded, and the most objects that are kept. */
+const plans: ReadonlyMap<string, { readonly fields: readonly string[]; readonly limit: number }> = new Map([
+  ['Deployment', { fields: workloadFields, limit: 10_000 }],
+  ['StatefulSet', { fields: workloadFields, limit: 10_000 }],
+  ['DaemonSet', { fields: workloadFields, limit: 10_000 }],
+  ['Job', { fields: workloadFields, limit: 10_000 }],
+  ['ReplicaSet', { fields: versionFields, limit: 20_000 }],
+  ['ControllerRevision', { fields: versionFields, limit: 10_000 }],
+  ['Pod', { fields: podFields, limit: 30_000 }],
+  ['Event', { fields: eventFields, limit: 20_000 }],
+]);
+
+export const tailedKinds: readonly ObjectKind[] = [...plans.keys()].flatMap(
+  (name) => builtInKinds.find(({ kind }) => kind === name) ?? [],
+);
+
+/** True for pods, and for the kinds that are shown with their pods. */
+export const isViewedByWorkload = (kind: ObjectKind): boolean =>
+  tailedKinds.includes(kind) && (kind.kind === 'Pod' || plans.get(kind.kind)?.fields === workloadFields);
+
+export const limitOf = ({ kind }: ObjectKind): number => plans.get(kind)?.limit ?? 0;
+
+/** When this program received the creation of a pod, and its first change with each milestone. */
+export type Observed = Partial<Readonly<Record<Milestone | 'created', number>>>;
+
+export interface TailedPod extends PodFacts {
+  readonly observedMs: Observed;
+}
+
+export interface GonePod extends TailedPod {
+  readonly goneMs: number;
+}
+
+const gonePodsMax = 500;
+
+/** A creation that arrives later than this after its timestamp was not seen live, but caught up on. */
+const liveDelayMs = 2_000;
+
+/**
+ * The facts of all objects that the tail follows. They depend only on the newest value of each key, not on the
+ * order of changes. Only `gonePods` and the `observedMs` of a pod are history.
+ */
+export class TailModel {
+  readonly pods = new Map<string, TailedPod>();
+  readonly workloads = new Map<string, WorkloadFacts>();
+  /** The latest pods that were evicted or preempted, and then deleted. */
+  gonePods: readonly GonePod[] = [];
+  readonly #events = new Map<string, EventFacts>();
+  readonly #eventsBySubject = new Map<string, readonly EventFacts[]>();
+  readonly #problems = new Map<string, string>();
+  /** The keys that are kept, by kind. */
+  readonly #keys = new Map(tailedKinds.map(({ kind }) => [kind, new Set<string>()]));
+  readonly #incomplete = new Set<ObjectKind>();
+  readonly #selections;
+  readonly #labels: Selector | undefined;
+
+  constructor(labels?: Selector) {
+    this.#labels = labels;
+    const shared = labels?.selection ?? selectFields([]);
+    this.#selections = new Map(
+      [...plans].map(([kind, { fields }]) => [
+        kind,
+        mergeSelections(selectFields([...objectFields, ...fields]), shared),
+      ]),
+    );
+  }
+
+  get selectsAll(): boolean {
+    return this.#labels === undefined;
+  }
+
+  /** The kinds that have more objects than are kept. */
+  get incompleteKinds(): readonly ObjectKind[] {
+    return [...this.#incomplete];
+  }
+
+  get unreadable(): UnreadableTally {
+    const tally = new UnreadableTally();
+    for (const problem of this.#problems.values()) {
+      tally.add(problem);
+    }
+    return tally;
+  }
+
+  /** Returns the events about an object, newest first. */
+  findEvents(kind: string, { namespace, name, uid }: ObjectFacts): readonly EventFacts[] {
+    const events = this.#eventsBySubject.get(objectId(kind, namespace, name)) ?? [];
+    return events.filter((event) => event.uid === '' || event.uid === uid);
+  }
+
+  markIncomplete(kind: ObjectKind): void {
+    this.#incomplete.add(kind);
+  }
+
+  /** @param receivedMs when the change arrived; undefined for an object that was read */
+  put(kind: ObjectKind, stored: StoredObject, receivedMs?: number): void {
+    const { key, namespace, name } = stored;
+    const reading = readStoredObject(kind, stored, this.#selections.get(kind.kind));
+    const before = this.pods.get(key);
+    this.#remove(kind, key);
+    if (reading.object === undefined) {
+      if (this.#admit(kind, key)) {
+        this.#problems.set(key, reading.problem);
+      }
+      return;
+    }
+    const { tree } = reading.object;
+    if (kind.kind === 'Event') {
+      this.#addEvent(kind, readEvent(key, namespace, tree));
+    } else if (this.#admit(kind, key)) {
+      const base: ObjectFacts = {
+        ...{ key, namespace, name },
+        uid: textAt(tree, 'metadata', 'uid'),
+        createdMs: timeAt(tree, 'metadata', 'creationTimestamp'),
+        owner: readOwner(tree),
+        isSelected: this.#labels?.matches(tree) ?? true,
+      };
+      if (kind.kind === 'Pod') {
+        const pod = readPod(base, tree);
+        this.pods.set(key, { ...pod, observedMs: observePod(pod, before, receivedMs) });
+      } else {
+        this.workloads.set(key, readWorkload(base, kind.kind, tree));
+      }
+    }
+  }
+
+  delete(kind: ObjectKind, key: string, receivedMs: number): void {
+    const pod = this.pods.get(key);
+    // Nothing is new about the clean-up of a pod that failed earlier.
+    if (pod?.disruption !== undefined && receivedMs - (pod.disruption.atMs ?? 0) < recentMs) {
+      this.gonePods = [...this.gonePods.slice(1 - gonePodsMax), { ...pod, goneMs: receivedMs }];
+    }
+    this.#remove(kind, key);
+  }
+
+  /** Returns false if there is no room for another object of the kind. An event replaces the oldest one. */
+  #admit(kind: ObjectKind, key: string): boolean {
+    const keys = this.#keys.get(kind.kind) ?? new Set();
+    if (keys.size >= limitOf(kind)) {
+      if (kind.kind !== 'Event') {
+        this.markIncomplete(kind);
+        return false;
+      }
+      const [oldest = ''] = keys;
+      this.#remove(kind, oldest);
+    }
+    keys.add(key);
+    return true;
+  }
+
+  #addEvent(kind: ObjectKind, event: EventFacts | undefined): void {
+    if (event !== undefined && this.#admit(kind, event.key)) {
+      this.#events.set(event.key, event);
+      const all = [...(this.#eventsBySubject.get(event.subject) ?? []), event];
+      this.#eventsBySubject.set(
+        event.subject,
+        all.sort((one, other) => other.atMs - one.atMs || (one.key < other.key ? 1 : -1)),
+      );
+    }
+  }
+
+  #remove(kind: ObjectKind, key: string): void {
+    const event = this.#events.get(key);
+    if (event !== undefined) {
+      const others = this.#eventsBySubject.get(event.subject)?.filter((each) => each !== event) ?? [];
+      if (others.length === 0) {
+        this.#eventsBySubject.delete(event.subject);
+      } else {
+        this.#eventsBySubject.set(event.subject, others);
+      }
+    }
+    for (const each of [this.#keys.get(kind.kind), this.pods, this.workloads, this.#events, this.#problems]) {
+      each?.delete(key);
+    }
+  }
+}
+
+function observePod(pod: PodFacts, before: TailedPod | undefined, receivedMs: number | undefined): Observed {
+  if (receivedMs === undefined) {
+    return {};
+  }
+  const isNew = before === undefined && Math.abs(receivedMs - (pod.createdMs ?? 0)) < liveDelayMs;
+  const earlier = isNew ? { created: receivedMs } : (before?.observedMs ?? {});
+  const reached = milestones.filter((each) => pod.reachedMs[each] !== undefined);
+  return earlier.created === undefined
+    ? {}
+    : { ...Object.fromEntries(reached.map((each) => [each, receivedMs])), ...earlier };
+}

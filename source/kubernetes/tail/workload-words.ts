@@ -1,0 +1,170 @@
+/** The phrases of the tail, for screens and for appended lines. All of them are safe for a terminal. */
+
+import { duration, formatCount, formatNumber, minuteMs, secondMs } from '../../base/text/quantities.js';
+import type { Row, Span } from '../../base/text/row.js';
+import { span } from '../../base/text/rows.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { severitySign } from '../../base/text/severity-sign.js';
+import { recentMs, type Trouble } from './pod-trouble.js';
+import { describeImages } from './rollout.js';
+import {
+  listPodTimes,
+  type PodTime,
+  type PodView,
+  type WorkloadState,
+  type WorkloadView,
+} from './workload-view.js';
+
+export function stateSign(state: WorkloadState): Span {
+  if (state === 'rolling' || state === 'starting') {
+    return span('▸', 'accent');
+  }
+  const { text, tone } = severitySign(state === 'critical' || state === 'warning' ? state : 'ok');
+  return state === 'idle' || state === 'past' ? span('·', 'dim') : span(text, tone);
+}
+
+export function nameWorkload({ namespace, workload }: WorkloadView): Row {
+  if (workload === undefined) {
+    return [span(safeText(namespace), 'plain', true), span(' pods without a workload', 'dim')];
+  }
+  const name = span(safeText(`${namespace}/${workload.name}`), 'plain', true);
+  return workload.kind === 'Deployment' ? [name] : [name, span(` ${safeText(workload.kind)}`, 'dim')];
+}
+
+/** `1.4.2 → 1.5.0`, `rollback 1.5.0 → 1.4.2`, or the version alone. */
+export function describeVersion({ images, rollout, facts }: WorkloadView): string {
+  const change = `${rollout?.isRollback === true ? 'rollback ' : ''}${describeImages(images, rollout?.previous)}`;
+  return safeText(facts?.hold === undefined ? change : `${change} (${facts.hold})`);
+}
+
+export const describeAge = (ms: number): string =>
+  ms < minuteMs ? `${Math.max(0, Math.floor(ms / secondMs))} s` : duration(ms - (ms % minuteMs));
+
+/** `by kubectl-set 38 s ago`. Empty without a recent change. */
+export function describeAuthor({ rollout }: WorkloadView, nowMs: number): string {
+  return [
+    ...(rollout !== undefined && rollout.previous === undefined ? ['created'] : []),
+    ...(rollout?.writer ? [`by ${safeText(rollout.writer)}`] : []),
+    ...(rollout?.atMs === undefined ? [] : [`${describeAge(nowMs - rollout.atMs)} ago`]),
+  ].join(' ');
+}
+
+export function describeProgress({ replicas: { ready, desired }, newReady, facts }: WorkloadView): string {
+  const noun = newReady === undefined ? (facts?.kind === 'Job' ? 'done' : 'ready') : 'new ready';
+  return `${formatNumber(newReady ?? ready)}/${formatNumber(desired)} ${noun}`;
+}
+
+const stageWords: ReadonlyMap<PodView['stage'], string> = new Map([
+  ['ready', 'ready'],
+  ['running', 'not ready'],
+  ['starting', 'starting'],
+  ['pending', 'pending'],
+  ['terminating', 'terminating'],
+  ['failed', 'failed'],
+  ['succeeded', 'completed'],
+]);
+
+/** `500 pods: 380 ready (260 old) · 100 starting · 20 terminating`. The numbers add up. */
+export function sumUpPods({ pods }: WorkloadView): string {
+  const parts = [...stageWords].flatMap(([stage, word]) => {
+    const some = pods.filter((pod) => pod.stage === stage);
+    const old = stage === 'ready' ? some.filter((pod) => pod.isOutdated).length : 0;
+    return some.length === 0
+      ? []
+      : [`${formatNumber(some.length)} ${word}${old > 0 ? ` (${formatNumber(old)} old)` : ''}`];
+  });
+  const count = pods.filter(({ stage }) => stage !== 'gone').length;
+  return count === 0 ? 'no pods' : `${formatCount(count, 'pod')}: ${parts.join(' · ')}`;
+}
+
+function formatTime({ milestone, ms, isObserved }: PodTime): string {
+  const seconds = (ms / secondMs).toFixed(isObserved ? 1 : 0);
+  return `${milestone} ${ms < 2 * minuteMs ? `${seconds} s` : duration(ms)}`;
+}
+
+/** `scheduled 0.1 s · started 4.2 s · ready 6.0 s`, or how far a pod without trouble is. */
+export function describePod({ facts, stage }: PodView, nowMs: number): string {
+  const word = stageWords.get(stage) ?? stage;
+  const { createdMs = nowMs, initializing, reachedMs } = facts;
+  if (stage === 'terminating' || stage === 'succeeded') {
+    return word;
+  }
+  // The condition of an old pod has the time at which it last became ready, not the first.
+  if (stage === 'ready' && nowMs - createdMs > recentMs) {
+    return reachedMs.ready === undefined ? word : `ready for ${describeAge(nowMs - reachedMs.ready)}`;
+  }
+  const times = listPodTimes(facts).map(formatTime);
+  const waiting = initializing === undefined ? word : `init container ${safeText(initializing)} runs`;
+  return [...times, ...(stage === 'ready' && times.length > 0 ? [] : [waiting])].join(' · ');
+}
+
+/** Pods that fail alike. `trouble` is that of the first. */
+export interface Fold {
+  readonly id: string;
+  readonly trouble: Trouble;
+  readonly pods: readonly PodView[];
+}
+
+const severities: readonly Trouble['severity'][] = ['critical', 'warning', 'past'];
+
+export const compareNames = (one: PodView, other: PodView): number =>
+  one.facts.name < other.facts.name ? -1 : 1;
+
+/** Returns the worst first. */
+export function foldTroubles(pods: readonly PodView[]): readonly Fold[] {
+  const troubled = pods.filter(({ trouble }) => trouble !== undefined).sort(compareNames);
+  const groups = Map.groupBy(
+    troubled,
+    ({ trouble, stage }) => `${trouble?.severity} ${trouble?.cause} ${stage === 'gone'}`,
+  );
+  const rank = ({ trouble }: Fold): number => severities.indexOf(trouble.severity);
+  return [...groups]
+    .flatMap(([id, some]) =>
+      some[0]?.trouble === undefined ? [] : [{ id, trouble: some[0].trouble, pods: some }],
+    )
+    .sort((one, other) => rank(one) - rank(other) || (one.id < other.id ? -1 : 1));
+}
+
+/** `✖ OOMKilled, exit 137, restart 3` */
+export function describeFold({ trouble, pods }: Omit<Fold, 'id'>): Span {
+  const restarts = pods.map((pod) => pod.trouble?.restarts ?? 0).sort((one, other) => one - other);
+  const [least = 0, most = 0] = [restarts[0], restarts.at(-1)];
+  const isAll = (stage: PodView['stage']): boolean =>
+    pods.length > 0 && pods.every((pod) => pod.stage === stage);
+  const text = [
+    safeText(trouble.cause),
+    ...(most === 0 ? [] : [`restart ${least === most ? most : `${least}–${most}`}`]),
+    ...(isAll('gone') ? ['gone'] : []),
+    ...(isAll('ready') ? ['ready again'] : []),
+  ].join(', ');
+  const sign = stateSign(trouble.severity);
+  return span(`${sign.text} ${text}`, trouble.severity === 'past' ? 'plain' : sign.tone);
+}
+
+export const namePods = (pods: readonly PodView[]): string =>
+  pods.length === 1 ? safeText(pods[0]?.facts.name ?? '') : formatCount(pods.length, 'pod');
+
+/** The node of the pods, or the number of their nodes. Empty if they have none. */
+export function nameNodes(pods: readonly PodView[]): string {
+  const nodes = new Set(pods.map(({ facts }) => facts.node).filter((node) => node !== ''));
+  return nodes.size > 1 ? formatCount(nodes.size, 'node') : safeText([...nodes].join(''));
+}
+
+const stateWords: Readonly<Record<WorkloadState, string>> = {
+  critical: 'in trouble',
+  warning: 'in trouble',
+  rolling: 'rolling out',
+  starting: 'changing',
+  changed: 'ready',
+  past: 'with past failures',
+  steady: 'ready',
+  idle: 'idle',
+};
+
+/** `12 workloads: 2 in trouble · 1 rolling out · 9 ready` */
+export function sumUpWorkloads(views: readonly WorkloadView[], noun = 'workload'): string {
+  const parts = [...Map.groupBy(views, ({ state }) => stateWords[state])].map(
+    ([word, some]) => `${formatNumber(some.length)} ${word}`,
+  );
+  return `${formatCount(views.length, noun)}${parts.length === 0 ? '' : `: ${parts.join(' · ')}`}`;
+}
