@@ -12,7 +12,7 @@ import { usualRoots } from '../../kubernetes/codec/resources.js';
 import { findRegistry } from '../search/find-registry.js';
 import type { ListingPorts } from '../tree/listing.js';
 import type { Moment, MomentTime } from './moment.js';
-import { findLeaseClock, readEventSamples, readLeaseTick } from './moment-clocks.js';
+import { explainEncryptedLeases, findLeaseClock, readEventSamples, readLeaseTick } from './moment-clocks.js';
 import type { RequestedMoment } from './parse-moment.js';
 import {
   addSample,
@@ -208,7 +208,12 @@ async function findByEvents(
   if (lower !== undefined) {
     return findBetween(lower, upper, atMs, ports);
   }
-  return refuseMoment(unknownTimeReason(atMs, upper));
+  const encryption = await explainEncryptedLeases(ports.client, rootsOf(ports), { signal: ports.signal });
+  return refuseMoment(
+    encryption === undefined
+      ? unknownTimeReason(atMs, upper)
+      : `The revision at ${formatDayAndTime(atMs)} is not known: the Leases that show the time are ${encryption}. Or specify a revision.`,
+  );
 }
 
 const formatDayAndTime = (atMs: number): string => `${calendarDay(atMs)} ${clockTime(atMs)}`;

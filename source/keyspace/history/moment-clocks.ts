@@ -9,9 +9,11 @@ import {
   rangeStart,
   toBytes,
 } from '../../base/bytes/byte-string.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { CallOptions, EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
+import { explainEncryption } from '../../kubernetes/codec/explain-unreadable.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
 import type { RevisionClock, RevisionSample } from './revision-clock.js';
 
@@ -79,6 +81,22 @@ export async function findLeaseClock(
       if (best !== undefined) {
         return fromBytes(best.key);
       }
+    }
+  }
+  return undefined;
+}
+
+/** Says why the Leases show no time if they are encrypted, as the end of a sentence that begins with `they are`. */
+export async function explainEncryptedLeases(
+  client: Reading,
+  roots: readonly ByteString[],
+  options: CallOptions,
+): Promise<string | undefined> {
+  for (const directory of roots.flatMap((root) => leaseDirectories.map((each) => root + each))) {
+    const [lease] = await readFirstKeys(client, directory, 1, options);
+    const value = lease && describeValue(lease.value);
+    if (value?.kind === 'encrypted') {
+      return safeText(explainEncryption(value));
     }
   }
   return undefined;
