@@ -99,10 +99,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResul
   ];
   const found = [...describeFiles(evidence), ...facts.usage];
   if (steps.length === 0) {
-    return {
-      kind: 'needless',
-      reason: `there is nothing to free: no NOSPACE alarm, ${describeHistory(evidence, oldestRevision.value)}, and little free space in the files (${describeFiles(evidence).join('; ')})`,
-    };
+    return { kind: 'needless', reason: explainNeedless(evidence, oldestRevision.value) };
   }
   return {
     kind: 'plan',
@@ -137,6 +134,12 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResul
       steps,
     },
   };
+}
+
+function explainNeedless(evidence: ClusterEvidence, oldest: number): string {
+  const silent = evidence.members.filter(({ status }) => !status.known).map(memberLabel);
+  const scope = silent.length === 0 ? '' : `${formatList(silent)} could not be checked; elsewhere `;
+  return `${scope}there is nothing to free: no NOSPACE alarm, ${describeHistory(evidence, oldest)}, and little free space in the files (${describeFiles(evidence).join('; ')})`;
 }
 
 interface Compaction {

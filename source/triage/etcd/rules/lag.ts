@@ -5,6 +5,7 @@ import {
   entriesPerSecond,
   findRespondingLeader,
   findRespondingMembers,
+  findVoters,
   formatList,
   memberLabel,
   type RespondingMember,
@@ -56,7 +57,13 @@ export function judgeRaftLag(evidence: ClusterEvidence): readonly Verdict[] {
   }));
   const late = behind.filter(({ entries }) => entries >= raftLagWarning);
   if (late.length === 0) {
-    return [reportOk(followers.length === 0 ? 'no followers to lag' : 'no raft lag')];
+    if (followers.length > 0) {
+      return [reportOk('no raft lag')];
+    }
+    // Another rule reports followers that do not respond.
+    return evidence.membership.known && findVoters(evidence).length === 1
+      ? [reportOk('no followers to lag')]
+      : [];
   }
   const upToDate = behind.filter(({ entries }) => entries < raftLagWarning);
   return late.map(({ follower, entries }) =>

@@ -1,4 +1,4 @@
-import { duration, formatNumber } from '../../../base/text/quantities.js';
+import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { buildSubject, reportOk, type Verdict } from '../finding.js';
 import { findMeasuredMembers } from '../measured-members.js';
@@ -23,7 +23,11 @@ export function judgeProposals(evidence: ClusterEvidence): readonly Verdict[] {
     return rate > failedPerSecondMax ? [{ name, failed, rate, recentMs }] : [];
   });
   if (failing.length === 0) {
-    return [reportOk('no failed proposals')];
+    const counts = measured.flatMap(({ metrics }) => metrics.failedProposals?.sinceStart ?? []);
+    const total = counts.reduce((sum, count) => sum + count, 0);
+    const title =
+      total === 0 ? 'no failed proposals' : `${formatCount(total, 'failed proposal')} since the start`;
+    return counts.length === 0 ? [] : [reportOk(title)];
   }
   const rate = failing.reduce((sum, each) => sum + each.rate, 0);
   return [

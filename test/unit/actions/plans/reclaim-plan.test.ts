@@ -96,6 +96,10 @@ test('before 3.6 no quota is reported: the large files are those that are left',
 test('a cluster that is not full is left alone for little, and its alarms too', () => {
   const well = { quota, dbSize: 4e8, dbSizeInUse: 3.9e8 };
   assert.equal(plan(three(well), { oldest: newest - 10_100 }).kind, 'needless');
+  const partly = plan(clusterOf([withStatus(1, well), withStatus(2, well), silentMember(3)]), {
+    oldest: newest,
+  });
+  assert.match(partly.kind === 'needless' ? partly.reason : '', /^m3 could not be checked/u);
   assert.deepEqual(stepsOf(plan(three(well, well, { ...well, dbSize: 9e8 }), { oldest: newest })), [
     ...['save-snapshot', 'defragment m3'],
   ]);

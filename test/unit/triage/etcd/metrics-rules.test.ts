@@ -147,6 +147,14 @@ test('open files, memory and failed writes', () => {
   assert.equal(valued({ etcd_server_proposals_failed_total: 900 }, 'proposals'), 'warning');
 });
 
+test('nothing is called absent that was counted, or not seen', () => {
+  const failed = withMetrics(1, { values: { etcd_server_proposals_failed_total: 400 } });
+  assert.deepEqual(judged(clusterOf([failed]), 'proposals'), [
+    ['ok', '400 failed proposals since the start'],
+  ]);
+  assert.deepEqual(judged(clusterOf([memberOf(1), silentMember(2), silentMember(3)]), 'raft-lag'), []);
+});
+
 test('elections before the session began count when they are frequent', () => {
   const counting = (elections: number, uptimeMs: number) => {
     const members = [1, 2, 3].map((ordinal) =>
