@@ -83,6 +83,15 @@ function summarizeKubernetes(check: KubernetesOutcome): SubjectVerdict | undefin
     case 'failed':
       return check.isFound ? createUnknown('Kubernetes', 'unknown', `unknown: ${check.message}`) : undefined;
     case 'judged':
-      return summarizeFindings('Kubernetes', check.findings, essentialRules.kubernetes);
+      return summarizeJudged(check.findings);
   }
+}
+
+/** An object that was not read, or not decrypted, may be the unhealthy one. */
+function summarizeJudged(findings: readonly Finding<string>[]): SubjectVerdict {
+  const verdict = summarizeFindings('Kubernetes', findings, essentialRules.kubernetes);
+  const isPartial = findings.some(
+    ({ rule, severity }) => severity === 'unknown' && (rule === 'encryption' || rule === 'reading'),
+  );
+  return verdict.severity === 'ok' && isPartial ? createUnknown('Kubernetes', 'partly checked') : verdict;
 }

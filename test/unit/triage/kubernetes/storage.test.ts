@@ -4,6 +4,7 @@ import { storageText } from '../../../../source/commands/kube/storage/text.js';
 import { type BackupSurvey, listKeyUses } from '../../../../source/keyspace/storage/key-use.js';
 import { listOldVersions } from '../../../../source/keyspace/storage/old-versions.js';
 import { commandText, noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
+import { summarizeSubject } from '../../../../source/triage/subject-verdict.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import { masterFiles } from '../../../support/kubernetes/example-faults.js';
 import {
@@ -102,6 +103,8 @@ test('no finding judges an object that stayed encrypted', async () => {
   for (const [objects, kind, claim] of cases) {
     const findings = await judgeFake(sealKind(objects, kind), nowMs);
     assert.doesNotMatch(JSON.stringify(findings), claim);
+    const check = { kind: 'judged', findings } as const;
+    assert.notEqual(summarizeSubject({ name: 'Kubernetes', check })?.severity, 'ok');
     const reasons = findings.filter(({ evidence }) => evidence.includes('aescbc'));
     assert.deepEqual(
       reasons.map(({ severity }) => severity),
