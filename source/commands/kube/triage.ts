@@ -88,6 +88,8 @@ export async function examineKubernetes(objects: OpenObjects, invocation: Invoca
   const { client, target } = objects;
   const { root, revision } = objects.source;
   const dataTimeMs = flags.has('at') ? undefined : await findDataTime(objects, io.now());
+  // The probe's own clock stands still for a file and for the past.
+  const startMs = io.now();
   const line = new ProgressLine(io);
   const progress = (step: UsageProgress): void =>
     line.show(step.kind === 'reading' ? `read ${formatCount(step.keys, 'object')}` : 'counting objects');
@@ -110,7 +112,7 @@ export async function examineKubernetes(objects: OpenObjects, invocation: Invoca
   const cost = `${formatCount(evidence.objectsRead, 'object')}, ${byteSize(evidence.bytesRead)}`;
   const view = {
     verdict: worstKubernetesSeverity(findings),
-    durationMs: evidence.durationMs,
+    durationMs: io.now() - startMs,
     commandFlags: target.commandFlags,
     heading: `Kubernetes, from etcd ${evidence.hostApiServer === undefined ? 'alone' : 'and this host'} (${cost} read)\n`,
   };

@@ -23,7 +23,6 @@ const unread: Reading<never> = { items: [], read: 0, total: 0, problem: 'they we
 function judgePart(probedAtMs: number, part: Partial<KubernetesEvidence>): readonly KubernetesFinding[] {
   const findings = judgeKubernetes({
     probedAtMs,
-    durationMs: 0,
     objectsRead: 0,
     bytesRead: 0,
     aliveApiServers: unread,

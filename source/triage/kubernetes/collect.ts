@@ -124,7 +124,6 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
     ...objects,
     ...surroundings,
     ...sumUpReads(reader, storage),
-    durationMs: nowMs() - probedAtMs,
   };
 }
 

@@ -9,7 +9,6 @@ import type { ClusterEvidence } from '../etcd/evidence.js';
 export interface KubernetesEvidence {
   /** By this machine's clock. */
   readonly probedAtMs: number;
-  readonly durationMs: number;
   /** The cost of the probe. */
   readonly objectsRead: number;
   readonly bytesRead: number;

@@ -164,7 +164,6 @@ export class FollowedKubernetes {
       ...this.#surroundings,
       etcd: services.isFile ? undefined : this.#etcd,
       ...sumUpReads(this.#reader, getStorageSurveys(services).getEvidence(this.#surroundings)),
-      durationMs: 0,
     };
   }
 
