@@ -1,6 +1,6 @@
 /** Plans for one change of the members. `replacement-plan.ts` has the one that makes several. */
 
-import { formatCount, hexId } from '../../base/text/quantities.js';
+import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { addsMembersItself } from '../../etcd/distributions/new-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
@@ -10,7 +10,6 @@ import {
   findRespondingLeader,
   findVoters,
   memberLabel,
-  quorumSize,
 } from '../../triage/etcd/responding-members.js';
 import { learnerProgress } from '../../triage/etcd/rules/learner.js';
 import { omitLeftOverMembers } from '../../triage/etcd/rules/left-over-members.js';
@@ -30,6 +29,7 @@ import {
   refusePlan,
 } from './plan.js';
 import { cautionCheck, checkQuorum } from './plan-checks.js';
+import { describeTolerance } from './tolerance.js';
 
 export interface MembershipFacts {
   readonly evidence: ClusterEvidence;
@@ -46,14 +46,13 @@ export function planRemoval(facts: MembershipFacts, member: MemberEvidence): Pla
   const through = move?.to.endpoint === '' ? undefined : (move?.to ?? findOtherLeader(evidence, member));
   const step = { kind: 'remove-member', member: toPlanMember(member), through } as const;
   const left = findVoters(omitLeftOverMembers(evidence)).filter((each) => each !== member).length;
-  const survived = left - quorumSize(left);
   return buildPlan(facts, {
     action: 'remove-member',
     title: `Remove ${memberLabel(member)}`,
     happens: [
       ...(move === undefined ? [] : [`Leadership moves from ${move.from.name} to ${move.to.name} first.`]),
       `${memberLabel(member)} (${hexId(step.member.id)}) leaves the cluster permanently. If it still runs, it stops.`,
-      `The cluster then has ${formatCount(left, 'voting member')} and survives ${formatCount(survived, 'failure')}.`,
+      `The cluster then has ${describeTolerance(left)}.`,
     ],
     sameAs: [...(move === undefined ? [] : [moveCommand(move)]), removeCommand(step.member.id)],
     checks: checkMembership(evidence, step),
@@ -91,13 +90,12 @@ export function planPromotion(facts: MembershipFacts, learner: MemberEvidence, w
   }
   const step = { kind: 'promote-member', member: toPlanMember(learner) } as const;
   const voting = findVoters(evidence).length + 1;
-  const survived = voting - quorumSize(voting);
   return buildPlan(facts, {
     action: 'promote-member',
     title: `Promote ${name}`,
     happens: [
       `The learner ${name} becomes a voting member.`,
-      `The cluster then has ${formatCount(voting, 'voting member')} and survives ${formatCount(survived, 'failure')}.`,
+      `The cluster then has ${describeTolerance(voting)}.`,
     ],
     sameAs: [promoteCommand(step.member.id)],
     checks: checkMembership(evidence, step),

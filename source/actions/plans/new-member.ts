@@ -13,10 +13,10 @@ import {
   isRunning,
   isUnstarted,
   memberLabel,
-  quorumSize,
 } from '../../triage/etcd/responding-members.js';
 import { learnerProgress } from '../../triage/etcd/rules/learner.js';
 import type { NewMember, PlanStep } from './plan.js';
+import { describeTolerance } from './tolerance.js';
 
 /** Finds the member by its peer URL, because etcd does not know its name before it has started. */
 export function findNewMember(
@@ -62,7 +62,7 @@ export function planJoining(
     happens: [
       ...(isListed ? [] : [describeAddition(member, isAdded)]),
       'Shows what to start on its host, and waits until it has all data. You can stop the wait, and continue later.',
-      `Promotes ${name}: the cluster then has ${formatCount(voters, 'voting member')} and survives ${formatCount(voters - quorumSize(voters), 'failure')}.`,
+      `Promotes ${name}: the cluster then has ${describeTolerance(voters)}.`,
     ],
     start: describeStart(evidence, member, clientUrls, without),
   };
