@@ -51,6 +51,8 @@ export const keyToScreen: Bench = {
       for (let index = 0; index < stillKeys; index++) {
         await etcd.etcdctl('put', `/a/key-${String(index).padStart(2, '0')}`, `value ${index}`);
       }
+      // A second directory keeps the tree from opening the first by itself, whenever the writer begins.
+      await etcd.etcdctl('put', '/z/other', 'x');
       const ours: Measured[] = [];
       const peer: Measured[] = [];
       for (let round = 0; round < rounds; round++) {

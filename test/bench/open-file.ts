@@ -78,7 +78,7 @@ async function timeFirstScreen(snapshot: string): Promise<ScreenTimes> {
   try {
     await terminal.see('■ FILE: rev');
     const fileMs = performance.now() - startMs;
-    await terminal.see('▸ /registry/');
+    await terminal.see(/[▸▾] \/registry\//u);
     const treeMs = performance.now() - startMs;
     await terminal.see(new RegExp(`/registry/ +${snapshotKeys.toLocaleString('en')}`, 'u'));
     return {

@@ -48,12 +48,10 @@ export const valueBig: Bench = {
   },
 };
 
-/** Opens the directory, moves `downs` keys down to `name`, and presses keys. */
+/** Goes into the directory, moves `downs` keys down to `name`, and presses keys. */
 async function measure(endpoint: string, name: string, downs: number): Promise<Measured> {
   const screen = new WatchedScreen([bundle, '--endpoints', endpoint]);
   try {
-    await screen.until('for the tree', () => /❯.*▸ \/big\//u.test(screen.text()));
-    screen.type('l');
     await screen.until('for its keys', () => screen.text().includes('c-large'));
     screen.type('l');
     await screen.until('for the first', () => /❯ +a-none/u.test(screen.text()));

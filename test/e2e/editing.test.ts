@@ -33,9 +33,7 @@ async function editing<Opened extends Terminal>(
   const env = { EDITOR: file, XDG_STATE_HOME: directory, XDG_RUNTIME_DIR: directory };
   const endpoint = etcd.endpoints[0] ?? '';
   const shell = await open(['--endpoints', endpoint, '--write'], { env });
-  await shell.see(/❯▸ \/config\//u);
-  shell.type('l');
-  await shell.see(/❯▾ \/config\//u);
+  await shell.see(/❯▾ \/config\/[\s\S]* limits /u);
   shell.type('l');
   await shell.see(/❯ +limits/u);
   return { shell, directory };

@@ -57,16 +57,14 @@ for (const version of oldestAndNewest) {
     const shell = await openShell(t, flags);
     await shell.see(/● healthy .* RO /u);
     await shell.see(/certificate/u);
-    await shell.see(/❯▸ \/registry\//u);
+    await shell.see(/❯▾ \/registry\/[\s\S]* web-1 /u);
     await shell.see('watching from rev 3 on');
 
     await etcd.etcdctl('put', podKey, pod('Running'));
     await shell.see(/~ pods default\/web-1 +phase Pending→Running/u);
 
-    // Opens and enters each directory down to the pod.
+    // Each directory is the only one, and has opened by itself.
     for (const name of ['registry', 'pods', 'default']) {
-      await shell.see(new RegExp(`❯ *▸ /?${name}/`, 'u'));
-      shell.type('l');
       await shell.see(new RegExp(`❯ *▾ /?${name}/`, 'u'));
       shell.type('l');
     }

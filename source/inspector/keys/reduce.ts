@@ -26,6 +26,7 @@ import { findKindAt } from './registries.js';
 import { type ChildName, rowIndex, type TreeRow } from './rows.js';
 import { moveMatchSelection, newSearch, withMatches } from './search.js';
 import { applyGuessedSeparator, changeSeparator } from './separator.js';
+import { openSingleRoot } from './single-root.js';
 import type { KeysEffect, KeysEvent, KeysState, SoughtRow } from './state.js';
 import { directoryName } from './tree.js';
 import { reduceWideSearch, resumeWideSearch } from './wide-search.js';
@@ -408,7 +409,7 @@ const endsWaiting: ReadonlySet<KeysEvent['type']> = new Set<KeysEvent['type']>([
 
 export const reduceKeys: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
   if (state.toEnd === undefined || !endsWaiting.has(event.type)) {
-    return checkSoughtRow(state, reduceTree(state, event));
+    return openSingleRoot(event, checkSoughtRow(state, reduceTree(state, event)));
   }
   const given = stopReadingToEnd(state);
   const next = checkSoughtRow(given.state, reduceTree(given.state, event));

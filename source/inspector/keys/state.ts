@@ -34,6 +34,8 @@ export interface KeysState {
   readonly cursor: RowName | undefined;
   /** A row that was asked for and may still arrive with the directories that are being read. */
   readonly sought: { readonly row: SoughtRow; readonly cursor: RowName } | undefined;
+  /** The directory whose only child opens by itself once it is read. Undefined after the last one. */
+  readonly singleRoot: ByteString | undefined;
   /** Index of the first visible row. */
   readonly top: number;
   readonly rows: number;
@@ -231,6 +233,7 @@ export const initialKeys: KeysState = {
   isSeparatorChosen: false,
   cursor: undefined,
   sought: undefined,
+  singleRoot: '',
   top: 0,
   rows: 1,
   earlyKeys: undefined,

@@ -26,7 +26,7 @@ test('open shows a snapshot as a file that cannot be changed, and leaves nothing
   const TMPDIR = temporaryDirectory(t);
   const terminal = await openSnapshot(t, TMPDIR);
   await terminal.see(/snapshot\.db +■ FILE: rev 701/u);
-  await terminal.see('▸ /registry/');
+  await terminal.see(/[▸▾] \/registry\//u);
   await terminal.see('Watch ─ everything ─ its last changes');
   terminal.type('6');
   await terminal.see('A file is only read, so it has no actions.');
@@ -111,12 +111,12 @@ test('a file is still a file after a visit to a cluster', async (t) => {
   await runProgram(['context', 'save', 'now', '--endpoints', etcd.endpoints[0] ?? ''], { env });
   const terminal = openTerminal(['--file', await snapshotOf(t), '--write'], { env });
   t.after(() => terminal.kill('SIGKILL'));
-  await terminal.see('▸ /registry/');
+  await terminal.see(/[▸▾] \/registry\//u);
   terminal.type(':ctx now\r');
   await terminal.see(/now +● healthy.* RW/u);
   terminal.type(':ctx snapshot.db\r');
   await terminal.see(/snapshot\.db +■ FILE: rev 701.* RO/u);
-  await terminal.see('▸ /registry/');
+  await terminal.see(/[▸▾] \/registry\//u);
   terminal.type('q');
   assert.equal(await terminal.exited, 0);
 });
@@ -124,7 +124,7 @@ test('a file is still a file after a visit to a cluster', async (t) => {
 test('the server of a file ends with the program, however that ends', async (t) => {
   const TMPDIR = temporaryDirectory(t);
   const terminal = await openSnapshot(t, TMPDIR);
-  await terminal.see('▸ /registry/');
+  await terminal.see(/[▸▾] \/registry\//u);
   assert.equal((await readdir(TMPDIR)).length, 1);
   terminal.kill('SIGKILL');
   await terminal.exited;

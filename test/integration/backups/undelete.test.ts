@@ -90,8 +90,7 @@ test('u in the past writes a deleted key back, after a confirmation, and returns
   await etcd.etcdctl('del', '--prefix', '/app/'); // rev 4
   await etcd.etcdctl('put', '/app/three', 'third'); // rev 5
   const { screen } = await openInspector(t, etcd, [80, 24], ['--write']);
-  await screen.see(/❯▸ \/app\//u);
-  screen.type('l');
+  await screen.see(/❯▾ \/app\//u);
   await screen.see('three');
   await command(screen, 'at 3');
   await screen.see('PAST: rev 3');

@@ -14,8 +14,7 @@ for (const version of oldestAndNewest) {
     const [endpoint = ''] = etcd.endpoints;
     await putValues(endpoint, { '/big/json': bigJson(), '/big/text': bigText(), '/big/word': 'small' });
     const shell = await openShell(t, ['--endpoints', endpoint], { columns: 120, rows: 40 });
-    await shell.see(/❯▸ \/big\//u);
-    shell.type('l');
+    await shell.see(/❯▾ \/big\//u);
     await shell.see(/json /u);
 
     // Another key is shown at once, even while this value is loading.

@@ -110,7 +110,7 @@ test('an inspector that is started without a server connects as soon as there is
   await shell.see(/refuses connections/u);
   await etcd.restart();
   await shell.see('● healthy');
-  await shell.see(/❯▸ \/a\//u);
+  await shell.see(/❯▾ \/a\//u);
   await put(etcd, '/p/later');
   await shell.see(/\+ \/p\/later/u);
   shell.type('q');

@@ -56,7 +56,7 @@ for (const version of oldestAndNewest) {
     const [endpoint = ''] = etcd.endpoints;
     await load(endpoint);
     const shell = await openShell(t, ['--endpoints', endpoint], { columns: 120, rows: 40 });
-    await shell.see(/▸ \/registry\/ +5,020/u);
+    await shell.see(/▾ \/registry\/ +5,020/u);
     shell.type(':');
     await shell.see('Command');
     shell.type('du kind');

@@ -52,8 +52,7 @@ test(`a directory of ${formatNumber(keysMax)} keys is scrolled to its end, given
   const shell = await openShell(t, ['--endpoints', endpoint], { columns: 120, rows: 40 });
   const all = formatNumber(keysMax);
   const last = nameOf(keysMax - 1);
-  await shell.see(new RegExp(`❯▸ /big/ +${all}`, 'u'));
-  shell.type('l');
+  await shell.see(new RegExp(`❯▾ /big/ +${all}`, 'u'));
   await shell.see(/item-000000 /u);
 
   shell.type('G');

@@ -40,8 +40,7 @@ for (const version of oldestAndNewest) {
 
     const shell = await openShell(t, ['--endpoints', etcd.endpoints[0] ?? '']);
     await shell.see('● healthy');
-    await shell.see(/❯▸ \/app\/ +1/u);
-    shell.type('\r');
+    await shell.see(/❯▾ \/app\/ +1/u);
     await shell.see(/\/app\/kept|kept +rev/u);
     shell.type('j');
     await shell.see('as it is');

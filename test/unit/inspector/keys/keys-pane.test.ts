@@ -92,7 +92,7 @@ describe('the tree', () => {
 
   test('says why a directory cannot be read, and tries again when asked or connected', async () => {
     const cluster = new VersionedCluster();
-    cluster.load(['/a/1']);
+    cluster.load(['/a/1', '/b/1']);
     const session = new KeysSession(cluster, 10);
     await session.turns();
     while (cluster.askedCount > 0) {
@@ -108,7 +108,7 @@ describe('the tree', () => {
     const ready = { kind: 'ready', endpoint: 'm1' } as const;
     session.send({ type: 'connection-changed', state: ready, nowMs: 0 });
     await session.settle();
-    assert.deepEqual(names(session), ['❯▸ /a/']);
+    assert.deepEqual(names(session), ['❯▸ /a/', ' ▸ /b/']);
   });
 
   test('shows the directories that the roles allow to read, when the root may not be read', async () => {
@@ -153,7 +153,10 @@ describe('the tree', () => {
         }
       }
       await session.settle();
-      const shown = session.rows().map((row) => (row.kind === 'child' ? row.child.directory : undefined));
+      const shown = session
+        .rows()
+        .filter(({ parent }) => parent.path === '')
+        .map((row) => (row.kind === 'child' ? row.child.directory : undefined));
       const counts = shown.map((directory) => [directory?.path, directory?.count]);
       assert.deepEqual(counts, [['/a/', 1], ...(isGone ? [] : [['/registry/', 2]])]);
     }

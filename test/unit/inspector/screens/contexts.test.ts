@@ -127,7 +127,7 @@ describe('another cluster', () => {
         assert.doesNotMatch(screen.frame, /prod-a/);
         assert.match(screen.frame, /RW/);
         assert.match(screen.frame, /Switched to prod-b\. Actions are enabled/);
-        assert.match(screen.frame, /▸ \/other\//);
+        assert.match(screen.frame, /▾ \/other\//);
         second.write('/other/three', '3', 0);
         await screen.advance(200);
         assert.match(screen.frame, /\/other\/ +3/);

@@ -44,7 +44,7 @@ for (const size of [
       await screen.settle();
       await screen.advance(1_000);
       assert.match(screen.frame, /■ FILE: rev 1,200, written 2026-11-21/u);
-      assert.match(screen.frame, /▸ \/app\//u);
+      assert.match(screen.frame, /▾ \/app\//u);
       assert.doesNotMatch(screen.frame, /reading|Keys are shown/u);
     });
   });

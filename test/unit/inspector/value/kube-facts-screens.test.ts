@@ -35,9 +35,9 @@ async function onPod(
   const [columns, rows] = size;
   const client = new FakeClient({ ...demoCluster, keys }).up();
   await withScreen({ client, columns, rows }, async (screen) => {
-    for (const level of ['right', 'down', 'right', 'down', 'right', 'down']) {
-      await screen.press(level);
-    }
+    await screen.press(':');
+    await screen.type(`key ${Object.keys(keys)[0]}`);
+    await screen.press('return');
     await screen.advance(200);
     await screen.press('v');
     await screen.advance(200);

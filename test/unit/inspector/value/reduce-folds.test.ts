@@ -28,7 +28,7 @@ async function withWidget(
   const client = new FakeClient({ ...demoCluster, keys: { [key]: widget } }).up();
   await withScreen({ client, columns, rows }, async (screen) => {
     for (let level = 0; level < 4; level += 1) {
-      await screen.press('right', 'down');
+      await screen.press('down');
     }
     await screen.advance(200);
     await screen.press('v');
