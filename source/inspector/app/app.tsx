@@ -33,6 +33,9 @@ function dispatchInput(runtime: Runtime, { presses, isPaste }: Input): void {
     runtime.dispatch({ to: 'ui', event: { type: 'input-began' } });
   }
   for (const press of presses) {
+    if (runtime.getState().ui.keyAdvice !== undefined) {
+      runtime.dispatch({ to: 'ui', event: { type: 'key-explained', text: undefined } });
+    }
     if (isPaste && !isTyping(runtime.getState())) {
       runtime.dispatch(pasteIgnored);
       return;

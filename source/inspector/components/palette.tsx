@@ -20,7 +20,8 @@ export interface PaletteLine {
 
 export interface PaletteContent {
   readonly text: string;
-  readonly selected: number;
+  /** Undefined while ⏎ would run none of the lines. */
+  readonly selected: number | undefined;
   readonly problem: string | undefined;
   readonly lines: readonly PaletteLine[];
 }
@@ -51,18 +52,23 @@ function lineRow(shown: PaletteLine): Row {
   ];
 }
 
+const choosingHints = [{ key: '↓', text: 'choose' }, ...hints.slice(1)];
+
 /** Draws how many commands are out of sight, and the keys. */
-function noteRow({ lines }: PaletteContent, columns: number, rows: number): Row {
+function noteRow({ lines, selected }: PaletteContent, columns: number, rows: number): Row {
   const hidden = lines.length - rows;
   const more = hidden > 0 ? `${hidden} more  ` : '';
-  return [span(more, 'dim'), ...hintsRow(hints, columns - more.length)];
+  return [
+    span(more, 'dim'),
+    ...hintsRow(selected === undefined && lines.length > 0 ? choosingHints : hints, columns - more.length),
+  ];
 }
 
 function listLines(content: PaletteContent, rows: number): readonly ListLine[] {
   if (content.lines.length === 0) {
     return [{ row: [span('No command matches.', 'dim')] }];
   }
-  const { top, end } = listWindow(0, content.selected, content.lines.length, rows);
+  const { top, end } = listWindow(0, content.selected ?? 0, content.lines.length, rows);
   return content.lines
     .slice(top, end)
     .map((line, index) => ({ row: lineRow(line), selected: top + index === content.selected }));
@@ -73,7 +79,7 @@ const wordsOf = ({ description, reason }: PaletteLine): string =>
 
 /** Draws the description of the selected command, if the list has cut it. */
 function detailLines({ lines, selected }: PaletteContent, columns: number): readonly ListLine[] {
-  const line = lines[selected];
+  const line = selected === undefined ? undefined : lines[selected];
   const room = columns - lineLead;
   const isCut = line !== undefined && cellWidth(wordsOf(line)) > room;
   const [first = '', ...rest] = isCut ? wrap(wordsOf(line), columns) : [];

@@ -26,6 +26,13 @@ export interface Binding<State, Event> {
    * is in no footer, help or palette. Left out for keys that always exist.
    */
   readonly isOffered?: (state: State) => boolean;
+  /**
+   * What the key changes, at once or after a plan. The cluster needs --write. The palette does not run such a binding
+   * for a near match.
+   */
+  readonly changes?: 'cluster' | 'this-host';
+  /** What it needs of Kubernetes. The palette lists it only where there is one. */
+  readonly needs?: 'registry' | 'object';
   /** Returns why the key does nothing now, or undefined if it works. */
   readonly disabled?: (state: State) => string | undefined;
   readonly run: (state: State) => readonly Event[];

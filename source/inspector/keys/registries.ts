@@ -11,27 +11,25 @@ import type { KeyTree } from './tree.js';
 
 type Directories = KeyTree['directories'];
 
-/** At the usual roots, and in any directory whose children are named like kinds. */
-function findLoadedRoots(directories: Directories): readonly ByteString[] {
-  const top = directories.get('');
-  const usual = usualRoots.filter((path) => top?.children.find(path.slice(0, -1)) !== undefined);
-  const others = [...directories].filter(([path, { children }]) =>
-    isRegistry((name) => children.find(path + name) !== undefined),
-  );
-  return [...usual, ...others.map(([path]) => path)];
+/** Cached, because the tabs ask after each event, and each command in each frame of the palette. */
+const listedCache = new WeakMap<Directories, readonly ByteString[]>();
+
+/** Returns the directories whose children are named like kinds. */
+export function findListedRegistries(directories: Directories): readonly ByteString[] {
+  const roots =
+    listedCache.get(directories) ??
+    [...directories.values()]
+      .filter(({ path, children }) => isRegistry((name) => children.find(path + name) !== undefined))
+      .map(({ path }) => path);
+  listedCache.set(directories, roots);
+  return roots;
 }
 
-/** Cached, because each command asks for the roots in each frame of the palette. */
-const rootsCache = new WeakMap<Directories, readonly ByteString[]>();
-
+/** Returns the usual roots that exist, whatever they hold, and the listed registries. */
 export function findRegistryRoots(directories: Directories): readonly ByteString[] {
-  const remembered = rootsCache.get(directories);
-  if (remembered !== undefined) {
-    return remembered;
-  }
-  const roots = findLoadedRoots(directories);
-  rootsCache.set(directories, roots);
-  return roots;
+  const top = directories.get('');
+  const usual = usualRoots.filter((path) => top?.children.find(path.slice(0, -1)) !== undefined);
+  return [...usual, ...findListedRegistries(directories)];
 }
 
 /** Kinds with a directory of their own below that of their group. */

@@ -2,7 +2,8 @@
 export interface PaletteState {
   /** The typed text, without the colon. */
   readonly text: string;
-  readonly selected: number;
+  /** The line that the user moved to; undefined until then. */
+  readonly selected: number | undefined;
   /** Why the last entered line was refused. */
   readonly problem: string | undefined;
 }
@@ -25,7 +26,7 @@ export interface CommandState {
 
 const ranMax = 50;
 
-const opened: PaletteState = { text: '', selected: 0, problem: undefined };
+const opened: PaletteState = { text: '', selected: undefined, problem: undefined };
 
 export function reducePalette({ palette, ran }: CommandState, event: PaletteEvent): CommandState {
   switch (event.type) {
@@ -34,7 +35,7 @@ export function reducePalette({ palette, ran }: CommandState, event: PaletteEven
     case 'palette-typed':
       return { palette: { ...opened, text: event.text }, ran };
     case 'palette-moved':
-      return { palette: palette && { ...palette, selected: event.selected }, ran };
+      return { palette: palette && { ...palette, selected: event.selected, problem: undefined }, ran };
     case 'palette-refused':
       return { palette: palette && { ...palette, problem: event.problem }, ran };
     case 'palette-ran': {

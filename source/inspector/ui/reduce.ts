@@ -60,6 +60,8 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   readonly dialog: DialogScroll;
   /** The notice on the screen. */
   readonly toast: Notice | undefined;
+  /** Says where the last key works, if it did nothing. The next key removes it, and it displaces no notice. */
+  readonly keyAdvice: Notice | undefined;
   /** The latest notices, oldest first. */
   readonly notices: readonly Notice[];
   /** Number of requests to redraw the whole screen. */
@@ -82,6 +84,7 @@ export type UiEvent =
   | { readonly type: 'input-began' }
   | { readonly type: 'split-held'; readonly isHeld: boolean }
   | { readonly type: 'toast-dismissed' }
+  | { readonly type: 'key-explained'; readonly text: string | undefined }
   | { readonly type: 'reader-opened'; readonly page: ReaderPageId }
   | { readonly type: 'reader-closed' }
   | { readonly type: 'reader-scrolled'; readonly by: number }
@@ -111,6 +114,7 @@ export const initialUi: UiState = {
   reader: undefined,
   dialog: { title: undefined, top: 0, topMax: 0, seen: 0 },
   toast: undefined,
+  keyAdvice: undefined,
   notices: [],
   palette: undefined,
   ran: [],
@@ -157,9 +161,9 @@ function focusPane(state: UiState, pane: PaneId): UiState {
 }
 
 function withTime(state: UiState, nowMs: number): UiState {
-  const { toast } = state;
-  const over = toast !== undefined && nowMs - toast.sinceMs >= toastLifeMs[toast.tone];
-  return { ...state, nowMs, toast: over ? undefined : toast };
+  const expire = (notice: Notice | undefined): Notice | undefined =>
+    notice !== undefined && nowMs - notice.sinceMs < toastLifeMs[notice.tone] ? notice : undefined;
+  return { ...state, nowMs, toast: expire(state.toast), keyAdvice: expire(state.keyAdvice) };
 }
 
 const clampTop = (top: number, topMax: number): number => Math.max(0, Math.min(topMax, top));
@@ -227,6 +231,12 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
       return { ...state, zoomed: !state.zoomed };
     case 'toast-dismissed':
       return { ...state, toast: undefined };
+    case 'key-explained':
+      return {
+        ...state,
+        keyAdvice:
+          event.text === undefined ? undefined : { tone: 'warning', text: event.text, sinceMs: state.nowMs },
+      };
     case 'reader-opened':
       return { ...state, reader: { page: event.page, top: 0, topMax: 0 } };
     case 'reader-closed':

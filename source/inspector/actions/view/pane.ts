@@ -52,6 +52,7 @@ const bindings: readonly Binding<ActionsState, ActionsEvent>[] = [
   {
     keys: ['return'],
     action: 'actions.plan',
+    changes: 'cluster',
     description: 'show the plan of an action; nothing is done before its confirmation',
     hint: ({ cursor }) => (actionItems[cursor]?.isChange === false ? 'open' : 'plan'),
     disabled: explainDisabled,

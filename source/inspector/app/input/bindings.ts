@@ -6,8 +6,9 @@ import { type PaneId, paneIds } from '../../state/intent.js';
 import { placeOf } from '../../ui/places.js';
 import { arrangementFor } from '../layout/layout.js';
 import { listTabbedPanes, paneKey } from '../layout/tabs.js';
+import { describeNoKubernetes } from '../registry-root.js';
 import { copySelection, explainNothingToCopy } from './copy-selection.js';
-import { explainNoRegistry, requestKinds, showKind } from './palette/kind-commands.js';
+import { requestKinds, showKind } from './palette/kind-commands.js';
 import { quit } from './quit-question.js';
 
 export type AppBinding = Binding<AppState, AppEvent>;
@@ -38,7 +39,7 @@ export const numberedBindings: readonly AppBinding[] = paneIds.map((pane) => ({
   keys: [paneKey(pane)],
   action: `app.show-${pane}`,
   description: `show ${pane}`,
-  disabled: (state) => (listTabbedPanes(state).includes(pane) ? undefined : explainNoRegistry(state)),
+  disabled: (state) => (listTabbedPanes(state).includes(pane) ? undefined : describeNoKubernetes(state)),
   run: (state) => showPane(state, pane),
 }));
 

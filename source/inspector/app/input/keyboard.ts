@@ -20,6 +20,7 @@ import { dismissNotice, globalBindings } from './bindings.js';
 import { handlePaletteKey } from './palette/palette.js';
 import { handleQuestionKey } from './quit-question.js';
 import { handleReaderKey } from './reader.js';
+import { explainUnusedKey } from './unused-key.js';
 
 /** True while keys type text: a command, a filter, the name of a cluster. */
 export function isTyping(state: AppState): boolean {
@@ -115,11 +116,13 @@ const createWarning = (text: string): AppEvent => ({
 
 function handleGlobalKey(state: AppState, press: KeyPress): readonly AppEvent[] {
   const binding = findBinding(globalBindings, press);
-  if (binding === undefined && isForeignLetter(press)) {
-    return [createWarning(`There is no key ${press.name}: switch the keyboard to Latin letters.`)];
+  if (binding === undefined) {
+    return isForeignLetter(press)
+      ? [createWarning(`There is no key ${press.name}: switch the keyboard to Latin letters.`)]
+      : [{ to: 'ui', event: { type: 'key-explained', text: explainUnusedKey(state, press) } }];
   }
-  const reason = binding?.disabled?.(state);
-  return reason === undefined ? (binding?.run(state) ?? []) : [createWarning(reason)];
+  const reason = binding.disabled?.(state);
+  return reason === undefined ? binding.run(state) : [createWarning(reason)];
 }
 
 /** True for an escape that the pane has no use for. It then does what it does everywhere. */

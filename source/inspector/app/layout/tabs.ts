@@ -6,16 +6,15 @@ import type { Tab, TabCount } from '../../components/tabs.js';
 import type { AppState } from '../../state/app.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
 import { kubernetesFindings } from '../../triage/reduce.js';
-import { findRegistryRoot } from '../registry-root.js';
+import { hasKubernetes } from '../registry-root.js';
 import { panes } from './panes.js';
 
 /** The number key of a pane. */
 export const paneKey = (pane: PaneId): string => `${paneIds.indexOf(pane)}`;
 
-/** The panes that have a tab. Objects has one where there is Kubernetes. */
+/** The panes that have a tab. Objects has one where there is Kubernetes, or a table. */
 export function listTabbedPanes(state: AppState): readonly PaneId[] {
-  const hasObjects = state.objects.open !== undefined || findRegistryRoot(state) !== undefined;
-  return paneIds.filter((id) => id !== 'objects' || hasObjects);
+  return paneIds.filter((id) => id !== 'objects' || state.objects.open !== undefined || hasKubernetes(state));
 }
 
 function countProblems(severities: readonly Severity[]): TabCount | undefined {

@@ -26,9 +26,11 @@ function selectTop(state: AppState, height: number): number {
 /** The latest notice, and below it the connection's error while there is one. They cover the panes. */
 export function Notices({ columns }: { readonly columns: number }): ReactNode {
   const toast = useAppState(({ ui }) => ui.toast);
+  const advice = useAppState(({ ui }) => ui.keyAdvice);
   const connection = useAppState(({ ui }) => ui.connection);
   const dismissal = toast?.tone === 'critical' ? ' (esc dismisses this)' : '';
   const rows = [
+    ...(advice === undefined ? [] : noticeRows(advice.tone, safeText(advice.text), columns)),
     ...(toast === undefined ? [] : noticeRows(toast.tone, `${safeText(toast.text)}${dismissal}`, columns)),
     ...(connection.kind === 'down'
       ? noticeRows('critical', safeText(connection.error.message), columns)

@@ -109,8 +109,10 @@ function spokenPage(state: AppState, { page, top }: Reader): readonly string[] {
  * borders and no clock.
  */
 export function spokenLines(state: AppState): readonly string[] {
-  const { reader, toast } = state.ui;
-  const notice = toast === undefined ? [] : [`Notice: ${safeText(toast.text)}`];
+  const { reader, toast, keyAdvice } = state.ui;
+  const notice = [keyAdvice, toast].flatMap((each) =>
+    each === undefined ? [] : [`Notice: ${safeText(each.text)}`],
+  );
   const summary = formatSpoken(describeCluster(selectStatus(state)));
   if (state.ui.leaving === 'asked') {
     return [summary, ...spokenQuestion(state)];

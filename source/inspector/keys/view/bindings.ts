@@ -22,6 +22,13 @@ const explainNoKey = (state: KeysState): string | undefined => {
   return row.child.leaf === undefined ? 'This is a directory: ⏎ opens it.' : undefined;
 };
 
+/** A search has rows of its own, and ⏎ on the row of a failed read tries again. */
+function explainNoRow(state: KeysState): string | undefined {
+  const row = cursorRow(state);
+  const hasRow = state.search !== undefined || row?.kind === 'child' || row?.parent.reading.kind === 'failed';
+  return hasRow ? undefined : 'Select a key or a directory first.';
+}
+
 const explainNotBusy = ({ search, toEnd }: KeysState): string | undefined =>
   search === undefined && toEnd === undefined
     ? 'No search is open, and no directory is being read to its end.'
@@ -40,6 +47,7 @@ export const keysBindings: readonly KeysBinding[] = [
     action: 'keys.enter',
     description: 'open a directory, a kind as a table, or a value',
     hint: 'open',
+    disabled: explainNoRow,
     run: () => [{ type: 'row-entered' }],
   },
   {
@@ -110,6 +118,7 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['u'],
     action: 'keys.undelete',
+    changes: 'cluster',
     description: 'bring back what was deleted here, or a key that only the past has',
     run: () => [{ type: 'restore-wanted' }],
   },

@@ -20,6 +20,7 @@ function createBinding(
   return {
     keys: [key],
     action: `members.${action}`,
+    changes: 'cluster',
     description: `${description}; shows a plan first`,
     ...(hint === undefined ? {} : { hint }),
     disabled: (state) => explainReadOnly(state) ?? explainSelected(state, explain),

@@ -149,6 +149,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
   {
     keys: ['u'],
     action: 'objects.undelete',
+    changes: 'cluster',
     description: 'bring back what was deleted from this table, or an object that only the past has',
     disabled: explainNoTable,
     run: () => [{ type: 'restore-wanted' }],

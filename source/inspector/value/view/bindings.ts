@@ -192,6 +192,7 @@ const kubeBindings: readonly ValueBinding[] = [
   {
     keys: ['o', 'J'],
     action: 'value.owner',
+    needs: 'object',
     description: 'go to the owner of the object, or choose one of several',
     hint: 'owner',
     disabled: explainNoOwner,
@@ -200,6 +201,7 @@ const kubeBindings: readonly ValueBinding[] = [
   {
     keys: ['K'],
     action: 'value.kubectl',
+    needs: 'object',
     description: 'copy the kubectl command that prints the object',
     disabled: explainNoKubectl,
     run: () => [{ type: 'kubectl-copied' }],
@@ -210,6 +212,7 @@ const changeBindings: readonly ValueBinding[] = [
   {
     keys: ['e'],
     action: 'value.edit',
+    changes: 'cluster',
     description: 'edit the value in $EDITOR; shows a plan before it writes',
     hint: 'edit',
     disabled: explainNoEdit,
@@ -218,6 +221,7 @@ const changeBindings: readonly ValueBinding[] = [
   {
     keys: ['u'],
     action: 'value.undo',
+    changes: 'cluster',
     description:
       'undo the last change or deletion; in the history: restore this revision; bring back a key that is gone',
     hint: (state) => (findLostKey(state) === undefined ? 'undo' : 'undelete'),
@@ -237,6 +241,7 @@ const changeBindings: readonly ValueBinding[] = [
   {
     keys: ['delete'],
     action: 'value.delete',
+    changes: 'cluster',
     description: 'delete the key; shows a plan first',
     disabled: explainNoDelete,
     run: () => [{ type: 'delete-wanted', bypasses: false }],

@@ -72,6 +72,7 @@ const logBindings: readonly WatchBinding[] = [
   {
     keys: ['u'],
     action: 'watch.undelete',
+    changes: 'cluster',
     description: 'bring back a deleted key, or all that was deleted with it',
     disabled: explainNoDeletion,
     run: () => [{ type: 'restore-wanted' }],
@@ -123,6 +124,7 @@ export const watchBindings: readonly WatchBinding[] = [
   {
     keys: ['w'],
     action: 'watch.workloads',
+    needs: 'registry',
     description: 'show the pods of Kubernetes by workload, or the log again',
     hint: ({ tail, hasKubernetes }) => (tail.isShown ? 'log' : hasKubernetes ? 'by workload' : undefined),
     run: () => [{ type: 'tail-toggled' }],

@@ -115,10 +115,11 @@ test('on a cluster that somebody else has started there is nothing to stop membe
   await withScreen({ client, columns: 120, rows: 40, writable: true }, async (screen) => {
     await showPane(screen, '4');
     await screen.advance(2_000);
-    const before = screen.frame;
+    const before = screen.inspector.runtime.getState().members;
     for (const key of ['D', 's', 'S', 'K', 'space', 'x']) {
       await screen.press(key);
-      assert.equal(screen.frame, before, `${key} does nothing`);
+      assert.equal(screen.inspector.runtime.getState().members, before);
+      assert.ok(screen.frame.includes(`${key} does nothing in Members.`), key);
     }
     await screen.press(':');
     await screen.type('drill');

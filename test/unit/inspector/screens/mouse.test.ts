@@ -68,6 +68,8 @@ describe('the mouse', () => {
       await screen.click(119, 1);
       await screen.click(3, 0);
       assert.match(screen.frame, /╭ Triage/, 'nothing is there');
+      await screen.type(':pods\r');
+      await screen.press('1');
       await screen.click(...cellOf(screen, '7:Objects'));
       assert.match(screen.frame, /╭ Objects ─ pods/);
     });

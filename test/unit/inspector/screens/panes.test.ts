@@ -63,6 +63,7 @@ describe('panes', () => {
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, columns: 40, rows: 10 }, async (screen) => {
       await browseToPod(screen);
+      await screen.type(':pods\r');
       for (const [index] of paneIds.entries()) {
         await screen.press(`${index}`);
         for (const line of screen.lines.slice(2, 9)) {

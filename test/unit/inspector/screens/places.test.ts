@@ -59,7 +59,7 @@ describe('going to places', () => {
     const client = new FakeClient({ ...demoCluster, keys: { '/app/a': '1' } }).up();
     await withScreen({ client }, async (screen) => {
       await run(screen, 'pods');
-      assert.match(screen.frame, /No keys of Kubernetes are loaded/);
+      assert.match(screen.frame, /No Kubernetes here/);
     });
   });
 

@@ -13,6 +13,7 @@ import { explainNoDelete, explainNoEdit, explainNoUndelete, explainNoUndo } from
 import { explainNoKubectl } from '../../../value/kubectl.js';
 import type { ValueState } from '../../../value/state.js';
 import { panes } from '../../layout/panes.js';
+import { hasKubernetes } from '../../registry-root.js';
 import { globalBindings, numberedBindings } from '../bindings.js';
 import type { Command } from './command.js';
 
@@ -139,6 +140,8 @@ function createBypassCommand(
 ): Command {
   return {
     name: `bypass-${word}`,
+    isChange: true,
+    needs: 'object',
     description: `${word === 'undo' ? 'undo a change of' : word} an object of Kubernetes without its API server, once its plan is confirmed`,
     keys: '',
     disabled: ({ value }) => obstacle(value),
@@ -170,7 +173,7 @@ export const argumentCommands: readonly Command[] = [
     argument: { label: 'NAMESPACE', isRequired: false },
     description: 'follow the pods of a namespace, or of all, by workload',
     keys: '',
-    isOffered: ({ watch }) => watch.hasKubernetes,
+    needs: 'registry',
     run: (_, namespace) => [
       { to: 'watch', event: { type: 'tail-pods', ...(namespace === '' ? {} : { namespace }) } },
     ],
@@ -262,6 +265,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'damaged',
+    needs: 'registry',
     description:
       'find values that an API server cannot read: one of them makes kubectl fail; reads everything below this directory, the cost is shown first',
     keys: '',
@@ -276,7 +280,7 @@ export const argumentCommands: readonly Command[] = [
     argument: {
       label: 'kind|namespace|PREFIX',
       isRequired: false,
-      suggestValues: () => ['kind', 'namespace'],
+      suggestValues: (state) => (hasKubernetes(state) ? ['kind', 'namespace'] : []),
     },
     description: 'show what fills the database: keys and bytes by kind, namespace or prefix',
     keys: '',
@@ -284,6 +288,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'kinds',
+    needs: 'registry',
     description: 'show keys and bytes of each kind of Kubernetes; → shows its namespaces',
     keys: '',
     run: () => showUsage('kind'),
@@ -291,6 +296,7 @@ export const argumentCommands: readonly Command[] = [
   {
     // The name `namespaces` is taken: it goes to the directory of that kind.
     name: 'du-namespaces',
+    needs: 'registry',
     description: 'show keys and bytes of each namespace of Kubernetes; → shows its kinds',
     keys: '',
     run: () => showUsage('namespace'),
@@ -303,6 +309,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'export',
+    isChange: true,
     argument: { label: 'FILE', isRequired: true },
     description: 'save the changes that the log shows as JSON Lines in a new file',
     keys: '',
@@ -348,6 +355,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'save',
+    isChange: true,
     description: 'save skin, ascii, mouse, split and first-pane for later sessions',
     keys: '',
     run: () => [{ to: 'ui', event: { type: 'settings-kept' } }],
@@ -360,6 +368,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'reclaim',
+    isChange: true,
     description: 'plan to free space: snapshot, compact, defragment, disarm NOSPACE',
     keys: '',
     disabled: explainActionsDisabled,
@@ -367,6 +376,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'compact',
+    isChange: true,
     argument: { label: 'TARGET', isRequired: false },
     description: 'plan a compaction, such as: keep 10,000 or keep 1h',
     keys: '',
@@ -375,6 +385,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'defrag',
+    isChange: true,
     description: 'plan a defragmentation',
     keys: '',
     disabled: explainActionsDisabled,
@@ -382,6 +393,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'disarm',
+    isChange: true,
     description: 'plan to clear an alarm once its cause is gone',
     keys: '',
     disabled: explainActionsDisabled,
@@ -389,6 +401,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'check-perf',
+    isChange: true,
     argument: { label: 'LOAD', isRequired: false, suggestValues: () => ['s', 'm', 'l', 'xl'] },
     description: 'plan a load test, such as: s or m 30s',
     keys: '',
@@ -397,6 +410,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'report',
+    isChange: true,
     argument: { label: 'FILE', isRequired: false },
     description: 'write all that others need to help into a file, without secrets',
     keys: '',
@@ -405,6 +419,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'undelete',
+    isChange: true,
     description: 'plan to restore the key that was deleted last in this session',
     keys: '',
     disabled: ({ value }) => explainNoUndelete(value),
@@ -412,6 +427,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'kubectl',
+    needs: 'object',
     description: 'copy the kubectl command that prints the object',
     keys: keysOf(panes.value.bindings, 'value.kubectl'),
     disabled: ({ value }) => explainNoKubectl(value),

@@ -22,6 +22,7 @@ const globalCommands: readonly Command[] = globalBindings.map((binding) => ({
   name: globalName(binding.action),
   description: binding.description,
   keys: keyLabels(binding),
+  needs: binding.action === 'app.show-objects' ? 'registry' : undefined,
   disabled: binding.disabled,
   run: binding.run,
 }));
@@ -37,6 +38,8 @@ function paneCommands<Id extends PaneId>(id: Id): readonly Command[] {
     name: binding.action,
     description: binding.description,
     keys: keyLabels(binding),
+    isChange: binding.changes !== undefined,
+    needs: id === 'objects' ? 'registry' : binding.needs,
     isOffered: binding.isOffered && ((state) => binding.isOffered?.(state[id]) !== false),
     disabled: (state) => binding.disabled?.(state[id]),
     run: (state) => [

@@ -7,6 +7,7 @@ export const drillCommands: readonly Command[] = drills.map((drill) => ({
   name: `drill-${drill.id}`,
   description: `${drill.description} (local clusters only)`,
   keys: '',
+  isChange: true,
   isOffered: ({ members }) => members.own !== undefined,
   disabled: ({ members }) => members.own && explainNoDrill(members.own, drill),
   run: () => [{ to: 'members', event: { type: 'drill-wanted', id: drill.id } }],

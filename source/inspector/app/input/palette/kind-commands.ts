@@ -3,15 +3,10 @@ import type { KindCatalog } from '../../../../kubernetes/objects/catalog.js';
 import { helmKinds } from '../../../../kubernetes/objects/tables/helm.js';
 import type { ObjectRow } from '../../../objects/row.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
-import { findRegistryRoot } from '../../registry-root.js';
+import { explainNoRegistry, findRegistryRoot } from '../../registry-root.js';
 import type { Command } from './command.js';
 
 /** A command for each kind of Kubernetes, which shows its objects as a table: `:pods kube-system`. */
-
-export const explainNoRegistry = (state: AppState): string | undefined =>
-  findRegistryRoot(state) === undefined
-    ? 'No keys of Kubernetes are loaded. Open their directory in Keys first.'
-    : undefined;
 
 /**
  * Shows the objects of a kind, or with an argument those of a namespace. For a cluster-wide kind the argument is the
@@ -44,9 +39,10 @@ interface NamedKind {
   readonly name: string;
   readonly shortNames: readonly string[];
   readonly isNamespaced: boolean;
+  readonly directory?: string;
 }
 
-const createKindCommand = ({ name, shortNames, isNamespaced }: NamedKind): Command => ({
+const createKindCommand = ({ name, shortNames, isNamespaced, directory }: NamedKind): Command => ({
   name,
   aliases: shortNames,
   argument: isNamespaced
@@ -54,7 +50,8 @@ const createKindCommand = ({ name, shortNames, isNamespaced }: NamedKind): Comma
     : { label: 'NAME', isRequired: false },
   description: `go to the ${name}`,
   keys: shortNames.length === 0 ? '' : `:${shortNames.join(' :')}`,
-  disabled: explainNoRegistry,
+  needs: 'registry',
+  disabled: (state) => explainNoRegistry(state, directory),
   run: (state, argument) => showKind(state, name, argument),
 });
 

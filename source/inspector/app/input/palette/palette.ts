@@ -2,12 +2,16 @@
 
 import { clampIndex } from '../../../../base/text/list-window.js';
 import { safeText } from '../../../../base/text/safe-text.js';
+import { isApiServerKey, isRegistryKey } from '../../../../kubernetes/codec/registry-key.js';
 import type { PaletteContent } from '../../../components/palette.js';
 import { createTypingHandler } from '../../../components/text-field.js';
 import type { KeyPress } from '../../../keymap/binding.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
 import type { UiEvent } from '../../../ui/reduce.js';
-import { findCommand, parseLine, type Suggestion, suggestionsFor } from './suggestions.js';
+import { storedValue } from '../../../value/state.js';
+import { explainNoRegistry } from '../../registry-root.js';
+import type { Command } from './command.js';
+import { findCommand, findSelectedIndex, parseLine, type Suggestion, suggestionsFor } from './suggestions.js';
 
 const toUi = (event: UiEvent): AppEvent => ({ to: 'ui', event });
 
@@ -15,13 +19,24 @@ const setText = (text: string): AppEvent => toUi({ type: 'palette-typed', text }
 
 const showProblem = (problem: string): readonly AppEvent[] => [toUi({ type: 'palette-refused', problem })];
 
+function showsObject({ value }: AppState): boolean {
+  const { key } = value;
+  const stored = storedValue(value);
+  return key !== undefined && (isRegistryKey(key, stored) || isApiServerKey(key, stored));
+}
+
+function explainRefusal(state: AppState, { needs, disabled }: Command): string | undefined {
+  const needsRegistry = needs === 'registry' || (needs === 'object' && !showsObject(state));
+  return (needsRegistry ? explainNoRegistry(state) : undefined) ?? disabled?.(state);
+}
+
 function runLine(state: AppState, line: string): readonly AppEvent[] {
   const { name, argument } = parseLine(line);
   const command = findCommand(state, name);
   if (command === undefined) {
     return showProblem(`There is no command ${name}. Type a part of a name to search.`);
   }
-  const reason = command.disabled?.(state);
+  const reason = explainRefusal(state, command);
   if (reason !== undefined) {
     return showProblem(reason);
   }
@@ -46,19 +61,19 @@ function typeText(state: AppState, text: string): readonly AppEvent[] {
   return asked === undefined ? [setText(text)] : [setText(text), asked];
 }
 
-const findSelected = (state: AppState): Suggestion | undefined =>
-  suggestionsFor(state)[state.ui.palette?.selected ?? 0];
-
-/**
- * Runs the selected line. If no command matches, runs the typed text, which then reports what is wrong with
- * it.
- */
+/** Runs the selected line, or else the typed text, which then reports what is wrong with it. */
 function runSelected(state: AppState, text: string): readonly AppEvent[] {
-  const selected = findSelected(state);
-  if (selected === undefined && text.trim() === '') {
-    return [];
+  const suggestions = suggestionsFor(state);
+  const selected = suggestions[findSelectedIndex(state, suggestions) ?? -1];
+  const [best] = suggestions;
+  if (
+    selected !== undefined ||
+    best === undefined ||
+    findCommand(state, parseLine(text).name) !== undefined
+  ) {
+    return runLine(state, selected?.line ?? text);
   }
-  return runLine(state, selected?.line ?? text);
+  return showProblem('Nothing was run. Type the whole name, or choose a line with ↓.');
 }
 
 /**
@@ -77,7 +92,8 @@ function completeText(state: AppState): readonly AppEvent[] {
 }
 
 function moveSelection(state: AppState, by: number): readonly AppEvent[] {
-  const selected = clampIndex((state.ui.palette?.selected ?? 0) + by, suggestionsFor(state).length);
+  const suggestions = suggestionsFor(state);
+  const selected = clampIndex((findSelectedIndex(state, suggestions) ?? -1) + by, suggestions.length);
   return [toUi({ type: 'palette-moved', selected })];
 }
 
@@ -114,24 +130,24 @@ export function paletteContent(state: AppState): PaletteContent | undefined {
   if (palette === undefined) {
     return undefined;
   }
-  const { text, selected, problem } = palette;
-  const lines = suggestionsFor(state).map((suggestion) => lineOf(state, suggestion));
-  return { text: safeText(text), selected, problem, lines };
+  const suggestions = suggestionsFor(state);
+  const lines = suggestions.map((suggestion) => lineOf(state, suggestion));
+  const selected = findSelectedIndex(state, suggestions);
+  return { text: safeText(palette.text), selected, problem: palette.problem, lines };
 }
 
 /** Returns the palette as text for a screen reader. */
 export function spokenPalette(state: AppState): readonly string[] {
-  const { palette } = state.ui;
-  if (palette === undefined) {
+  const content = paletteContent(state);
+  if (content === undefined) {
     return [];
   }
-  const selected = findSelected(state);
-  const shown = selected === undefined ? undefined : lineOf(state, selected);
+  const { text, problem, lines, selected } = content;
+  const shown = lines[selected ?? 0];
+  const lead = selected === undefined ? 'Down selects' : 'Selected';
   return [
-    `Command: ${safeText(palette.text)}`,
-    ...(palette.problem === undefined ? [] : [palette.problem]),
-    ...(shown === undefined
-      ? ['Nothing matches.']
-      : [`Selected: ${shown.line}, ${shown.reason ?? shown.description}`]),
+    `Command: ${text}`,
+    ...(problem === undefined ? [] : [problem]),
+    shown === undefined ? 'Nothing matches.' : `${lead}: ${shown.line}, ${shown.reason ?? shown.description}`,
   ];
 }

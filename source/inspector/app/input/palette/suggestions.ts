@@ -1,5 +1,6 @@
 import fuzzy from 'fuzzy';
 import type { AppState } from '../../../state/app.js';
+import { hasKubernetes } from '../../registry-root.js';
 import type { Command } from './command.js';
 import { commands } from './commands.js';
 import { listOtherKindCommands } from './kind-commands.js';
@@ -28,6 +29,13 @@ export function parseLine(line: string): CommandLine {
 
 const listCommands = (state: AppState): readonly Command[] =>
   [...commands, ...listOtherKindCommands(state)].filter(({ isOffered }) => isOffered?.(state) !== false);
+
+/** Leaves out the commands of Kubernetes where there is none. */
+function listSuggestedCommands(state: AppState): readonly Command[] {
+  return hasKubernetes(state)
+    ? listCommands(state)
+    : listCommands(state).filter(({ needs }) => needs === undefined);
+}
 
 export function findCommand(state: AppState, name: string): Command | undefined {
   const all = listCommands(state);
@@ -59,7 +67,7 @@ function rateFit({ name, aliases = [], description }: Command, typed: string): n
 }
 
 function findMatches(state: AppState, typed: string): readonly Suggestion[] {
-  return listCommands(state)
+  return listSuggestedCommands(state)
     .flatMap((command) => {
       const fit = rateFit(command, typed);
       return fit === undefined ? [] : [{ fit, suggestion: { line: command.name, command, isRecent: false } }];
@@ -108,5 +116,21 @@ export function suggestionsFor(state: AppState): readonly Suggestion[] {
     return findMatches(state, name.toLowerCase());
   }
   const command = findCommand(state, name);
-  return command === undefined ? [] : completeArgument(state, command, argument, text);
+  return command !== undefined && listSuggestedCommands(state).includes(command)
+    ? completeArgument(state, command, argument, text)
+    : [];
+}
+
+/**
+ * Returns the index of the suggestion that return runs: the one that the user moved to, or else the best one. That one
+ * must have the typed name if it changes anything, or if the name is that of a command that is not listed here.
+ */
+export function findSelectedIndex(state: AppState, [best]: readonly Suggestion[]): number | undefined {
+  const { text = '', selected } = state.ui.palette ?? {};
+  if (selected !== undefined || best === undefined) {
+    return selected;
+  }
+  const named = findCommand(state, parseLine(text).name.toLowerCase());
+  const isMeant = named === undefined ? best.command.isChange !== true : named === best.command;
+  return isMeant ? 0 : undefined;
 }

@@ -33,6 +33,7 @@ export const ownBindings: readonly OwnBinding[] = [
   {
     keys: ['D'],
     action: 'members.drills',
+    changes: 'this-host',
     description: 'choose a drill, such as losing the leader, or end the drill (local clusters only)',
     hint: ({ own }) => (own?.drill === undefined ? 'drills' : 'end the drill'),
     isOffered,
@@ -43,6 +44,7 @@ export const ownBindings: readonly OwnBinding[] = [
   {
     keys: ['s'],
     action: 'members.stop',
+    changes: 'this-host',
     description: 'stop the member, or start it again (local clusters only)',
     hint: (state) => (isDown(findProcess(state)) ? 'start' : 'stop'),
     isOffered,
@@ -52,6 +54,7 @@ export const ownBindings: readonly OwnBinding[] = [
   {
     keys: ['K'],
     action: 'members.kill',
+    changes: 'this-host',
     description: 'kill the member, as a power cut does (local clusters only)',
     hint: 'kill',
     isOffered,
@@ -61,6 +64,7 @@ export const ownBindings: readonly OwnBinding[] = [
   {
     keys: ['space'],
     action: 'members.pause',
+    changes: 'this-host',
     description: 'pause the process of the member, or resume it (local clusters only)',
     hint: (state) => (isPaused(state) ? 'resume' : 'pause'),
     isOffered,
@@ -70,6 +74,7 @@ export const ownBindings: readonly OwnBinding[] = [
   {
     keys: ['S'],
     action: 'members.restart',
+    changes: 'this-host',
     description: 'restart the member (local clusters only)',
     isOffered,
     disabled: explainProcess('running', 'paused'),
@@ -78,6 +83,7 @@ export const ownBindings: readonly OwnBinding[] = [
   {
     keys: ['x'],
     action: 'members.network',
+    changes: 'this-host',
     description: 'cut the network between the member and others, or join it (local clusters only)',
     hint: 'network',
     isOffered,

@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { before, describe, test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
+import { globalBindings } from '../../../../source/inspector/app/input/bindings.js';
+import { panes } from '../../../../source/inspector/app/layout/panes.js';
+import { listTabbedPanes } from '../../../../source/inspector/app/layout/tabs.js';
+import { spokenLines } from '../../../../source/inspector/app/screen/screen-reader.js';
+import { keyLabel } from '../../../../source/inspector/keymap/labels.js';
+import { findListStep } from '../../../../source/inspector/keymap/list-bindings.js';
+import type { AppState } from '../../../../source/inspector/state/app.js';
+import { type PaneId, paneIds } from '../../../../source/inspector/state/intent.js';
+import { demoCluster } from '../../../support/inspector/demo-cluster.js';
+import { FakeClient } from '../../../support/inspector/fake-client.js';
+import { withScreen } from '../../../support/inspector/harness.js';
+import { captureState, kubernetesKeys, pressKeys } from './sessions.js';
+
+/** The keys of a pane on a cluster that this program has not started. */
+const keysOf = (id: PaneId): readonly string[] =>
+  panes[id].bindings.flatMap(({ keys, changes }) => (changes === 'this-host' ? [] : keys));
+
+const globalKeys = globalBindings.flatMap(({ keys }) => keys);
+const paneKeys = [...new Set(paneIds.flatMap(keysOf))].filter((key) => !globalKeys.includes(key));
+
+const focusOn = (state: AppState, id: PaneId): AppState => pressKeys(state, `${paneIds.indexOf(id)}`).state;
+
+describe('a key that does nothing', () => {
+  let empty: AppState;
+  let readOnly: AppState;
+  let writable: AppState;
+
+  before(async () => {
+    empty = await captureState({});
+    readOnly = await captureState(kubernetesKeys, {}, '7', ':key /config/limits\r');
+    writable = await captureState(kubernetesKeys, { writable: true }, '7', ':key /config/limits\r');
+  });
+
+  test('names every pane that has it, and no other', () => {
+    for (const id of paneIds) {
+      const state = focusOn(readOnly, id);
+      for (const key of paneKeys.filter((each) => !keysOf(id).includes(each))) {
+        const others = paneIds.filter((other) => keysOf(other).includes(key));
+        const text = pressKeys(state, key).state.ui.keyAdvice?.text ?? '';
+        assert.ok(text.startsWith(`${keyLabel(key)} does nothing in ${panes[id].name}.`), `${key} in ${id}`);
+        for (const [, name, number] of text.matchAll(/(\w+) \((\d)\)/gu)) {
+          assert.equal(panes[paneIds[Number(number)] ?? id].name, name);
+        }
+        for (const other of paneIds) {
+          const isAlways = panes[other].bindings.some(
+            ({ keys, isOffered }) => !isOffered && keys.includes(key),
+          );
+          const isNamed = text.includes(`${panes[other].name} (`);
+          assert.ok(isNamed ? others.includes(other) : !isAlways, `${other}: ${text}`);
+        }
+      }
+    }
+  });
+
+  test('is never silent, in any pane: only a cursor may stay at the end of its list', () => {
+    const silent: string[] = [];
+    for (const [name, session] of Object.entries({ empty, readOnly, writable })) {
+      for (const id of listTabbedPanes(session)) {
+        const state = focusOn(session, id);
+        const isMove = (key: string): boolean =>
+          findListStep({ name: key, text: '' }) !== undefined ||
+          panes[id].bindings.some(
+            ({ keys, action }) => keys.includes(key) && /page-down|collapse|expand/u.test(action),
+          );
+        for (const key of [...paneKeys, 'Z', '9'].filter((each) => !isMove(each))) {
+          const after = pressKeys(state, key);
+          if (after.effects.length === 0 && isDeepStrictEqual(after.state, state)) {
+            silent.push(`${key} in ${id} (${name})`);
+          }
+        }
+      }
+    }
+    assert.deepEqual(silent, []);
+  });
+
+  test('says that it needs --write, and offers no pane that has no tab', () => {
+    const explain = (state: AppState, key: string) => spokenLines(pressKeys(state, '1', key).state)[1];
+    assert.equal(
+      explain(readOnly, 'delete'),
+      'Notice: Del does nothing in Keys. In Value (2): delete the key (needs --write). In Members (4): remove the selected member (needs --write).',
+    );
+    assert.doesNotMatch(explain(writable, 'delete') ?? '', /--write/u);
+    assert.equal(explain(empty, 'O'), 'Notice: O does nothing in Keys. ? shows all keys.');
+  });
+
+  test('is explained until the next key, and hides no notice', async () => {
+    await withScreen({ client: new FakeClient(demoCluster).up(), notes: ['A note.'] }, async (screen) => {
+      await screen.press('1', 'delete');
+      assert.match(screen.frame, /▲ Del does nothing in Keys\. In Value \(2\)[\s\S]*A note\./u);
+      await screen.press('2');
+      assert.doesNotMatch(screen.frame, /does nothing/u);
+      assert.match(screen.frame, /A note\./u);
+    });
+  });
+});
