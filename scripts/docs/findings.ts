@@ -25,7 +25,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'start-failure': {
     title: 'When this host’s member does not start',
     about:
-      'While the member of this host does not serve, triage examines its log, its data directory, [its configuration](#causes-in-the-configuration), and the kubelet or systemd below it. That needs no connection, and changes nothing. The inspector then opens on the Triage pane, and `triage` ends with 2 if it knows the cause. Each cause has one remedy: correct the configuration and leave the data alone; join the member again, if the others have a quorum; or [rescue the data](damaged-data.md). All pages of the database are read only if nothing else shows a cause. [etcd does not start](start-failures.md) lists etcd’s messages.',
+      'While the member of this host does not serve, triage examines its log, its data directory, [its configuration](#causes-in-the-configuration), and the kubelet or systemd below it. That needs no connection, and changes nothing. The inspector then shows the cause on its first screen, and `triage` ends with 2 if it knows the cause. Each cause has one remedy: correct the configuration and leave the data alone; join the member again, if the others have a quorum; or [rescue the data](damaged-data.md). All pages of the database are read only if nothing else shows a cause. [etcd does not start](start-failures.md) lists etcd’s messages.',
   },
   quorum: {
     title: 'Quorum',
