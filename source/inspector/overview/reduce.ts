@@ -1,11 +1,9 @@
 /** The overview keeps what other domains report. Its only read of its own is what fills the database. */
 
 import { chooseFolds } from '../../keyspace/watch/filter.js';
-import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
-import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { type Reduce, type Step, step } from '../state/step.js';
+import { differsMuch, readFullness } from './fullness.js';
 import {
-  type Fullness,
   isCutOff,
   type LatestChanges,
   type OverviewEffect,
@@ -59,26 +57,18 @@ function updateConnection(state: OverviewState, downSinceMs: number | undefined)
 
 const waiting = { kind: 'waiting' } as const;
 
-function readFullness({ evidence }: OverviewState): Fullness | undefined {
-  const sizes =
-    evidence === undefined ? [] : findRespondingMembers(evidence).map(({ status }) => status.dbSize);
-  return evidence === undefined || sizes.length === 0
-    ? undefined
-    : { dbSize: Math.max(...sizes), hasNoSpace: hasAlarm(evidence, 'NOSPACE') };
-}
+const findRoot = ({ kubernetes }: OverviewState): string | undefined =>
+  kubernetes.kind === 'judged' ? kubernetes.root : undefined;
 
-/** A smaller change of the file is not worth a measurement, whatever its ratio. */
-const changeMinBytes = 10_000_000;
-
-/** The old fillers would mislead once the file has doubled or halved, or NOSPACE has come or gone. */
+/** The old fillers would mislead after a large change, and they lack the kinds of a Kubernetes that was found later. */
 function dropOutdatedUsage(state: OverviewState): OverviewState {
-  const [before, now] = [state.measured, readFullness(state)];
-  if (state.usage.kind !== 'measured' || before === undefined || now === undefined) {
+  const { usage, measured, evidence } = state;
+  const [before, now] = [measured?.fullness, readFullness(evidence)];
+  if (usage.kind !== 'measured' || before === undefined || now === undefined) {
     return state;
   }
-  const change = Math.abs(now.dbSize - before.dbSize);
-  const isResized = change >= Math.max(changeMinBytes, Math.min(now.dbSize, before.dbSize));
-  return isResized || now.hasNoSpace !== before.hasNoSpace ? { ...state, usage: waiting } : state;
+  const hasNewRoot = measured?.root === undefined && findRoot(state) !== undefined;
+  return hasNewRoot || differsMuch(before, now) ? { ...state, usage: waiting } : state;
 }
 
 /** Measures only for somebody who looks, and only after the verdicts, which it must not delay. */
@@ -91,10 +81,9 @@ function measureIfDue(state: OverviewState): OverviewStep {
   if (usage.kind !== 'waiting' || room === undefined || isJudging || isCutOff(state)) {
     return step(state);
   }
-  const root = kubernetes.kind === 'judged' ? kubernetes.root : undefined;
-  return step({ ...state, usage: { kind: 'measuring' }, measured: readFullness(state) }, [
-    { type: 'measure-usage', root },
-  ]);
+  const root = findRoot(state);
+  const measured = { fullness: readFullness(state.evidence), root };
+  return step({ ...state, usage: { kind: 'measuring' }, measured }, [{ type: 'measure-usage', root }]);
 }
 
 function refresh(state: OverviewState): OverviewStep {

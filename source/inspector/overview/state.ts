@@ -6,6 +6,7 @@ import { mayBeHealthy } from '../../triage/etcd/responding-members.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
+import type { Fullness } from './fullness.js';
 
 /** A kind of Kubernetes, or a top-level directory. */
 export interface Filler {
@@ -25,12 +26,6 @@ export type Usage =
   | { readonly kind: 'failed'; readonly reason: string }
   /** The largest filler comes first. Either all have bytes, or none. */
   | { readonly kind: 'measured'; readonly fillers: readonly Filler[]; readonly atMs: number };
-
-export interface Fullness {
-  /** The largest file of any member, in bytes. */
-  readonly dbSize: number;
-  readonly hasNoSpace: boolean;
-}
 
 /** The log of the Watch pane. */
 export interface WatchedLog {
@@ -56,7 +51,9 @@ export interface OverviewState {
   readonly kubernetes: KubernetesCheck;
   readonly usage: Usage;
   /** The database when its last measurement began. */
-  readonly measured: Fullness | undefined;
+  readonly measured:
+    | { readonly fullness: Fullness | undefined; readonly root: ByteString | undefined }
+    | undefined;
   readonly changes: LatestChanges | undefined;
   readonly file: ShownFile | undefined;
   /** Wall time since when no endpoint responds; undefined while one does. */

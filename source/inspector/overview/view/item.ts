@@ -65,6 +65,8 @@ export const rankSummary = (severity: Severity): number =>
 /** Cells that the first row of an item leaves for the hint of its link. A narrow pane leaves the hint to the footer. */
 export const hintWidth = (width: number): number => (width < 56 ? 0 : 16);
 
+export const barWidth = 20;
+
 const statementRowsMax = 3;
 
 /** Draws a sign and a text. Only what is wrong has a colour. */

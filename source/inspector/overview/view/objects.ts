@@ -53,12 +53,12 @@ export function countUnhealthy(state: OverviewState): string | undefined {
 function kindItems(
   kind: ShowObjects['kind'],
   listed: readonly Listed[],
-  { root, probedAtMs, [kind]: census }: JudgedKubernetes & { readonly root: string },
+  { root, probedAtMs, findings, [kind]: census }: JudgedKubernetes & { readonly root: string },
   isStale: boolean,
   width: number,
 ): readonly Item[] {
   const show = { type: 'show-objects', root, kind, argument: '' } as const;
-  const summary = summarizeCensus(census);
+  const summary = markFrozen(summarizeCensus(census), findings);
   const link = { hint: kind, intents: [{ ...show, onlyUnhealthy: kind === 'pods' && listed.length > 0 }] };
   const statusWidth = columnWidth(
     listed.map(({ status }) => status),
@@ -80,6 +80,19 @@ function kindItems(
       link: { hint: 'show it', intents: [{ ...show, ...target }] },
     })),
   ];
+}
+
+/** Kubelets cannot report while the API server or etcd takes no writes, so the stored status may be out of date. */
+function markFrozen(summary: Statement, findings: JudgedKubernetes['findings']): Statement {
+  const isFrozen = findings.some(
+    ({ rule, severity }) => severity === 'critical' && (rule === 'api-server' || rule === 'etcd'),
+  );
+  return isFrozen && summary.severity !== 'unknown'
+    ? {
+        severity: summary.severity === 'ok' ? 'unknown' : summary.severity,
+        text: `last reported: ${summary.text}`,
+      }
+    : summary;
 }
 
 function summarizeCensus(census: Census<unknown> | undefined): Statement {

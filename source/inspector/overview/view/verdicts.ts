@@ -73,7 +73,8 @@ function judgeKubernetes(state: OverviewState): readonly Judged[] {
     return [{ name, severity, text, findings: [] }];
   }
   const { findings, probedAtMs } = check;
-  if (isCutOff(state)) {
+  // Without a root, the findings come from this host alone.
+  if (isCutOff(state) && check.root !== undefined) {
     return [{ name, ...markStale(verdict, probedAtMs), findings, staleSinceMs: probedAtMs }];
   }
   const passed = `${text}, ${countPassed(findings)}${check.isReading ? ' so far' : ''}`;
@@ -199,7 +200,7 @@ const explanationIndent = '  next  '.length;
 function explanationItems(finding: AnyFinding, parent: string, rank: number, width: number): readonly Item[] {
   const { why, evidence, next, commands = [] } = finding;
   const pointer =
-    commands.length === 0 ? '' : ` (${commands.length === 1 ? 'command' : 'commands'} in Triage)`;
+    commands.length === 0 ? '' : ` (${commands.length === 1 ? 'command' : 'commands'} in 5:Triage)`;
   const parts = [
     { label: 'why', text: why, rank },
     { label: 'seen', text: evidence, rank: Math.max(rank, ranks.gap) },

@@ -68,6 +68,7 @@ describe('the overview', () => {
           client.write(`/config/${name}`, 'on', screen.clock.nowMs());
         }
         await screen.advance(200);
+        assert.match(screen.frame, /Pods +▲ last reported: 1 of 3 unhealthy/u);
         await open(screen, /▲ certificate of m1/u);
         assert.match(screen.frame, /❯▲ certificate of m1.*\n.*why it matters/u);
         await open(screen, /m3 +follower/u);
@@ -84,17 +85,19 @@ describe('the overview', () => {
         assert.match(screen.frame, /Objects ─ nodes.*❯▲ worker-1/su);
         await screen.press('[');
         assert.match(screen.frame, /╭ Overview/u);
+        await open(screen, /old versions, overhead/u);
+        assert.match(screen.frame, /╭ Actions.*❯Free space/su);
         await open(screen, /Database/u);
         assert.match(screen.frame, /Keys and bytes ─ by kind/u);
       },
-      { rows: 60 },
+      { rows: 70 },
     ));
 
   test('costs no more requests and frames at rest than the tree', async (t) => {
     const measureRest = async (pane: string) => {
       const cost = { requests: 0, frames: 0 };
       const rest = async (screen: Screen, client: FakeClient): Promise<void> => {
-        await screen.advance(25_000);
+        await screen.advance(21_000);
         const calls = [
           t.mock.method(client.store, 'range'),
           t.mock.method(client.store, 'status'),
@@ -102,16 +105,17 @@ describe('the overview', () => {
           t.mock.method(client, 'metricsPage'),
           t.mock.method(client, 'watch'),
         ];
-        const writes = t.mock.method(screen.terminal.stdout, 'write');
-        await screen.advance(30_000);
+        screen.inspector.runtime.subscribe(() => {
+          cost.frames += 1;
+        });
+        await screen.advance(16_000);
         cost.requests = calls.reduce((sum, { mock }) => sum + mock.callCount(), 0);
-        cost.frames = writes.mock.calls.filter(({ arguments: [text] }) => /\d:\d\d/u.test(`${text}`)).length;
       };
       await withOverview(kubernetes, rest, { environment: { ETCDSCOPE_FIRST_PANE: pane } });
       return cost;
     };
     const tree = await measureRest('keys');
-    assert.ok(tree.requests > 0 && tree.frames > 0);
+    assert.ok(tree.requests > 0 && tree.frames > 0, JSON.stringify(tree));
     assert.deepEqual(await measureRest('overview'), tree);
   });
 
