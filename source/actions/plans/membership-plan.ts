@@ -45,7 +45,7 @@ export function planRemoval(facts: MembershipFacts, member: MemberEvidence): Pla
   // A successor that cannot be reached from this host has no endpoint.
   const through = move?.to.endpoint === '' ? undefined : (move?.to ?? findOtherLeader(evidence, member));
   const step = { kind: 'remove-member', member: toPlanMember(member), through } as const;
-  const left = findVoters(omitLeftOverMembers(evidence)).filter((each) => each !== member).length;
+  const left = findVoters(omitLeftOverMembers(evidence)).filter((each) => each !== member);
   return buildPlan(facts, {
     action: 'remove-member',
     title: `Remove ${memberLabel(member)}`,
@@ -89,13 +89,12 @@ export function planPromotion(facts: MembershipFacts, learner: MemberEvidence, w
     return planWaitingPromotion(facts, learner);
   }
   const step = { kind: 'promote-member', member: toPlanMember(learner) } as const;
-  const voting = findVoters(evidence).length + 1;
   return buildPlan(facts, {
     action: 'promote-member',
     title: `Promote ${name}`,
     happens: [
       `The learner ${name} becomes a voting member.`,
-      `The cluster then has ${describeTolerance(voting)}.`,
+      `The cluster then has ${describeTolerance(findVoters(evidence), 1)}.`,
     ],
     sameAs: [promoteCommand(step.member.id)],
     checks: checkMembership(evidence, step),

@@ -51,7 +51,7 @@ export function planJoining(
   const found = findNewMember(evidence, member);
   const isListed = found !== undefined && found.id !== without;
   const isAdded = isListed || !addsMembersItself(findHostEtcd(evidence)?.installation);
-  const voters = findVoters(evidence).filter(({ id }) => id !== without && id !== found?.id).length + 1;
+  const voters = findVoters(evidence).filter(({ id }) => id !== without && id !== found?.id);
   const name = safeText(member.name);
   return {
     steps: [
@@ -62,7 +62,7 @@ export function planJoining(
     happens: [
       ...(isListed ? [] : [describeAddition(member, isAdded)]),
       'Shows what to start on its host, and waits until it has all data. You can stop the wait, and continue later.',
-      `Promotes ${name}: the cluster then has ${describeTolerance(voters)}.`,
+      `Promotes ${name}: the cluster then has ${describeTolerance(voters, 1)}.`,
     ],
     start: describeStart(evidence, member, clientUrls, without),
   };

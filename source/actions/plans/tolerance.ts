@@ -1,9 +1,18 @@
 import { formatCount } from '../../base/text/quantities.js';
-import { quorumSize } from '../../triage/etcd/responding-members.js';
+import type { MemberEvidence } from '../../triage/etcd/evidence.js';
+import { isRunning, quorumSize } from '../../triage/etcd/responding-members.js';
 
-/** Completes "The cluster then has …": the voting members, and how many of them may fail. */
-export function describeTolerance(voters: number): string {
-  return voters < 1
-    ? 'no voting member'
-    : `${formatCount(voters, 'voting member')} and survives ${formatCount(voters - quorumSize(voters), 'failure')}`;
+/**
+ * Completes "The cluster then has …": the voting members, and how many of them may fail.
+ * @param staying the voters that stay
+ * @param joining the number of new voters
+ */
+export function describeTolerance(staying: readonly MemberEvidence[], joining = 0): string {
+  const voters = staying.length + joining;
+  if (voters === 0) {
+    return 'no voting member';
+  }
+  const silent = staying.filter((member) => !isRunning(member)).length;
+  const caveat = silent === 0 ? '' : `, but ${silent} ${silent === 1 ? 'does' : 'do'} not respond now`;
+  return `${formatCount(voters, 'voting member')} and survives ${formatCount(voters - quorumSize(voters), 'failure')}${caveat}`;
 }

@@ -218,3 +218,12 @@ test('a new member is typed as its name and its peer URL', () => {
     assert.equal(parseNewMember(text), undefined, text);
   }
 });
+
+test('a removal promises no tolerance that the cluster does not have', () => {
+  const describeRemoval = (members: readonly MemberEvidence[]) =>
+    members.slice(0, 1).flatMap((first) => planIn(planRemoval(factsOf(members), first)).happens.at(-1));
+  assert.deepEqual(describeRemoval(membersOf(1)), ['The cluster then has no voting member.']);
+  assert.deepEqual(describeRemoval([...membersOf(4), silentMember(5)]), [
+    'The cluster then has 4 voting members and survives 1 failure, but 1 does not respond now.',
+  ]);
+});
