@@ -13,14 +13,17 @@ import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { reportUnknown } from '../../triage/etcd/finding.js';
 import { isSilent } from '../../triage/etcd/responding-members.js';
 import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
-import { checkApiServer, checkWithoutEtcd } from '../../triage/kubernetes/api-server-check.js';
 import type { KubernetesOutcome } from '../../triage/kubernetes/check.js';
-import { collectKubernetesEvidence, type SurroundingsPorts } from '../../triage/kubernetes/collect.js';
+import {
+  collectKubernetesEvidence,
+  masterLeases,
+  type SurroundingsPorts,
+} from '../../triage/kubernetes/collect.js';
 import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
 import { judgeKubernetes, worstKubernetesSeverity } from '../../triage/kubernetes/judge.js';
 import { reuseProbe } from '../../triage/kubernetes/live-ports.js';
-import { ObjectReader } from '../../triage/kubernetes/read-objects.js';
-import { summarizeSubject } from '../../triage/subject-verdict.js';
+import { checkWithoutEtcd } from '../../triage/kubernetes/without-etcd.js';
+import { type SubjectVerdict, summarizeSubject } from '../../triage/subject-verdict.js';
 import { openObjects } from '../kube/open-objects.js';
 import { examineKubernetes, podsMax } from '../kube/triage.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
@@ -35,7 +38,7 @@ export interface JudgedEtcd {
 }
 
 /** `/readyz` of an API server that hangs takes 6 s. */
-const lineTimeoutMs = 8_000;
+const timeoutsMs = { person: 8_000, monitoring: 1_000 } as const;
 
 const createHostPorts = (etcd: ClusterEvidence, io: CommandIo, signal: AbortSignal): SurroundingsPorts => ({
   host: machineHostFiles(io.env['ETCDSCOPE_ROOT'] || '/'),
@@ -47,51 +50,81 @@ const createHostPorts = (etcd: ClusterEvidence, io: CommandIo, signal: AbortSign
 
 /**
  * Returns the verdict about Kubernetes as a line; empty where there is none. Output that is no terminal may be that of
- * a monitoring check, which must stay cheap: only the leases of the control plane are read then.
+ * a monitoring check, which must stay quick and cheap: it counts keys, and reads no objects of a working Kubernetes.
  */
 export async function formatKubernetesLine(etcd: JudgedEtcd, io: CommandIo): Promise<string> {
-  const isBrief = io.stdout.isTTY !== true;
-  const verdict = summarizeSubject({ name: 'Kubernetes', check: await checkQuickly(etcd, isBrief, io) });
+  const check = await (io.stdout.isTTY === true ? checkForPerson(etcd, io) : checkForMonitoring(etcd, io));
+  const verdict = 'severity' in check ? check : summarizeSubject({ name: 'Kubernetes', check });
   if (verdict === undefined) {
     return '';
   }
   const { severity, text, others } = verdict;
-  const healthy = isBrief ? 'its API server runs. To check the rest' : 'healthy. To check stored values, too';
-  const trouble = `${text.replace(/\.$/u, '')}${others > 0 ? ` (+${others})` : ''}. For more`;
+  const finding = `${text.replace(/\.$/u, '')}${others > 0 ? ` (+${others})` : ''}`;
+  const more = severity === 'ok' ? 'To check stored values, too' : 'For more';
   const command = commandText(etcdscopeCommand('kube', 'triage'), etcd.target.commandFlags);
-  return `${severitySign(severity).text} Kubernetes: ${severity === 'ok' ? healthy : trouble}: ${command}\n`;
+  return `${severitySign(severity).text} Kubernetes: ${finding}. ${more}: ${command}\n`;
 }
 
-async function checkQuickly(
-  { client, target, evidence }: JudgedEtcd,
-  isBrief: boolean,
-  io: CommandIo,
-): Promise<KubernetesOutcome> {
-  const signal = AbortSignal.any([io.signal, AbortSignal.timeout(lineTimeoutMs)]);
+function checkForPerson({ client, target, evidence }: JudgedEtcd, io: CommandIo): Promise<KubernetesOutcome> {
+  const signal = AbortSignal.any([io.signal, AbortSignal.timeout(timeoutsMs.person)]);
   const ports = createHostPorts(evidence, io, signal);
   let isFound = false;
-  try {
+  return withProgress(io, async ({ onProgress }): Promise<KubernetesOutcome> => {
     if (isSilent(evidence)) {
-      return await checkWithoutEtcd(evidence, ports, isFound);
+      return checkWithoutEtcd(evidence, ports, isFound);
     }
     const root = await findObjectsRoot(client, likelyRoots(target.registryRoot), signal);
     if (root === undefined) {
       return { kind: 'absent' };
     }
     isFound = true;
+    onProgress('checking Kubernetes');
     const source = new EtcdObjects(createDecryptingClient(client, target.openKeyring), root);
-    const findings = await withProgress(io, async ({ onProgress }) => {
-      onProgress('checking Kubernetes');
-      const probeStorage = async () => ({ survey: undefined });
-      return isBrief
-        ? checkApiServer(new ObjectReader(source, signal), ports)
-        : judgeKubernetes(await collectKubernetesEvidence({ ...ports, source, podsMax, probeStorage }));
-    });
-    return { kind: 'judged', findings };
+    const probeStorage = async () => ({ survey: undefined });
+    const found = await collectKubernetesEvidence({ ...ports, source, podsMax, probeStorage });
+    return { kind: 'judged', findings: judgeKubernetes(found) };
+  }).catch((error: unknown) => {
+    io.signal.throwIfAborted();
+    const reason = signal.aborted ? `it was not read in ${timeoutsMs.person / 1000} s` : explainError(error);
+    return { kind: 'failed', message: safeText(reason), isFound };
+  });
+}
+
+async function checkForMonitoring(
+  { client, target, evidence }: JudgedEtcd,
+  io: CommandIo,
+): Promise<KubernetesOutcome | Pick<SubjectVerdict, 'severity' | 'text' | 'others'>> {
+  const signal = AbortSignal.any([io.signal, AbortSignal.timeout(timeoutsMs.monitoring)]);
+  const roots = likelyRoots(target.registryRoot);
+  try {
+    if (isSilent(evidence)) {
+      return await checkWithoutEtcd(
+        evidence,
+        { ...createHostPorts(evidence, io, signal), live: undefined },
+        false,
+      );
+    }
+    const counts = await Promise.all(
+      roots.map((root) => new EtcdObjects(client, root).count({ kind: masterLeases }, signal)),
+    );
+    if (counts.some((count) => count > 0)) {
+      return {
+        severity: 'unknown',
+        text: 'an API server holds its lease; the rest is not checked',
+        others: 0,
+      };
+    }
+    // An API server can be told to keep no such lease.
+    return (await findObjectsRoot(client, roots, signal)) === undefined
+      ? { kind: 'absent' }
+      : {
+          severity: 'warning',
+          text: 'no API server holds a lease in etcd, so probably none runs',
+          others: 0,
+        };
   } catch (error) {
     io.signal.throwIfAborted();
-    const reason = signal.aborted ? `it was not read within ${lineTimeoutMs / 1000} s` : explainError(error);
-    return { kind: 'failed', message: safeText(reason), isFound };
+    return { kind: 'failed', message: safeText(explainError(error)), isFound: false };
   }
 }
 

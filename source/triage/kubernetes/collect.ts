@@ -91,7 +91,7 @@ function findKind(name: string): ObjectKind {
 }
 
 /** The master leases that API servers keep in etcd. They are not a served kind. */
-const masterLeases: ObjectKind = {
+export const masterLeases: ObjectKind = {
   ...findKind('endpoints'),
   plural: 'masterleases',
   isNamespaced: false,
@@ -144,14 +144,6 @@ export function sumUpReads(reader: ObjectReader, storage: StorageEvidence) {
   };
 }
 
-export async function readApiServerLeases(reader: ObjectReader) {
-  const [aliveApiServers, systemLeases] = await Promise.all([
-    reader.read({ kind: masterLeases, fields: [], limit: readMax.configurations }, (_, { name }) => [name]),
-    readSystemLeases(reader),
-  ]);
-  return { aliveApiServers, systemLeases };
-}
-
 type Occasion = Pick<KubernetesEvidence, 'probedAtMs' | 'keepsMasterLeases'>;
 
 /** Collects the evidence that is in the objects. Reads that do not depend on each other run side by side. */
@@ -176,11 +168,12 @@ export async function readObjectEvidence(reader: ObjectReader, podsMax: number, 
 }
 
 async function readHeartbeats(reader: ObjectReader, occasion: Occasion) {
-  const [leases, nodeLeases] = await Promise.all([
-    readApiServerLeases(reader),
+  const [aliveApiServers, systemLeases, nodeLeases] = await Promise.all([
+    reader.read({ kind: masterLeases, fields: [], limit: readMax.configurations }, (_, { name }) => [name]),
+    readSystemLeases(reader),
     readLeases(reader, 'kube-node-lease'),
   ]);
-  const heartbeats = { ...occasion, ...leases, nodeLeases };
+  const heartbeats = { ...occasion, aliveApiServers, systemLeases, nodeLeases };
   const silent = findOldLeases(nodeLeases.items, heartbeats).map(({ name }) => name);
   return { ...heartbeats, nodes: await readNodes(reader, nodeLeases.total, silent) };
 }

@@ -25,6 +25,8 @@ import {
   type RunningApiServer,
   startApiServer,
 } from '../../support/kubernetes/api-server.js';
+import { runProgram } from '../../support/program/run-program.js';
+import { openTerminal } from '../../support/program/terminal.js';
 import { typeCommand } from '../../support/program/type-command.js';
 import { makeKubeadmHost } from './kubeadm-host.js';
 
@@ -195,6 +197,9 @@ test('each fault of a control plane is found, also when no API server runs any m
       }),
     );
   const triageLine = `export ETCDSCOPE_ROOT='${root}'; etcdscope kube triage -w json --endpoints=${endpoint}`;
+  const env = { ETCDSCOPE_ROOT: '/nonexistent' };
+  const triage = (...flags: readonly string[]) =>
+    runProgram(['triage', `--endpoints=${endpoint}`, ...flags], { env });
   const setPodStatus = (container: object) =>
     api.kubectl([
       ...['patch', 'pod', '-n', 'kube-system', 'coredns-7d4b9c8f5b-x2x7k', '--subresource=status'],
@@ -341,6 +346,12 @@ test('each fault of a control plane is found, also when no API server runs any m
     await renewLeases(Date.now() + 10 * minuteMs);
     await etcd.etcdctl('put', '/registry/pods/kube-system/broken', 'k8s');
     await assert.rejects(api.kubectl(['get', 'pods', '-n', 'kube-system', '--chunk-size=1']));
+    const inspector = openTerminal([`--endpoints=${endpoint}`], { env, columns: 120, rows: 40 });
+    t.after(() => inspector.kill());
+    await inspector.see(/✖ (?:Kubernetes|K8s): /u);
+    inspector.type('5');
+    await inspector.see(/Kubernetes at .* critical/u);
+    assert.doesNotMatch(inspector.screen(), /no API server/u);
     await api.stop();
     const findings = await eventually('etcd has deleted the sign of life', async () => {
       const all = await look(70 * minuteMs);
@@ -372,7 +383,28 @@ test('each fault of a control plane is found, also when no API server runs any m
       await typeCommand(commandText(command, flags), '3.6');
     }
     await typeCommand(`${triageLine}; test $? -eq 2`, '3.6');
+    await inspector.see('no API server has run');
+    inspector.type('q');
   });
+
+  await t.test(
+    'the triage of etcd names Kubernetes, and its exit code includes it only when asked',
+    async () => {
+      const person = openTerminal(['triage', `--endpoints=${endpoint}`], { env, columns: 200, rows: 60 });
+      const [piped, json, both] = await Promise.all([
+        triage(),
+        triage('-w', 'json'),
+        triage('-w', 'json', '--kubernetes'),
+      ]);
+      await person.see(/checks of etcd .*^✖ Kubernetes: .*For more: etcdscope kube triage/msu);
+      assert.match(piped.stdout, /^▲ Kubernetes: no API server holds a lease/mu);
+      assert.doesNotMatch(json.stdout, /API server/u);
+      // A busy machine may give etcd a warning about its disk.
+      assert.ok([await person.exited, piped.code, json.code].every((code) => code === 0 || code === 1));
+      const { verdict, kubernetesVerdict } = JSON.parse(both.stdout);
+      assert.deepEqual([both.code, verdict, kubernetesVerdict], [2, 'critical', 'critical']);
+    },
+  );
 
   await t.test('this host shows why its control plane does not start', async () => {
     const manifest = (program: string) => at(`manifests/${program}.yaml`);

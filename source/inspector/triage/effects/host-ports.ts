@@ -1,9 +1,9 @@
 import { machineHostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import { checkWithoutEtcd } from '../../../triage/kubernetes/api-server-check.js';
 import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import type { SurroundingsPorts } from '../../../triage/kubernetes/collect.js';
 import { reuseProbe } from '../../../triage/kubernetes/live-ports.js';
+import { checkWithoutEtcd } from '../../../triage/kubernetes/without-etcd.js';
 import type { Services } from '../../effects/services.js';
 
 /** Gives triage this host's files and its API server, unless a file is shown. */

@@ -85,7 +85,7 @@ function reportUnwritten(evidence: KubernetesEvidence, writtenAtMs: number): Ver
   return {
     severity: 'critical',
     subject: wholeCluster,
-    title: `no lease has been renewed for ${duration(evidence.probedAtMs - writtenAtMs)}`,
+    title: `no lease has been renewed for ${duration(Math.max(0, evidence.probedAtMs - writtenAtMs))}`,
     why: 'all other findings about objects describe the time of the last write',
     evidence: `the last one was renewed at ${clockTime(writtenAtMs)}`,
     ...(isExplained
@@ -107,7 +107,7 @@ function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdi
   return {
     severity: 'critical',
     subject: wholeCluster,
-    title: `no API server has run for ${duration(probedAtMs - stoppedAtMs)}`,
+    title: `no API server has run for ${duration(Math.max(0, probedAtMs - stoppedAtMs))}`,
     why: 'kubectl does not respond, and no pod is scheduled, replaced or updated; running containers continue. All other findings describe the time when it stopped',
     evidence: [
       `the last lease was renewed at ${clockTime(stoppedAtMs)}`,

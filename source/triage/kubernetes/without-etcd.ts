@@ -1,26 +1,17 @@
-/** Judges the control plane from little evidence: without the objects, or without etcd. */
-
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { reportUnknown } from '../etcd/finding.js';
 import type { KubernetesCheck } from './check.js';
-import { probeSurroundings, readApiServerLeases, type SurroundingsPorts } from './collect.js';
-import type { KubernetesEvidence, Reading } from './evidence.js';
+import { probeSurroundings, type Surroundings, type SurroundingsPorts } from './collect.js';
+import type { Reading } from './evidence.js';
 import type { KubernetesFinding, KubernetesRule } from './finding.js';
 import { judgeKubernetes } from './judge.js';
-import type { ObjectReader } from './read-objects.js';
 
-/** The rules that need no more than the leases of the control plane, and this host. */
-const rules: readonly KubernetesRule[] = [
-  'etcd',
-  'static-pods',
-  'host-certificates',
-  'api-server',
-  'controllers',
-];
+/** The rules that have something to say about this host alone. */
+const rules: readonly KubernetesRule[] = ['static-pods', 'host-certificates', 'api-server'];
 
 const unread: Reading<never> = { items: [], read: 0, total: 0, problem: 'they were not read' };
 
-function judgePart(probedAtMs: number, part: Partial<KubernetesEvidence>): readonly KubernetesFinding[] {
+function judgeHost(probedAtMs: number, surroundings: Surroundings): readonly KubernetesFinding[] {
   const findings = judgeKubernetes({
     probedAtMs,
     objectsRead: 0,
@@ -38,23 +29,9 @@ function judgePart(probedAtMs: number, part: Partial<KubernetesEvidence>): reado
     backends: [],
     damaged: [],
     storage: { survey: undefined },
-    host: undefined,
-    ...part,
+    ...surroundings,
   });
   return findings.filter(({ rule }) => rules.includes(rule));
-}
-
-/** Reads a few kilobytes, however large the cluster is. */
-export async function checkApiServer(
-  reader: ObjectReader,
-  ports: SurroundingsPorts,
-): Promise<readonly KubernetesFinding[]> {
-  const probedAtMs = ports.nowMs();
-  const [leases, surroundings] = await Promise.all([
-    readApiServerLeases(reader),
-    probeSurroundings(reader, ports),
-  ]);
-  return judgePart(probedAtMs, { ...leases, ...surroundings });
 }
 
 const silence = 'etcd does not respond';
@@ -70,7 +47,7 @@ export async function checkWithoutEtcd(
 ): Promise<Extract<KubernetesCheck, { kind: 'judged' | 'failed' }>> {
   const probedAtMs = ports.nowMs();
   const surroundings = await probeSurroundings(undefined, ports);
-  const found = judgePart(probedAtMs, { ...surroundings, etcd }).filter(({ rule }) => rule !== 'etcd');
+  const found = judgeHost(probedAtMs, { ...surroundings, etcd });
   if (found[0]?.severity !== 'critical') {
     return { kind: 'failed', message: silence, isFound: wasFound || surroundings.host?.isMaster === true };
   }
