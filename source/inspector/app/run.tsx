@@ -21,6 +21,7 @@ import { mouseOffSequence, mouseOnSequence } from './input/mouse/reports.js';
 import { describeUnfinishedStep } from './input/quit-question.js';
 import { Runtime } from './runtime.js';
 import { applySettings, reportSettingsProblems, type SettingsStore, saveSettings } from './settings-store.js';
+import { startEffects } from './start-effects.js';
 import { copyToClipboard } from './terminal/clipboard.js';
 import { TerminalLender } from './terminal/lender.js';
 import { followTerminalRequests } from './terminal/requests.js';
@@ -444,9 +445,7 @@ export async function runInspector(options: InspectorOptions): Promise<number> {
   try {
     const inspector = openInspector(options, end);
     lender = inspector.lender;
-    import('./effect-runners.js')
-      .then(({ effectRunners }) => inspector.runtime.startEffects(effectRunners))
-      .catch((error: unknown) => end({ kind: 'fault', error }));
+    startEffects(inspector.runtime).catch((error: unknown) => end({ kind: 'fault', error }));
     interruption = await ended;
     // This also logs a defect, so it comes before the steps that the defect may break.
     reason = interruption && describeInterruption(interruption);

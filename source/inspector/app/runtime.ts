@@ -61,7 +61,7 @@ export class Runtime {
   readonly #listeners = new Set<() => void>();
   readonly #waiting: WaitingEvent[] = [];
   readonly #pendingEffects: AppEffect[] = [];
-  #runners: EffectRunners | undefined;
+  #runners: Partial<EffectRunners> = {};
   /** The latest run in each slot. */
   readonly #latestRuns = new Map<string, EffectRun>();
   readonly #sentRooms = new Map<PaneId, string>();
@@ -101,8 +101,8 @@ export class Runtime {
     this.#waitForSecond();
   }
 
-  /** Runs the effects that have waited so far, in their order, and from then on every effect at once. */
-  startEffects(runners: EffectRunners): void {
+  /** Runs the effects of these domains: those that have waited so far, in their order, and later ones at once. */
+  startEffects(runners: Partial<EffectRunners>): void {
     this.#runners = runners;
     this.#update();
   }
@@ -181,17 +181,19 @@ export class Runtime {
   }
 
   #runPendingEffects(): void {
-    if (this.#runners === undefined) {
-      return;
-    }
-    for (const { from, effect } of this.#pendingEffects.splice(0)) {
-      this.#run(this.#runners, from, effect);
+    for (const pending of this.#pendingEffects.splice(0)) {
+      const runner = this.#runners[pending.from];
+      if (runner === undefined) {
+        this.#pendingEffects.push(pending);
+      } else {
+        this.#run(runner, pending.from, pending.effect);
+      }
     }
   }
 
-  #run<Id extends DomainId>(runners: EffectRunners, id: Id, effect: AppEffect['effect']): void {
-    const runEffect = runners[id].run as RunEffect<AppEffect['effect'], DomainEvents[Id], Services>;
-    const slots: Readonly<Record<string, string | undefined>> = runners[id].slots ?? {};
+  #run<Id extends DomainId>(runner: EffectRunners[Id], id: Id, effect: AppEffect['effect']): void {
+    const runEffect = runner.run as RunEffect<AppEffect['effect'], DomainEvents[Id], Services>;
+    const slots: Readonly<Record<string, string | undefined>> = runner.slots ?? {};
     const services = this.#services;
     const run = this.#beginRun(id, slots[effect.type]);
     runEffect(effect, services, (event) => {
