@@ -65,13 +65,13 @@ export const kubeGet: Bench = {
 
 type StoredValue = readonly [key: string, value: Uint8Array];
 
-function* createNodes(count: number): Generator<StoredValue> {
+export function* createNodes(count: number): Generator<StoredValue> {
   for (let number = 0; number < count; number += 1) {
     yield [`/registry/minions/${nodeNameOf(number)}`, encodeNode(number)];
   }
 }
 
-function* createPods(from: number, to: number): Generator<StoredValue> {
+export function* createPods(from: number, to: number): Generator<StoredValue> {
   for (let number = from; number < to; number += 1) {
     yield [`/registry/pods/${podNamespaceOf(number)}/${podNameOf(number)}`, encodePod(number)];
   }

@@ -26,11 +26,13 @@ import { treeLive } from './tree-live.js';
 import { treeMemory } from './tree-memory.js';
 import { treeOpenNode, treeOpenPlain, treeOpenRegistry } from './tree-open.js';
 import { valueBig } from './value-big.js';
+import { verdict } from './verdict.js';
 import { watchAbsorb } from './watch-absorb.js';
 import { watchEvents } from './watch-events.js';
 
 const inspector: readonly Bench[] = [
   coldStart,
+  verdict,
   decoder,
   idle,
   keyToScreen,

@@ -14,8 +14,9 @@ export class WatchedScreen {
   #looks: ((arrivedMs: number) => void)[] = [];
   #bytes = 0;
 
-  constructor(args: readonly string[]) {
-    this.#child = spawn(process.execPath, [...args], { cols: columns, rows, env: plainEnvironment() });
+  constructor(args: readonly string[], variables: Readonly<Record<string, string>> = {}) {
+    const env = { ...plainEnvironment(), ...variables };
+    this.#child = spawn(process.execPath, [...args], { cols: columns, rows, env });
     this.#ended = new Promise((resolve) => this.#child.onExit(() => resolve()));
     this.#child.onData((data) => {
       const arrivedMs = performance.now();
