@@ -110,7 +110,7 @@ const showPodsOn = (node: string): TypedCommand =>
 
 function listProblems(node: NodeEvidence, nowMs: number): readonly NodeProblem[] {
   const ready = node.conditions.find(({ type }) => type === 'Ready');
-  if (ready?.status === 'False' && nowMs - ready.sinceMs > startMs) {
+  if (ready !== undefined && ready.status !== 'True' && nowMs - ready.sinceMs > startMs) {
     return [{ node, what: safeText(ready.message || ready.reason), severity: 'critical' }];
   }
   return Object.entries(pressures).flatMap(([type, what]) =>

@@ -151,6 +151,11 @@ test('silent nodes of a large cluster are counted, however many they are', async
   assert.deepEqual(await cluster(300), ['300 of 502 nodes have not reported for 12 m']);
 });
 
+test('a node that is lost together with its lease is not ready', async () => {
+  const lost = node('worker-9', { status: 'Unknown', message: 'Kubelet stopped posting node status.' });
+  assert.deepEqual(await titlesOf(kubernetesWith([lost])), ['node worker-9 is not ready']);
+});
+
 test('leases of nodes that were removed are not missed', async () => {
   assert.deepEqual(await titlesOf(kubernetesWith([lease('kube-node-lease', 'gone', 20 * minuteMs)])), []);
 });
