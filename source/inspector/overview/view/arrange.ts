@@ -61,7 +61,7 @@ function placeSection({ label, items: [first, ...others] }: Section): readonly P
     : [{ ...first, label }, ...others.map((item) => ({ parent: first.key, ...item, label: '' }))];
 }
 
-/** Takes the selected item, then the others by rank. An item brings its parents along. */
+/** Takes the selected item, then the others by rank. An item brings its group and its parents along. */
 function fitItems(
   all: readonly PlacedItem[],
   rows: number,
@@ -73,7 +73,8 @@ function fitItems(
     item === undefined || shown.has(item) ? [] : [item, ...listMissing(byKey.get(item.parent ?? ''))];
   let free = rows;
   for (const item of [byKey.get(selected ?? ''), ...all.toSorted((a, b) => a.rank - b.rank)]) {
-    const missing = listMissing(item);
+    const group = item?.group === undefined ? [item] : all.filter((each) => each.group === item.group);
+    const missing = [...new Set(group.flatMap(listMissing))];
     const needed = missing.reduce((sum, each) => sum + each.rows.length, 0);
     if (needed <= free) {
       free -= needed;
@@ -82,7 +83,7 @@ function fitItems(
       }
     }
   }
-  return all.filter((item) => shown.has(item));
+  return all.filter((item) => shown.has(item)).map((item) => ({ ...item, rows: item.draw?.() ?? item.rows }));
 }
 
 const arrangements = new WeakMap<OverviewState, { readonly size: PaneSize; readonly result: Arrangement }>();

@@ -23,14 +23,15 @@ export function changesSection(state: OverviewState, width: number, rows: number
   const held = selected?.startsWith(keyPrefix) === true ? [Number(selected.slice(keyPrefix.length))] : [];
   const numbers = new Set([...(changes?.numbers.slice(0, rows) ?? []), ...held]);
   const items = [...numbers].flatMap((number, index): readonly Item[] => {
-    const entry = changes?.log.at(number);
-    if (entry?.kind !== 'change') {
+    if (changes?.log.peek(number)?.kind !== 'change') {
       return [];
     }
+    const draw = (): readonly Row[] => {
+      const entry = changes.log.at(number);
+      return [entry?.kind === 'change' ? changeRow(entry, width) : []];
+    };
     const link = { hint: 'show it', intents: [{ type: 'select-change', number }, toWatch] } as const;
-    return [
-      { key: `${keyPrefix}${number}`, rows: [changeRow(entry, width)], rank: rankFine(index, 3), link },
-    ];
+    return [{ key: `${keyPrefix}${number}`, rows: [[]], draw, rank: rankFine(index, 3), link }];
   });
   const summary = describeStream(state, items.length > 0);
   return {

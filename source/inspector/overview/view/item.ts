@@ -18,6 +18,10 @@ export interface Item {
   /** Stays the same while the item shows the same thing. */
   readonly key: string;
   readonly rows: readonly Row[];
+  /** Draws rows that are costly, once the item has room. `rows` only holds their place. */
+  readonly draw?: () => readonly Row[];
+  /** Items of one group are shown all or not at all. */
+  readonly group?: string | undefined;
   /** When rows run short, the lower rank is shown. */
   readonly rank: number;
   /** The cursor skips items without a link. */
@@ -67,16 +71,15 @@ export const hintWidth = (width: number): number => (width < 56 ? 0 : 16);
 
 export const barWidth = 20;
 
-const statementRowsMax = 3;
-
 /** Draws a sign and a text. Only what is wrong has a colour. */
 export function statementRows(severity: Severity, text: string, width: number): readonly Row[] {
   const sign = severitySign(severity);
   const tone: Tone = isWrong(severity) ? sign.tone : 'plain';
   const room = Math.max(12, width - 2 - hintWidth(width));
+  const rowsMax = hintWidth(width) === 0 ? 3 : 5;
   const lines = wrap(text, room);
-  const last = cutEnd(lines.slice(statementRowsMax - 1).join(' '), room);
-  return [...lines.slice(0, statementRowsMax - 1), ...(last === '' ? [] : [last])].map((line, index) => [
+  const last = cutEnd(lines.slice(rowsMax - 1).join(' '), room);
+  return [...lines.slice(0, rowsMax - 1), ...(last === '' ? [] : [last])].map((line, index) => [
     span(index === 0 ? `${sign.text} ` : '  ', sign.tone),
     span(line, tone, isWrong(severity)),
   ]);

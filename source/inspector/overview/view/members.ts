@@ -82,7 +82,7 @@ function summarizeMembers(evidence: ClusterEvidence): Statement {
 
 function memberItems(evidence: ClusterEvidence, { findings }: OverviewState): readonly Item[] {
   const nameWidth = columnWidth(evidence.members.map(memberLabel), 2, 24);
-  const counts = { wrong: 0, fine: 0 };
+  const wrong = evidence.members.filter((member) => isWrong(memberSeverity(member, findings)));
   return evidence.members.map((member, index) => {
     const severity = memberSeverity(member, findings);
     const { text, tone } = severitySign(severity);
@@ -95,7 +95,10 @@ function memberItems(evidence: ClusterEvidence, { findings }: OverviewState): re
           ...statusRow(member),
         ],
       ],
-      rank: isWrong(severity) ? rankWrong(counts.wrong++) : rankFine(counts.fine++, 7),
+      // The healthy members come after three changes. A list of only some of them would look complete.
+      ...(isWrong(severity)
+        ? { rank: rankWrong(wrong.indexOf(member)) }
+        : { rank: rankFine(3, 4), group: 'members' }),
       link: linkToMember(member.id),
     };
   });

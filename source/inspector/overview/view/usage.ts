@@ -10,7 +10,16 @@ import { keyText } from '../../../base/text/safe-text.js';
 import { columnWidth } from '../../components/table.js';
 import { notableBytes } from '../fullness.js';
 import { type Filler, isCutOff, type OverviewState } from '../state.js';
-import { barWidth, hintWidth, type Item, type Link, rankFine, ranks, rankWrong } from './item.js';
+import {
+  barWidth,
+  hintWidth,
+  type Item,
+  type Link,
+  rankFine,
+  ranks,
+  rankWrong,
+  statementRows,
+} from './item.js';
 
 const partsMax = 12;
 
@@ -39,7 +48,14 @@ export function usageItems(
     case 'measuring':
       return isCutOff(state) ? [] : createNote('measuring what fills it', rank(0));
     case 'failed':
-      return createNote(`contents unknown: ${usage.reason}`, rank(0));
+      return [
+        {
+          key: 'usage',
+          rows: statementRows('unknown', `contents unknown: ${usage.reason}`, width),
+          rank: rank(0),
+          link,
+        },
+      ];
     case 'measured': {
       const { fillers, atMs } = usage;
       const keys = formatCount(

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import type { Clusters } from '../../../../source/inspector/contexts/effects/clusters.js';
+import { measureFillers } from '../../../../source/inspector/overview/effects/fillers.js';
 import { defaultSettings } from '../../../../source/inspector/ui/settings.js';
+import { noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import type { FakeCluster } from '../../../support/inspector/fake-cluster.js';
@@ -125,9 +128,46 @@ describe('the overview', () => {
     await withScreen({ client, environment }, async (screen) => {
       client.tell({ kind: 'refused', error: refusal });
       await screen.advance(1_000);
-      assert.match(screen.frame, /contents unknown: User ann may not read this/u);
+      assert.match(screen.frame, /○ contents unknown: User ann may not read/u);
       assert.match(screen.frame, /Changes +○ unknown: User ann may not read this/u);
     });
+  });
+
+  test('gives up on the contents of a huge database, and reads none of its values', async (t) => {
+    const client = new FakeClient({ ...demoCluster, keys: { '/a/1': 'on', '/b/1': 'on' } }).up();
+    const range = client.store.range.bind(client.store);
+    const ranges = t.mock.method(client.store, 'range', (request: Parameters<typeof range>[0]) => {
+      const response = range(request);
+      return { ...response, count: response.count * 10_000_000, more: response.count > 0 };
+    });
+    const signal = new AbortController().signal;
+    const services = { client, signal, environment, nowMs: () => 0, after: () => () => {} };
+    assert.deepEqual(await measureFillers(undefined, services), {
+      kind: 'failed',
+      reason: 'too many keys to count unasked',
+    });
+    assert.ok(ranges.mock.calls.every(({ arguments: [asked] }) => asked?.keysOnly || asked?.countOnly));
+  });
+
+  test('shows nothing of the old cluster after a switch', () => {
+    const client = new FakeClient({ ...demoCluster, keys: { '/other/a': 'on' } }).up();
+    const clusters: Clusters = {
+      list: async () => ({ choices: [{ id: 'b', name: 'b', source: 'saved', detail: '' }], problems: [] }),
+      open: async () => ({
+        client,
+        contextName: 'b',
+        source: 'context',
+        notes: [],
+        commandFlags: noCommandFlags,
+      }),
+    };
+    const switchOver = async (screen: Screen): Promise<void> => {
+      await screen.press(':ctx b', 'return');
+      await screen.advance(1_000);
+      assert.match(screen.frame, /Overview ─ ● etcd is healthy.*\/other\//su);
+      assert.doesNotMatch(screen.frame, /Kubernetes|junk/u);
+    };
+    return withOverview(kubernetes, switchOver, { clusters });
   });
 
   test('calls nothing healthy once the connection is cut', () =>

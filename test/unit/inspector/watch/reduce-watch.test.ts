@@ -42,6 +42,20 @@ function watching(count: number, entries = 100) {
 }
 
 describe('the watch pane follows', () => {
+  test('applies a filter that was typed before the watch was open', () => {
+    const log = new WatchLog();
+    log.push(change('/a', 1));
+    log.push(change('/b', 2));
+    const events: readonly WatchEvent[] = [
+      { type: 'watch-resized', rows: 4, columns: 76 },
+      { type: 'filter-typed', text: 're:b$' },
+      { type: 'filter-entered' },
+      { type: 'watch-opened', prefix: '', log, rates: new ChangeRates(0), parseTerms },
+    ];
+    const state = events.reduce((before, event) => reduceWatch(before, event).state, initialWatch);
+    assert.deepEqual(shownEntries(state), [1]);
+  });
+
   test('opens on everything when the session starts', () => {
     const facts = { contextName: 'c', source: 'flags', writable: false, endpoints: [] };
     const { effects } = reduceWatch(initialWatch, { type: 'session-started', facts, nowMs: 0 });
