@@ -15,12 +15,14 @@ const sizes = [
   [120, 40],
 ] as const;
 
+/** A notice covers up to three lines of the panes. */
+const notice = /^ [✔▲✖] .*(?:\n {3}\S.*){0,2}\n?/gmu;
+
 /** Checks that every line is inside its frame, and that no text from the cluster controlled the terminal. */
 function assertWhole(screen: Screen, rows: number, after: string): void {
-  const framed = screen.lines.slice(rows === 40 ? 1 : 2).filter((line) => /^[╭│╰]/u.test(line));
-  assert.ok(framed.length >= rows - 5, `${after}: the frame is whole\n${screen.frame}`);
-  for (const line of framed) {
-    assert.match(line, /^[╭│╰].*[╮│╯]$/u, after);
+  const panes = screen.lines.slice(2, rows - 1).join('\n');
+  for (const line of panes.replaceAll(notice, '').trimEnd().split('\n')) {
+    assert.match(line, /^[╭│╰].*[╮│╯]$/u, `${after}: the frame is whole\n${screen.frame}`);
   }
   for (const line of screen.lines) {
     assert.doesNotMatch(line, unseenCharacter, after);
