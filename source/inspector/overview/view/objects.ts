@@ -58,7 +58,7 @@ function kindItems(
   width: number,
 ): readonly Item[] {
   const show = { type: 'show-objects', root, kind, argument: '' } as const;
-  const summary = markFrozen(summarizeCensus(census), findings);
+  const summary = markFrozen(summarizeCensus(kind, census), findings);
   const link = { hint: kind, intents: [{ ...show, onlyUnhealthy: kind === 'pods' && listed.length > 0 }] };
   const statusWidth = columnWidth(
     listed.map(({ status }) => status),
@@ -95,7 +95,7 @@ function markFrozen(summary: Statement, findings: JudgedKubernetes['findings']):
     : summary;
 }
 
-function summarizeCensus(census: Census<unknown> | undefined): Statement {
+function summarizeCensus(kind: string, census: Census<unknown> | undefined): Statement {
   if (census === undefined) {
     return { severity: 'unknown', text: 'counting' };
   }
@@ -111,6 +111,6 @@ function summarizeCensus(census: Census<unknown> | undefined): Statement {
   }
   return {
     severity: 'ok',
-    text: total === 0 ? 'none' : `${formatNumber(total)} of ${formatNumber(total)} healthy`,
+    text: total === 0 ? `no ${kind}` : `${formatNumber(total)} of ${formatNumber(total)} healthy`,
   };
 }
