@@ -39,7 +39,7 @@ export const coldStart: Bench = {
       const emptyInk = await buildProgram('empty-ink.tsx', directory);
       await etcd.etcdctl('put', 'the-first-key', 'value');
       const ours = [bundle, '--endpoints', etcd.endpoints[0] ?? ''];
-      const env = { XDG_CACHE_HOME: path.join(directory, 'cache') };
+      const env = { XDG_CACHE_HOME: path.join(directory, 'cache'), ETCDSCOPE_FIRST_PANE: 'overview' };
       const peer = { args: [emptyInk], firstFrame: /an empty Ink program/u };
       await compare(
         {
@@ -52,7 +52,11 @@ export const coldStart: Bench = {
             firstFrame: /Members.*help/su,
           },
           firstFrame: { args: ours, env, firstFrame: /Members.*help/su },
-          firstKey: { args: ours, env, firstFrame: /the-first-key/u },
+          firstKey: {
+            args: ours,
+            env: { ...env, ETCDSCOPE_FIRST_PANE: 'keys' },
+            firstFrame: /the-first-key/u,
+          },
         },
         report,
       );
