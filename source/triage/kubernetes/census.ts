@@ -60,13 +60,15 @@ function readSuspect(object: KubeMap, { key, namespace, name }: StoredObject): r
   return [{ object, pod, rank: hasEnded ? 2 : /Err|BackOff|OOM/u.test(status) ? 0 : 1 }];
 }
 
+export const readAllPods = (reader: ObjectReader): Promise<Reading<Suspect>> =>
+  reader.read({ ...rangeOf('pods', [], countedMax.pods), selection: podTable.narrowSelection }, readSuspect);
+
 /** The pods are those that the table of pods shows as unhealthy. */
 export async function countPods(
   reader: ObjectReader,
   evidence: KubernetesEvidence,
 ): Promise<Census<UnhealthyPod>> {
-  const range = { ...rangeOf('pods', [], countedMax.pods), selection: podTable.narrowSelection };
-  const reading = await reader.read(range, readSuspect);
+  const reading = await readAllPods(reader);
   const { judgedAtMs } = findClusterTime(evidence);
   const unhealthy = reading.items
     .filter(({ object }) => !podTable.isHealthy(object, judgedAtMs))

@@ -1,5 +1,6 @@
 /** Collects evidence about the cluster, for Members and Triage. */
 
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { collectEvidence } from '../../../triage/collect/evidence.js';
 import { readHostLog } from '../../../triage/collect/host-log.js';
 import { addHostReport } from '../../../triage/collect/host-report.js';
@@ -61,6 +62,8 @@ async function reportFirstProbe(
     return;
   }
   dispatch({ type: 'probed', evidence, nowMs: services.nowMs() });
+  // Opening the connections takes CPU time, which the frame with the verdict gets first.
+  await nextTurn();
   const { members } = await metricsReader(services).addMetrics(evidence);
   if (!services.signal.aborted) {
     dispatch({ type: 'metrics-read', of: evidence.members, members });

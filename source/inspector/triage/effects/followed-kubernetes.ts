@@ -1,7 +1,7 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import { countNodes, countPods } from '../../../triage/kubernetes/census.js';
+import { countNodes, countPods, readAllPods } from '../../../triage/kubernetes/census.js';
 import type { JudgedKubernetes } from '../../../triage/kubernetes/check.js';
 import {
   probeSurroundings,
@@ -99,8 +99,9 @@ export class FollowedKubernetes {
 
   async #begin(): Promise<void> {
     const asking = this.#askHost();
-    const counting = this.#judge().then(async (evidence) => {
-      await Promise.all([countNodes(this.#reader, evidence), countPods(this.#reader, evidence)]);
+    const judging = this.#judge().then((evidence) => countNodes(this.#reader, evidence));
+    // The reader takes ranges in order, so the pods wait for the small kinds, and not for the frame with the verdict.
+    const counting = Promise.all([judging, readAllPods(this.#reader)]).then(async () => {
       this.#stage = 'surveying';
       await this.#judge();
     });
