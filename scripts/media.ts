@@ -1,6 +1,7 @@
 /**
  * Makes the pictures of the docs. It runs the demo of the built program in a pseudo-terminal, presses keys, and
- * saves each screen as an SVG file in `media/`. Run it on an idle machine: a busy one adds findings about slow disks.
+ * saves each screen as an SVG file in `media/`, which takes about 90 s.
+ * Run it on an idle machine: a busy one adds findings about slow disks.
  *
  *   npm run build && node --import tsx/esm scripts/media.ts
  */
@@ -8,6 +9,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { openTerminal, type Terminal } from '../test/support/program/terminal.js';
+import { recordScreen } from './media/animation.js';
 import { screenToSvg } from './media/svg.js';
 
 const root = path.join(import.meta.dirname, '..');
@@ -18,6 +20,8 @@ interface Picture {
   readonly title: string;
   /** Starts from the screen of the picture before. */
   readonly prepare: (terminal: Terminal) => Promise<void>;
+  /** Makes it an animation, which ends when this resolves. */
+  readonly play?: (terminal: Terminal) => Promise<void>;
 }
 
 const down = '\x1b[B';
@@ -42,18 +46,47 @@ async function select(terminal: Terminal, name: string): Promise<void> {
   }
 }
 
+async function showOverview(terminal: Terminal): Promise<void> {
+  await terminal.see('3 of 3 responding');
+  await terminal.see('CrashLoopBackOff, ');
+  await terminal.see('Press 4, then D');
+  await terminal.unsee('Press 4, then D');
+  await terminal.see(/ready 0\/1→1\/1/u);
+}
+
+/** The second rollout is recorded, because the tail has then seen all of it. */
+async function awaitRollout(terminal: Terminal): Promise<void> {
+  terminal.resize(100, 21);
+  terminal.type('p');
+  await terminal.see('1.5.0 → 1.6.0');
+}
+
+async function followRollout(terminal: Terminal): Promise<void> {
+  await terminal.see('rolling out');
+  await terminal.see(/1\.5\.0 → 1\.6\.0 .* 6\/6 ready/u);
+}
+
+async function followChanges(terminal: Terminal): Promise<void> {
+  terminal.resize(120, 24);
+  terminal.type('w');
+  await terminal.see('1.6.0→1.7.0');
+  await terminal.see(/1\.6\.0→1\.7\.0[\s\S]*Pending→Running/u);
+}
+
 async function browse(terminal: Terminal): Promise<void> {
-  await terminal.see('3/3');
+  terminal.resize(120, 40);
+  // The tail had the whole screen.
+  terminal.type('z');
+  await terminal.see('╭ Members');
+  terminal.type('1');
   // The cursor may jump back to the first row until the whole root is listed.
-  await terminal.see(/\d+ of \d+ loaded · \d+ ms read/);
-  for (const directory of ['/registry/', 'pods/', 'default/']) {
+  await terminal.see(/\d+ of \d+ loaded · [\d.]+ m?s read/);
+  for (const directory of ['/registry/', 'pods/', 'monitoring/']) {
     await select(terminal, directory);
     terminal.type(right);
   }
-  await select(terminal, 'web-1');
+  await select(terminal, /prometheus-\S+/u.exec(await terminal.see('prometheus-'))?.[0] ?? '');
   await terminal.see(/"kind": "Pod"/);
-  // The watch log is full then. A slow machine may have more changes by now.
-  await terminal.see(/ (?:2[4-9]|[3-9]\d|[\d,]{3,}) changes/);
 }
 
 /** Presses the key of a pane, and waits until that pane is the only one. */
@@ -62,13 +95,9 @@ async function showPane(terminal: Terminal, key: string, title: string): Promise
   await terminal.see(new RegExp(`^╭ ${title} [^╭\\n]*╮$`, 'mu'));
 }
 
-async function followChanges(terminal: Terminal): Promise<void> {
-  // This size has room for one pane.
-  terminal.resize(100, 24);
-  await showPane(terminal, '3', 'Watch');
-}
-
 async function planDefragmentation(terminal: Terminal): Promise<void> {
+  // This size has room for one pane.
+  terminal.resize(100, 25);
   await showPane(terminal, '6', 'Actions');
   await select(terminal, 'Defragment');
   terminal.type('\r');
@@ -87,7 +116,7 @@ async function loseMember(terminal: Terminal): Promise<void> {
     await terminal.see(/❯.* follower /u);
   }
   terminal.type('K');
-  await terminal.see('2/3');
+  await terminal.see('2 of 3');
   await showPane(terminal, '5', 'Triage');
   // The rule's id and the command of its next step are stable, unlike the words.
   await terminal.see(/❯.*member-answers[\s\S]*etcdscope member replace/u);
@@ -95,11 +124,22 @@ async function loseMember(terminal: Terminal): Promise<void> {
 
 const pictures: readonly Picture[] = [
   {
+    file: 'overview.svg',
+    title: 'The overview of the demo cluster: the verdict, members, database, pods and changes',
+    prepare: showOverview,
+  },
+  {
+    file: 'rollout.svg',
+    title: 'The tail by workload: a rollout, and a pod that runs out of memory',
+    prepare: awaitRollout,
+    play: followRollout,
+  },
+  { file: 'tail.svg', title: 'The Watch pane: each change of the cluster, in words', prepare: followChanges },
+  {
     file: 'dashboard.svg',
     title: 'etcdscope on its demo cluster: keys, a value, the watch log and the members',
     prepare: browse,
   },
-  { file: 'tail.svg', title: 'The Watch pane: each change of the cluster, in words', prepare: followChanges },
   {
     file: 'plan.svg',
     title: 'The plan of a defragmentation: steps, etcdctl commands, checks and the confirmation',
@@ -112,19 +152,23 @@ const pictures: readonly Picture[] = [
   },
 ];
 
-async function savePicture(terminal: Terminal, { file, title, prepare }: Picture): Promise<void> {
+async function savePicture(terminal: Terminal, { file, title, prepare, play }: Picture): Promise<void> {
   await prepare(terminal);
+  const svg =
+    play === undefined
+      ? screenToSvg(terminal.emulator, title)
+      : await recordScreen(terminal, title, play(terminal));
   mkdirSync(folder, { recursive: true });
-  writeFileSync(path.join(folder, file), screenToSvg(terminal.emulator, title));
+  writeFileSync(path.join(folder, file), svg);
   process.stdout.write(`media/${file}\n`);
 }
 
 // The settings and the files of this host must not show in the pictures.
 const home = mkdtempSync(path.join(tmpdir(), 'etcdscope-media-'));
 const terminal = openTerminal(['local', '--demo', '--members', '3'], {
-  columns: 120,
-  rows: 40,
-  env: { HOME: home, ETCDSCOPE_ROOT: home },
+  columns: 110,
+  rows: 32,
+  env: { HOME: home, ETCDSCOPE_ROOT: home, ETCDSCOPE_FIRST_PANE: '' },
 });
 try {
   for (const picture of pictures) {

@@ -7,6 +7,12 @@ const cellHeight = 18;
 const fontSize = 14;
 const baseline = 13.5;
 const margin = 14;
+/** Gauges in neighbouring rows keep a gap. */
+const blockHeight = 14;
+const blockBottom = 16;
+
+/** Anti-aliasing would leave a line between neighbouring rectangles. */
+const seamless = 'shape-rendering="crispEdges"';
 
 const background = '#16181d';
 const foreground = '#d5d8de';
@@ -117,26 +123,26 @@ const escapes: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '
 const escapeText = (text: string): string => text.replace(/[&<>]/g, (character) => escapes[character] ?? '');
 const formatNumber = (value: number): string => String(Math.round(value * 100) / 100);
 
-function paper(run: Run, row: number): string {
+function paper(run: Run): string {
   if (run.look.paper === background) {
     return '';
   }
-  const at = `x="${formatNumber(run.column * cellWidth)}" y="${row * cellHeight}"`;
-  return `<rect ${at} width="${formatNumber(run.columns * cellWidth)}" height="${cellHeight}" fill="${run.look.paper}"/>`;
+  const at = `x="${formatNumber(run.column * cellWidth)}"`;
+  return `<rect ${at} width="${formatNumber(run.columns * cellWidth)}" height="${cellHeight}" ${seamless} fill="${run.look.paper}"/>`;
 }
 
 /** Draws the borders in a run as lines. */
-function lines(run: Run, row: number): string {
-  const path = Array.from(run.text, (character, offset) => {
-    const sides = borders[character];
+function lines(run: Run): string {
+  const path = Array.from(run.text.matchAll(/─+|./gu), ({ 0: text, index: offset }) => {
+    const sides = borders[text.charAt(0)];
     if (sides === undefined) {
       return '';
     }
     const x = (run.column + offset + 0.5) * cellWidth;
-    const y = (row + 0.5) * cellHeight;
+    const y = cellHeight / 2;
     const ends: Readonly<Record<string, string>> = {
       l: `${formatNumber(x - cellWidth / 2)} ${formatNumber(y)}`,
-      r: `${formatNumber(x + cellWidth / 2)} ${formatNumber(y)}`,
+      r: `${formatNumber(x + (text.length - 0.5) * cellWidth)} ${formatNumber(y)}`,
       t: `${formatNumber(x)} ${formatNumber(y - cellHeight / 2)}`,
       b: `${formatNumber(x)} ${formatNumber(y + cellHeight / 2)}`,
     };
@@ -147,62 +153,75 @@ function lines(run: Run, row: number): string {
   return path === '' ? '' : `<path d="${path}" stroke="${run.look.ink}"${opacity(run.look)}/>`;
 }
 
-/**
- * The bars of a sparkline, lowest first. They are drawn as rectangles, because their size depends on the
- * font.
- */
-const bars = '▁▂▃▄▅▆▇█';
+/** Blocks that fill eighths of a cell: those of a sparkline from the bottom, those of a gauge from the left. */
+const risingBlocks = '▁▂▃▄▅▆▇█';
+const growingBlocks = '▏▎▍▌▋▊▉';
+const shade = '░';
 
-function barsOf(run: Run, row: number): string {
-  return Array.from(run.text, (character, offset) => {
-    const level = bars.indexOf(character) + 1;
-    if (level === 0) {
+const isBlock = (character: string): boolean => `${risingBlocks}${growingBlocks}${shade}`.includes(character);
+
+/** Draws blocks as rectangles, because their size depends on the font. Equal full cells become one. */
+function blocks(run: Run): string {
+  return Array.from(run.text.matchAll(/█+|░+|./gu), ({ 0: text, index }) => {
+    if (!isBlock(text.charAt(0))) {
       return '';
     }
-    const height = (cellHeight * level) / bars.length;
-    const at = `x="${formatNumber((run.column + offset) * cellWidth)}" y="${formatNumber((row + 1) * cellHeight - height)}"`;
-    return `<rect ${at} width="${cellWidth}" height="${formatNumber(height)}" fill="${run.look.ink}"${opacity(run.look)}/>`;
+    const width = (cellWidth * text.length * (growingBlocks.indexOf(text) + 1 || 8)) / 8;
+    const height = (blockHeight * (risingBlocks.indexOf(text) + 1 || 8)) / 8;
+    const at = `x="${formatNumber((run.column + index) * cellWidth)}" y="${formatNumber(blockBottom - height)}"`;
+    const faintness = text.startsWith(shade) ? ' opacity="0.2"' : opacity(run.look);
+    return `<rect ${at} width="${formatNumber(width)}" height="${formatNumber(height)}" ${seamless} fill="${run.look.ink}"${faintness}/>`;
   }).join('');
 }
 
-const isDrawn = (character: string): boolean => character in borders || bars.includes(character);
+const isDrawn = (character: string): boolean => character in borders || isBlock(character);
 
 const opacity = (look: Look): string => (look.faint ? ' opacity="0.62"' : '');
 
 /** Places each word at its own position, so that the width of the font cannot move it. */
-function words(run: Run, row: number): string {
+function words(run: Run): string {
   const text = Array.from(run.text, (character) => (isDrawn(character) ? ' ' : character)).join('');
   return Array.from(text.matchAll(/\S+(?: \S+)*/g), (match) => {
     const column = run.column + match.index;
     const weight = run.look.bold ? ' font-weight="bold"' : '';
     const line = run.look.underline ? ' text-decoration="underline"' : '';
     const length = `textLength="${formatNumber(match[0].length * cellWidth)}" lengthAdjust="spacingAndGlyphs"`;
-    const at = `x="${formatNumber(column * cellWidth)}" y="${formatNumber(row * cellHeight + baseline)}"`;
+    const at = `x="${formatNumber(column * cellWidth)}" y="${baseline}"`;
     return `<text ${at} ${length} fill="${run.look.ink}"${weight}${line}${opacity(run.look)}>${escapeText(match[0])}</text>`;
   }).join('');
 }
 
-export function screenToSvg(screen: xterm.Terminal, title: string): string {
-  const { active } = screen.buffer;
+/** Returns the elements of each row. They are drawn at the top, wherever the row is. */
+export function drawRows(screen: xterm.Terminal): readonly string[] {
+  return Array.from({ length: screen.rows }, (_, row) => {
+    const line = screen.buffer.active.getLine(row);
+    const runs = line === undefined ? [] : runsOf(line);
+    return runs.map((run) => paper(run) + lines(run) + blocks(run) + words(run)).join('');
+  });
+}
+
+export const locateRow = (row: number): number => row * cellHeight;
+
+/** Puts elements into a picture of the size of the screen. */
+export function wrapInSvg(screen: xterm.Terminal, title: string, elements: readonly string[]): string {
   const width = formatNumber(screen.cols * cellWidth + 2 * margin);
   const height = screen.rows * cellHeight + 2 * margin;
-  const rows = Array.from({ length: screen.rows }, (_, row) => {
-    const line = active.getLine(row);
-    return line === undefined
-      ? ''
-      : runsOf(line)
-          .map((run) => paper(run, row) + lines(run, row) + barsOf(run, row) + words(run, row))
-          .join('');
-  });
   const font = 'ui-monospace,SFMono-Regular,Menlo,Consolas,DejaVu Sans Mono,monospace';
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img">`,
     `<title>${escapeText(title)}</title>`,
     `<rect width="100%" height="100%" rx="8" fill="${background}"/>`,
     `<g transform="translate(${margin} ${margin})" font-family="${font}" font-size="${fontSize}" fill="none" style="white-space:pre">`,
-    ...rows,
+    ...elements,
     '</g>',
     '</svg>',
     '',
   ].join('\n');
+}
+
+export function screenToSvg(screen: xterm.Terminal, title: string): string {
+  const rows = drawRows(screen).map(
+    (drawn, row) => `<g transform="translate(0 ${locateRow(row)})">${drawn}</g>`,
+  );
+  return wrapInSvg(screen, title, rows);
 }
