@@ -22,7 +22,7 @@ export interface ContainerFacts {
   /** `init container migrate`, `container proxy`, or empty for a pod's only container. */
   readonly label: string;
   readonly restarts: number;
-  /** True if it is ready again, or is an init container that has succeeded. */
+  /** True if it is ready again, or has succeeded. */
   readonly hasRecovered: boolean;
   readonly isRunning: boolean;
   readonly waiting: Explanation | undefined;
@@ -75,7 +75,8 @@ export function readPod(base: ObjectFacts, pod: KubeMap): PodFacts {
   const inits = listAt(pod, 'status', 'initContainerStatuses');
   const [scheduled, ready] = [findCondition(pod, 'PodScheduled'), findCondition(pod, 'Ready')];
   const deadlineMs = timeAt(pod, 'metadata', 'deletionTimestamp');
-  const initializing = inits.find(
+  // Sidecars before it run, too.
+  const initializing = inits.findLast(
     (each) => valueAt(each, 'state', 'running') && !isConditionTrue(pod, 'Initialized'),
   );
   return {
@@ -170,8 +171,7 @@ function readContainer(status: KubeTree, noun: string): readonly ContainerFacts[
       name,
       label: noun && `${noun} ${name}`,
       restarts,
-      hasRecovered:
-        valueAt(status, 'ready') === true || (noun === 'init container' && isSet(ended) && !hasFailed),
+      hasRecovered: valueAt(status, 'ready') === true || (isSet(ended) && !hasFailed),
       isRunning: isSet(valueAt(status, 'state', 'running')),
       waiting: usualWaits.has(reason)
         ? undefined

@@ -16,8 +16,11 @@ export interface Rollout {
   readonly atMs: number | undefined;
 }
 
-const areEqual = (one: Images, other: Images): boolean =>
-  one.size === other.size && [...one].every(([name, image]) => other.get(name) === image);
+/** Admission webhooks add containers to a version, and give its images another registry or a digest. */
+function hasImages(version: WorkloadFacts, { images }: WorkloadFacts): boolean {
+  const identify = (image: string): string => dropPath(image).replace(/@.*/su, '');
+  return [...images].every(([name, image]) => identify(version.images.get(name) ?? '') === identify(image));
+}
 
 /** Timestamps have whole seconds, and come from the clocks of several API servers. */
 const skewMs = 2_000;
@@ -29,16 +32,15 @@ export function findRollout(workload: WorkloadFacts, versions: readonly Workload
       (other.createdMs ?? 0) - (one.createdMs ?? 0) ||
       (one.key < other.key ? 1 : -1),
   );
-  const current = newest && areEqual(newest.images, workload.images) ? newest : undefined;
+  const current = newest && hasImages(newest, workload) ? newest : undefined;
   const previous = current === undefined ? newest : second;
   const isRollback = (current?.createdMs ?? Number.POSITIVE_INFINITY) < (previous?.createdMs ?? 0);
   // A manager's time is that of its last write of any field. It counts only if it fits the new version.
   const madeMs = isRollback ? undefined : (current ?? (previous ? undefined : workload))?.createdMs;
-  const { writer } = workload;
-  const fits =
-    writer !== undefined &&
-    writer.atMs >= (previous?.createdMs ?? 0) &&
-    (madeMs === undefined || (writer.atMs <= madeMs + skewMs && writer.atMs >= madeMs - minuteMs));
+  const { writer, progressedMs = Number.POSITIVE_INFINITY } = workload;
+  const earliestMs = Math.max(previous?.createdMs ?? 0, (madeMs ?? 0) - minuteMs);
+  const latestMs = madeMs ?? (isRollback ? progressedMs : Number.POSITIVE_INFINITY);
+  const fits = writer !== undefined && writer.atMs >= earliestMs && writer.atMs <= latestMs + skewMs;
   return {
     current,
     previous: previous?.images,

@@ -23,6 +23,8 @@ export interface WorkloadFacts extends ObjectFacts {
   readonly replicas: Replicas;
   /** The manager of the pod template that wrote last. That write may have changed other fields. */
   readonly writer: TemplateWriter | undefined;
+  /** When the last rollout of a Deployment made progress. Scaling does not change it. */
+  readonly progressedMs: number | undefined;
   /** Why its controller leaves old pods alone: `paused`, `OnDelete`, `partition 2`. */
   readonly hold: string | undefined;
   readonly failure: (Explanation & { readonly atMs: number | undefined }) | undefined;
@@ -59,6 +61,7 @@ export function readWorkload(base: ObjectFacts, kind: string, object: KubeMap): 
       0,
     replicas: readReplicas(kind, object),
     writer: readTemplateWriter(object),
+    progressedMs: timeAt(findCondition(object, 'Progressing'), 'lastUpdateTime'),
     hold: readHold(object),
     failure: readFailure(object),
     isFinished: isConditionTrue(object, 'Complete') || isConditionTrue(object, 'Failed'),

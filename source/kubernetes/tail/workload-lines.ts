@@ -1,6 +1,6 @@
 /** Lays out the view by workload for a screen. */
 
-import { cellWidth, cutMiddle, fitMiddle, wrap } from '../../base/text/cells.js';
+import { cellWidth, cutMiddle, fit, takeLastCells, wrap } from '../../base/text/cells.js';
 import { progressBar } from '../../base/text/progress-bar.js';
 import type { Row, Span } from '../../base/text/row.js';
 import { cutRow, rowWidth, span, spreadRow } from '../../base/text/rows.js';
@@ -54,12 +54,14 @@ interface Block {
 const isActive = ({ state }: WorkloadView): boolean =>
   state === 'critical' || state === 'warning' || state === 'rolling' || state === 'starting';
 
+const isTroubled = ({ state }: WorkloadView): boolean => state === 'critical' || state === 'warning';
+
 /** Active workloads get this many lines about pods before the others get any. */
 const activeLinesMin = 6;
 
 /**
  * Returns a line for every workload, and below it as many lines about pods as the room allows. Each active
- * workload gets one of those in any case, so there may be more lines than rows.
+ * workload gets its first cause or its sum in any case, so there may be more lines than rows.
  */
 export function layOutWorkloads(
   views: readonly WorkloadView[],
@@ -69,7 +71,7 @@ export function layOutWorkloads(
   const blocks = keepRolloutsInSight(views, room.rows).map((view): Block => {
     const isAlone = views.length === 1;
     const wanted = isAlone || !isQuiet(view) ? listDetails(view, room, nowMs, isAlone) : [];
-    const shown = isActive(view) ? Math.min(1, wanted.length) : 0;
+    const shown = isActive(view) && (isTroubled(view) || !needsSum(view)) ? Math.min(1, wanted.length) : 0;
     return { head: drawHead(view, room.columns, nowMs), wanted, isActive: isActive(view), shown };
   });
   const active = blocks.filter((block) => block.isActive);
@@ -116,14 +118,14 @@ function keepRolloutsInSight(views: readonly WorkloadView[], rows: number): read
 
 const gap = span('  ');
 
-const barWidth = 10;
+const barWidth = { min: 4, max: 10 };
 
 function drawHead(view: WorkloadView, columns: number, nowMs: number): readonly TailLine[] {
   const { id, replicas, newReady, rollout } = view;
   const ready = newReady ?? replicas.ready;
   const hasBar = newReady !== undefined || (ready > 0 && ready < replicas.desired);
-  const bar = hasBar ? [...progressBar(ready / replicas.desired, barWidth), span(' ')] : [];
-  const right = [...bar, span(describeProgress(view), isActive(view) ? 'plain' : 'dim')];
+  const progress = span(describeProgress(view), isActive(view) ? 'plain' : 'dim');
+  const least = hasBar ? barWidth.min + 1 : 0;
   const isChange = rollout?.previous !== undefined;
   const parts = [
     span(describeVersion(view), isChange ? 'changed' : 'dim'),
@@ -132,14 +134,16 @@ function drawHead(view: WorkloadView, columns: number, nowMs: number): readonly 
   const first = [stateSign(view.state), span(' '), ...nameWorkload(view)];
   const second: Span[] = [];
   for (const part of parts.filter(({ text }) => text !== '')) {
-    const fits = second.length === 0 && rowWidth([...first, gap, part, ...right]) < columns;
+    const fits = second.length === 0 && rowWidth([...first, gap, part, progress]) + least < columns;
     (fits ? first : second).push(gap, part);
   }
+  const width = Math.max(barWidth.min, Math.min(barWidth.max, columns - rowWidth([...first, gap, progress])));
+  const bar = hasBar ? [...progressBar(ready / replicas.desired, width), span(' ')] : [];
   // Only a change of the template is worth a second line for the parts that do not fit.
   const rows = [
-    [id, spreadRow(first, right, columns)],
+    [id, spreadRow(first, [...bar, progress], columns)],
     [`${id} change`, isChange ? second : []],
-    [`${id} sum`, needsSum(view) ? [gap, span(sumUpPods(view), 'dim')] : []],
+    [`${id} sum`, needsSum(view) ? [gap, span(sumUpPods(view, columns - 2), 'dim')] : []],
   ] as const;
   return rows.flatMap(([key, row]) =>
     row.length === 0 ? [] : [{ key, row: cutRow(row, columns), workload: view, objectKey: view.facts?.key }],
@@ -163,7 +167,11 @@ function listDetails(
   hasAllPods: boolean,
 ): readonly Detail[] {
   const own = view.trouble === undefined ? [] : [{ id: 'own', trouble: view.trouble, pods: [] }];
-  const folds = [...own, ...foldTroubles(view.pods)].slice(0, rows);
+  // A deadline or a limit of retries is only the effect of the pods' failures.
+  const isEffect = view.trouble?.cause.endsWith('Exceeded') === true;
+  const folds = foldTroubles(view.pods)
+    .toSpliced(isEffect ? 1 : 0, 0, ...own)
+    .slice(0, rows);
   const others = sortByNews(
     view.pods.filter((pod) => pod.trouble === undefined && (hasAllPods || isNews(pod, nowMs))),
   ).slice(0, rows);
@@ -199,8 +207,8 @@ function listDetails(
     .sort((one, other) => one.priority - other.priority);
 }
 
-const isNews = ({ stage, facts }: PodView, nowMs: number): boolean =>
-  stage === 'ready' ? nowMs - (facts.createdMs ?? 0) < recentMs : stage !== 'succeeded';
+const isNews = ({ stage, facts, isOutdated }: PodView, nowMs: number): boolean =>
+  stage === 'ready' ? !isOutdated && nowMs - (facts.createdMs ?? 0) < recentMs : stage !== 'succeeded';
 
 /** Alternates between the pods that became ready last and those that wait longest, so that both kinds are seen. */
 function sortByNews(pods: readonly PodView[]): readonly PodView[] {
@@ -235,11 +243,15 @@ const measureNames = (names: readonly string[]): number =>
 const narrowNames = (width: number, columns: number): number =>
   Math.min(width, Math.max(nameWidthMin, columns - timesAndNodeWidth));
 
+/** The name of a pod begins with that of its workload, which stands above it. */
+const fitName = (name: string, width: number): string =>
+  fit(cellWidth(name) > width ? `…${takeLastCells(name, width - 1)}` : name, width);
+
 /** A note in fewer cells says nothing. */
 const noteWidthMin = 20;
 
 /**
- * The state is cut last: first the note goes, then the node, then the middle of the name.
+ * The state is cut last: first the note goes, then the node, then the beginning of the name.
  * @param room `width` is that of the column of names
  */
 function drawPods(
@@ -255,7 +267,7 @@ function drawPods(
   const nameWidth = Math.min(width, Math.max(nameWidthMin, columns - rowWidth([gap, gap, ...words])));
   const left = [
     gap,
-    ...(pods.length === 0 ? [] : [span(fitMiddle(namePods(pods), nameWidth)), gap]),
+    ...(pods.length === 0 ? [] : [span(fitName(namePods(pods), nameWidth)), gap]),
     ...words,
   ];
   const room = columns - rowWidth(left) - 1;

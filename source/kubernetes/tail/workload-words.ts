@@ -33,7 +33,7 @@ export function nameWorkload({ namespace, workload }: WorkloadView): Row {
 
 /** `1.4.2 → 1.5.0`, `rollback 1.5.0 → 1.4.2`, or the version alone. */
 export function describeVersion({ images, rollout, facts }: WorkloadView): string {
-  const change = `${rollout?.isRollback === true ? 'rollback ' : ''}${describeImages(images, rollout?.previous)}`;
+  const change = `${rollout?.isRollback === true ? 'rollback ' : ''}${describeImages(rollout?.current?.images ?? images, rollout?.previous)}`;
   return safeText(facts?.hold === undefined ? change : `${change} (${facts.hold})`);
 }
 
@@ -50,6 +50,9 @@ export function describeAuthor({ rollout }: WorkloadView, nowMs: number): string
 }
 
 export function describeProgress({ replicas: { ready, desired }, newReady, facts }: WorkloadView): string {
+  if (facts === undefined && desired === 0) {
+    return '';
+  }
   const noun = newReady === undefined ? (facts?.kind === 'Job' ? 'done' : 'ready') : 'new ready';
   return `${formatNumber(newReady ?? ready)}/${formatNumber(desired)} ${noun}`;
 }
@@ -64,8 +67,8 @@ const stageWords: ReadonlyMap<PodView['stage'], string> = new Map([
   ['succeeded', 'completed'],
 ]);
 
-/** `500 pods: 380 ready (260 old) · 100 starting · 20 terminating`. The numbers add up. */
-export function sumUpPods({ pods }: WorkloadView): string {
+/** `500 pods: 380 ready (260 old) · 100 starting · 20 terminating`. The total goes if it exceeds `width`. */
+export function sumUpPods({ pods }: WorkloadView, width = Number.POSITIVE_INFINITY): string {
   const parts = [...stageWords].flatMap(([stage, word]) => {
     const some = pods.filter((pod) => pod.stage === stage);
     const old = stage === 'ready' ? some.filter((pod) => pod.isOutdated).length : 0;
@@ -74,7 +77,8 @@ export function sumUpPods({ pods }: WorkloadView): string {
       : [`${formatNumber(some.length)} ${word}${old > 0 ? ` (${formatNumber(old)} old)` : ''}`];
   });
   const count = pods.filter(({ stage }) => stage !== 'gone').length;
-  return count === 0 ? 'no pods' : `${formatCount(count, 'pod')}: ${parts.join(' · ')}`;
+  const text = count === 0 ? 'no pods' : `${formatCount(count, 'pod')}: ${parts.join(' · ')}`;
+  return text.length <= width ? text : parts.join(', ');
 }
 
 function formatTime({ milestone, ms, isObserved }: PodTime): string {

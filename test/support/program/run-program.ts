@@ -16,8 +16,8 @@ export interface RunOptions {
 /** A running instance of the built program, without a terminal. */
 export interface RunningProgram {
   readonly pid: number | undefined;
-  /** Resolves when stdout contains the text. Fails if the program ends before. */
-  see(text: string): Promise<void>;
+  /** Resolves when stdout, or the named stream, contains the text. Fails if the program ends before. */
+  see(text: string, stream?: 'stderr'): Promise<void>;
   signal(name: NodeJS.Signals): void;
   /** Stops reading the output, as `| head` does. */
   closeStdout(): void;
@@ -46,6 +46,9 @@ export function startProgram(args: readonly string[], options: RunOptions = {}):
   });
   child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
     stderr += chunk;
+    for (const watcher of watchers) {
+      watcher();
+    }
   });
   const finished = new Promise<Finished>((resolve, reject) => {
     const done = afterTimeout((waited) => {
@@ -59,10 +62,10 @@ export function startProgram(args: readonly string[], options: RunOptions = {}):
     });
   });
   child.stdin.end(options.stdin ?? '');
-  const see = (text: string): Promise<void> =>
+  const see = (text: string, stream?: 'stderr'): Promise<void> =>
     new Promise((resolve, reject) => {
       const look = (): void => {
-        if (stdout.includes(text)) {
+        if ((stream === 'stderr' ? stderr : stdout).includes(text)) {
           watchers.delete(look);
           resolve();
         }

@@ -37,15 +37,16 @@ export class TailScreen {
 
   async show(picture: TailPicture): Promise<void> {
     const { stdout } = this.#io;
-    if (picture.views === undefined && picture.stream.kind === 'reading' && picture.stream.objects === 0) {
+    const isRead = picture.views !== undefined;
+    if (!isRead && picture.stream.kind === 'reading' && picture.stream.objects === 0) {
       return;
     }
     const [columns, height] = [stdout.columns || 80, stdout.rows || 24];
     // The last row is the cursor's.
     const rows = Math.max(2, height - 3);
     const lines = [
-      [span(this.#subject, 'plain', true), span(' · ', 'dim'), picture.status, span(' · Ctrl-C ends', 'dim')],
-      [span(picture.views === undefined ? '' : `${picture.summary} · ${picture.cost}`, 'dim')],
+      [span(this.#subject, 'plain', true), span(' · ', 'dim'), picture.status, span(isRead ? ` · ${picture.cost}` : '', 'dim')],
+      [span(isRead ? `${picture.summary} · Ctrl-C ends` : '', 'dim')],
       ...fitLines(picture.layOut({ columns, rows }), rows),
     ];
     const frame = lines.map((row) => `${eraseLine}${this.#paint(cutRow(row, columns))}\n`).join('');

@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { clientOf } from '../../support/etcd/connect.js';
+import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { encodeObject } from '../../support/kubernetes/encode-object.js';
+import {
+  deployment,
+  readyStatus,
+  replica,
+  type StoredValue,
+  stuckRollout,
+} from '../../support/kubernetes/workloads.js';
+import { startProxy } from '../../support/network/tcp-proxy.js';
+import { runProgram, startProgram } from '../../support/program/run-program.js';
+
+test('kube watch', async (t) => {
+  if (!haveEtcd(t, '3.4')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.4' });
+  t.after(etcd.stop);
+  const [endpoint = ''] = etcd.endpoints;
+  const client = clientOf(endpoint);
+  t.after(() => client.close());
+  const put = async ({ key, value }: StoredValue): Promise<number> =>
+    (await client.kv.put({ key: Buffer.from(key), value })).header?.revision ?? 0;
+  const nowMs = Date.now();
+  // The other Deployment's name begins like that of web, and its changes come first.
+  const others = [deployment('web2', 'web2:1', 1), replica('web2-a1-x', nowMs, readyStatus(nowMs))];
+  const namespace = { key: '/registry/namespaces/shop', value: encodeObject('v1', 'Namespace', { metadata: { name: 'shop' } }) };
+  for (const each of [namespace, ...others, ...stuckRollout(nowMs)]) {
+    await put(each);
+  }
+  const run = (line: string) => runProgram([...line.split(' '), '--endpoints', endpoint]);
+
+  await t.test('shows the pods of all namespaces, or those that are selected', async () => {
+    const all = await run('kube watch pods --once');
+    assert.equal(all.code, 0);
+    assert.match(all.stdout, /✖ shop\/web {2}1\.4\.2 → 1\.5\.0 {2}by kubectl-set .*OOMKilled, exit 137/su);
+    assert.match(
+      (await run('kube watch pods -n shop -l app=web2 --once')).stdout,
+      /^[^\n]*shop\/web2 [^\n]*\n$/u,
+    );
+    assert.match((await run('kube watch deploy/web -n other --once')).stderr, /nothing matches/u);
+  });
+
+  await t.test('logs a workload with its ReplicaSets and pods, and no others', async () => {
+    const { stdout } = await run('kube watch deploy/web --rev 1 --max-events 6 -w json');
+    const names = stdout
+      .trimEnd()
+      .split('\n')
+      .flatMap((line) => JSON.parse(line).name ?? []);
+    assert.deepEqual(names, [
+      'web',
+      'web-5c8b',
+      'web-7d9f',
+      'web-5c8b-aaaa',
+      'web-7d9f-x2k4',
+      'web-7d9f-p8qq',
+    ]);
+  });
+
+  await t.test('is suggested by watch for the name of a kind', async () => {
+    const watch = startProgram(['watch', 'deploy/web', '--endpoints', endpoint]);
+    await watch.see('etcdscope kube watch deploy/web', 'stderr');
+    watch.signal('SIGINT');
+    await watch.finished;
+  });
+
+  await t.test('reports a cut and a compaction, and catches up', async (cutting) => {
+    const proxy = await startProxy(endpoint);
+    cutting.after(proxy.stop);
+    const tail = startProgram(['kube', 'watch', 'deploy/web', '-o', 'json', '--endpoints', proxy.endpoint]);
+    await tail.see('"newReady":1');
+    await proxy.cut();
+    await tail.see('"interrupted"');
+    const healed = replica('web-7d9f-p8qq', nowMs, readyStatus(nowMs));
+    await put(healed);
+    await client.kv.compact({ revision: await put(healed) });
+    await proxy.restore();
+    await tail.see('"reread"');
+    await tail.see('"newReady":2');
+    tail.signal('SIGINT');
+    await tail.finished;
+  });
+});

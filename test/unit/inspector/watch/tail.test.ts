@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { eventually } from '../../../support/eventually.js';
+import { demoCluster } from '../../../support/inspector/demo-cluster.js';
+import { FakeClient } from '../../../support/inspector/fake-client.js';
+import { type Screen, startMs, withScreen } from '../../../support/inspector/harness.js';
+import { readyStatus, replica, stuckRollout } from '../../../support/kubernetes/workloads.js';
+
+const see = (screen: Screen, pattern: RegExp): Promise<unknown> =>
+  eventually(`the screen shows ${pattern}`, async () => {
+    await screen.advance(250);
+    return pattern.test(screen.frame);
+  });
+
+describe('the view by workload', () => {
+  test('follows, pauses, opens a workload, filters, and returns to the log', async () => {
+    const keys = Object.fromEntries(stuckRollout(startMs).map(({ key, value }) => [key, value]));
+    const client = new FakeClient({ ...demoCluster, keys }).up();
+    await withScreen({ client }, async (screen) => {
+      await screen.press('3', 'w');
+      await see(
+        screen,
+        /1\.4\.2 → 1\.5\.0.*1\/3 new ready.*web-7d9f-p8qq +✖ OOMKilled, exit 137, restart 3/su,
+      );
+
+      await screen.press('space');
+      const { key, value } = replica('web-7d9f-p8qq', startMs, readyStatus(startMs));
+      client.write(key, value, screen.clock.nowMs());
+      await screen.advance(1_000);
+      assert.match(screen.frame, /paused.*OOMKilled/su);
+      await screen.press('space');
+      await see(screen, /2\/3 new ready/u);
+
+      await screen.press('return');
+      assert.match(screen.frame, /web-5c8b-aaaa +ready for .*\(old\).*esc back/su);
+      await screen.press('escape', '/');
+      await screen.type('x2k4');
+      assert.doesNotMatch(screen.frame, /p8qq/u);
+      await screen.press('escape', 'w');
+      assert.match(screen.frame, /~ .*web-7d9f-p8qq/u);
+    });
+  });
+
+  test('says so where there is no Kubernetes', async () => {
+    const client = new FakeClient({ ...demoCluster, keys: { '/config/a': '1' } }).up();
+    await withScreen({ client }, async (screen) => {
+      await screen.press('3');
+      assert.doesNotMatch(screen.frame, /by workload/u);
+      await screen.press('w');
+      await see(screen, /No Kubernetes objects were found/u);
+    });
+  });
+});

@@ -1,0 +1,177 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { rowText, rowWidth } from '../../../../source/base/text/rows.js';
+import { EtcdError } from '../../../../source/etcd/client/errors.js';
+import type { TailFollower } from '../../../../source/kubernetes/tail/follow.js';
+import { limitOf, TailModel, tailedKinds } from '../../../../source/kubernetes/tail/tail-model.js';
+import { TailPicture } from '../../../../source/kubernetes/tail/tail-picture.js';
+import {
+  condition,
+  crashingStatus,
+  deployment,
+  podEvent,
+  readyStatus,
+  replica,
+  replicaSet,
+  type StoredValue,
+  stuckRollout,
+  waitingStatus,
+  writtenBy,
+} from '../../../support/kubernetes/workloads.js';
+import { type SeededRandom, seededRandom, testSeed } from '../../../support/seeded-random.js';
+import { FakeObjects, follow, settle } from './fake-objects.js';
+
+const nowMs = Date.UTC(2026, 10, 21, 10);
+const pictureOf = (follower: TailFollower): TailPicture =>
+  new TailPicture(follower, [{ kind: 'Pod' }], nowMs);
+const textOf = (follower: TailFollower): string =>
+  pictureOf(follower)
+    .layOut({ columns: 110, rows: 40 })
+    .map(({ row }) => rowText(row))
+    .join('\n');
+const cut = new EtcdError('unreachable', 'No member responds.', 'ECONNREFUSED');
+
+/** The objects are too old to be seen live, so nothing in the model is history. */
+function randomObject(random: SeededRandom): StoredValue {
+  const [name, hash] = [random.pick(['web', 'cart']), random.pick(['a1', 'b2', 'c3'])];
+  const pod = `${name}-${hash}-${random.below(4)}`;
+  const atMs = nowMs - random.pick([10_000, 200_000, 5_000_000]);
+  const image = `${name}:${random.below(3)}`;
+  const statuses = [
+    {},
+    readyStatus(atMs),
+    waitingStatus(atMs),
+    crashingStatus(atMs, 'Error', '\x1b[2J\u202e界\n'.repeat(30)),
+  ];
+  return random.pick([
+    () =>
+      deployment(name, image, random.below(5), writtenBy('helm', atMs), { readyReplicas: random.below(5) }),
+    () => replicaSet(name, hash, image, random.below(4), atMs),
+    () => replica(pod, atMs, random.pick(statuses)),
+    () => replica(pod, atMs, random.pick(statuses), { uid: 'another' }),
+    () => podEvent(pod, random.pick(['FailedMount', 'FailedScheduling', 'NodeNotReady']), `at ${atMs}`, atMs),
+    () => ({ key: replica(pod, atMs, {}).key, value: Buffer.from('k8s\0\x0a\x7f') }),
+  ])();
+}
+
+async function changeRandomly(source: FakeObjects, random: SeededRandom): Promise<void> {
+  for (let steps = random.below(150); steps > 0; steps -= 1) {
+    const choice = random.below(100);
+    if (choice < 55) {
+      source.write(randomObject(random));
+    } else if (choice < 75) {
+      source.delete(random.pick(['', ...source.values.keys()]));
+    } else if (choice < 99) {
+      source.deliver([random.pick(source.watches)]);
+    } else {
+      random.pick(source.watches).listener({ kind: 'lost' });
+      await settle();
+    }
+  }
+}
+
+describe('the follower of pods', () => {
+  test('after any changes, in any order of their watches, has the model of the final objects', async (t) => {
+    const seed = testSeed();
+    t.diagnostic(`TEST_SEED=${seed}`);
+    const random = seededRandom(seed);
+    for (let round = 0; round < Number(process.env['ETCDSCOPE_SEEDS'] ?? 10); round += 1) {
+      const source = new FakeObjects(
+        Array.from({ length: random.below(20) }, () => randomObject(random)),
+        nowMs,
+      );
+      const follower = await follow(source);
+      await changeRandomly(source, random);
+      source.deliver();
+      const [followed, read] = [pictureOf(follower), pictureOf(await follow(source))];
+      const room = { columns: 30 + random.below(100), rows: 3 + random.below(40) };
+      const draw = (picture: TailPicture) =>
+        [undefined, ...(picture.views ?? []).map(({ id }) => id)].flatMap((id) =>
+          picture.layOut(room, id).map(({ row }) => row),
+        );
+      assert.deepEqual(follower.model?.pods, (await follow(source)).model?.pods);
+      assert.deepEqual(draw(followed), draw(read));
+      for (const row of draw(followed)) {
+        assert.ok(rowWidth(row) <= room.columns, rowText(row));
+        assert.doesNotMatch(rowText(row), /[\p{Cc}\p{Cf}]|undefined|NaN/u);
+      }
+    }
+  });
+
+  test('says that the connection is cut until every watch is back', async () => {
+    const source = new FakeObjects(stuckRollout(nowMs), nowMs);
+    const follower = await follow(source);
+    for (const { listener } of source.watches) {
+      listener({ kind: 'interrupted', error: cut });
+    }
+    for (const { listener } of source.watches) {
+      assert.match(textOf(follower), /No member responds\. This view is outdated/u);
+      listener({ kind: 'created' });
+    }
+    assert.deepEqual(follower.stream, { kind: 'live' });
+  });
+
+  test('keeps the old view after a compaction until a read succeeds', async () => {
+    const source = new FakeObjects(stuckRollout(nowMs), nowMs);
+    const retries: (() => void)[] = [];
+    const follower = await follow(source, retries);
+    source.delete('/registry/pods/shop/web-7d9f-p8qq');
+    source.failure = cut;
+    source.watches[0]?.listener({ kind: 'lost' });
+    await settle();
+    assert.match(textOf(follower), /outdated.*OOMKilled/su);
+    source.failure = undefined;
+    retries.pop()?.();
+    await settle();
+    assert.doesNotMatch(textOf(follower), /outdated|OOMKilled/u);
+    assert.match(pictureOf(follower).cost, /again after a compaction/u);
+    assert.equal(source.watches.length, tailedKinds.length);
+  });
+
+  test('gives tenths of seconds only for what it saw happen', async () => {
+    const source = new FakeObjects([], nowMs);
+    const follower = await follow(source);
+    const writeAt = (afterMs: number, object: StoredValue): void => {
+      source.nowMs = nowMs + afterMs;
+      source.write(object);
+      source.deliver();
+    };
+    writeAt(200, replica('web-a1-live', nowMs, {}));
+    writeAt(300, replica('web-a1-live', nowMs, waitingStatus(nowMs)));
+    // The start is reported together with the readiness, two seconds late.
+    writeAt(6_400, replica('web-a1-live', nowMs, readyStatus(nowMs)));
+    writeAt(9_000, replica('web-a1-late', nowMs, {}));
+    writeAt(9_000, replica('web-a1-late', nowMs, readyStatus(nowMs)));
+    assert.match(textOf(follower), /web-a1-live +scheduled 0\.1 s · started 4 s · ready 6\.2 s/u);
+    assert.match(textOf(follower), /web-a1-late +scheduled 0 s · started 4 s · ready 6 s/u);
+  });
+
+  test('remembers why a deleted pod was evicted, but not more pods than a limit', async () => {
+    const source = new FakeObjects([], nowMs);
+    const follower = await follow(source);
+    const target = condition('DisruptionTarget', 'True', nowMs, {
+      reason: 'PreemptionByScheduler',
+      message: 'to make room',
+    });
+    for (let index = 0; index < 600; index += 1) {
+      const pod = replica(`web-a1-${index}`, 0, { conditions: [target] });
+      source.write(pod);
+      source.delete(pod.key);
+    }
+    source.deliver();
+    assert.match(textOf(follower), /500 pods +· Preempted, gone\s+to make room/u);
+    assert.equal(follower.model?.pods.size, 0);
+  });
+
+  test('keeps a bounded number of objects, and says so', () => {
+    const [kind] = tailedKinds;
+    assert.ok(kind);
+    const model = new TailModel();
+    const value = Buffer.from('{"apiVersion":"apps/v1","kind":"Deployment"}');
+    for (let index = 0; index <= limitOf(kind); index += 1) {
+      model.put(kind, { key: `${index}`, namespace: 'shop', name: `${index}`, revision: 1, value });
+    }
+    assert.equal(model.workloads.size, limitOf(kind));
+    assert.deepEqual(model.incompleteKinds, [kind]);
+  });
+});

@@ -1,0 +1,278 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { rowText } from '../../../../source/base/text/rows.js';
+import { TailPicture } from '../../../../source/kubernetes/tail/tail-picture.js';
+import type { PlainObject } from '../../../support/kubernetes/encode-object.js';
+import {
+  condition,
+  crashingStatus,
+  deployment,
+  ownedBy,
+  podEvent,
+  readyStatus,
+  replica,
+  replicaSet,
+  type StoredValue,
+  stamp,
+  storeObject,
+  template,
+  waitingStatus,
+  writtenBy,
+} from '../../../support/kubernetes/workloads.js';
+import { FakeObjects, follow } from './fake-objects.js';
+
+const nowMs = Date.UTC(2026, 10, 21, 10);
+const [recently, earlier, longAgo] = [nowMs - 38_000, nowMs - 300_000, nowMs - 86_400_000];
+
+async function draw(objects: readonly StoredValue[], columns = 120, rows = 30): Promise<string> {
+  const picture = new TailPicture(await follow(new FakeObjects(objects, nowMs)), [{ kind: 'Pod' }], nowMs);
+  return picture
+    .layOut({ columns, rows })
+    .slice(0, rows)
+    .map(({ row }) => rowText(row))
+    .join('\n');
+}
+
+const name = 'web-a1-x';
+
+const unready = (startedMs: number, sinceMs: number): PlainObject => ({
+  phase: 'Running',
+  conditions: [condition('Ready', 'False', sinceMs)],
+  containerStatuses: [{ name: 'app', state: { running: { startedAt: stamp(startedMs) } } }],
+});
+
+const readiness = 'Readiness probe failed: HTTP probe failed with statuscode: 503';
+const liveness = 'Container app failed liveness probe, will be restarted';
+
+describe('the cause of a pod', () => {
+  const causes: readonly (readonly [what: string, objects: readonly StoredValue[], expected: RegExp])[] = [
+    [
+      'a crash loop',
+      [replica(name, earlier, crashingStatus(recently))],
+      /✖ OOMKilled, exit 137, restart 3 +node-1/u,
+    ],
+    [
+      'a failed init container',
+      [
+        replica(name, recently, {
+          ...waitingStatus(recently, 'PodInitializing'),
+          initContainerStatuses: [
+            { name: 'migrate', state: { terminated: { reason: 'Error', exitCode: 1 } } },
+          ],
+        }),
+      ],
+      /✖ init container migrate: Error, exit 1/u,
+    ],
+    [
+      'a kill by a liveness probe',
+      [
+        replica(name, earlier, crashingStatus(recently, 'Error')),
+        podEvent(name, 'Killing', liveness, recently + 3_000),
+        podEvent(name, 'Unhealthy', 'Liveness probe failed: timeout', recently + 3_000),
+      ],
+      /✖ liveness probe failed, exit 137, restart 3.*Liveness probe failed: timeout/su,
+    ],
+    [
+      'not the probe that killed an earlier run',
+      [
+        replica(name, earlier, crashingStatus(recently, 'Error')),
+        podEvent(name, 'Killing', liveness, earlier),
+      ],
+      /✖ Error, exit 137/u,
+    ],
+    [
+      'an image that cannot be pulled',
+      [
+        replica(name, recently, waitingStatus(recently, 'ErrImagePull')),
+        podEvent(name, 'Failed', 'Failed to pull image "web:9": not found', recently),
+      ],
+      /✖ ImagePullBackOff.*"web:9": not found/su,
+    ],
+    [
+      'a volume',
+      [
+        replica(name, recently, waitingStatus(recently)),
+        podEvent(name, 'FailedMount', 'secret "tls" not found', recently),
+      ],
+      /▲ FailedMount.*secret "tls" not found/su,
+    ],
+    [
+      'the scheduler',
+      [
+        replica(name, recently, {
+          conditions: [
+            condition('PodScheduled', 'False', recently, {
+              reason: 'Unschedulable',
+              message: '0/3 nodes are available',
+            }),
+          ],
+        }),
+      ],
+      /▲ FailedScheduling.*0\/3 nodes are available/su,
+    ],
+    ['no scheduler', [replica(name, earlier, {})], /▲ not scheduled/u],
+    [
+      'an eviction by the kubelet',
+      [
+        replica(name, recently, {
+          phase: 'Failed',
+          reason: 'Evicted',
+          message: 'The node was low on resource: memory.',
+        }),
+      ],
+      /✖ Evicted.*low on resource: memory/su,
+    ],
+    [
+      'a readiness probe',
+      [replica(name, longAgo, unready(longAgo, recently)), podEvent(name, 'Unhealthy', readiness, recently)],
+      /▲ readiness probe failed.*503/su,
+    ],
+    [
+      'a finalizer',
+      [
+        replica(name, longAgo, readyStatus(longAgo), {
+          deletionTimestamp: stamp(earlier),
+          finalizers: ['acme.io/keep'],
+        }),
+      ],
+      /▲ stuck terminating.*acme.io\/keep/su,
+    ],
+  ];
+  for (const [what, objects, expected] of causes) {
+    test(`is ${what}`, async () => assert.match(await draw(objects), expected));
+  }
+
+  const healthy: readonly (readonly [what: string, objects: readonly StoredValue[]])[] = [
+    [
+      'was scheduled after all',
+      [replica(name, recently, waitingStatus(recently)), podEvent(name, 'FailedScheduling', '0/3', recently)],
+    ],
+    [
+      'got its volume after all',
+      [replica(name, recently, readyStatus(recently)), podEvent(name, 'FailedMount', 'no', recently)],
+    ],
+    [
+      'has the name of one that failed',
+      [
+        replica(name, recently, waitingStatus(recently)),
+        podEvent(name, 'FailedMount', 'no', earlier, 'other'),
+      ],
+    ],
+    [
+      'fails its first probes',
+      [
+        replica(name, recently, unready(recently + 2_000, recently)),
+        podEvent(name, 'Unhealthy', readiness, nowMs),
+      ],
+    ],
+    [
+      'was killed at the end of its grace period',
+      [
+        replica(
+          name,
+          longAgo,
+          { ...crashingStatus(recently, 'Error'), phase: 'Failed' },
+          { deletionTimestamp: stamp(nowMs) },
+        ),
+      ],
+    ],
+  ];
+  for (const [what, objects] of healthy) {
+    test(`is none if it ${what}`, async () => assert.doesNotMatch(await draw(objects), /[✖▲]/u));
+  }
+});
+
+describe('a rollout', () => {
+  const versions = [
+    replicaSet('web', 'a1', 'acme.io/web:1.4.2', 1, longAgo),
+    replicaSet('web', 'b2', 'acme.io/web:1.5.0', 2, recently),
+  ];
+  const web = (metadata: PlainObject, replicas = 2) =>
+    deployment('web', 'acme.io/web:1.5.0', replicas, metadata);
+  const pods = [
+    replica('web-a1-old', longAgo, readyStatus(longAgo)),
+    replica('web-b2-new', recently, readyStatus(recently)),
+  ];
+
+  test('has its images, writer, age and progress on one line of a pane at 80 columns', async () => {
+    const text = await draw([web(writtenBy('kubectl-set', recently)), ...versions, ...pods], 77);
+    assert.match(
+      text,
+      /^▸ shop\/web {2}1\.4\.2 → 1\.5\.0 {2}by kubectl-set 38 s ago +█+░+ 1\/2 new ready$/mu,
+    );
+  });
+
+  test('is not given to a manager that wrote at another time', async () => {
+    for (const atMs of [longAgo, nowMs]) {
+      assert.match(await draw([web(writtenBy('helm', atMs)), ...versions, ...pods]), /1\.5\.0 {2}38 s ago/u);
+    }
+  });
+
+  test('is a rollback if its ReplicaSet is older than the one before', async () => {
+    const back = [
+      deployment('web', 'acme.io/web:1.4.2', 2, writtenBy('kubectl', nowMs - 5_000)),
+      replicaSet('web', 'a1', 'acme.io/web:1.4.2', 3, longAgo),
+    ];
+    assert.match(
+      await draw([...versions, ...back, ...pods]),
+      /rollback 1\.5\.0 → 1\.4\.2 {2}by kubectl 5 s ago/u,
+    );
+  });
+
+  test('is not seen where a webhook has changed the registry of the ReplicaSet', async () => {
+    const mirrored = replicaSet('web', 'a1', 'mirror.local/web:1.5.0', 1, longAgo);
+    assert.doesNotMatch(await draw([web({}, 1), mirrored, ...pods.slice(0, 1)]), /→|new ready/u);
+  });
+
+  test('of a StatefulSet comes from its ControllerRevisions', async () => {
+    const version = (hash: string, image: string, revision: number, atMs: number) =>
+      storeObject('ControllerRevision', `db-${hash}`, atMs, ownedBy('StatefulSet', 'db'), {
+        revision,
+        data: { spec: { template: template(image) } },
+      });
+    const pod = (index: number, hash: string) =>
+      storeObject(
+        'Pod',
+        `db-${index}`,
+        longAgo,
+        { ...ownedBy('StatefulSet', 'db'), labels: { 'controller-revision-hash': `db-${hash}` } },
+        { status: readyStatus(longAgo) },
+      );
+    const set = storeObject(
+      'StatefulSet',
+      'db',
+      longAgo,
+      {},
+      { spec: { replicas: 2, template: template('postgres:16') } },
+    );
+    const text = await draw([
+      set,
+      version('a', 'postgres:15', 1, longAgo),
+      version('b', 'postgres:16', 2, recently),
+      pod(0, 'a'),
+      pod(1, 'b'),
+    ]);
+    assert.match(text, /shop\/db StatefulSet {2}15 → 16 .* 1\/2 new ready/u);
+  });
+
+  test('of 500 pods is read at 80×24, next to thirty workloads that fail', async () => {
+    const statuses = [
+      readyStatus(recently),
+      waitingStatus(recently),
+      crashingStatus(recently),
+      crashingStatus(recently, 'Error'),
+    ];
+    const many = Array.from({ length: 500 }, (_, index) =>
+      replica(`web-b2-${index}`, recently, statuses[index % 4] ?? {}),
+    );
+    const others = Array.from({ length: 30 }, (_, index) =>
+      replica(`app${index}-a1-x`, longAgo, crashingStatus(earlier)),
+    );
+    const text = await draw([web({}, 500), ...versions, ...many, ...others], 77, 19);
+    assert.match(text, /^✖ shop\/app0/u);
+    assert.match(
+      text,
+      /125\/500 new ready\n +500 pods: 125 ready · 250 not ready · 125 starting\n +125 pods +✖ Error, exit 137/u,
+    );
+  });
+});
