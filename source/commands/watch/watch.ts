@@ -55,7 +55,10 @@ export const watchCommand: Command = {
     ...keyringFlags,
   ],
   examples: [
-    { line: 'etcdscope watch /registry/pods/', does: 'follow every pod' },
+    {
+      line: 'etcdscope watch /registry/pods/',
+      does: 'print each change of a pod; kube watch pods groups them by workload',
+    },
     {
       line: 'etcdscope tail --fold --kind pods,deploy --by kubelet /registry/',
       does: 'follow what kubelets change in pods and deployments',

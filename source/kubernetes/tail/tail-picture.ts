@@ -9,6 +9,10 @@ import { layOutPods, layOutWorkloads, type TailLine, type TailRoom } from './wor
 import { type TailTarget, viewWorkloads, type WorkloadView } from './workload-view.js';
 import { sumUpWorkloads } from './workload-words.js';
 
+/** Returns the time until the next picture. In a large cluster, pictures take about a tenth of the time. */
+export const pacePictures = (shortestMs: number, tookMs: number): number =>
+  Math.min(5_000, Math.max(shortestMs, 10 * tookMs));
+
 /** The tail at one moment. It does not change with the model. All its texts are safe for a terminal. */
 export class TailPicture {
   readonly stream: TailStream;

@@ -265,11 +265,7 @@ function drawPods(
   const [only] = pods.length === 1 ? pods : [];
   const words = [state, ...(only?.isOutdated === true ? [span(' (old)', 'dim')] : [])];
   const nameWidth = Math.min(width, Math.max(nameWidthMin, columns - rowWidth([gap, gap, ...words])));
-  const left = [
-    gap,
-    ...(pods.length === 0 ? [] : [span(fitName(namePods(pods), nameWidth)), gap]),
-    ...words,
-  ];
+  const left = [gap, ...(pods.length === 0 ? [] : [span(fitName(namePods(pods), nameWidth)), gap]), ...words];
   const room = columns - rowWidth(left) - 1;
   const node = room < 6 ? '' : cutMiddle(nameNodes(pods), room);
   const noted =

@@ -28,7 +28,10 @@ test('kube watch', async (t) => {
   const nowMs = Date.now();
   // The other Deployment's name begins like that of web, and its changes come first.
   const others = [deployment('web2', 'web2:1', 1), replica('web2-a1-x', nowMs, readyStatus(nowMs))];
-  const namespace = { key: '/registry/namespaces/shop', value: encodeObject('v1', 'Namespace', { metadata: { name: 'shop' } }) };
+  const namespace = {
+    key: '/registry/namespaces/shop',
+    value: encodeObject('v1', 'Namespace', { metadata: { name: 'shop' } }),
+  };
   for (const each of [namespace, ...others, ...stuckRollout(nowMs)]) {
     await put(each);
   }

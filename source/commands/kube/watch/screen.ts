@@ -45,7 +45,12 @@ export class TailScreen {
     // The last row is the cursor's.
     const rows = Math.max(2, height - 3);
     const lines = [
-      [span(this.#subject, 'plain', true), span(' · ', 'dim'), picture.status, span(isRead ? ` · ${picture.cost}` : '', 'dim')],
+      [
+        span(this.#subject, 'plain', true),
+        span(' · ', 'dim'),
+        picture.status,
+        span(isRead ? ` · ${picture.cost}` : '', 'dim'),
+      ],
       [span(isRead ? `${picture.summary} · Ctrl-C ends` : '', 'dim')],
       ...fitLines(picture.layOut({ columns, rows }), rows),
     ];

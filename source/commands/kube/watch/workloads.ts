@@ -2,7 +2,7 @@ import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import type { ObjectRange, ObjectSource } from '../../../kubernetes/objects/object-source.js';
 import type { Selector } from '../../../kubernetes/objects/selectors.js';
 import { TailFollower } from '../../../kubernetes/tail/follow.js';
-import { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
+import { pacePictures, TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import type { CommandIo, Invocation } from '../../shared/command.js';
 import { unreadableExitCode } from '../read-objects.js';
 import { TailJournal } from './journal.js';
@@ -32,6 +32,9 @@ function chooseOutput(io: CommandIo, { isJson, subject }: WorkloadsRequest, isOn
 /** A picture is made after each change, and at least this often: ages grow, and pods become overdue. */
 const quietMs = 1_000;
 
+/** The first picture follows the read within this time. */
+const readingMs = 50;
+
 /** Shows the view by workload until the signal is aborted. A slow reader gets fewer pictures, and nothing queues up. */
 export async function showWorkloads({ io, flags }: Invocation, request: WorkloadsRequest): Promise<number> {
   const { source, namespace, labels, ranges } = request;
@@ -54,11 +57,12 @@ export async function showWorkloads({ io, flags }: Invocation, request: Workload
         wake = resolve;
       });
       const picture = new TailPicture(follower, targets, io.now());
+      const tookMs = io.now() - picture.nowMs;
       await output.show(picture);
       if (picture.views !== undefined && isOnce) {
         return picture.gaps.length > 0 ? unreadableExitCode : 0;
       }
-      await pause(picture.views === undefined ? 50 : output.intervalMs);
+      await pause(picture.views === undefined ? readingMs : pacePictures(output.intervalMs, tookMs));
       await Promise.race([changed, pause(quietMs - output.intervalMs)]);
     }
     return 0;

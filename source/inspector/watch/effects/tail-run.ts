@@ -9,7 +9,7 @@ import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import { findObjectsRoot } from '../../../kubernetes/objects/find-root.js';
 import { TailFollower } from '../../../kubernetes/tail/follow.js';
-import { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
+import { pacePictures, TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
@@ -85,12 +85,14 @@ export class TailRun {
     if (!this.#isShown || this.#follower === undefined || this.#services.signal.aborted) {
       return;
     }
-    const nowMs = this.#services.dataTimeMs?.() ?? this.#services.nowMs();
+    const startMs = this.#services.nowMs();
+    const nowMs = this.#services.dataTimeMs?.() ?? startMs;
     const picture = new TailPicture(this.#follower, [{ kind: 'Pod' }], nowMs);
     this.#cancelClock = this.#services.after(picture.hasClock ? 1_000 : quietMs, () =>
       this.#ticker.schedule(),
     );
     this.#dispatch({ type: 'tail-ticked', picture });
+    this.#ticker.intervalMs = pacePictures(pictureMs, this.#services.nowMs() - startMs);
   }
 }
 
