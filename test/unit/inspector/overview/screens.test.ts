@@ -93,7 +93,7 @@ describe('the overview', () => {
         await open(screen, /Database/u);
         assert.match(screen.frame, /Keys and bytes ─ by kind/u);
       },
-      { rows: 70 },
+      { rows: 44 },
     ));
 
   test('costs no more requests and frames at rest than the tree', async (t) => {

@@ -59,7 +59,8 @@ async function fillLog(screen: Screen, client: FakeClient): Promise<void> {
 
 const toPod = ['right', 'down', 'right', 'down', 'right', 'down'];
 
-const paneLists: Readonly<Record<Exclude<PaneId, 'overview'>, ListCase>> = {
+const paneLists: Readonly<Record<PaneId, ListCase>> = {
+  overview: { open: pressing('0') },
   keys: { options: withKeys(Object.fromEntries(names.map((name) => [name, 'value']))), open: pressing('1') },
   value: { options: withKeys({ key: names.join('\n') }), open: pressing('1', 'v') },
   watch: { open: fillLog },

@@ -90,6 +90,7 @@ describe('panes', () => {
           'right',
           '2',
           '3',
+          '0',
           '1',
           'up',
           'up',
