@@ -77,7 +77,12 @@ function describeEtcd(state: HealthState, summary: ClusterSummary): ShownVerdict
 
 function summarizeKubernetes({ triage }: HealthState): ShownVerdict | undefined {
   const verdict = summarizeSubject({ name: 'Kubernetes', check: triage.kubernetes });
-  return verdict?.severity === 'unknown' ? { ...verdict, text: verdict.word } : verdict;
+  if (verdict === undefined) {
+    return undefined;
+  }
+  // The most frequent outage must be whole at 80 columns.
+  const text = verdict.text.replace('the API server of this host', 'local API server');
+  return { ...verdict, text: verdict.severity === 'unknown' ? verdict.word : text };
 }
 
 /** Returns the health of etcd, or that of Kubernetes if it is worse. */
