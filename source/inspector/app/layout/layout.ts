@@ -1,6 +1,7 @@
 import type { ScreenRoom } from '../../components/screen-room.js';
 import type { PaneId } from '../../state/intent.js';
 import type { UiState } from '../../ui/reduce.js';
+import { listNoticeRows } from './notices.js';
 
 /** Places the panes on the screen: one at a time on small terminals, a dashboard on large ones. */
 
@@ -71,19 +72,22 @@ const rowsAboveMembers = ({ rows }: Area): number =>
 interface LayoutOptions extends Pick<UiState, 'columns' | 'rows' | 'focus' | 'view' | 'carePane' | 'zoomed'> {
   /** Width of the left panes, in percent. */
   readonly split: number;
+  /** Rows that stay free for notices. The overview does not scroll, so nothing may cover it. */
+  readonly noticeRows: number;
 }
 
 export function selectLayoutOptions(ui: UiState): LayoutOptions {
   const { columns, rows, focus, view, carePane, zoomed, settings } = ui;
-  return { columns, rows, focus, view, carePane, zoomed, split: settings.split ?? halfPercent };
+  const noticeRows = focus === 'overview' ? Math.min(listNoticeRows(ui).length, Math.floor(rows / 4)) : 0;
+  return { columns, rows, focus, view, carePane, zoomed, noticeRows, split: settings.split ?? halfPercent };
 }
 
 /** Lays out the area between the head and the footer. Sizes are whole cells, because reducers page by them. */
 export function layoutFor(options: LayoutOptions): Layout {
-  const { columns, rows, focus, view, carePane, zoomed, split } = options;
+  const { columns, rows, focus, view, carePane, zoomed, noticeRows, split } = options;
   const isDashboard = arrangementFor(options) === 'dashboard';
   const top = statusRows + tabRows;
-  const area = { left: 0, top, columns, rows: rows - top - footerRows };
+  const area = { left: 0, top, columns, rows: rows - top - footerRows - noticeRows };
   if (!isDashboard || zoomed || focus === 'overview') {
     return fill(area, focus);
   }

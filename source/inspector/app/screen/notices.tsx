@@ -1,12 +1,12 @@
 import { Box } from 'ink';
 import type { ReactNode } from 'react';
-import { safeText } from '../../../base/text/safe-text.js';
+import { areShallowEqual } from '../../components/equality.js';
 import { Line } from '../../components/line.js';
-import { noticeRows } from '../../components/notice.js';
 import { useAppState } from '../../components/use-app-state.js';
 import type { AppState } from '../../state/app.js';
 import { findDialogHost } from '../layout/dialogs.js';
 import { placementsFor } from '../layout/layout.js';
+import { listNoticeRows } from '../layout/notices.js';
 import { findTypingHandler } from '../layout/panes.js';
 
 /** Returns the first row for notices: above the footer, and above a text field that they would cover. */
@@ -23,19 +23,13 @@ function selectTop(state: AppState, height: number): number {
   return fieldRow < lowest ? lowest : Math.max(0, fieldRow - height);
 }
 
-/** The latest notice, and below it the connection's error while there is one. They cover the panes. */
+/** Covers the lower edge of the panes. */
 export function Notices({ columns }: { readonly columns: number }): ReactNode {
-  const toast = useAppState(({ ui }) => ui.toast);
-  const advice = useAppState(({ ui }) => ui.keyAdvice);
-  const connection = useAppState(({ ui }) => ui.connection);
-  const dismissal = toast?.tone === 'critical' ? ' (esc dismisses this)' : '';
-  const rows = [
-    ...(advice === undefined ? [] : noticeRows(advice.tone, safeText(advice.text), columns)),
-    ...(toast === undefined ? [] : noticeRows(toast.tone, `${safeText(toast.text)}${dismissal}`, columns)),
-    ...(connection.kind === 'down'
-      ? noticeRows('critical', safeText(connection.error.message), columns)
-      : []),
-  ];
+  const shown = useAppState(
+    ({ ui: { keyAdvice, toast, connection } }) => ({ keyAdvice, toast, connection }),
+    areShallowEqual,
+  );
+  const rows = listNoticeRows({ ...shown, columns });
   const top = useAppState((state) => selectTop(state, rows.length));
   return (
     <Box position="absolute" top={top} flexDirection="column">

@@ -170,6 +170,18 @@ describe('the overview', () => {
     return withOverview(kubernetes, switchOver, { clusters });
   });
 
+  test('stays whole above a notice', () =>
+    withOverview(
+      kubernetes,
+      async (screen, client) => {
+        client.down(screen.clock.nowMs());
+        await screen.advance(100);
+        assert.match(screen.frame, /│ Changes [^╰]*\n╰─+╯\n ✖ /u);
+        assert.match(screen.lines.at(-1) ?? '', /q quit/u);
+      },
+      { columns: 80, rows: 24 },
+    ));
+
   test('calls nothing healthy once the connection is cut', () =>
     withOverview(clusterWith(kubernetesWith([])), async (screen, client) => {
       assert.match(screen.frame, /● etcd and Kubernetes are healthy/u);
