@@ -7,7 +7,13 @@ import { noCommandFlags } from '../../../../source/triage/etcd/typed-command.js'
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import type { FakeCluster } from '../../../support/inspector/fake-cluster.js';
-import { type Screen, type ScreenOptions, startMs, withScreen } from '../../../support/inspector/harness.js';
+import {
+  assertGolden,
+  type Screen,
+  type ScreenOptions,
+  startMs,
+  withScreen,
+} from '../../../support/inspector/harness.js';
 import { troubledCluster } from '../../../support/inspector/troubled-cluster.js';
 import { clusterWith, refusal } from '../../../support/kubernetes/fake-kubernetes.js';
 import { crashing, kubernetesWith, node, pod } from '../../../support/kubernetes/objects.js';
@@ -169,6 +175,17 @@ describe('the overview', () => {
     };
     return withOverview(kubernetes, switchOver, { clusters });
   });
+
+  for (const [columns, rows] of [
+    [80, 24],
+    [120, 40],
+  ] as const) {
+    test(`shows a troubled Kubernetes at ${columns}×${rows}`, () =>
+      withOverview(kubernetes, async (screen) => assertGolden(screen, `overview-${columns}x${rows}`), {
+        columns,
+        rows,
+      }));
+  }
 
   test('stays whole above a notice', () =>
     withOverview(
