@@ -43,6 +43,7 @@ const getFlags: readonly FlagSpec[] = [
     placeholder: 'FORM',
     description:
       'output format: wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=TITLE:PATH,…; for triage json or table; for storage and watch json',
+    actionDescriptions: { watch: 'json prints one JSON object per line' },
     actions: ['get', 'triage', 'storage', 'watch'],
   },
   {
@@ -50,6 +51,7 @@ const getFlags: readonly FlagSpec[] = [
     short: 'w',
     type: 'boolean',
     description: 'then follow the changes, and print each changed object; elsewhere -w json means -o json',
+    actionDescriptions: { watch: '-w json means -o json' },
     actions: ['get', 'triage', 'storage', 'watch'],
   },
   {
@@ -106,9 +108,11 @@ const watchFlags: readonly FlagSpec[] = [
   },
 ];
 
-/** These flags name a state that does not change. */
-const notForWatch = (flag: FlagSpec): FlagSpec =>
-  flag.name === 'rev' ? flag : { ...flag, actions: ['get', 'describe', 'triage', 'storage', 'serve'] };
+/** A file or a past time does not change. A revision can be the start of a log. */
+const adaptToWatch = (flag: FlagSpec): FlagSpec =>
+  flag.name === 'rev'
+    ? { ...flag, actionDescriptions: { watch: 'print the log from this revision on' } }
+    : { ...flag, actions: ['get', 'describe', 'triage', 'storage', 'serve'] };
 
 const serveFlags: readonly FlagSpec[] = [
   {
@@ -151,6 +155,7 @@ export const kubeCommand: Command = {
       type: 'string',
       placeholder: 'NAMESPACE',
       description: 'the namespace of the objects (default "default"; watch follows all)',
+      actionDescriptions: { watch: 'follow only this namespace (default: all)' },
     },
     ...getFlags,
     ...watchFlags,
@@ -174,9 +179,9 @@ export const kubeCommand: Command = {
       actions: ['storage'],
       description: 'also read which keys these backups need; the directory of snapshot save --dir is known',
     },
-    notForWatch(fileFlag),
+    adaptToWatch(fileFlag),
     ...keyringFlags,
-    ...momentFlags.map(notForWatch),
+    ...momentFlags.map(adaptToWatch),
     registryFlag,
   ],
   exitCodes: [

@@ -45,7 +45,9 @@ export function narrowToAction(command: Command, action = ''): Command {
     operands: usage.slice(action.length + 1),
     actionSummaries: {},
     flags: command.flags.flatMap(({ actions, ...flag }) =>
-      actions?.includes(action) === false ? [] : [flag],
+      actions?.includes(action) === false
+        ? []
+        : [{ ...flag, description: flag.actionDescriptions?.[action] ?? flag.description }],
     ),
     exitCodes: (command.exitCodes ?? []).flatMap(({ action: own = action, ...code }) =>
       own === action ? [code] : [],

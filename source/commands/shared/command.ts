@@ -20,6 +20,8 @@ export interface FlagSpec {
   readonly isRepeatable?: boolean;
   /** The actions (first operands) that take this flag, such as `restore`; all actions when left out. */
   readonly actions?: readonly string[];
+  /** Replaces `description` on the help page of an action, for which the flag means something else. */
+  readonly actionDescriptions?: Readonly<Record<string, string>>;
   /** The environment variable that is read when the flag is not given. */
   readonly environment?: string;
 }

@@ -147,7 +147,10 @@ function viewGroup(
     return undefined;
   }
   const rollout = facts && findRollout(facts, group.versions);
-  const all = group.pods.map((pod) => viewPod(pod, rollout, model, nowMs));
+  // The counts of a workload are about all its pods. Other pods have nothing in common.
+  const all = group.pods
+    .filter((pod) => workload !== undefined || isShown(pod))
+    .map((pod) => viewPod(pod, rollout, model, nowMs));
   const gone = group.gonePods.map((pod): PodView => {
     return {
       facts: pod,

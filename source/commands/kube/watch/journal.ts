@@ -39,12 +39,15 @@ export class TailJournal {
   readonly intervalMs = 1_000;
   readonly #io: CommandIo;
   readonly #printer: Printer;
+  readonly #listsAll: boolean;
   #printed: ReadonlyMap<string, Printed> | undefined;
   #notes: readonly string[] = [];
   #isCut = false;
   #rereads = -1;
 
-  constructor(io: CommandIo, isJson: boolean) {
+  /** @param listsAll false to sum up the quiet workloads of the first picture */
+  constructor(io: CommandIo, isJson: boolean, listsAll: boolean) {
+    this.#listsAll = listsAll;
     this.#io = io;
     this.#printer = createPrinter({ flags: new Map(), io }, isJson ? 'json' : 'simple');
   }
@@ -58,6 +61,7 @@ export class TailJournal {
     const before = this.#printed;
     const now = new Map(views.map((view) => [view.id, toPrinted(view)]));
     this.#printed = now;
+    const sumsUp = before === undefined && views.length > 1 && !this.#listsAll;
     const time = new Date(nowMs).toISOString();
     const toRecord = (json: () => Json, lines: () => readonly string[]) => ({
       json,
@@ -73,16 +77,15 @@ export class TailJournal {
       if (head === old?.head && news.length === 0) {
         return [];
       }
-      const isSummedUp = before === undefined && views.length > 1 && isQuiet(view);
       const json = () => ({ type: 'workload', time, ...workloadJson(view), pods: news.map(podJson) });
-      return [toRecord(json, () => (isSummedUp ? [] : describeNews(view, news, nowMs)))];
+      return [toRecord(json, () => (sumsUp && isQuiet(view) ? [] : describeNews(view, news, nowMs)))];
     });
     const gone = [...(before?.values() ?? [])].flatMap(({ view }) => {
       const json = () => ({ type: 'gone', time, namespace: view.namespace, ...view.workload });
       return now.has(view.id) ? [] : [toRecord(json, () => [`− ${rowText(nameWorkload(view))}  gone`])];
     });
     await this.#printer.printRecords([...changed, ...gone]);
-    const quiet = before === undefined && views.length > 1 ? views.filter(isQuiet) : [];
+    const quiet = sumsUp ? views.filter(isQuiet) : [];
     await this.#printer.hint(quiet.length === 0 ? '' : `${sumUpWorkloads(quiet, 'unlisted workload')}\n`);
   }
 

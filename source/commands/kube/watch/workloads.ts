@@ -26,7 +26,7 @@ interface TailOutput {
 
 function chooseOutput(io: CommandIo, { isJson, subject }: WorkloadsRequest, isOnce: boolean): TailOutput {
   const isScreen = io.stdout.isTTY === true && io.env['TERM'] !== 'dumb' && !isJson && !isOnce;
-  return isScreen ? new TailScreen(io, subject) : new TailJournal(io, isJson);
+  return isScreen ? new TailScreen(io, subject) : new TailJournal(io, isJson, isOnce);
 }
 
 /** A picture is made after each change, and at least this often: ages grow, and pods become overdue. */
