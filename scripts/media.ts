@@ -46,6 +46,14 @@ async function select(terminal: Terminal, name: string): Promise<void> {
   }
 }
 
+/** Waits for the frame of the new size, because some keys depend on the layout. */
+async function resize(terminal: Terminal, columns: number, rows: number): Promise<void> {
+  terminal.resize(columns, rows);
+  await terminal.until(`for a frame of ${columns}×${rows}`, (screen) =>
+    /^╰.*╯$/u.test(screen.split('\n')[rows - 2] ?? ''),
+  );
+}
+
 async function showOverview(terminal: Terminal): Promise<void> {
   await terminal.see('3 of 3 responding');
   await terminal.see('CrashLoopBackOff, ');
@@ -56,25 +64,25 @@ async function showOverview(terminal: Terminal): Promise<void> {
 
 /** The second rollout is recorded, because the tail has then seen all of it. */
 async function awaitRollout(terminal: Terminal): Promise<void> {
-  terminal.resize(100, 21);
+  await resize(terminal, 100, 19);
   terminal.type('p');
   await terminal.see('1.5.0 → 1.6.0');
 }
 
 async function followRollout(terminal: Terminal): Promise<void> {
   await terminal.see('rolling out');
-  await terminal.see(/1\.5\.0 → 1\.6\.0 .* 6\/6 ready/u);
+  await terminal.see('1 in trouble · 5 ready');
 }
 
 async function followChanges(terminal: Terminal): Promise<void> {
-  terminal.resize(120, 24);
+  await resize(terminal, 120, 24);
   terminal.type('w');
   await terminal.see('1.6.0→1.7.0');
   await terminal.see(/1\.6\.0→1\.7\.0[\s\S]*Pending→Running/u);
 }
 
 async function browse(terminal: Terminal): Promise<void> {
-  terminal.resize(120, 40);
+  await resize(terminal, 120, 40);
   // The tail had the whole screen.
   terminal.type('z');
   await terminal.see('╭ Members');
@@ -97,7 +105,7 @@ async function showPane(terminal: Terminal, key: string, title: string): Promise
 
 async function planDefragmentation(terminal: Terminal): Promise<void> {
   // This size has room for one pane.
-  terminal.resize(100, 25);
+  await resize(terminal, 100, 25);
   await showPane(terminal, '6', 'Actions');
   await select(terminal, 'Defragment');
   terminal.type('\r');
@@ -108,7 +116,7 @@ async function loseMember(terminal: Terminal): Promise<void> {
   terminal.type(escapeKey);
   await terminal.unsee('etcdctl');
   // The command of the finding then fits on its line.
-  terminal.resize(110, 24);
+  await resize(terminal, 110, 24);
   await showPane(terminal, '4', 'Members');
   // A lost leader would add findings about the election.
   if (/❯.* leader /u.test(await terminal.see(/❯.* (?:leader|follower) /u))) {
