@@ -24,7 +24,10 @@ const names: readonly (readonly [line: string, fields: string])[] = [
   ],
   ['health', '[]: endpoint healthy tookMs'],
   ['members', 'clusterId members[] members[]: id name peerUrls[] clientUrls[] isLearner'],
-  ['triage --all', 'verdict findings[] findings[]: rule severity subject title why evidence next commands[]'],
+  [
+    'triage --all',
+    'verdict unknown[] findings[] findings[]: rule severity subject title why evidence next commands[]',
+  ],
   ['get --prefix /', 'kvs[] count revision kvs[]: key createRevision modRevision version value lease'],
   ['tree', 'entries[] complete entries[]: path kind keys'],
   [
