@@ -52,6 +52,8 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   readonly view: 'browse' | 'care' | 'objects';
   readonly carePane: 'triage' | 'actions';
   readonly zoomed: boolean;
+  /** True if a pane has asked for the zoom, and not the operator. It then ends with that pane's focus. */
+  readonly isZoomTemporary: boolean;
   /** True once a key was pressed. */
   readonly hasInput: boolean;
   /** True while the mouse drags the line between the left and the right panes. */
@@ -109,6 +111,7 @@ export const initialUi: UiState = {
   view: 'browse',
   carePane: 'triage',
   zoomed: false,
+  isZoomTemporary: false,
   hasInput: false,
   isSplitHeld: false,
   reader: undefined,
@@ -141,7 +144,9 @@ export function resetUi(ui: UiState): UiState {
 /** Time for which a notice stays on the screen, in milliseconds. A critical one stays until the next. */
 const toastLifeMs = { ok: 5_000, warning: 15_000, critical: Number.POSITIVE_INFINITY } as const;
 
-function focusPane(state: UiState, pane: PaneId): UiState {
+function focusPane(before: UiState, pane: PaneId): UiState {
+  const endsZoom = before.isZoomTemporary && pane !== before.focus;
+  const state = endsZoom ? { ...before, zoomed: false, isZoomTemporary: false } : before;
   switch (pane) {
     case 'keys':
       return { ...state, focus: pane, view: 'browse' };
@@ -213,7 +218,10 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
     case 'focus':
       return event.isUnasked === true && (state.hasInput || state.focus === 'overview')
         ? state
-        : { ...focusPane(state, event.pane), zoomed: event.isAlone ?? state.zoomed };
+        : {
+            ...focusPane(state, event.pane),
+            ...(event.isAlone !== undefined && { zoomed: event.isAlone, isZoomTemporary: event.isAlone }),
+          };
     case 'first-pane-chosen':
       return focusPane(state, event.pane);
     case 'input-began':
@@ -228,7 +236,7 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
     case 'split-held':
       return { ...state, isSplitHeld: event.isHeld };
     case 'zoom-toggled':
-      return { ...state, zoomed: !state.zoomed };
+      return { ...state, zoomed: !state.zoomed, isZoomTemporary: false };
     case 'toast-dismissed':
       return { ...state, toast: undefined };
     case 'key-explained':

@@ -41,6 +41,17 @@ describe('the view by workload', () => {
     });
   });
 
+  test('has the whole screen only until another pane is chosen', async () => {
+    const keys = Object.fromEntries(stuckRollout(startMs).map(({ key, value }) => [key, value]));
+    const client = new FakeClient({ ...demoCluster, keys }).up();
+    await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
+      await screen.press(':', ...'tail', '\r');
+      assert.doesNotMatch(screen.frame, /╭ Keys/u);
+      await screen.press('1');
+      assert.match(screen.frame, /╭ Keys.*╭ Value/su);
+    });
+  });
+
   test('says so where there is no Kubernetes', async () => {
     const client = new FakeClient({ ...demoCluster, keys: { '/config/a': '1' } }).up();
     await withScreen({ client }, async (screen) => {
