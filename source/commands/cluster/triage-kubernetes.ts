@@ -14,16 +14,12 @@ import { reportUnknown } from '../../triage/etcd/finding.js';
 import { isSilent } from '../../triage/etcd/responding-members.js';
 import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import type { KubernetesOutcome } from '../../triage/kubernetes/check.js';
-import {
-  collectKubernetesEvidence,
-  masterLeases,
-  type SurroundingsPorts,
-} from '../../triage/kubernetes/collect.js';
+import { collectKubernetesEvidence, type SurroundingsPorts } from '../../triage/kubernetes/collect.js';
 import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
 import { judgeKubernetes, worstKubernetesSeverity } from '../../triage/kubernetes/judge.js';
 import { reuseProbe } from '../../triage/kubernetes/live-ports.js';
 import { checkWithoutEtcd } from '../../triage/kubernetes/without-etcd.js';
-import { type SubjectVerdict, summarizeSubject } from '../../triage/subject-verdict.js';
+import { summarizeSubject } from '../../triage/subject-verdict.js';
 import { openObjects } from '../kube/open-objects.js';
 import { examineKubernetes, podsMax } from '../kube/triage.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
@@ -37,8 +33,11 @@ export interface JudgedEtcd {
   readonly evidence: ClusterEvidence;
 }
 
-/** `/readyz` of an API server that hangs takes 6 s. */
-const timeoutsMs = { person: 8_000, monitoring: 1_000 } as const;
+/**
+ * Multiples of `--command-timeout`: 8 and 3 s by default. `/readyz` of an API server that hangs takes 6 s. A pipe may
+ * lead to Nagios, which ends a check after 10 s.
+ */
+const timeouts = { terminal: 1.6, pipe: 0.6 } as const;
 
 const createHostPorts = (etcd: ClusterEvidence, io: CommandIo, signal: AbortSignal): SurroundingsPorts => ({
   host: machineHostFiles(io.env['ETCDSCOPE_ROOT'] || '/'),
@@ -48,13 +47,9 @@ const createHostPorts = (etcd: ClusterEvidence, io: CommandIo, signal: AbortSign
   signal,
 });
 
-/**
- * Returns the verdict about Kubernetes as a line; empty where there is none. Output that is no terminal may be that of
- * a monitoring check, which must stay quick and cheap: it counts keys, and reads no objects of a working Kubernetes.
- */
+/** Returns the verdict about Kubernetes as a line; empty where there is none. */
 export async function formatKubernetesLine(etcd: JudgedEtcd, io: CommandIo): Promise<string> {
-  const check = await (io.stdout.isTTY === true ? checkForPerson(etcd, io) : checkForMonitoring(etcd, io));
-  const verdict = 'severity' in check ? check : summarizeSubject({ name: 'Kubernetes', check });
+  const verdict = summarizeSubject({ name: 'Kubernetes', check: await checkBriefly(etcd, io) });
   if (verdict === undefined) {
     return '';
   }
@@ -65,8 +60,11 @@ export async function formatKubernetesLine(etcd: JudgedEtcd, io: CommandIo): Pro
   return `${severitySign(severity).text} Kubernetes: ${finding}. ${more}: ${command}\n`;
 }
 
-function checkForPerson({ client, target, evidence }: JudgedEtcd, io: CommandIo): Promise<KubernetesOutcome> {
-  const signal = AbortSignal.any([io.signal, AbortSignal.timeout(timeoutsMs.person)]);
+function checkBriefly({ client, target, evidence }: JudgedEtcd, io: CommandIo): Promise<KubernetesOutcome> {
+  const timeoutMs = Math.ceil(
+    client.commandTimeoutMs * timeouts[io.stdout.isTTY === true ? 'terminal' : 'pipe'],
+  );
+  const signal = AbortSignal.any([io.signal, AbortSignal.timeout(timeoutMs)]);
   const ports = createHostPorts(evidence, io, signal);
   let isFound = false;
   return withProgress(io, async ({ onProgress }): Promise<KubernetesOutcome> => {
@@ -85,47 +83,9 @@ function checkForPerson({ client, target, evidence }: JudgedEtcd, io: CommandIo)
     return { kind: 'judged', findings: judgeKubernetes(found) };
   }).catch((error: unknown) => {
     io.signal.throwIfAborted();
-    const reason = signal.aborted ? `it was not read in ${timeoutsMs.person / 1000} s` : explainError(error);
+    const reason = signal.aborted ? `it was not read in ${timeoutMs / 1000} s` : explainError(error);
     return { kind: 'failed', message: safeText(reason), isFound };
   });
-}
-
-async function checkForMonitoring(
-  { client, target, evidence }: JudgedEtcd,
-  io: CommandIo,
-): Promise<KubernetesOutcome | Pick<SubjectVerdict, 'severity' | 'text' | 'others'>> {
-  const signal = AbortSignal.any([io.signal, AbortSignal.timeout(timeoutsMs.monitoring)]);
-  const roots = likelyRoots(target.registryRoot);
-  try {
-    if (isSilent(evidence)) {
-      return await checkWithoutEtcd(
-        evidence,
-        { ...createHostPorts(evidence, io, signal), live: undefined },
-        false,
-      );
-    }
-    const counts = await Promise.all(
-      roots.map((root) => new EtcdObjects(client, root).count({ kind: masterLeases }, signal)),
-    );
-    if (counts.some((count) => count > 0)) {
-      return {
-        severity: 'unknown',
-        text: 'an API server holds its lease; the rest is not checked',
-        others: 0,
-      };
-    }
-    // An API server can be told to keep no such lease.
-    return (await findObjectsRoot(client, roots, signal)) === undefined
-      ? { kind: 'absent' }
-      : {
-          severity: 'warning',
-          text: 'no API server holds a lease in etcd, so probably none runs',
-          others: 0,
-        };
-  } catch (error) {
-    io.signal.throwIfAborted();
-    return { kind: 'failed', message: safeText(explainError(error)), isFound: false };
-  }
 }
 
 export interface KubernetesPart {

@@ -91,7 +91,7 @@ function findKind(name: string): ObjectKind {
 }
 
 /** The master leases that API servers keep in etcd. They are not a served kind. */
-export const masterLeases: ObjectKind = {
+const masterLeases: ObjectKind = {
   ...findKind('endpoints'),
   plural: 'masterleases',
   isNamespaced: false,
