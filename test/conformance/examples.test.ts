@@ -114,6 +114,8 @@ const keys = [
   '/app/one/two',
 ];
 
+const kinds: Readonly<Record<string, string>> = { pods: 'Pod', events: 'Event', services: 'Service' };
+
 async function prepare(t: TestContext, etcd: RunningEtcd): Promise<string> {
   const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-examples-'));
   t.after(() => rm(directory, { recursive: true, force: true }));
@@ -127,9 +129,9 @@ async function prepare(t: TestContext, etcd: RunningEtcd): Promise<string> {
   await writeFile(path.join(directory, 'pod.bin'), object('Pod'));
   await writeFile(path.join(directory, 'service.bin'), object('Service'));
   for (const host of ['10.96.0.10', '10.96.0.11', '10.96.0.10']) {
-    const value = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', data: { host } });
     for (const key of keys) {
-      await etcd.etcdctl('put', key, value);
+      const kind = kinds[key.split('/')[2] ?? ''] ?? 'ConfigMap';
+      await etcd.etcdctl('put', key, JSON.stringify({ apiVersion: 'v1', kind, data: { host } }));
     }
   }
   for (const name of ['backup.db', 'old.db', 'new.db']) {
