@@ -10,6 +10,13 @@ import { build } from 'esbuild';
 /** The dynamic imports between `cli.ts` and the inspector's first frame. */
 const firstFrameEntries = ['source/commands/inspect.ts', 'source/inspector/app/run.tsx'];
 
+/** The dynamic imports between that frame and the verdict about etcd. */
+const firstProbeEntries = [
+  'source/inspector/members/effects/run.ts',
+  'source/etcd/client/client.ts',
+  'source/triage/host/backups.ts',
+];
+
 /** Adds `chunk`, and all chunks that are evaluated with it, to `reached`. */
 function addReached(chunk, outputs, reached) {
   if (reached.has(chunk)) {
@@ -45,15 +52,16 @@ function areaOf({ inputs, entryPoint = 'source/base/' }) {
 }
 
 /**
- * What every start needs is the part `cli`. Every other area has two parts at most: `first-AREA` with what the
- * first frame needs, and `AREA` with the rest.
+ * What every start needs is the part `cli`. Every other area has three parts at most: `first-AREA` with what the
+ * first frame needs, `probe-AREA` with what the first probe adds, and `AREA` with the rest.
  * @returns the part of each chunk
  */
 function assign(outputs) {
   const always = chunksNeededBy(['source/cli.ts'], outputs);
   const first = chunksNeededBy(firstFrameEntries, outputs);
-  const partOf = (chunk) =>
-    always.has(chunk) ? 'cli' : `${first.has(chunk) ? 'first-' : ''}${areaOf(outputs[chunk])}`;
+  const probe = chunksNeededBy(firstProbeEntries, outputs);
+  const stageOf = (chunk) => (first.has(chunk) ? 'first-' : probe.has(chunk) ? 'probe-' : '');
+  const partOf = (chunk) => (always.has(chunk) ? 'cli' : stageOf(chunk) + areaOf(outputs[chunk]));
   return new Map(Object.keys(outputs).map((chunk) => [chunk, partOf(chunk)]));
 }
 
