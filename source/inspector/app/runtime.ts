@@ -104,7 +104,7 @@ export class Runtime {
   /** Runs the effects of these domains: those that have waited so far, in their order, and later ones at once. */
   startEffects(runners: Partial<EffectRunners>): void {
     this.#runners = runners;
-    this.#update();
+    this.#update(this.#isStarting);
   }
 
   /** Switches to another cluster. The state of the old one is dropped, and so are its late responses. */
@@ -261,12 +261,19 @@ export class Runtime {
     this.#waiting.push({ event: domainEvent(id, pane.createResizeEvent(room)) });
   }
 
+  /** True while the first probe runs alone. Frames about its progress would only delay its result. */
+  get #isStarting(): boolean {
+    return this.#runners.members !== undefined && this.#runners.triage === undefined;
+  }
+
   #connectionChanged(): void {
-    const { client } = this.#services;
-    this.dispatch({
-      to: 'all',
-      event: { type: 'connection-changed', state: client.connection, nowMs: this.#services.nowMs() },
-    });
+    const { connection: state } = this.#services.client;
+    const nowMs = this.#services.nowMs();
+    this.#inputMs = nowMs;
+    this.#receive(
+      { event: { to: 'all', event: { type: 'connection-changed', state, nowMs } } },
+      this.#isStarting && state.kind !== 'down',
+    );
   }
 
   /** Sends the time on the full second, so that the clock on the screen does not skip. */
@@ -293,6 +300,6 @@ export class Runtime {
       connection.kind === 'ready' &&
       dialog.title === undefined &&
       toast === undefined;
-    return isIdle && nowMs - this.#notifiedMs < idleRedrawMs;
+    return this.#isStarting || (isIdle && nowMs - this.#notifiedMs < idleRedrawMs);
   }
 }
