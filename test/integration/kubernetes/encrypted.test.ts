@@ -132,6 +132,13 @@ test('an encrypted cluster reads as kubectl shows it', async (t) => {
     });
   }
 
+  await t.test('the tail follows pods', async () => {
+    assert.match(
+      await run('kube', 'watch', 'pods', '--once', live),
+      /shop pods without a workload .*1 pod: 1 starting/u,
+    );
+  });
+
   await t.test('through kube serve', async (each) => {
     const kubeconfig = join(home, 'kubeconfig');
     const server = startProgram(
