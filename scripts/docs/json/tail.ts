@@ -48,8 +48,8 @@ export const tailShape: Shape = {
       'when the template was changed or created',
       'during a rollout, and ten minutes from its start',
     ],
-    ['cause', 'prose', 'why the workload itself fails', 'it does'],
-    ['message', 'prose', 'the message of Kubernetes for that', 'there is one'],
+    ['cause', 'prose', 'why the workload itself fails, or what its pods hold up', 'it does'],
+    ['message', 'prose', 'the message of Kubernetes for that, or an explanation', 'there is one'],
     [
       'pods',
       'object[]',
@@ -68,7 +68,7 @@ export const tailShape: Shape = {
     ['pods[].startedMs', 'number', 'until all its containers ran', ifKnown],
     ['pods[].readyMs', 'number', 'until it last became ready', ifKnown],
     ['pods[].cause', 'prose', 'why it died or waits', 'it is in trouble'],
-    ['pods[].message', 'prose', 'the message of Kubernetes for that', 'there is one'],
+    ['pods[].message', 'prose', 'the message of Kubernetes for that, or an explanation', 'there is one'],
     ['error', 'prose', 'why the stream broke', '`interrupted`'],
   ],
 };

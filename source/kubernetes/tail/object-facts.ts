@@ -48,9 +48,31 @@ export function timeAt(tree: KubeTree | undefined, ...path: readonly string[]): 
 
 const messageLengthMax = 400;
 
+/** The wrappers that controllers, the API server and the runtime put before a cause. */
+const boilerplate = new RegExp(
+  [
+    String.raw`\(combined from similar events\)`,
+    'Error creating',
+    String.raw`[Cc]reate Pod \S+ in StatefulSet \S+ failed error`,
+    String.raw`Failed to create new replica set "\S+"`,
+    String.raw`(?:pods|replicasets\.apps) "\S+" is forbidden`,
+    String.raw`failed to (?:pull and unpack image|resolve reference) "\S+"`,
+    'Failed to create pod sandbox',
+  ]
+    .map((each) => `${each}: `)
+    .concat(
+      String.raw`rpc error: code = \w+ desc = `,
+      String.raw`MountVolume\.SetUp failed for (?:volume "\S+" : (?=configmap|secret))?`,
+    )
+    .join('|'),
+  'gu',
+);
+
 /** Returns a message on one line, and bounded: a termination message can be 4 kB of log. */
 export function messageAt(tree: KubeTree | undefined, ...path: readonly string[]): string {
-  const text = textAt(tree, ...path, 'message');
+  const text = textAt(tree, ...path, 'message')
+    .slice(0, 4 * messageLengthMax)
+    .replaceAll(boilerplate, '');
   const line = text.slice(0, messageLengthMax).replaceAll(/\s+/gu, ' ').trim();
   return text.length > messageLengthMax ? `${line}…` : line;
 }

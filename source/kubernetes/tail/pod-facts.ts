@@ -50,6 +50,12 @@ export interface PodFacts extends ObjectFacts {
   readonly containers: readonly ContainerFacts[];
   readonly unscheduled: Explanation | undefined;
   readonly unready: Explanation | undefined;
+  /** True if all its containers are ready. The pod itself need not be. */
+  readonly hasReadyContainers: boolean;
+  /** What keeps a readiness gate closed. */
+  readonly closedGate: string | undefined;
+  /** The names of its containers, if some have succeeded and others still run. */
+  readonly partlyDone: { readonly done: string; readonly running: string } | undefined;
   /** Why Kubernetes ended the pod: an eviction, a preemption, a deadline. */
   readonly disruption: (Explanation & { readonly atMs: number | undefined }) | undefined;
 }
@@ -99,6 +105,10 @@ export function readPod(base: ObjectFacts, pod: KubeMap): PodFacts {
     ],
     unscheduled: explainFalse(scheduled),
     unready: explainFalse(ready),
+    hasReadyContainers:
+      areReady(containers) && textAt(findCondition(pod, 'ContainersReady'), 'status') !== 'False',
+    closedGate: textAt(ready, 'reason') === 'ReadinessGatesNotReady' ? readClosedGate(pod, ready) : undefined,
+    partlyDone: readPartlyDone(containers),
     disruption: readDisruption(pod),
   };
 }
@@ -127,13 +137,36 @@ function readStage(pod: KubeMap, containers: readonly KubeTree[]): PodStage {
   }
   // The condition decides, as for Services and controllers. Without it, the containers do.
   const isReady =
-    findCondition(pod, 'Ready') === undefined
-      ? containers.length > 0 && containers.every((each) => valueAt(each, 'ready') === true)
-      : isConditionTrue(pod, 'Ready');
+    findCondition(pod, 'Ready') === undefined ? areReady(containers) : isConditionTrue(pod, 'Ready');
   if (isReady || phase === 'Running') {
     return isReady ? 'ready' : 'running';
   }
   return textAt(pod, 'spec', 'nodeName') === '' ? 'pending' : 'starting';
+}
+
+const areReady = (containers: readonly KubeTree[]): boolean =>
+  containers.length > 0 && containers.every((each) => valueAt(each, 'ready') === true);
+
+/** The kubelet's message quotes the types of the gates. Their own conditions say why. */
+function readClosedGate(pod: KubeMap, ready: KubeTree | undefined): string {
+  const gate = listAt(pod, 'status', 'conditions').find(
+    (each) =>
+      textAt(each, 'status') !== 'True' && textAt(ready, 'message').includes(`"${textAt(each, 'type')}"`),
+  );
+  const why = messageAt(gate) || textAt(gate, 'reason');
+  return why === '' ? messageAt(ready) : `${why} (${textAt(gate, 'type')})`;
+}
+
+function readPartlyDone(containers: readonly KubeTree[]): PodFacts['partlyDone'] {
+  const [done, running] = ['terminated', 'running'].map((state) =>
+    containers
+      .filter(
+        (each) => isSet(valueAt(each, 'state', state)) && numberAt(each, 'state', state, 'exitCode') === 0,
+      )
+      .map((each) => textAt(each, 'name'))
+      .join(' and '),
+  );
+  return done && running ? { done, running } : undefined;
 }
 
 const readTransition = (condition: KubeTree | undefined, status: string): number | undefined =>

@@ -54,7 +54,7 @@ export function explainDisruption(
   return disruption && { severity, cause: disruption.reason, detail: disruption.message };
 }
 
-const isOverdue = (sinceMs: number | undefined, nowMs: number): boolean =>
+export const isOverdue = (sinceMs: number | undefined, nowMs: number): boolean =>
   nowMs - (sinceMs ?? nowMs) > graceMs;
 
 function explainFailure(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble {
@@ -101,7 +101,7 @@ function explainContainers(pod: PodFacts, events: readonly EventFacts[], nowMs: 
 const withLabel = (label: string, cause: string): string => (label === '' ? cause : `${label}: ${cause}`);
 
 function explainExit(
-  { name, label, exit, restarts }: ContainerFacts,
+  { name, label, exit, restarts, waiting }: ContainerFacts,
   events: readonly EventFacts[],
   severity: Trouble['severity'],
 ): Trouble | undefined {
@@ -110,12 +110,16 @@ function explainExit(
   }
   const kill = events.find(
     ({ reason, message, atMs }) =>
-      reason === 'Killing' && message.startsWith(`Container ${name} failed `) && atMs > (exit.startedMs ?? 0),
+      reason === 'Killing' &&
+      ['Container', 'Init container'].some((noun) => message.startsWith(`${noun} ${name} failed `)) &&
+      atMs > (exit.startedMs ?? 0),
   );
   const probe =
     exit.reason === 'OOMKilled' ? undefined : /failed (\w+ probe)/u.exec(kill?.message ?? '')?.[1];
   const failed = probe && events.find(({ message }) => message.toLowerCase().startsWith(probe));
-  const reason = probe === undefined ? exit.reason || 'Error' : `${probe} failed`;
+  // `Completed` would read like a success, but this container was meant to go on.
+  const ended = exit.reason === 'Completed' ? (waiting?.reason ?? 'ended') : exit.reason || 'Error';
+  const reason = probe === undefined ? ended : `${probe} failed`;
   return {
     severity,
     cause: withLabel(label, `${reason}, exit ${exit.code}`),
@@ -146,7 +150,7 @@ function explainStarting(pod: PodFacts, events: readonly EventFacts[], nowMs: nu
   }
   const cause = initializing === undefined ? 'not started' : `init container ${initializing} still runs`;
   return isOverdue(pod.reachedMs.scheduled ?? pod.createdMs, nowMs)
-    ? { severity: 'warning', cause, detail: '' }
+    ? { severity: 'warning', cause, detail: findUnreadyEvent(pod, events)?.message ?? '' }
     : undefined;
 }
 
@@ -154,28 +158,46 @@ const blocksStart = /^(?:Failed(?!Scheduling|ToRetrieveImagePullSecret)|NetworkN
 
 /** Probes fail during a usual start, so those of a young pod are no trouble yet. */
 function explainUnready(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | undefined {
-  const { unreadyMs = 0, reachedMs, createdMs, unready } = pod;
+  const { unreadyMs = 0, reachedMs, createdMs } = pod;
   const wasReady = unreadyMs > (reachedMs.started ?? Number.POSITIVE_INFINITY);
   if (!wasReady && !isOverdue(reachedMs.started ?? createdMs, nowMs)) {
     return undefined;
   }
   const event = findUnreadyEvent(pod, events);
   if (event === undefined) {
-    return { severity: 'warning', cause: 'not ready', detail: unready?.message ?? '' };
+    return { severity: 'warning', ...explainUnreadyStatus(pod) };
   }
   const probe = /^\w+ probe \w+/u.exec(event.message)?.[0].toLowerCase();
   return { severity: 'warning', cause: probe ?? event.reason, detail: event.message };
 }
 
-/** The failed probes that make a pod unready come shortly before that. */
+function explainUnreadyStatus(pod: PodFacts): Pick<Trouble, 'cause' | 'detail'> {
+  const { closedGate, partlyDone, hasReadyContainers, unready } = pod;
+  if (closedGate !== undefined) {
+    return { cause: 'readiness gate closed', detail: closedGate };
+  }
+  if (partlyDone !== undefined) {
+    return { cause: `${partlyDone.done} exited with 0, ${partlyDone.running} still running`, detail: '' };
+  }
+  return hasReadyContainers
+    ? {
+        cause: 'not ready, though its containers are',
+        detail:
+          unready?.message ||
+          'No reason is recorded. Kubernetes marks pods so when their node stops reporting.',
+      }
+    : { cause: 'not ready', detail: unready?.message ?? '' };
+}
+
+/** The failed probes that make a pod unready come shortly before that. They are over once its containers are ready. */
 export const findUnreadyEvent = (
-  { unreadyMs = 0 }: PodFacts,
+  { unreadyMs = 0, hasReadyContainers }: PodFacts,
   events: readonly EventFacts[],
 ): EventFacts | undefined =>
   events.find(
     ({ reason, message, atMs }) =>
       atMs >= unreadyMs - minuteMs &&
-      (reason === 'NodeNotReady' || /^(?:Readiness|Startup) probe/u.test(message)),
+      (reason === 'NodeNotReady' || (!hasReadyContainers && /^(?:Readiness|Startup) probe/u.test(message))),
   );
 
 function explainLateDeletion(

@@ -87,6 +87,8 @@ export function describeImages(images: Images, previous: Images | undefined): st
       : [`${index === 0 ? '' : `${name} `}${contrastImages(from, image).join(' → ')}`];
   });
   const [first] = images.values();
-  const version = first === undefined ? '' : splitImage(first).version;
+  const tag = first === undefined ? '' : splitImage(first).version;
+  // A number alone would read like a count.
+  const version = /^\d+$/u.test(tag) ? dropPath(first ?? '') : tag;
   return changes.join(', ') || (previous === undefined ? version : `${version}, new template`);
 }

@@ -18,6 +18,7 @@ const plans: ReadonlyMap<string, { readonly fields: readonly string[]; readonly 
   ['StatefulSet', { fields: workloadFields, limit: 10_000 }],
   ['DaemonSet', { fields: workloadFields, limit: 10_000 }],
   ['Job', { fields: workloadFields, limit: 10_000 }],
+  ['CronJob', { fields: workloadFields, limit: 10_000 }],
   ['ReplicaSet', { fields: versionFields, limit: 20_000 }],
   ['ControllerRevision', { fields: versionFields, limit: 10_000 }],
   ['Pod', { fields: podFields, limit: 30_000 }],
@@ -52,7 +53,7 @@ const liveDelayMs = 2_000;
 
 /**
  * The facts of all objects that the tail follows. They depend only on the newest value of each key, not on the
- * order of changes. Only `gonePods` and the `observedMs` of a pod are history.
+ * order of changes. Only `gonePods`, the `observedMs` of a pod and the `unobservedMs` of a workload are history.
  */
 export class TailModel {
   readonly pods = new Map<string, TailedPod>();
@@ -111,6 +112,7 @@ export class TailModel {
     const { key, namespace, name } = stored;
     const reading = readStoredObject(kind, stored, this.#selections.get(kind.kind));
     const before = this.pods.get(key);
+    const waitingMs = this.workloads.get(key)?.unobservedMs ?? receivedMs;
     this.#remove(kind, key);
     if (reading.object === undefined) {
       if (this.#admit(kind, key)) {
@@ -133,7 +135,11 @@ export class TailModel {
         const pod = readPod(base, tree);
         this.pods.set(key, { ...pod, observedMs: observePod(pod, before, receivedMs) });
       } else {
-        this.workloads.set(key, readWorkload(base, kind.kind, tree));
+        const facts = readWorkload(base, kind.kind, tree);
+        this.workloads.set(key, {
+          ...facts,
+          unobservedMs: facts.unobservedMs && (waitingMs ?? facts.unobservedMs),
+        });
       }
     }
   }

@@ -14,7 +14,7 @@ export interface TemplateWriter {
   readonly atMs: number;
 }
 
-/** A Deployment, ReplicaSet, StatefulSet, DaemonSet or Job, or a ControllerRevision. */
+/** A Deployment, ReplicaSet, StatefulSet, DaemonSet, Job or CronJob, or a ControllerRevision. */
 export interface WorkloadFacts extends ObjectFacts {
   readonly kind: string;
   readonly images: Images;
@@ -29,6 +29,14 @@ export interface WorkloadFacts extends ObjectFacts {
   readonly hold: string | undefined;
   readonly failure: (Explanation & { readonly atMs: number | undefined }) | undefined;
   readonly isFinished: boolean;
+  /** Since when its spec is newer than the one that its controller has observed. */
+  readonly unobservedMs: number | undefined;
+  /** Of a StatefulSet that starts its pods in order: the last version that all of them had. */
+  readonly ordered: { readonly currentRevision: string } | undefined;
+  /** When a Job of a CronJob last succeeded. */
+  readonly succeededMs: number | undefined;
+  /** The Jobs that must end before a CronJob starts another. */
+  readonly awaitedJobs: readonly string[];
 }
 
 const revisionAnnotation = 'deployment.kubernetes.io/revision';
@@ -47,7 +55,10 @@ export const versionFields = [
 export const workloadFields = [
   ...versionFields,
   'metadata.managedFields',
-  ...['paused', 'suspend', 'completions', 'updateStrategy'].map((name) => `spec.${name}`),
+  'metadata.generation',
+  ...['paused', 'suspend', 'completions', 'updateStrategy', 'podManagementPolicy', 'concurrencyPolicy'].map(
+    (name) => `spec.${name}`,
+  ),
 ];
 
 export function readWorkload(base: ObjectFacts, kind: string, object: KubeMap): WorkloadFacts {
@@ -65,7 +76,32 @@ export function readWorkload(base: ObjectFacts, kind: string, object: KubeMap): 
     hold: readHold(object),
     failure: readFailure(object),
     isFinished: isConditionTrue(object, 'Complete') || isConditionTrue(object, 'Failed'),
+    unobservedMs: observingKinds.has(kind) ? readUnobserved(object) : undefined,
+    ordered:
+      kind === 'StatefulSet' && textAt(object, 'spec', 'podManagementPolicy') !== 'Parallel'
+        ? { currentRevision: textAt(object, 'status', 'currentRevision') }
+        : undefined,
+    succeededMs: timeAt(object, 'status', 'lastSuccessfulTime'),
+    awaitedJobs:
+      textAt(object, 'spec', 'concurrencyPolicy') === 'Forbid'
+        ? listAt(object, 'status', 'active').map((each) => textAt(each, 'name'))
+        : [],
   };
+}
+
+const observingKinds: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
+
+/** Returns the last recorded write of the spec. Scaling records no time, so the change may be later. */
+function readUnobserved(object: KubeMap): number | undefined {
+  if (numberAt(object, 'metadata', 'generation') <= numberAt(object, 'status', 'observedGeneration')) {
+    return undefined;
+  }
+  return listAt(object, 'metadata', 'managedFields')
+    .filter((entry) => isSet(valueAt(entry, 'fieldsV1', 'f:spec')))
+    .reduce<number>(
+      (ms, entry) => Math.max(ms, timeAt(entry, 'time') ?? 0),
+      timeAt(object, 'metadata', 'creationTimestamp') ?? 0,
+    );
 }
 
 function readReplicas(kind: string, object: KubeMap): Replicas {
@@ -75,6 +111,8 @@ function readReplicas(kind: string, object: KubeMap): Replicas {
   switch (kind) {
     case 'DaemonSet':
       return { desired: status('desiredNumberScheduled'), ready: status('numberReady') };
+    case 'CronJob':
+      return { desired: 0, ready: 0 };
     case 'Job':
       return { desired: spec('completions'), ready: status('succeeded') };
     default:

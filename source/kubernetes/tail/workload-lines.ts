@@ -8,6 +8,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { recentMs } from './pod-trouble.js';
 import { isQuiet, type PodView, type WorkloadView } from './workload-view.js';
 import {
+  areOutdated,
   compareNames,
   describeAuthor,
   describeFold,
@@ -15,6 +16,7 @@ import {
   describeProgress,
   describeVersion,
   foldTroubles,
+  listFolds,
   nameNodes,
   namePods,
   nameWorkload,
@@ -166,12 +168,7 @@ function listDetails(
   nowMs: number,
   hasAllPods: boolean,
 ): readonly Detail[] {
-  const own = view.trouble === undefined ? [] : [{ id: 'own', trouble: view.trouble, pods: [] }];
-  // A deadline or a limit of retries is only the effect of the pods' failures.
-  const isEffect = view.trouble?.cause.endsWith('Exceeded') === true;
-  const folds = foldTroubles(view.pods)
-    .toSpliced(isEffect ? 1 : 0, 0, ...own)
-    .slice(0, rows);
+  const folds = listFolds(view).slice(0, rows);
   const others = sortByNews(
     view.pods.filter((pod) => pod.trouble === undefined && (hasAllPods || isNews(pod, nowMs))),
   ).slice(0, rows);
@@ -263,7 +260,7 @@ function drawPods(
   note = '',
 ): TailLine {
   const [only] = pods.length === 1 ? pods : [];
-  const words = [state, ...(only?.isOutdated === true ? [span(' (old)', 'dim')] : [])];
+  const words = [state, ...(areOutdated(pods) ? [span(' (old)', 'dim')] : [])];
   const nameWidth = Math.min(width, Math.max(nameWidthMin, columns - rowWidth([gap, gap, ...words])));
   const left = [gap, ...(pods.length === 0 ? [] : [span(fitName(namePods(pods), nameWidth)), gap]), ...words];
   const room = columns - rowWidth(left) - 1;
@@ -295,7 +292,6 @@ function drawMessage(
 
 /** Returns every pod of one workload, the troubled ones first, with whole messages. */
 export function layOutPods(view: WorkloadView, columns: number, nowMs: number): readonly TailLine[] {
-  const { trouble } = view;
   const pods = [
     ...foldTroubles(view.pods).flatMap((fold) => fold.pods),
     ...view.pods
@@ -306,8 +302,10 @@ export function layOutPods(view: WorkloadView, columns: number, nowMs: number): 
   const messageOf = (pod: PodView | undefined): string => pod?.trouble?.detail ?? pod?.waitsFor ?? '';
   return [
     ...drawHead(view, columns, nowMs),
-    ...(trouble === undefined ? [] : [drawPods(view, 'own', [], describeFold({ trouble, pods: [] }), room)]),
-    ...drawMessage(view, 'own', trouble?.detail ?? '', columns, Number.POSITIVE_INFINITY),
+    ...listFolds({ ...view, pods: [] }).flatMap((fold) => [
+      drawPods(view, fold.id, [], describeFold(fold), room),
+      ...drawMessage(view, fold.id, fold.trouble.detail, columns, Number.POSITIVE_INFINITY),
+    ]),
     ...pods.flatMap((pod, index) => {
       const id = `${pod.facts.key} ${pod.facts.uid}`;
       const state =

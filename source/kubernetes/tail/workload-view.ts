@@ -1,6 +1,6 @@
 /** Groups the pods of the model by workload, and judges both. */
 
-import { hourMs, secondMs } from '../../base/text/quantities.js';
+import { secondMs } from '../../base/text/quantities.js';
 import { objectId } from './event-facts.js';
 import type { Images, ObjectName } from './object-facts.js';
 import { guessWorkload, type Milestone, milestones, type PodStage } from './pod-facts.js';
@@ -14,6 +14,7 @@ import {
 import { findRollout, isOutdated, type Rollout } from './rollout.js';
 import type { TailedPod, TailModel } from './tail-model.js';
 import type { Replicas, WorkloadFacts } from './workload-facts.js';
+import { findSkippedRuns, findStuckUpdate, findWorkloadTrouble } from './workload-trouble.js';
 
 /** Pods or workloads that are asked for. Without a name, all of the kind. */
 export interface TailTarget {
@@ -59,6 +60,8 @@ export interface WorkloadView {
   /** Undefined once the last change is complete and not recent. */
   readonly rollout: Rollout | undefined;
   readonly trouble: Trouble | undefined;
+  /** What the trouble of the workload or its pods holds up. */
+  readonly blocker: Trouble | undefined;
   /** In no order. */
   readonly pods: readonly PodView[];
 }
@@ -70,6 +73,8 @@ interface Group {
   readonly workload: ObjectName | undefined;
   readonly namespace: string;
   facts?: WorkloadFacts;
+  /** The owner of a Job. */
+  cronJob?: WorkloadFacts | undefined;
   readonly versions: WorkloadFacts[];
   readonly pods: TailedPod[];
   readonly gonePods: TailedPod[];
@@ -119,7 +124,13 @@ function groupObjects(model: TailModel, nowMs: number): readonly Group[] {
   for (const pod of model.gonePods.filter(({ goneMs }) => nowMs - goneMs < recentMs)) {
     findGroupOfPod(pod).gonePods.push(pod);
   }
-  return [...groups.values()];
+  for (const group of groups.values()) {
+    const { kind, name = '' } = group.facts?.owner ?? {};
+    group.cronJob = kind === 'CronJob' ? groups.get(objectId(kind, group.namespace, name))?.facts : undefined;
+  }
+  // A CronJob is shown as its Jobs, if it has any.
+  const withJobs = new Set([...groups.values()].flatMap(({ cronJob }) => cronJob?.key ?? []));
+  return [...groups.values()].filter(({ facts }) => !withJobs.has(facts?.key ?? ''));
 }
 
 const isTarget = (
@@ -129,18 +140,28 @@ const isTarget = (
 ): boolean =>
   targets.some((target) => target.kind === kind && (target.name === undefined || target.name === name));
 
+/** True if the workload is shown with all its pods, and also without any. */
+function isAskedFor(group: Group, model: TailModel, targets: readonly TailTarget[]): boolean {
+  const { workload, facts, cronJob } = group;
+  const wantsPods = facts === undefined ? listWantedSets(group).length > 0 : facts.kind !== 'CronJob';
+  // All pods include those that a workload fails to create.
+  return (
+    (isTarget(targets, 'Pod', undefined) && wantsPods && model.selectsAll) ||
+    (cronJob?.isSelected === true && isTarget(targets, 'CronJob', cronJob.name)) ||
+    (isTarget(targets, workload?.kind, workload?.name) &&
+      (facts?.isSelected ?? (model.selectsAll && group.pods.length > 0)))
+  );
+}
+
 function viewGroup(
   group: Group,
   model: TailModel,
   targets: readonly TailTarget[],
   nowMs: number,
 ): WorkloadView | undefined {
-  const { id, workload, namespace, facts } = group;
-  // All pods include those that a workload fails to create.
-  const isWhole =
-    (isTarget(targets, 'Pod', undefined) && facts?.isSelected === true && model.selectsAll) ||
-    (isTarget(targets, workload?.kind, workload?.name) &&
-      (facts?.isSelected ?? (model.selectsAll && group.pods.length > 0)));
+  const { id, workload, namespace, facts, cronJob } = group;
+  const sets = listWantedSets(group);
+  const isWhole = isAskedFor(group, model, targets);
   const isShown = (pod: TailedPod): boolean =>
     isWhole || (pod.isSelected && isTarget(targets, 'Pod', pod.name));
   if (!isWhole && !group.pods.some(isShown) && !group.gonePods.some(isShown)) {
@@ -164,7 +185,11 @@ function viewGroup(
     ({ stage }) => stage !== 'terminating' && stage !== 'succeeded' && stage !== 'failed',
   );
   const ready = active.filter(({ stage }) => stage === 'ready');
-  const replicas = facts?.replicas ?? { desired: active.length, ready: ready.length };
+  const desired = sets.reduce((sum, set) => sum + set.replicas.desired, 0) || active.length;
+  const replicas = facts?.replicas ?? { desired, ready: ready.length };
+  const judged = facts ?? sets.find(({ failure }) => failure !== undefined);
+  const trouble = judged && findWorkloadTrouble(judged, cronJob, active.length, model, nowMs);
+  const isOver = facts?.isFinished === true && trouble?.severity !== 'critical';
   const newReady = ready.filter((pod) => !pod.isOutdated).length;
   const isRecent = nowMs - (rollout?.atMs ?? 0) < recentMs;
   const isRolling =
@@ -175,8 +200,9 @@ function viewGroup(
     newReady: isRolling ? newReady : undefined,
     images: facts?.images ?? new Map(),
     rollout: isRolling || isRecent ? rollout : undefined,
-    trouble: facts && findWorkloadTrouble(facts, active.length, model, nowMs),
-    pods: [...all, ...gone].filter((pod) => isShown(pod.facts)),
+    trouble,
+    blocker: findBlocker({ facts, trouble, rollout }, active, cronJob),
+    pods: [...(isOver ? all.map(endFailure) : all), ...gone].filter((pod) => isShown(pod.facts)),
   };
   return { ...view, state: judgeWorkload(view) };
 }
@@ -193,24 +219,43 @@ function viewPod(facts: TailedPod, rollout: Rollout | undefined, model: TailMode
   };
 }
 
-function findWorkloadTrouble(
-  facts: WorkloadFacts,
-  pods: number,
-  model: TailModel,
-  nowMs: number,
+/** A workload of another kind, such as an Argo Rollout, wants what its ReplicaSets want. */
+const listWantedSets = ({ facts, versions }: Group): readonly WorkloadFacts[] =>
+  facts === undefined
+    ? versions.filter(({ kind, replicas }) => kind === 'ReplicaSet' && replicas.desired > 0)
+    : [];
+
+function findBlocker(
+  { facts, trouble, rollout }: Pick<WorkloadView, 'facts' | 'trouble' | 'rollout'>,
+  active: readonly PodView[],
+  cronJob: WorkloadFacts | undefined,
 ): Trouble | undefined {
-  const { failure, isFinished, replicas, kind } = facts;
-  if (failure !== undefined) {
-    const isPast = isFinished && nowMs - (failure.atMs ?? 0) > hourMs;
-    return { severity: isPast ? 'past' : 'critical', cause: failure.reason, detail: failure.message };
+  const troubled = active.filter((pod) => pod.trouble !== undefined && pod.trouble.severity !== 'past');
+  if (facts === undefined || (trouble === undefined && troubled.length === 0)) {
+    return undefined;
   }
-  // Only Deployments and ReplicaSets have a condition for pods that cannot be created.
-  const lacksPods = !isFinished && pods < (kind === 'Job' ? 1 : replicas.desired);
-  const [event] = lacksPods ? model.findEvents(kind, facts) : [];
-  return event && nowMs - event.atMs < 2 * recentMs
-    ? { severity: 'critical', cause: event.reason, detail: event.message }
-    : undefined;
+  // The deletion of a pod on a silent node does not end. Its containers may still be recorded as ready.
+  const broken = troubled.filter(
+    (pod) =>
+      pod.isOutdated &&
+      pod.stage !== 'ready' &&
+      !pod.facts.hasReadyContainers &&
+      pod.trouble?.cause !== 'NodeNotReady',
+  );
+  return (
+    findSkippedRuns(facts, cronJob) ??
+    findStuckUpdate(
+      facts,
+      broken.map((pod) => pod.facts),
+      rollout?.isRollback === true,
+    )
+  );
 }
+
+const endFailure = (pod: PodView): PodView =>
+  pod.stage === 'failed' && pod.trouble !== undefined
+    ? { ...pod, trouble: { ...pod.trouble, severity: 'past' } }
+    : pod;
 
 function judgeWorkload({
   trouble,
@@ -224,7 +269,7 @@ function judgeWorkload({
     trouble?.severity === severity || pods.some((pod) => pod.trouble?.severity === severity);
   // The failed attempts of a Job that has succeeded need no attention.
   if (facts?.isFinished === true && trouble?.severity !== 'critical') {
-    return has('critical') || has('past') ? 'past' : 'idle';
+    return has('past') ? 'past' : 'idle';
   }
   if (has('critical') || has('warning')) {
     return has('critical') ? 'critical' : 'warning';

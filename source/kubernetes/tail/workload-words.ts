@@ -34,23 +34,30 @@ export function nameWorkload({ namespace, workload }: WorkloadView): Row {
 /** `1.4.2 → 1.5.0`, `rollback 1.5.0 → 1.4.2`, or the version alone. */
 export function describeVersion({ images, rollout, facts }: WorkloadView): string {
   const change = `${rollout?.isRollback === true ? 'rollback ' : ''}${describeImages(rollout?.current?.images ?? images, rollout?.previous)}`;
-  return safeText(facts?.hold === undefined ? change : `${change} (${facts.hold})`);
+  return safeText(facts?.hold === undefined ? change : `${change} (${facts.hold})`.trimStart());
 }
 
 export const describeAge = (ms: number): string =>
   ms < minuteMs ? `${Math.max(0, Math.floor(ms / secondMs))} s` : duration(ms - (ms % minuteMs));
 
+/** The controller manager writes the Jobs of every CronJob, which is no news. */
+const shortWriters: ReadonlyMap<string, string> = new Map([
+  ['kubectl-client-side-apply', 'kubectl apply'],
+  ['kube-controller-manager', ''],
+]);
+
 /** `by kubectl-set 38 s ago`. Empty without a recent change. */
 export function describeAuthor({ rollout }: WorkloadView, nowMs: number): string {
+  const writer = shortWriters.get(rollout?.writer ?? '') ?? rollout?.writer;
   return [
     ...(rollout !== undefined && rollout.previous === undefined ? ['created'] : []),
-    ...(rollout?.writer ? [`by ${safeText(rollout.writer)}`] : []),
+    ...(writer ? [`by ${safeText(writer)}`] : []),
     ...(rollout?.atMs === undefined ? [] : [`${describeAge(nowMs - rollout.atMs)} ago`]),
   ].join(' ');
 }
 
 export function describeProgress({ replicas: { ready, desired }, newReady, facts }: WorkloadView): string {
-  if (facts === undefined && desired === 0) {
+  if ((facts === undefined || facts.kind === 'CronJob') && desired === 0) {
     return '';
   }
   const noun = newReady === undefined ? (facts?.kind === 'Job' ? 'done' : 'ready') : 'new ready';
@@ -114,19 +121,35 @@ const severities: readonly Trouble['severity'][] = ['critical', 'warning', 'past
 export const compareNames = (one: PodView, other: PodView): number =>
   one.facts.name < other.facts.name ? -1 : 1;
 
-/** Returns the worst first. */
+export const areOutdated = (pods: readonly PodView[]): boolean =>
+  pods.length > 0 && pods.every(({ isOutdated }) => isOutdated);
+
+/** Returns the worst first, but new pods before old ones: they decide whether a rollout goes on. */
 export function foldTroubles(pods: readonly PodView[]): readonly Fold[] {
   const troubled = pods.filter(({ trouble }) => trouble !== undefined).sort(compareNames);
   const groups = Map.groupBy(
     troubled,
-    ({ trouble, stage }) => `${trouble?.severity} ${trouble?.cause} ${stage === 'gone'}`,
+    ({ trouble, stage, isOutdated }) =>
+      `${trouble?.severity} ${trouble?.cause} ${stage === 'gone'} ${isOutdated}`,
   );
-  const rank = ({ trouble }: Fold): number => severities.indexOf(trouble.severity);
+  const rank = ({ trouble: { severity }, pods }: Fold): number =>
+    severities.indexOf(severity) + (severity === 'past' || areOutdated(pods) ? severities.length : 0);
   return [...groups]
     .flatMap(([id, some]) =>
       some[0]?.trouble === undefined ? [] : [{ id, trouble: some[0].trouble, pods: some }],
     )
     .sort((one, other) => rank(one) - rank(other) || (one.id < other.id ? -1 : 1));
+}
+
+/** Returns the troubles of a workload and of its pods, in the order in which they explain most. */
+export function listFolds({ trouble, blocker, pods, facts }: WorkloadView): readonly Fold[] {
+  const toFolds = (id: string, own: Trouble | undefined) =>
+    own === undefined ? [] : [{ id, trouble: own, pods: [] }];
+  // A deadline or a limit of retries is only the effect of the pods' failures.
+  const isEffect = trouble?.cause.endsWith('Exceeded') === true;
+  return foldTroubles(pods)
+    .toSpliced(isEffect ? 1 : 0, 0, ...toFolds('own', trouble))
+    .toSpliced(facts?.kind === 'Job' ? 1 : 0, 0, ...toFolds('blocker', blocker));
 }
 
 /** `✖ OOMKilled, exit 137, restart 3` */

@@ -16,7 +16,7 @@ export function storeObject(
   metadata: PlainObject,
   rest: PlainObject,
 ): StoredValue {
-  const apiVersion = kind === 'Job' ? 'batch/v1' : ['Pod', 'Event'].includes(kind) ? 'v1' : 'apps/v1';
+  const apiVersion = kind.endsWith('Job') ? 'batch/v1' : ['Pod', 'Event'].includes(kind) ? 'v1' : 'apps/v1';
   const own = { name, namespace: 'shop', uid: `uid-${name}`, creationTimestamp: stamp(createdMs) };
   return {
     key: `/registry/${kind.toLowerCase()}s/shop/${name}`,

@@ -5,13 +5,14 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import { isQuiet, type PodView, type WorkloadView } from '../../../kubernetes/tail/workload-view.js';
 import {
+  areOutdated,
   compareNames,
   describeAuthor,
   describeFold,
   describePod,
   describeProgress,
   describeVersion,
-  foldTroubles,
+  listFolds,
   nameNodes,
   namePods,
   nameWorkload,
@@ -117,11 +118,13 @@ const identifyPod = ({ facts }: PodView): string => `${facts.name} ${facts.uid}`
 
 /** Leaves out all that changes with the time alone. */
 function toPrinted(view: WorkloadView): Printed {
-  const { trouble, images, facts } = view;
+  const { trouble, blocker, images, facts } = view;
   const head = [
     describeProgress(view),
     sumUpPods(view),
     trouble?.cause,
+    trouble?.severity,
+    blocker?.cause,
     facts?.hold,
     ...images.values(),
   ].join(' ');
@@ -134,18 +137,19 @@ const joinParts = (...parts: readonly string[]): string => parts.filter((part) =
 /** Each line names its workload, so that it can be found with grep. */
 function describeNews(view: WorkloadView, news: readonly PodView[], nowMs: number): readonly string[] {
   const name = rowText(nameWorkload(view));
-  const own = view.trouble === undefined ? [] : [{ trouble: view.trouble, pods: [] }];
   // A fold is told with all its pods once one of them is new in it.
-  const folds = foldTroubles(view.pods).filter(({ pods }) => pods.some((pod) => news.includes(pod)));
+  const folds = listFolds(view).filter(
+    ({ pods }) => pods.length === 0 || pods.some((pod) => news.includes(pod)),
+  );
   const ready = news.filter(({ stage, trouble }) => stage === 'ready' && trouble === undefined);
   const more = ready.length - readyPodsMax;
   return [
     `${stateSign(view.state).text} ${joinParts(name, describeVersion(view), describeAuthor(view, nowMs), describeProgress(view), sumUpPods(view))}`,
     ...[
-      ...[...own, ...folds].map((fold) =>
+      ...folds.map((fold) =>
         joinParts(
           fold.pods.length === 0 ? '' : namePods(fold.pods),
-          describeFold(fold).text,
+          `${describeFold(fold).text}${areOutdated(fold.pods) ? ' (old)' : ''}`,
           nameNodes(fold.pods),
           safeText(fold.trouble.detail),
         ),

@@ -10,7 +10,7 @@ const troubleJson = (trouble: Trouble | undefined): JsonFields => ({
 });
 
 export function workloadJson(view: WorkloadView): JsonFields {
-  const { namespace, workload, state, replicas, newReady, images, rollout, trouble } = view;
+  const { namespace, workload, state, replicas, newReady, images, rollout, trouble, blocker } = view;
   return {
     ...{ namespace, ...workload, state, ...replicas, newReady },
     podCount: view.pods.filter(({ stage }) => stage !== 'gone').length,
@@ -18,7 +18,7 @@ export function workloadJson(view: WorkloadView): JsonFields {
     previousImages: rollout?.previous && [...rollout.previous.values()],
     writer: rollout?.writer,
     changed: rollout?.atMs === undefined ? undefined : new Date(rollout.atMs).toISOString(),
-    ...troubleJson(trouble),
+    ...troubleJson(trouble ?? blocker),
   };
 }
 

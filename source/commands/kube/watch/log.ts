@@ -47,7 +47,12 @@ export function printLog(client: EtcdClient, invocation: Invocation, request: Lo
   });
 }
 
-/** A workload comes with its pods, and a Deployment also with its ReplicaSets. */
+const kindsBetween: ReadonlyMap<string, string> = new Map([
+  ['Deployment', 'ReplicaSet'],
+  ['CronJob', 'Job'],
+]);
+
+/** A workload comes with its pods, a Deployment also with its ReplicaSets, and a CronJob with its Jobs. */
 function listParts(range: ObjectRange, { root, labels }: LogRequest): readonly Part[] {
   const { kind, namespace, name } = range;
   const own: Part = {
@@ -56,7 +61,10 @@ function listParts(range: ObjectRange, { root, labels }: LogRequest): readonly P
     matches: labels?.matches,
   };
   const isOwned = (object: KubeMap): boolean => {
-    const workload = guessWorkloadOfObject(object);
+    const owner = guessWorkloadOfObject(object);
+    // A CronJob names its Jobs after itself and the minute.
+    const isRun = kind.kind === 'CronJob' && owner?.kind === 'Job' && /-\d{8,}$/u.test(owner.name);
+    const workload = isRun ? { kind: 'CronJob', name: owner.name.replace(/-\d+$/u, '') } : owner;
     return (
       workload?.kind === kind.kind &&
       (name ?? workload.name) === workload.name &&
@@ -67,7 +75,7 @@ function listParts(range: ObjectRange, { root, labels }: LogRequest): readonly P
     (each) =>
       each !== kind &&
       isViewedByWorkload(kind) &&
-      (each.kind === 'Pod' || (each.kind === 'ReplicaSet' && kind.kind === 'Deployment')),
+      (each.kind === 'Pod' || each.kind === kindsBetween.get(kind.kind)),
   );
   return [
     own,

@@ -276,3 +276,173 @@ describe('a rollout', () => {
     );
   });
 });
+
+describe('at 80 columns', () => {
+  const see = (objects: readonly StoredValue[], rows = 30) => draw(objects, 80, rows);
+  const running = { running: { startedAt: stamp(earlier) } };
+  const pod = (conditions: readonly PlainObject[], containerStatuses: readonly PlainObject[]) =>
+    replica(name, earlier, { phase: 'Running', conditions, containerStatuses });
+
+  test('a workload of another kind has the wishes and failures of its ReplicaSets, also without pods', async () => {
+    const message =
+      '(combined from similar events): Error creating: pods "web-a1-y" is forbidden: exceeded quota: q';
+    const set = storeObject('ReplicaSet', 'web-a1', longAgo, ownedBy('Rollout', 'web'), {
+      spec: { replicas: 3 },
+      status: {
+        conditions: [condition('ReplicaFailure', 'True', earlier, { reason: 'FailedCreate', message })],
+      },
+    });
+    assert.match(
+      await see([set], 2),
+      /^✖ shop\/web Rollout .* 0\/3 ready\n +✖ FailedCreate +exceeded quota: q/u,
+    );
+    assert.match(await see([set, replica(name, longAgo, readyStatus(longAgo))]), /^✖ .* 1\/3 ready/u);
+  });
+
+  const cronJob = (spec: PlainObject, status: PlainObject) =>
+    storeObject('CronJob', 'report', longAgo, {}, { spec, status });
+  const job = (status: PlainObject) =>
+    storeObject('Job', 'report-1', earlier, ownedBy('CronJob', 'report'), { status });
+  const jobPod = (status: PlainObject) =>
+    storeObject('Pod', 'report-1-x', earlier, ownedBy('Job', 'report-1'), { status });
+
+  test('a failed Job is over once its CronJob has succeeded again', async () => {
+    const failed = [
+      job({ conditions: [condition('Failed', 'True', earlier, { reason: 'BackoffLimitExceeded' })] }),
+      jobPod({ phase: 'Failed' }),
+    ];
+    const succeeded = (atMs: number) => see([...failed, cronJob({}, { lastSuccessfulTime: stamp(atMs) })]);
+    assert.match(await succeeded(longAgo), /✖ BackoffLimitExceeded/u);
+    assert.match(await succeeded(recently), /^[^✖]*· BackoffLimitExceeded[^✖]*$/u);
+  });
+
+  test('a Job in trouble holds up a CronJob that forbids concurrent runs', async () => {
+    const state = (concurrencyPolicy: string, status: PlainObject) => [
+      cronJob({ concurrencyPolicy }, { active: [{ name: 'report-1' }] }),
+      job({}),
+      jobPod(status),
+    ];
+    const stuck = state('Forbid', crashingStatus(recently));
+    assert.match(await see(stuck), /▲ later runs are skipped/u);
+    assert.doesNotMatch(await see(state('Allow', crashingStatus(recently))), /skipped/u);
+    assert.doesNotMatch(await see(state('Forbid', readyStatus(earlier))), /skipped/u);
+    const { views } = new TailPicture(
+      await follow(new FakeObjects(stuck, nowMs)),
+      [{ kind: 'CronJob', name: 'report' }],
+      nowMs,
+    );
+    assert.deepEqual(
+      views?.map(({ workload }) => workload?.name),
+      ['report-1'],
+    );
+  });
+
+  test('a sidecar that exits with 0 is no success', async () => {
+    const exit = { reason: 'Completed', startedAt: stamp(earlier), finishedAt: stamp(recently) };
+    const state = { waiting: { reason: 'CrashLoopBackOff' } };
+    const sidecar = replica(name, earlier, {
+      ...waitingStatus(earlier, 'PodInitializing'),
+      initContainerStatuses: [{ name: 'otel', restartCount: 4, state, lastState: { terminated: exit } }],
+    });
+    assert.match(await see([sidecar]), /otel: CrashLoopBackOff, exit 0/u);
+    const events = [
+      podEvent(name, 'Killing', 'Init container otel failed startup probe', recently),
+      podEvent(name, 'Unhealthy', 'Startup probe failed: no such file', recently),
+    ];
+    assert.match(await see([sidecar, ...events]), /otel: startup probe failed, exit 0.*no such file/su);
+  });
+
+  test('a pod that is not ready has the cause that its status holds', async () => {
+    const ready = { name: 'proxy', ready: true, state: running };
+    const notReady = condition('Ready', 'False', recently);
+    const done = { name: 'app', state: { terminated: { reason: 'Completed', startedAt: stamp(earlier) } } };
+    assert.match(await see([pod([notReady], [done, ready])]), /app exited with 0, proxy still running/u);
+    const over = podEvent(name, 'Unhealthy', readiness, recently);
+    assert.match(await see([pod([notReady], [ready]), over]), /not ready, though its containers are/u);
+    const gated = [
+      {
+        ...notReady,
+        reason: 'ReadinessGatesNotReady',
+        message: 'the status of pod readiness gate "acme.io/lb" is not "True", but False',
+      },
+      condition('acme.io/lb', 'False', recently, { message: 'Health checks failed' }),
+    ];
+    assert.match(
+      await see([pod(gated, [ready])]),
+      /readiness gate closed.*Health checks failed \(acme\.io\/lb\)/su,
+    );
+  });
+
+  test('the deletion of a pod is advised only for a reverted template of an ordered StatefulSet', async () => {
+    const version = (image: string, revision: number, atMs: number) =>
+      storeObject('ControllerRevision', `db-${image}`, atMs, ownedBy('StatefulSet', 'db'), {
+        revision,
+        data: { spec: { template: template(image) } },
+      });
+    const rollBack = (
+      spec: PlainObject,
+      currentRevision = 'db-good',
+      status = waitingStatus(earlier, 'ErrImagePull'),
+    ) =>
+      see([
+        storeObject(
+          'StatefulSet',
+          'db',
+          longAgo,
+          {},
+          { spec: { template: template('good'), ...spec }, status: { currentRevision } },
+        ),
+        version('good', 3, longAgo),
+        version('bad', 2, earlier),
+        storeObject(
+          'Pod',
+          'db-0',
+          earlier,
+          { ...ownedBy('StatefulSet', 'db'), labels: { 'controller-revision-hash': 'db-bad' } },
+          { spec: { nodeName: 'node-1' }, status },
+        ),
+      ]);
+    assert.match(await rollBack({}), /waits until the old pod db-0 is deleted.*ImagePullBackOff \(old\)/su);
+    const silent = { ...readyStatus(earlier), conditions: [condition('Ready', 'False', recently)] };
+    for (const text of await Promise.all([
+      rollBack({ podManagementPolicy: 'Parallel' }),
+      rollBack({ updateStrategy: { type: 'OnDelete' } }),
+      rollBack({}, 'db-bad'),
+      rollBack({}, 'db-good', silent),
+    ])) {
+      assert.doesNotMatch(text, /deleted/u);
+    }
+  });
+
+  test('a change is unobserved after two minutes, counted from its arrival if that was seen', async () => {
+    const web = (atMs: number, observedGeneration: number) =>
+      deployment(
+        'web',
+        'web:1',
+        1,
+        { ...writtenBy('kubectl-client-side-apply', atMs), generation: 2 },
+        { observedGeneration },
+      );
+    assert.match(await see([web(earlier, 1)]), /^▲ shop\/web {2}web:1 .*change not observed/su);
+    assert.doesNotMatch(await see([web(recently, 1)]), /observed/u);
+    const source = new FakeObjects([web(earlier, 2)], nowMs);
+    const follower = await follow(source);
+    source.write(web(earlier, 1));
+    source.deliver();
+    const stateAt = (ms: number) => new TailPicture(follower, [{ kind: 'Pod' }], ms).views?.[0]?.state;
+    assert.deepEqual([stateAt(nowMs), stateAt(nowMs + 180_000)], ['starting', 'warning']);
+  });
+
+  test('the only line of a crowded rollout is about its new pods', async () => {
+    const objects = [
+      deployment('web', 'web:2', 2),
+      replicaSet('web', 'a1', 'web:1', 1, longAgo),
+      replicaSet('web', 'b2', 'web:2', 2, earlier),
+      ...['x', 'y'].map((each) => replica(`web-a1-${each}`, longAgo, crashingStatus(recently))),
+      replica('web-b2-x', earlier, waitingStatus(earlier)),
+      podEvent('web-b2-x', 'FailedMount', 'secret "tls" not found', recently),
+    ];
+    assert.match(await see(objects, 3), /▲ FailedMount/u);
+    assert.match(await see(objects), /2 pods +✖ OOMKilled, exit 137, restart 3 \(old\)/u);
+  });
+});
