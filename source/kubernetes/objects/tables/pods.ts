@@ -37,6 +37,8 @@ export const podTable: ObjectTable = defineTable({
     'spec.initContainers.restartPolicy',
     'status.phase',
     'status.reason',
+    'status.conditions.type',
+    'status.conditions.status',
     // These say which of the init containers continue running.
     'status.initContainerStatuses.name',
     'status.initContainerStatuses.started',
@@ -45,10 +47,7 @@ export const podTable: ObjectTable = defineTable({
     ),
   ],
   wideReads: ['spec.nodeName', 'spec.readinessGates', 'status.podIPs', 'status.nominatedNodeName'],
-  readsMore: {
-    fields: ['status.conditions.type', 'status.conditions.status', 'status.conditions.reason'],
-    isNeeded: needsConditions,
-  },
+  readsMore: { fields: ['status.conditions.reason'], isNeeded: isUnscheduled },
   cells: (pod, nowMs) => {
     const { status, ready, containers, restarts, lastRestart } = summarizePod(pod);
     return [
@@ -68,15 +67,8 @@ export const podTable: ObjectTable = defineTable({
   isHealthy: isPodHealthy,
 });
 
-/** The conditions of a pod whose containers just run say nothing more. */
-function needsConditions(pod: KubeMap): boolean {
-  const containers = listAt(pod, 'status', 'containerStatuses');
-  return (
-    containers.length === 0 ||
-    containers.some((container) => isSet(valueAt(container, 'state', 'terminated'))) ||
-    listAt(pod, 'status', 'initContainerStatuses').length > 0 ||
-    listAt(pod, 'spec', 'readinessGates').length > 0
-  );
+function isUnscheduled(pod: KubeMap): boolean {
+  return textAt(findCondition(pod, 'PodScheduled'), 'status') === 'False';
 }
 
 /** A pod that takes longer to start is unhealthy. */
@@ -88,7 +80,9 @@ function isPodHealthy(pod: KubeMap, nowMs: number): boolean {
     return true;
   }
   const { status, ready, containers } = summarizePod(pod);
-  if (textAt(pod, 'status', 'phase') === 'Succeeded' || (status === 'Running' && ready === containers)) {
+  // A closed readiness gate or a lost node takes a pod out of its Services, although its containers are ready.
+  const isReady = ready === containers && textAt(findCondition(pod, 'Ready'), 'status') !== 'False';
+  if (textAt(pod, 'status', 'phase') === 'Succeeded' || (status === 'Running' && isReady)) {
     return true;
   }
   return startingStatus.test(status) && ageMsOf(pod, nowMs) < startGraceMs;
