@@ -1,13 +1,16 @@
 /** The verdicts at the beginning of the status line. */
 
-import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
+import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
 import type { Row } from '../../../base/text/row.js';
 import { rowWidth, span } from '../../../base/text/rows.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import { severityOrder } from '../../../triage/severity.js';
 import type { SubjectVerdict } from '../../../triage/subject-verdict.js';
 
-export type ShownVerdict = Pick<SubjectVerdict, 'severity' | 'text' | 'others'>;
+export type ShownVerdict = Pick<SubjectVerdict, 'severity' | 'text' | 'others'> & {
+  /** Replaces `Kubernetes` where there is room. */
+  readonly name?: string;
+};
 
 const gap = span('  ');
 const reasonWidthMin = 12;
@@ -17,15 +20,27 @@ function signRow({ severity }: ShownVerdict, text: string): Row {
   return [span(`${sign.text} ${text}`, sign.tone, true)];
 }
 
-/**
- * Shortens a long reason to the part before the colon. If that is still too long, its middle is cut, because
- * figures stand at the end.
- */
+const nameWidthMin = 12;
+
+/** Cuts the middle of a long name if that is enough, and else leaves out whole words at the end. */
+function cutWords(text: string, room: number): string {
+  const words = text.split(' ');
+  const [name = ''] = words.filter((word) => /[-./]/u.test(word)).toSorted((a, b) => b.length - a.length);
+  const nameRoom = room - cellWidth(text) + cellWidth(name);
+  if (cellWidth(text) <= room || nameRoom >= nameWidthMin) {
+    return text.replace(name, () => cutMiddle(name, nameRoom));
+  }
+  // A figure says nothing without its unit.
+  return cutEnd(text, room + 1).replace(/(?: [\d.,]+)? \S*$|.…$/u, '…');
+}
+
+/** Shortens a long reason to the part before the colon, then by how long it has lasted, then by its words. */
 function fitReason({ text, others }: ShownVerdict, width: number): string {
   const more = others > 0 ? ` +${others}` : '';
   const room = Math.max(reasonWidthMin, width - more.length);
   const [beginning = ''] = text.split(': ');
-  return (cellWidth(text) <= room ? text : cutMiddle(beginning, room)) + more;
+  const timeless = beginning.replace(/ for (?:[\d.]+ (?:ms|[smhd]) ?)+$/u, '');
+  return ([text, beginning].find((each) => cellWidth(each) <= room) ?? cutWords(timeless, room)) + more;
 }
 
 function verdictRow(verdict: ShownVerdict, name: string | undefined, width = Number.POSITIVE_INFINITY): Row {
@@ -49,9 +64,10 @@ export function verdictsRow(etcd: ShownVerdict, kubernetes: ShownVerdict | undef
       ? [...verdictRow(etcd, 'etcd', rest), gap, ...other]
       : [...other, gap, ...verdictRow(kubernetes, name, rest)];
   };
+  const { name = 'Kubernetes' } = kubernetes;
   const whole = [
-    [...verdictRow(etcd, 'etcd'), gap, ...verdictRow(kubernetes, 'Kubernetes')],
-    shorten('Kubernetes', Number.POSITIVE_INFINITY),
+    [...verdictRow(etcd, 'etcd'), gap, ...verdictRow(kubernetes, name)],
+    shorten(name, Number.POSITIVE_INFINITY),
   ];
   return whole.find((row) => rowWidth(row) <= width) ?? shorten('K8s', width);
 }
