@@ -68,7 +68,7 @@ const topics: Readonly<Record<Exclude<KubernetesRule, 'coverage' | 'reading'>, T
   'system-pods': {
     title: 'Pods of Kubernetes itself',
     about:
-      'Pods of `kube-system`, of network plugins, and of OpenShift’s control plane that crash, or wait for more than two minutes.',
+      'Pods of `kube-system`, of network plugins, and of OpenShift’s control plane that crash, or wait for more than two minutes. Also their Deployments, StatefulSets and DaemonSets that have lacked pods for two minutes, with the cause from their conditions or events, unless another finding explains it.',
   },
   'api-services': {
     title: 'Aggregated APIs',

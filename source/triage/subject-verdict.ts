@@ -1,6 +1,6 @@
 import { formatCount } from '../base/text/quantities.js';
 import type { Finding } from './etcd/finding.js';
-import type { KubernetesOutcome } from './kubernetes/check.js';
+import type { KubernetesCheck, KubernetesOutcome } from './kubernetes/check.js';
 import { essentialRules, findWorstSeverity, type Severity } from './severity.js';
 
 /** What is judged, with its findings, worst first. Those about backups are among etcd's. */
@@ -31,6 +31,10 @@ export function summarizeSubject(subject: Subject): SubjectVerdict | undefined {
       return summarizeKubernetes(subject.check);
   }
 }
+
+/** The verdict is about the control plane. Where it is good and something else is not, its words have to say so. */
+export const hasUnhealthyObjects = (check: KubernetesCheck): boolean =>
+  check.kind === 'judged' && [check.nodes, check.pods, check.workloads].some((each) => each?.unhealthy);
 
 type Name = Subject['name'];
 

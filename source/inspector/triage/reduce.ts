@@ -292,7 +292,12 @@ function updateKubernetes(state: TriageState, check: KubernetesCheck): TriageSta
   }
   const kubernetes =
     check.kind === 'judged'
-      ? { ...check, nodes: check.nodes ?? before?.nodes, pods: check.pods ?? before?.pods }
+      ? {
+          ...check,
+          nodes: check.nodes ?? before?.nodes,
+          pods: check.pods ?? before?.pods,
+          workloads: check.workloads ?? before?.workloads,
+        }
       : check;
   const next = { ...state, kubernetes };
   const keysOf = (each: TriageState) => new Set(kubernetesFindings(each).map((one) => findingKey(each, one)));

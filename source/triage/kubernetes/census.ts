@@ -1,15 +1,17 @@
-/** Counts the unhealthy ones among all nodes and all pods. No rule needs that: they are no part of the control plane. */
+/** Counts the unhealthy ones among all nodes, pods and workloads. No rule needs that: they are no part of the control plane. */
 
-import { formatNumber } from '../../base/text/quantities.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
+import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
+import { mergeSelections, selectFields } from '../../kubernetes/codec/field-selection.js';
+import { type KubeMap, listAt, textAt } from '../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
-import { podTable, summarizePod } from '../../kubernetes/objects/tables/pods.js';
-import type { Census, UnhealthyNode, UnhealthyPod } from './check.js';
+import { podTable } from '../../kubernetes/objects/tables/pods.js';
+import type { Census, ShortWorkload, UnhealthyNode, UnhealthyPod } from './check.js';
 import { findClusterTime } from './cluster-time.js';
-import { rangeOf } from './collect.js';
+import { rangeOf, readShortWorkloads } from './collect.js';
 import { type KubernetesEvidence, type NodeEvidence, nodesMax, type Reading } from './evidence.js';
-import { nodeFields, readNode } from './object-evidence.js';
+import { nodeFields, readNode, summarizeUnhealthyPod, timeAt } from './object-evidence.js';
 import type { ObjectReader } from './read-objects.js';
 import { findSilentNodes } from './rules/nodes.js';
 
@@ -35,7 +37,7 @@ function createCensus<Item>(
   };
 }
 
-/** A pod that is unhealthy, or will be if it stays as it is. */
+/** A pod that is unhealthy, or will be if it stays as it is, or that has succeeded. */
 interface Suspect {
   readonly object: KubeMap;
   readonly pod: UnhealthyPod;
@@ -43,11 +45,13 @@ interface Suspect {
   readonly rank: number;
 }
 
+const phaseOf = (pod: KubeMap): string => textAt(pod, 'status', 'phase');
+
 function readSuspect(object: KubeMap, { key, namespace, name }: StoredObject): readonly Suspect[] {
-  if (podTable.isHealthy(object, Number.POSITIVE_INFINITY)) {
+  if (phaseOf(object) !== 'Succeeded' && podTable.isHealthy(object, Number.POSITIVE_INFINITY)) {
     return [];
   }
-  const { status, restarts } = summarizePod(object);
+  const { status, restarts } = summarizeUnhealthyPod(object);
   const pod = {
     key,
     namespace: safeText(namespace),
@@ -56,27 +60,86 @@ function readSuspect(object: KubeMap, { key, namespace, name }: StoredObject): r
     restarts,
   };
   // A pod that failed permanently is only a record.
-  const hasEnded = textAt(object, 'status', 'phase') === 'Failed';
-  return [{ object, pod, rank: hasEnded ? 2 : /Err|BackOff|OOM/u.test(status) ? 0 : 1 }];
+  return [{ object, pod, rank: phaseOf(object) === 'Failed' ? 2 : /Err|BackOff|OOM/u.test(status) ? 0 : 1 }];
 }
 
-export const readAllPods = (reader: ObjectReader): Promise<Reading<Suspect>> =>
-  reader.read({ ...rangeOf('pods', [], countedMax.pods), selection: podTable.narrowSelection }, readSuspect);
+const podSelection = mergeSelections(podTable.narrowSelection, {
+  fields: new Map(),
+  more: {
+    selection: selectFields(['metadata.ownerReferences']),
+    isNeeded: (pod) => ['Succeeded', 'Failed'].includes(phaseOf(pod)),
+  },
+});
 
-/** The pods are those that the table of pods shows as unhealthy. */
+export const readAllPods = (reader: ObjectReader): Promise<Reading<Suspect>> =>
+  reader.read({ ...rangeOf('pods', [], countedMax.pods), selection: podSelection }, readSuspect);
+
+const findOwner = (pod: KubeMap, kind: string): string =>
+  textAt(
+    listAt(pod, 'metadata', 'ownerReferences').find((owner) => textAt(owner, 'kind') === kind),
+    'name',
+  );
+
+/** The Jobs of a CronJob have its name, and the minute of their schedule. Empty for a pod without a Job. */
+function identifyJob({ object, pod }: Suspect): string {
+  const job = findOwner(object, 'Job');
+  return job && `${pod.namespace}/${job.replace(/-\d{8}$/u, '')}`;
+}
+
+/** A ReplicaSet replaces a failed pod, or else its workload lacks pods. A Job's failure is over when a later pod succeeds. */
+function findSuperseded(suspects: readonly Suspect[]): ReadonlySet<Suspect> {
+  const createdMs = ({ object }: Suspect): number => timeAt(object, 'metadata', 'creationTimestamp');
+  const succeededMs = new Map<string, number>();
+  for (const each of suspects.filter(({ object }) => phaseOf(object) === 'Succeeded')) {
+    const job = identifyJob(each);
+    succeededMs.set(job, Math.max(createdMs(each), succeededMs.get(job) ?? 0));
+  }
+  succeededMs.delete('');
+  return new Set(
+    suspects
+      .filter(({ object }) => phaseOf(object) === 'Failed' && !isBeingDeleted(object))
+      .filter(
+        (each) =>
+          findOwner(each.object, 'ReplicaSet') !== '' ||
+          (succeededMs.get(identifyJob(each)) ?? 0) > createdMs(each),
+      ),
+  );
+}
+
+/** The pods are those that the table of pods shows as unhealthy, without the failures that are over. */
 export async function countPods(
   reader: ObjectReader,
   evidence: KubernetesEvidence,
 ): Promise<Census<UnhealthyPod>> {
   const reading = await readAllPods(reader);
   const { judgedAtMs } = findClusterTime(evidence);
+  const superseded = findSuperseded(reading.items);
   const unhealthy = reading.items
-    .filter(({ object }) => !podTable.isHealthy(object, judgedAtMs))
-    .toSorted((a, b) => a.rank - b.rank || b.pod.restarts - a.pod.restarts);
-  return createCensus(
-    reading,
-    unhealthy.map(({ pod }) => pod),
-  );
+    .filter((each) => !superseded.has(each) && !podTable.isHealthy(each.object, judgedAtMs))
+    .toSorted((a, b) => a.rank - b.rank || b.pod.restarts - a.pod.restarts)
+    .map(({ pod }) => pod);
+  return { ...createCensus(reading, unhealthy), superseded: superseded.size };
+}
+
+/** A controller that works creates a pod within a moment. */
+const creationMaxMs = 10_000;
+
+export async function countWorkloads(
+  reader: ObjectReader,
+  evidence: KubernetesEvidence,
+): Promise<Census<ShortWorkload>> {
+  const reading = await readShortWorkloads(reader);
+  const { judgedAtMs } = findClusterTime(evidence);
+  const short = reading.items
+    .filter(({ sinceMs, failure }) => failure !== undefined || judgedAtMs - sinceMs > creationMaxMs)
+    .toSorted((a, b) => a.existing / a.desired - b.existing / b.desired)
+    .map(({ kind, namespace, name, existing, desired, failure }) => ({
+      kind,
+      namespace: safeText(namespace),
+      name: safeText(name),
+      status: `${formatNumber(existing)} of ${formatCount(desired, 'pod')}${failure ? `, ${safeText(failure.reason)}` : ''}`,
+    }));
+  return createCensus(reading, short);
 }
 
 const faultConditions = ['MemoryPressure', 'DiskPressure', 'PIDPressure', 'NetworkUnavailable'];

@@ -24,6 +24,8 @@ export interface JudgedKubernetes {
   /** The verdict does not wait for nodes and pods: each is undefined until it is counted. */
   readonly nodes: Census<UnhealthyNode> | undefined;
   readonly pods: Census<UnhealthyPod> | undefined;
+  /** Those that lack pods are the unhealthy ones. */
+  readonly workloads?: Census<ShortWorkload> | undefined;
   readonly probedAtMs: number;
   readonly objectsRead: number;
   readonly bytesRead: number;
@@ -37,6 +39,8 @@ export interface Census<Item> {
   /** The objects whose health is known. If they are fewer than `total`, `unhealthy` is a lower bound. */
   readonly read: number;
   readonly unhealthy: number;
+  /** Pods that failed, and whose work others have taken over. They count as neither healthy nor unhealthy. */
+  readonly superseded?: number;
   /** Some of the unhealthy ones, worst first. */
   readonly worst: readonly Item[];
   /** The reason, as safe text, why not all were read. */
@@ -51,12 +55,21 @@ export interface UnhealthyNode {
 }
 
 /** All text is safe for a terminal. */
+export interface ShortWorkload {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** `0 of 3 pods, FailedCreate` */
+  readonly status: string;
+}
+
+/** All text is safe for a terminal. */
 export interface UnhealthyPod {
   /** Its key in etcd, as a ByteString. */
   readonly key: string;
   readonly namespace: string;
   readonly name: string;
-  /** As `kubectl get pods` shows it, but `NotReady` in place of `Running`. */
+  /** As `kubectl get pods` shows it, but `NotReady` in place of `Running`, and `Terminating` once it is deleted. */
   readonly status: string;
   readonly restarts: number;
 }

@@ -15,6 +15,7 @@ import {
   type Reading,
   type StorageEvidence,
   type WebhookEvidence,
+  type WorkloadEvidence,
 } from './evidence.js';
 import { examineApiServer } from './host/api-server/examine.js';
 import { findFingerprints } from './host/certificates.js';
@@ -39,6 +40,14 @@ import {
 } from './object-evidence.js';
 import type { ProbeStorage } from './probe-storage.js';
 import { ObjectReader, type ReadRange } from './read-objects.js';
+import {
+  addFailure,
+  failedCreateFields,
+  readFailedCreate,
+  readShortWorkload,
+  workloadFields,
+  workloadKinds,
+} from './workloads.js';
 
 /** Objects of each kind that one probe reads at most. */
 export const readMax = {
@@ -46,6 +55,8 @@ export const readMax = {
   configurations: 500,
   namespaces: 5_000,
   certificateRequests: 1_000,
+  workloads: 2_000,
+  events: 2_000,
 } as const;
 
 /** The parts of Kubernetes, and the network plugins that nodes need before they can run anything. */
@@ -119,9 +130,11 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
     readObjectEvidence(reader, ports.podsMax, { probedAtMs }),
     probeSurroundings(reader, ports),
   ]);
+  const workloads = await readSystemWorkloads(reader, objects);
   const storage = await ports.probeStorage(surroundings.host?.apiServerImage, reader.takeSpans());
   return {
     ...objects,
+    workloads,
     ...surroundings,
     ...sumUpReads(reader, storage),
   };
@@ -238,6 +251,11 @@ const readLeases = (reader: ObjectReader, namespace: string) =>
 
 const isOpenShift = (root: string): boolean => root === openShiftKubernetesRoot;
 
+const listSystemNamespaces = ({ root }: ObjectReader): readonly string[] => [
+  ...systemNamespaces,
+  ...(isOpenShift(root) ? openShiftNamespaces : []),
+];
+
 /** OpenShift's scheduler keeps its lease in a namespace of its own. */
 const readSystemLeases = async (reader: ObjectReader) =>
   joinReadings(
@@ -275,10 +293,9 @@ async function readPods(reader: ObjectReader, podsMax: number) {
     'spec.nodeName',
     'status',
   ];
-  const namespaces = [...systemNamespaces, ...(isOpenShift(reader.root) ? openShiftNamespaces : [])];
   return joinReadings(
     await Promise.all(
-      namespaces.map((namespace) =>
+      listSystemNamespaces(reader).map((namespace) =>
         reader.read(rangeOf('pods', fields, podsMax, namespace), (object, stored) =>
           // A pod that failed permanently was replaced, and only its record is left.
           textAt(object, 'status', 'phase') === 'Failed' ||
@@ -289,6 +306,41 @@ async function readPods(reader: ObjectReader, podsMax: number) {
       ),
     ),
   );
+}
+
+/** Reads the workloads of one namespace or of all, and returns those that lack pods. */
+export const readShortWorkloads = async (reader: ObjectReader, namespace?: string) =>
+  joinReadings(
+    await Promise.all(
+      workloadKinds.map((kind) =>
+        reader.read(rangeOf(kind, workloadFields, readMax.workloads, namespace), readShortWorkload(kind)),
+      ),
+    ),
+  );
+
+/** As long as a pod may take to start. */
+const shortageGraceMs = 120_000;
+
+/** Events are many, so they are read only for a workload that has lacked pods for a while and does not say why. */
+export async function readSystemWorkloads(
+  reader: ObjectReader,
+  objects: Awaited<ReturnType<typeof readObjectEvidence>>,
+): Promise<Reading<WorkloadEvidence>> {
+  const { items: known, total, problem } = objects.namespaces;
+  const isListed = problem === undefined && known.length === total;
+  const namespaces = listSystemNamespaces(reader).filter(
+    (namespace) => !isListed || known.some(({ name }) => name === namespace),
+  );
+  const reading = joinReadings(await Promise.all(namespaces.map((each) => readShortWorkloads(reader, each))));
+  const { judgedAtMs } = findClusterTime(objects);
+  const explain = async (workload: WorkloadEvidence): Promise<WorkloadEvidence> => {
+    const range = rangeOf('events', failedCreateFields, readMax.events, workload.namespace);
+    return workload.failure === undefined
+      ? addFailure(workload, (await reader.read({ ...range, word: 'FailedCreate' }, readFailedCreate)).items)
+      : workload;
+  };
+  const overdue = reading.items.filter(({ sinceMs }) => judgedAtMs - sinceMs > shortageGraceMs);
+  return { ...reading, items: await Promise.all(overdue.map(explain)) };
 }
 
 async function readAllWebhooks(reader: ObjectReader): Promise<Reading<WebhookEvidence>> {

@@ -30,6 +30,8 @@ export interface KubernetesEvidence {
   readonly nodes: Reading<NodeEvidence>;
   /** Pods of `kube-system` and of the namespaces of network plugins that are unhealthy. */
   readonly pods: Reading<PodEvidence>;
+  /** Workloads of those namespaces that have lacked pods for a while. Missing in the inspector's first verdict. */
+  readonly workloads?: Reading<WorkloadEvidence> | undefined;
   readonly webhooks: Reading<WebhookEvidence>;
   /** Custom kinds whose objects a webhook converts. */
   readonly conversions: Reading<ConversionEvidence>;
@@ -175,6 +177,23 @@ export interface PodEvidence {
   readonly message: string;
   /** How the container ended the last time, such as `Error, exit code 1`. */
   readonly lastEnd: string;
+}
+
+export interface CreateFailure {
+  readonly reason: string;
+  readonly message: string;
+}
+
+/** A workload with fewer pods than it wants. */
+export interface WorkloadEvidence {
+  readonly kind: 'Deployment' | 'StatefulSet' | 'DaemonSet';
+  readonly namespace: string;
+  readonly name: string;
+  readonly existing: number;
+  readonly desired: number;
+  /** It has lacked pods at least since then. NaN if the object does not tell. */
+  readonly sinceMs: number;
+  readonly failure: CreateFailure | undefined;
 }
 
 export interface ServiceName {

@@ -1,3 +1,4 @@
+import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
 import { summarizePod } from '../../kubernetes/objects/tables/pods.js';
@@ -33,13 +34,13 @@ export function readLease(object: KubeMap, { namespace, name, revision }: Stored
 }
 
 /** NaN when there is no time. */
-const timeAt = (tree: KubeTree | undefined, ...path: readonly string[]): number =>
+export const timeAt = (tree: KubeTree | undefined, ...path: readonly string[]): number =>
   Date.parse(textAt(tree, ...path));
 
 const textsAt = (tree: KubeTree | undefined, ...path: readonly string[]): readonly string[] =>
   listAt(tree, ...path).filter((each) => typeof each === 'string');
 
-const readConditions = (object: KubeMap): readonly ConditionEvidence[] =>
+export const readConditions = (object: KubeMap): readonly ConditionEvidence[] =>
   listAt(object, 'status', 'conditions').map((condition) => ({
     type: textAt(condition, 'type'),
     status: textAt(condition, 'status'),
@@ -66,11 +67,20 @@ export function readNode(object: KubeMap, { name }: StoredObject): NodeEvidence 
   };
 }
 
+/** `kubectl get` shows how the containers ended, but what is wrong with a deleted pod is that it is still there. */
+export function summarizeUnhealthyPod(object: KubeMap): Pick<PodEvidence, 'status' | 'restarts'> {
+  const { status, restarts } = summarizePod(object);
+  return { status: isBeingDeleted(object) ? 'Terminating' : status, restarts };
+}
+
 /** Describes a pod that is unhealthy. */
 export function readPod(object: KubeMap, { namespace, name }: StoredObject): PodEvidence {
-  const { status, restarts } = summarizePod(object);
+  const { status, restarts } = summarizeUnhealthyPod(object);
   const container = findTroubledContainer(object);
-  const scheduled = readConditions(object).find(({ type }) => type === 'PodScheduled');
+  const unmet = readConditions(object).find(
+    ({ type, status }) =>
+      status === 'False' && (type === 'PodScheduled' || (type === 'Ready' && container === undefined)),
+  );
   return {
     namespace,
     name,
@@ -82,7 +92,7 @@ export function readPod(object: KubeMap, { namespace, name }: StoredObject): Pod
       textAt(container, 'state', 'waiting', 'message') ||
       textAt(container, 'state', 'terminated', 'message') ||
       textAt(object, 'status', 'message') ||
-      (scheduled?.status === 'False' ? scheduled.message : ''),
+      (unmet?.message ?? ''),
     lastEnd: describeEnd(container),
   };
 }

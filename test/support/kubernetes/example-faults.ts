@@ -18,8 +18,10 @@ import {
   node,
   nowMs,
   pod,
+  replicaFailure,
   service,
   webhook,
+  workload,
 } from './objects.js';
 
 export const manifest = (program: string, flag = ''): string => `
@@ -297,6 +299,15 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
   ],
   'system-pods': [
     kubernetesWith([pod('coredns-7d4b9c8f5b-x2x7k', crashing('coredns'))]),
+    kubernetesWith([
+      workload(
+        'Deployment',
+        'coredns',
+        replicaFailure(
+          'pods "coredns-7d4b9c8f5b-dbsbm" is forbidden: exceeded quota: small, requested: pods=1, used: pods=8, limited: pods=8',
+        ),
+      ),
+    ]),
     kubernetesWith([
       pod(
         'kube-proxy-9k2lm',

@@ -89,6 +89,31 @@ export const neverStarted = (reason: string, message: string): object => ({
   ],
 });
 
+/** A workload that wants two pods, and was last written `ageMs` ago. Without a `status` it has none. */
+export function workload(kind: string, name: string, status: object = {}, ageMs = 10 * minuteMs): FakeObject {
+  const managedFields = [{ manager: 'kube-controller-manager', time: timeBefore(ageMs) }];
+  const isDaemonSet = kind === 'DaemonSet';
+  return {
+    apiVersion: 'apps/v1',
+    kind,
+    metadata: { name, namespace: 'kube-system', generation: 1, managedFields },
+    spec: isDaemonSet ? {} : { replicas: 2 },
+    status: { observedGeneration: 1, ...(isDaemonSet ? { desiredNumberScheduled: 2 } : {}), ...status },
+  } as FakeObject;
+}
+
+export const replicaFailure = (message: string, ageMs = 10 * minuteMs): object => ({
+  conditions: [
+    {
+      type: 'ReplicaFailure',
+      status: 'True',
+      reason: 'FailedCreate',
+      message,
+      lastTransitionTime: timeBefore(ageMs),
+    },
+  ],
+});
+
 export function service(namespace: string, name: string, type = 'ClusterIP'): FakeObject {
   return { apiVersion: 'v1', kind: 'Service', metadata: { name, namespace }, spec: { type } };
 }

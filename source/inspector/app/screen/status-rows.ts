@@ -14,7 +14,7 @@ import {
 import type { Row } from '../../../base/text/row.js';
 import { rowText, rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { summarizeSubject } from '../../../triage/subject-verdict.js';
+import { hasUnhealthyObjects, summarizeSubject } from '../../../triage/subject-verdict.js';
 import type { BarEnds } from '../../components/bar.js';
 import { summarizeMembers } from '../../members/reduce.js';
 import type { AppState } from '../../state/app.js';
@@ -79,6 +79,9 @@ function summarizeKubernetes({ triage }: HealthState): ShownVerdict | undefined 
   const verdict = summarizeSubject({ name: 'Kubernetes', check: triage.kubernetes });
   if (verdict === undefined) {
     return undefined;
+  }
+  if (verdict.severity === 'ok' && hasUnhealthyObjects(triage.kubernetes)) {
+    return { ...verdict, name: 'control plane' };
   }
   // The most frequent outage must be whole at 80 columns.
   const text = verdict.text.replace('the API server of this host', 'local API server');

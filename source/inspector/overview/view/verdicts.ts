@@ -6,7 +6,7 @@ import { span } from '../../../base/text/rows.js';
 import type { Finding } from '../../../triage/etcd/finding.js';
 import { formatList } from '../../../triage/etcd/responding-members.js';
 import { severityOrder } from '../../../triage/severity.js';
-import { summarizeSubject } from '../../../triage/subject-verdict.js';
+import { hasUnhealthyObjects, summarizeSubject } from '../../../triage/subject-verdict.js';
 import type { ShownFile } from '../../state/session.js';
 import { isCutOff, type OverviewState } from '../state.js';
 import {
@@ -31,6 +31,8 @@ export interface Judged extends Statement {
   readonly findings: readonly AnyFinding[];
   /** Set if the findings may be out of date. */
   readonly staleSinceMs?: number;
+  /** True if nodes, pods or workloads are unhealthy, which the verdict is not about. */
+  readonly isOnlyControlPlane?: boolean;
 }
 
 export function listJudged(state: OverviewState): readonly Judged[] {
@@ -77,8 +79,9 @@ function judgeKubernetes(state: OverviewState): readonly Judged[] {
   if (isCutOff(state) && check.root !== undefined) {
     return [{ name, ...markStale(verdict, probedAtMs), findings, staleSinceMs: probedAtMs }];
   }
-  const passed = `${text}, ${countPassed(findings)}${check.isReading ? ' so far' : ''}`;
-  return [{ name, severity, text: severity === 'ok' ? passed : text, findings }];
+  const isOnlyControlPlane = hasUnhealthyObjects(check);
+  const passed = `${isOnlyControlPlane ? 'control plane ' : ''}${text}, ${countPassed(findings)}${check.isReading ? ' so far' : ''}`;
+  return [{ name, severity, text: severity === 'ok' ? passed : text, findings, isOnlyControlPlane }];
 }
 
 function judgeBackups({ findings: all }: OverviewState): readonly Judged[] {
@@ -123,6 +126,9 @@ export function describeAll(all: readonly Judged[]): Statement {
     (each) => each.severity === severity && (each.name !== 'Backups' || isWrong(severity)),
   );
   const names = formatList(alike.map(({ name }) => subjectNames[name]));
+  if (severity === 'ok' && alike.some(({ isOnlyControlPlane }) => isOnlyControlPlane)) {
+    return { severity, text: 'control plane healthy' };
+  }
   if (severity === 'ok') {
     const healthy = alike.filter(({ name }) => name !== 'File').map(({ name }) => name);
     const verb = healthy.length === 1 ? 'is' : 'are';

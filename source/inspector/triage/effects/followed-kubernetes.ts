@@ -1,11 +1,13 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import { countNodes, countPods, readAllPods } from '../../../triage/kubernetes/census.js';
+import { countNodes, countPods, countWorkloads, readAllPods } from '../../../triage/kubernetes/census.js';
 import type { JudgedKubernetes } from '../../../triage/kubernetes/check.js';
 import {
   probeSurroundings,
   readObjectEvidence,
+  readShortWorkloads,
+  readSystemWorkloads,
   type Surroundings,
   sumUpReads,
 } from '../../../triage/kubernetes/collect.js';
@@ -41,7 +43,7 @@ const pauseForNodeMs = 2;
 
 /**
  * Keeps the verdict about one Kubernetes up to date. It reads the objects once, and then takes their changes from the
- * inspector's watch. The first verdict needs few objects; the count of all pods and the survey of stored values follow.
+ * inspector's watch. The first verdict needs few objects; the counts of all pods and workloads and the survey of stored values follow.
  */
 export class FollowedKubernetes {
   readonly #services: Services;
@@ -101,7 +103,8 @@ export class FollowedKubernetes {
     const asking = this.#askHost();
     const judging = this.#judge().then((evidence) => countNodes(this.#reader, evidence));
     // The reader takes ranges in order, so the pods wait for the small kinds, and not for the frame with the verdict.
-    const counting = Promise.all([judging, readAllPods(this.#reader)]).then(async () => {
+    const reads = [readAllPods(this.#reader), readShortWorkloads(this.#reader)];
+    const counting = Promise.all([judging, ...reads]).then(async () => {
       this.#stage = 'surveying';
       await this.#judge();
     });
@@ -126,11 +129,15 @@ export class FollowedKubernetes {
   async #judge(): Promise<KubernetesEvidence> {
     this.#latestRun += 1;
     const [run, stage] = [this.#latestRun, this.#stage];
-    const evidence = await this.#collect();
-    const [nodes, pods] =
+    const evidence = await this.#collect(stage !== 'judging');
+    const [nodes, pods, workloads] =
       stage === 'judging'
         ? []
-        : await Promise.all([countNodes(this.#reader, evidence), countPods(this.#reader, evidence)]);
+        : await Promise.all([
+            countNodes(this.#reader, evidence),
+            countPods(this.#reader, evidence),
+            countWorkloads(this.#reader, evidence),
+          ]);
     if (run === this.#latestRun) {
       [this.#evidence, this.#judgedMs] = [evidence, this.#services.nowMs()];
       const { probedAtMs, objectsRead, bytesRead } = evidence;
@@ -143,6 +150,7 @@ export class FollowedKubernetes {
         findings,
         nodes,
         pods,
+        workloads,
         probedAtMs,
         objectsRead,
         bytesRead,
@@ -152,7 +160,7 @@ export class FollowedKubernetes {
     return evidence;
   }
 
-  async #collect(): Promise<KubernetesEvidence> {
+  async #collect(withWorkloads: boolean): Promise<KubernetesEvidence> {
     const [services, before] = [this.#services, this.#evidence];
     const objects = await readObjectEvidence(this.#reader, systemPodsMax, {
       probedAtMs: this.#feed?.knownUntilMs ?? services.dataTimeMs?.() ?? services.nowMs(),
@@ -161,6 +169,7 @@ export class FollowedKubernetes {
     });
     return {
       ...objects,
+      workloads: withWorkloads ? await readSystemWorkloads(this.#reader, objects) : undefined,
       host: undefined,
       ...this.#surroundings,
       etcd: services.isFile ? undefined : this.#etcd,
@@ -178,9 +187,12 @@ export class FollowedKubernetes {
   }
 
   #report(check: JudgedKubernetes): void {
-    const { findings, nodes, pods, isReading } = check;
+    const { findings, nodes, pods, workloads, isReading } = check;
     const titles = findings.map(({ rule, severity, title }) => (severity === 'ok' ? rule : severity + title));
-    const [summary, atMs] = [JSON.stringify([titles, nodes, pods, isReading]), this.#services.nowMs()];
+    const [summary, atMs] = [
+      JSON.stringify([titles, nodes, pods, workloads, isReading]),
+      this.#services.nowMs(),
+    ];
     if (summary !== this.#reported?.summary || atMs - this.#reported.atMs >= reportAgeMaxMs) {
       this.#reported = { summary, atMs };
       this.#owner.report(check);

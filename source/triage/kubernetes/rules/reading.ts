@@ -12,6 +12,7 @@ function listReadings(evidence: KubernetesEvidence): Readonly<Record<string, Rea
     'leases of nodes': evidence.nodeLeases,
     nodes: evidence.nodes,
     'pods of kube-system': evidence.pods,
+    ...(evidence.workloads && { 'workloads of kube-system': evidence.workloads }),
     webhooks: evidence.webhooks,
     'conversion webhooks': evidence.conversions,
     APIServices: evidence.apiServices,

@@ -6,19 +6,21 @@ import { etcdscopeCommand, hostCommand } from '../../etcd/typed-command.js';
 import type { KubernetesEvidence, PodEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
 import { findSilentNodes } from './nodes.js';
+import { judgeSystemWorkloads, whySystemPodsMatter } from './system-workloads.js';
 
-/** Reports pods of Kubernetes itself that crash or wait. Those on silent nodes are reported with their node. */
+/** Reports pods of Kubernetes itself that crash, wait or are missing. Those on silent nodes are reported with their node. */
 export function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict[] {
   const silent = new Set(findSilentNodes(evidence).map(({ name }) => name));
   const pods = evidence.pods.items.filter(({ node }) => !silent.has(node));
-  if (pods.length === 0) {
+  const missing = judgeSystemWorkloads(evidence);
+  if (pods.length === 0 && missing.length === 0) {
     const { read, undecoded = 0, items } = evidence.pods;
     const healthy = read - undecoded - items.length;
     return healthy === 0 ? [] : [reportOk(`${formatCount(healthy, 'system pod')} healthy`)];
   }
   // Pods of one workload have the same problem. A message may name the pod, and so differ.
   const groups = Map.groupBy(pods, (pod) => `${pod.namespace}/${workloadOf(pod.name)} ${pod.status}`);
-  return [...groups.values()].map(reportPods);
+  return [...missing, ...[...groups.values()].map(reportPods)];
 }
 
 /** `coredns-7d4b9c8f5b-x2x7k` → `coredns`, `kube-proxy-x2x7k` → `kube-proxy`. */
@@ -43,7 +45,7 @@ function reportPods(group: readonly PodEvidence[]): Verdict {
     severity: 'warning',
     subject: formatNames(names),
     title: `${group.length === 1 ? `${safeText(namespace)}/${names[0]}` : `${group.length} pods of ${safeText(namespace)}/${safeText(workloadOf(name))}`} ${describeState(state, group.length)}`,
-    why: 'pods of this namespace do work that the whole cluster needs, such as DNS, networking and storage',
+    why: whySystemPodsMatter,
     evidence: details.length === 0 ? `its status is ${state}` : safeText(details.join('; ')),
     ...advise(first),
   };
@@ -55,6 +57,12 @@ const imageFaults = /(?:ErrImage|ImagePull|InvalidImageName|ImageInspectError|Re
 function advise(pod: PodEvidence): Pick<Verdict, 'next' | 'commands'> {
   const { namespace, name, node, status, container, restarts, lastEnd } = pod;
   const showObject = etcdscopeCommand('kube', 'get', 'pod', name, '-n', namespace, '-o', 'yaml');
+  if (status === 'Terminating') {
+    return {
+      next: 'if the object has finalizers, see why their controller does not remove them; otherwise read the log of its kubelet',
+      commands: [showObject],
+    };
+  }
   if (node === '') {
     return {
       next: 'it is not scheduled: fix what the evidence says; its tolerations and requests are in the object',
@@ -85,7 +93,10 @@ function advise(pod: PodEvidence): Pick<Verdict, 'next' | 'commands'> {
 function describeState(status: string, count: number): string {
   const verb = (one: string, many: string): string => (count === 1 ? one : many);
   if (status === 'Running') {
-    return `${verb('runs', 'run')}, but not all containers are ready`;
+    return `${verb('runs', 'run')}, but ${verb('is', 'are')} not ready`;
+  }
+  if (status === 'Terminating') {
+    return `${verb('is', 'are')} stuck terminating`;
   }
   return starts.test(status) ? `${verb('waits', 'wait')}: ${status}` : `${verb('fails', 'fail')}: ${status}`;
 }

@@ -28,6 +28,7 @@ import {
   pod,
   timeBefore,
   webhook,
+  workload,
 } from '../../../support/kubernetes/objects.js';
 import { seededRandom } from '../../../support/seeded-random.js';
 
@@ -141,6 +142,61 @@ test('unhealthy pods and nodes are counted in all namespaces, as they change and
       ['CrashLoopBackOff', 'CrashLoopBackOff', 'ContainerCreating'],
     );
   });
+});
+
+test('pods count by their Ready condition, failures that are over do not, and a stuck deletion is named', async () => {
+  const ended = (name: string, phase: string, kind: string, owner: string, ageMs: number) =>
+    inShop(pod(name, { phase }), {
+      ownerReferences: [{ kind, name: owner }],
+      creationTimestamp: timeBefore(ageMs),
+    });
+  const pods = [
+    inShop(pod('gated', { conditions: [{ type: 'Ready', status: 'False' }] })),
+    inShop(pod('held', { phase: 'Succeeded' }), { deletionTimestamp: timeBefore(600_000) }),
+    ended('shut', 'Failed', 'ReplicaSet', 'web-7d9f', 900_000),
+    ended('report-1', 'Failed', 'Job', 'report-29971965', 900_000),
+    ended('report-2', 'Succeeded', 'Job', 'report-29971970', 600_000),
+    ended('report-3', 'Failed', 'Job', 'report-29971975', 300_000),
+  ];
+  await withCluster(kubernetesWith(pods), async ({ check }) => {
+    assert.deepEqual(
+      check.pods?.worst.map(({ name, status }) => `${name} ${status}`),
+      ['gated NotReady', 'held Terminating', 'report-3 Failed'],
+    );
+    assert.equal(check.pods?.superseded, 2);
+  });
+});
+
+test('workloads that lack pods are followed, and the good verdict then names the control plane', async () => {
+  const web = inShop(workload('Deployment', 'web'));
+  await withCluster(kubernetesWith([web]), async (cluster) => {
+    assert.deepEqual(
+      cluster.check.workloads?.worst.map(({ status }) => status),
+      ['0 of 2 pods'],
+    );
+    assert.match(cluster.top, /● control plane healthy/u);
+    cluster.write(keyOf(web), inShop(workload('Deployment', 'web', { replicas: 2 })));
+    await cluster.run(3_000);
+    assert.match(cluster.top, /● Kubernetes healthy/u);
+    const dns = workload('Deployment', 'coredns');
+    cluster.write(keyOf(dns), dns);
+    await cluster.run(3_000);
+    assert.match(cluster.top, /▲ Kubernetes: kube-system\/coredns has 0 of 2 pods/u);
+  });
+});
+
+test('the top line cuts no word but a long name', () => {
+  const healthy = { severity: 'ok', text: 'healthy', others: 0 } as const;
+  for (const [text, shown] of [
+    ['no controller manager has worked for 2 m 11 s', 'no controller manager has worked'],
+    ['node node-4 has not reported for 4 m 13 s', 'node node-4 has not reported'],
+    ['kube-system/coredns-7d4b9c8f5b-x2x7k fails: Error', 'kube-system/c…9c8f5b-x2x7k fails'],
+    ['the controller manager had stopped 5 m before', 'the controller manager had…'],
+    ['the certificate has expired 12 days ago', 'the certificate has expired…'],
+  ] as const) {
+    const row = verdictsRow(healthy, { severity: 'critical', text, others: 0 }, 47);
+    assert.equal(rowText(row), `● etcd  ✖ K8s: ${shown}`);
+  }
 });
 
 test('a Kubernetes that begins later is found, and so is the service of a new webhook', async () => {

@@ -25,9 +25,11 @@ import {
   node,
   nowMs,
   pod,
+  replicaFailure,
   service,
   timeBefore,
   webhook,
+  workload,
 } from '../../../support/kubernetes/objects.js';
 
 const problemsOf = async (kubernetes: FakeKubernetes, atMs = nowMs): Promise<readonly KubernetesFinding[]> =>
@@ -56,6 +58,54 @@ test('each fault is found by its rule, and nothing else is said', async () => {
       assert.deepEqual(found, expected, rule);
     }
   }
+});
+
+test('a system workload without its pods is a finding, with the cause of this shortage', async () => {
+  const causeOf = async (ageMs: number) => {
+    const event = {
+      apiVersion: 'v1',
+      kind: 'Event',
+      metadata: { name: 'kube-proxy.1', namespace: 'kube-system' },
+      involvedObject: { kind: 'DaemonSet', name: 'kube-proxy' },
+      reason: 'FailedCreate',
+      message: '(combined from similar events): Error creating: violates PodSecurity',
+      lastTimestamp: timeBefore(ageMs),
+    };
+    const short = workload('DaemonSet', 'kube-proxy', { currentNumberScheduled: 1 });
+    const [finding] = await problemsOf(kubernetesWith([short, event]));
+    assert.equal(finding?.title, 'kube-system/kube-proxy has 1 of 2 pods');
+    return finding.evidence;
+  };
+  assert.match(await causeOf(minuteMs), /; FailedCreate: violates PodSecurity$/u);
+  assert.doesNotMatch(await causeOf(50 * minuteMs), /FailedCreate/u);
+});
+
+test('a shortage is no finding in a rollout, without controllers, or if another finding explains it', async () => {
+  const cases = [
+    [[workload('DaemonSet', 'kube-proxy', { currentNumberScheduled: 1 }, 5_000)], []],
+    [[workload('Deployment', 'coredns', replicaFailure('quota', 5_000))], []],
+    [[workload('Deployment', 'coredns', { observedGeneration: 0 })], []],
+    [[workload('Deployment', 'coredns', { replicas: 2 })], []],
+    [[workload('StatefulSet', 'db', { replicas: 1 }), pod('db-0', crashing('db'))], ['db-0']],
+    [
+      [workload('Deployment', 'coredns'), lease('kube-system', 'kube-controller-manager', 20 * minuteMs)],
+      ['kube-controller-manager'],
+    ],
+  ] as const;
+  for (const [objects, subjects] of cases) {
+    const found = await problemsOf(kubernetesWith(objects));
+    assert.deepEqual(
+      found.map(({ subject }) => subject),
+      subjects,
+    );
+  }
+});
+
+test('a system pod that is not ready although its containers are says why', async () => {
+  const conditions = [{ type: 'Ready', status: 'False', message: 'readiness gate "lb" is not "True"' }];
+  const [finding] = await problemsOf(kubernetesWith([pod('dns-0', { conditions })]));
+  assert.equal(finding?.title, 'kube-system/dns-0 runs, but is not ready');
+  assert.match(finding.evidence, /readiness gate "lb"/u);
 });
 
 test('an aggregated API that was just created is not said to respond', async () => {

@@ -1,0 +1,58 @@
+import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { Verdict } from '../../etcd/finding.js';
+import { etcdscopeCommand } from '../../etcd/typed-command.js';
+import { findClusterTime } from '../cluster-time.js';
+import type { KubernetesEvidence, WorkloadEvidence } from '../evidence.js';
+import { isControllerSilent } from './controllers.js';
+import { judgeNodes } from './nodes.js';
+import { judgeWebhooks } from './webhooks.js';
+
+export const whySystemPodsMatter =
+  'pods of this namespace do work that the whole cluster needs, such as DNS, networking and storage';
+
+/** Reports workloads of Kubernetes itself that lack pods, unless another finding says why. */
+export function judgeSystemWorkloads(evidence: KubernetesEvidence): readonly Verdict[] {
+  const short = evidence.workloads?.items ?? [];
+  if (short.length === 0 || isControllerSilent('kube-controller-manager', evidence)) {
+    return [];
+  }
+  const { judgedAtMs } = findClusterTime(evidence);
+  return short.filter((each) => !isExplained(each, evidence)).map((each) => reportShort(each, judgedAtMs));
+}
+
+const hasProblem = (verdicts: readonly Verdict[]): boolean =>
+  verdicts.some(({ severity }) => severity === 'critical' || severity === 'warning');
+
+/** A StatefulSet waits for a pod that is not ready, and a node under pressure evicts the pods of a DaemonSet. */
+function isExplained({ kind, namespace, name, failure }: WorkloadEvidence, evidence: KubernetesEvidence) {
+  if (failure !== undefined) {
+    return failure.message.includes('failed calling webhook') && hasProblem(judgeWebhooks(evidence));
+  }
+  return (
+    evidence.pods.items.some((pod) => pod.namespace === namespace && pod.name.startsWith(`${name}-`)) ||
+    (kind === 'DaemonSet' && hasProblem(judgeNodes(evidence)))
+  );
+}
+
+function reportShort(workload: WorkloadEvidence, nowMs: number): Verdict {
+  const { kind, namespace, name, existing, desired, sinceMs, failure } = workload;
+  const get = (...words: readonly string[]) => etcdscopeCommand('kube', 'get', ...words, '-n', namespace);
+  const lack = `${kind} without ${formatCount(desired - existing, 'pod')} for at least ${duration(nowMs - sinceMs)}`;
+  return {
+    severity: 'warning',
+    subject: safeText(name),
+    title: `${safeText(`${namespace}/${name}`)} has ${formatNumber(existing)} of ${formatCount(desired, 'pod')}`,
+    why: whySystemPodsMatter,
+    evidence: failure === undefined ? lack : `${lack}; ${safeText(`${failure.reason}: ${failure.message}`)}`,
+    next:
+      failure === undefined
+        ? 'no cause was found in etcd: read its status and the events, then the log of the controller manager'
+        : 'correct what rejects its pods, such as a quota, Pod Security or a webhook; its controller retries, after up to 17 minutes',
+    commands: [
+      ...(failure?.message.includes('quota') ? [get('resourcequotas')] : []),
+      get('events', '--unhealthy'),
+      get(kind.toLowerCase(), name, '-o', 'yaml'),
+    ],
+  };
+}

@@ -1,0 +1,85 @@
+/** Finds Deployments, StatefulSets and DaemonSets with fewer pods than they want. No pod shows that. */
+
+import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
+import { type KubeMap, listAt, textAt } from '../../kubernetes/codec/tree.js';
+import type { StoredObject } from '../../kubernetes/objects/object-source.js';
+import { readEventTimes } from '../../kubernetes/objects/tables/events.js';
+import { numberAt } from '../../kubernetes/objects/tables/read-fields.js';
+import type { CreateFailure, WorkloadEvidence } from './evidence.js';
+import { readConditions, timeAt } from './object-evidence.js';
+
+export const workloadKinds = ['Deployment', 'StatefulSet', 'DaemonSet'] as const;
+
+export const workloadFields = [
+  'metadata.deletionTimestamp',
+  'metadata.generation',
+  'metadata.managedFields.time',
+  'spec.replicas',
+  'status',
+];
+
+/** Returns nothing for a workload that has its pods, ready or not, or that no controller has looked at yet. */
+export function readShortWorkload(
+  kind: WorkloadEvidence['kind'],
+): (object: KubeMap, stored: StoredObject) => readonly WorkloadEvidence[] {
+  return (object, { namespace, name }) => {
+    const status = (field: string): number => numberAt(object, 'status', field);
+    const [existing, desired] =
+      kind === 'DaemonSet'
+        ? [status('currentNumberScheduled'), status('desiredNumberScheduled')]
+        : [status('replicas'), numberAt(object, 'spec', 'replicas')];
+    const condition = readConditions(object).find(
+      (each) =>
+        (each.type === 'ReplicaFailure' && each.status === 'True') || each.reason === 'ReplicaSetCreateError',
+    );
+    const isObserved =
+      status('observedGeneration') >= Math.max(1, numberAt(object, 'metadata', 'generation'));
+    if (existing >= desired || isBeingDeleted(object) || !(isObserved || condition)) {
+      return [];
+    }
+    const failure = condition && { reason: condition.reason, message: condition.message };
+    const writes = listAt(object, 'metadata', 'managedFields').map((entry) => timeAt(entry, 'time'));
+    const writtenMs = writes.filter(Number.isFinite).toSorted((a, b) => b - a)[0];
+    const sinceMs = condition?.sinceMs ?? writtenMs ?? Number.NaN;
+    return [{ kind, namespace, name, existing, desired, sinceMs, failure }];
+  };
+}
+
+export const failedCreateFields = [
+  'involvedObject',
+  'reason',
+  'message',
+  'firstTimestamp',
+  'lastTimestamp',
+  'eventTime',
+  'series',
+];
+
+interface FailedCreate extends CreateFailure {
+  readonly kind: string;
+  readonly name: string;
+  readonly atMs: number;
+}
+
+export function readFailedCreate(event: KubeMap): readonly FailedCreate[] {
+  const reason = textAt(event, 'reason');
+  const [kind, name] = [textAt(event, 'involvedObject', 'kind'), textAt(event, 'involvedObject', 'name')];
+  const message = textAt(event, 'message').replace(
+    /^(?:\(combined from similar events\): )?(?:Error creating: )?/u,
+    '',
+  );
+  const atMs = Date.parse(readEventTimes(event).last);
+  return reason === 'FailedCreate' ? [{ kind, name, reason, message, atMs }] : [];
+}
+
+/** A controller that keeps failing may record only one event in five minutes. */
+const eventGapMs = 300_000;
+
+/** Only Deployments have a condition with the cause. An event from before the shortage is about another one. */
+export function addFailure(workload: WorkloadEvidence, events: readonly FailedCreate[]): WorkloadEvidence {
+  const [latest] = events
+    .filter(({ kind, name }) => kind === workload.kind && name === workload.name)
+    .filter(({ atMs }) => atMs >= workload.sinceMs - eventGapMs)
+    .toSorted((a, b) => b.atMs - a.atMs);
+  return { ...workload, failure: latest };
+}
