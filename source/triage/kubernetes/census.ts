@@ -6,7 +6,7 @@ import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
 import { mergeSelections, selectFields } from '../../kubernetes/codec/field-selection.js';
 import { type KubeMap, listAt, textAt } from '../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
-import { podTable } from '../../kubernetes/objects/tables/pods.js';
+import { podHealthFields, podTable } from '../../kubernetes/objects/tables/pods.js';
 import type { Census, ShortWorkload, UnhealthyNode, UnhealthyPod } from './check.js';
 import { findClusterTime } from './cluster-time.js';
 import { rangeOf, readShortWorkloads } from './collect.js';
@@ -64,7 +64,7 @@ function readSuspect(object: KubeMap, { key, namespace, name }: StoredObject): r
 }
 
 const podSelection = mergeSelections(podTable.narrowSelection, {
-  fields: new Map(),
+  ...selectFields(podHealthFields),
   more: {
     selection: selectFields(['metadata.ownerReferences']),
     isNeeded: (pod) => ['Succeeded', 'Failed'].includes(phaseOf(pod)),

@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict';
 import { describeValue } from '../../../source/kubernetes/codec/describe.js';
 import type { FieldSelection } from '../../../source/kubernetes/codec/field-selection.js';
+import { mergeSelections, selectFields } from '../../../source/kubernetes/codec/field-selection.js';
 import type { KubeMap } from '../../../source/kubernetes/codec/tree.js';
 import type { ObjectKind } from '../../../source/kubernetes/objects/kind.js';
+import { podHealthFields, podTable } from '../../../source/kubernetes/objects/tables/pods.js';
 import { tableOf } from '../../../source/kubernetes/objects/tables/table.js';
 
 const nowMs = Date.parse('2026-03-01T12:00:00Z');
@@ -27,5 +29,8 @@ export function checkRow(kind: ObjectKind, value: Uint8Array, name: string): voi
     table.cells(whole, nowMs).filter(isNarrow),
     `${name}, narrow`,
   );
-  assert.equal(table.isHealthy(narrow, nowMs), table.isHealthy(whole, nowMs), `${name}, narrow`);
+  // The census of pods reads no more than this.
+  const more = selectFields(table === podTable ? podHealthFields : []);
+  const counted = decode(value, mergeSelections(table.narrowSelection, more));
+  assert.equal(table.isHealthy(counted, nowMs), table.isHealthy(whole, nowMs), `${name}, narrow`);
 }

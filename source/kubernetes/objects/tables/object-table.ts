@@ -24,7 +24,7 @@ export interface ObjectTable {
   readonly columns: readonly TableColumn[];
   /** The fields that `cells` and `isHealthy` read, for `describeValue(value, selection)`; undefined: the whole object. */
   readonly selection: FieldSelection | undefined;
-  /** The same without what only wide columns need. Their cells then say that there is nothing. */
+  /** The same without what only wide columns need. Their cells then say that there is nothing. Not enough for `isHealthy`. */
   readonly narrowSelection: FieldSelection | undefined;
   /** Cells in the order of `columns`, wide ones included, exactly as an API server prints them: ages as text at `nowMs`. */
   cells(object: KubeMap, nowMs: number): readonly Cell[];

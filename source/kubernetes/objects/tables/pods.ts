@@ -29,6 +29,9 @@ const containerFields = [
   'lastState.terminated.finishedAt',
 ];
 
+/** Health needs these of every pod. Narrow rows do not, and are made faster without them. */
+export const podHealthFields = ['status.conditions.type', 'status.conditions.status'];
+
 export const podTable: ObjectTable = defineTable({
   columns: 'Name, Ready, Status, Restarts, Age, +IP, +Node, +Nominated Node, +Readiness Gates',
   reads: [
@@ -37,8 +40,6 @@ export const podTable: ObjectTable = defineTable({
     'spec.initContainers.restartPolicy',
     'status.phase',
     'status.reason',
-    'status.conditions.type',
-    'status.conditions.status',
     // These say which of the init containers continue running.
     'status.initContainerStatuses.name',
     'status.initContainerStatuses.started',
@@ -46,8 +47,17 @@ export const podTable: ObjectTable = defineTable({
       containerFields.map((field) => `status.${list}.${field}`),
     ),
   ],
-  wideReads: ['spec.nodeName', 'spec.readinessGates', 'status.podIPs', 'status.nominatedNodeName'],
-  readsMore: { fields: ['status.conditions.reason'], isNeeded: isUnscheduled },
+  wideReads: [
+    'spec.nodeName',
+    'spec.readinessGates',
+    'status.podIPs',
+    'status.nominatedNodeName',
+    ...podHealthFields,
+  ],
+  readsMore: {
+    fields: ['status.conditions.type', 'status.conditions.status', 'status.conditions.reason'],
+    isNeeded: needsConditions,
+  },
   cells: (pod, nowMs) => {
     const { status, ready, containers, restarts, lastRestart } = summarizePod(pod);
     return [
@@ -67,8 +77,15 @@ export const podTable: ObjectTable = defineTable({
   isHealthy: isPodHealthy,
 });
 
-function isUnscheduled(pod: KubeMap): boolean {
-  return textAt(findCondition(pod, 'PodScheduled'), 'status') === 'False';
+/** The conditions of a pod whose containers just run say nothing more. */
+function needsConditions(pod: KubeMap): boolean {
+  const containers = listAt(pod, 'status', 'containerStatuses');
+  return (
+    containers.length === 0 ||
+    containers.some((container) => isSet(valueAt(container, 'state', 'terminated'))) ||
+    listAt(pod, 'status', 'initContainerStatuses').length > 0 ||
+    listAt(pod, 'spec', 'readinessGates').length > 0
+  );
 }
 
 /** A pod that takes longer to start is unhealthy. */
