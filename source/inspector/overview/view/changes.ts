@@ -68,7 +68,7 @@ function describeStream(state: OverviewState, hasChanges: boolean): Statement {
 function describeSilence({ log }: LatestChanges, { kubernetes }: OverviewState): string {
   const first = log.at(log.first);
   const since = first?.kind === 'started' ? `since ${clockTime(first.atMs)}` : 'lately';
-  return `, none ${since}${kubernetes.kind === 'judged' ? ' but heartbeats' : ''}`;
+  return `, none ${since}${kubernetes.kind === 'judged' ? '; leases are hidden' : ''}`;
 }
 
 /** No screen shows more, and etcd takes keys of a megabyte. */

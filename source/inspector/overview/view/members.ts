@@ -49,7 +49,7 @@ export function membersSection(state: OverviewState, width: number): Section {
       text: file === undefined ? 'checking' : describeStored(file),
     });
   }
-  const summary = summarizeMembers(evidence);
+  const summary = summarizeMembers(evidence, state);
   const isStale =
     downSinceMs !== undefined && evidence.probedAtMs <= downSinceMs && summary.severity === 'ok';
   return isStale
@@ -62,7 +62,7 @@ function describeStored({ members }: ShownFile): string {
   return members.length === 0 ? 'none found in the file' : `in the file, not asked: ${names}`;
 }
 
-function summarizeMembers(evidence: ClusterEvidence): Statement {
+function summarizeMembers(evidence: ClusterEvidence, { findings }: OverviewState): Statement {
   const { members, membership, knownFrom } = evidence;
   const statuses = findRespondingMembers(evidence).map(({ status }) => status);
   const isSilent = members.some(({ status }) => !status.known && !mayBeHealthy(status.why));
@@ -77,7 +77,11 @@ function summarizeMembers(evidence: ClusterEvidence): Statement {
     return { severity: 'critical', text: statuses.length === 0 ? responding : `${responding}, no leader` };
   }
   const severity = isSilent ? 'warning' : statuses.length < members.length ? 'unknown' : 'ok';
-  return { severity, text: `${responding}, leader ${labelOf(evidence, leader.id)}` };
+  const text = `${responding}, leader ${labelOf(evidence, leader.id)}`;
+  const unhealthy = members.filter((member) => isWrong(memberSeverity(member, findings))).length;
+  return severity === 'ok' && unhealthy > 0
+    ? { severity: 'warning', text: `${text}; ${unhealthy} unhealthy` }
+    : { severity, text };
 }
 
 function memberItems(evidence: ClusterEvidence, { findings }: OverviewState): readonly Item[] {

@@ -113,7 +113,7 @@ function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
   if (!isFull) {
     return { ...common, title, next: 'there is enough space: disarm the alarm', commands: [disarm] };
   }
-  const next = `${describeMissingFirst(evidence)}see what uses the space, and free some. That saves a snapshot first, and disarms the alarm last`;
+  const next = `${describeMissingFirst(evidence)}see what uses the space. Then run reclaim: it saves a snapshot, compacts, defragments, and disarms the alarm`;
   return { ...common, title, next, commands: freeSpaceCommands(evidence) };
 }
 

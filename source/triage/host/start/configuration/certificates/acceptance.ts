@@ -144,7 +144,7 @@ async function checkUsages(
         configurationCause('certificate-usage', {
           title: `its ${role} certificate is not valid for ${formatList(lacking)}`,
           evidence: `the extended key usage of ${path} lacks it`,
-          ...(await describeReissue(member, flag, `make a new one for ${formatList(needed)}`)),
+          ...(await describeReissue(member, flag, `regenerate the certificate for ${formatList(needed)}`)),
         }),
       ];
 }

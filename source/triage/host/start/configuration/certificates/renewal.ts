@@ -66,7 +66,7 @@ export async function describeReissue(member: Member, flag: string, next: string
   const files = [`${pki}/${name}.crt`, `${pki}/${name}.key`];
   const areThere = await Promise.all(files.map((path) => host.exists(path)));
   return {
-    next: `make a new one for ${address}`,
+    next: `regenerate the certificate and its key for ${address}`,
     commands: [
       writeConfiguration(
         etcd.name ?? '',
