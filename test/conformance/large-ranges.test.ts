@@ -41,7 +41,12 @@ const wholeRange = RequestOp.create({
 let member: NodeCoreProcess;
 
 before(async () => {
-  member = await startNodeCore([`--max-txn-ops=${operationsMax}`, '--max-request-bytes=10000000']);
+  member = await startNodeCore([
+    `--max-txn-ops=${operationsMax}`,
+    '--max-request-bytes=10000000',
+    // A request times out after 5 s and two election timeouts. On a busy machine these take longer than 7 s.
+    '--election-timeout=50000',
+  ]);
   const client = connect();
   for (let from = 0; from < keyCount; from += operationsMax) {
     const success = Array.from({ length: operationsMax }, (_, i) => putOperation(from + i));
