@@ -1,13 +1,10 @@
 import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { explainError } from '../../../base/errors/explain-error.js';
-import { findRegistry } from '../../../keyspace/search/find-registry.js';
+import { searchRegistry } from '../../../keyspace/search/find-registry.js';
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
-import { isStoredObject } from '../../../kubernetes/codec/registry-key.js';
-import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
-import { findObjectsRoot } from '../../../kubernetes/objects/find-root.js';
 import { TailFollower } from '../../../kubernetes/tail/follow.js';
 import { pacePictures, TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
@@ -63,9 +60,8 @@ export class TailRun {
 
   async #follow(signal: AbortSignal): Promise<void> {
     const services = this.#services;
-    const root =
-      (await findObjectsRoot(services.client, likelyRoots(services.registryRoot), signal)) ??
-      (await findRegistry(undefined, createReads(services), signal, isStoredObject));
+    const place = { likelyRoot: services.registryRoot, signal };
+    const root = await searchRegistry(services.client, createReads(services), place);
     if (root === undefined) {
       throw new ExpectedError('No Kubernetes objects were found in this etcd. Press w for the log.');
     }
