@@ -57,7 +57,7 @@ function findingsText(
 ): string {
   const shown = findings.filter((finding) => !isPassed(finding));
   const passed = findings.filter(isPassed);
-  const healthyLines = all ? passed.map(({ title }) => `● ${title}`) : formatPassed(passed, columns);
+  const healthyLines = all ? passed.map(({ title }) => `● ${title}`) : formatPassed(findings, columns);
   return `${[
     formatSummary(findings, view),
     ...joinUnknown(shown).map((finding) => findingText(finding, view.commandFlags, columns)),
@@ -65,15 +65,17 @@ function findingsText(
   ].join('\n')}\n`;
 }
 
-function formatPassed(passed: readonly Finding<string>[], columns = 100): readonly string[] {
+/** After a problem only their number follows, so that its cause and remedy stay on a screen of 24 rows. */
+function formatPassed(findings: readonly Finding<string>[], columns = 100): readonly string[] {
   const margin = '    ';
+  const passed = findings.filter(isPassed);
+  const { critical, warning } = countFindings(findings);
+  const subjects = critical + warning > 0 ? [] : listPassedChecks(passed, columns - margin.length);
   return passed.length === 0
     ? []
     : [
         `● ${formatCount(passed.length, 'check')} passed (--all shows each)`,
-        ...listPassedChecks(passed, columns - margin.length).map(
-          ({ subject, text }) => margin + subject + text,
-        ),
+        ...subjects.map(({ subject, text }) => margin + subject + text),
       ];
 }
 
