@@ -145,7 +145,10 @@ test('the member goes in the middle of a search, a listing, a history and a surv
   await command(setting, 'du namespace');
   await lost;
   await shell.see(/│ ✖ http/u);
-  await regain(setting);
+  // The dialog covers the title of Watch, so only the top line tells that the member is back.
+  await shell.unsee('● healthy');
+  await setting.proxy.restore();
+  await shell.see('● healthy');
   shell.type('r');
   await shell.see(/❯ ns-\d\d +400 /u);
   await shell.see(/40,000 keys, about/u);
