@@ -1,10 +1,11 @@
 /** Writes the demo into a local cluster, and keeps it changing. */
 
+import { posix } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { prefixEnd, toBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { demoMark } from './objects/configuration.js';
-import type { DemoEntry } from './objects/entry.js';
+import { type DemoEntry, deriveUid } from './objects/entry.js';
 import type { Clock, DemoStep, Script } from './script.js';
 import { rolloutPrefixes, simulateCluster } from './simulation.js';
 
@@ -33,15 +34,26 @@ export async function hasRoomForDemo(client: EtcdClient): Promise<boolean> {
 /** Writes the demo registry, in place of the rollouts of an earlier demo. */
 export async function fillDemo(client: EtcdClient, now: Clock): Promise<Demo> {
   const { entries, scripts } = simulateCluster(now);
+  const isMark = ({ key }: DemoEntry): boolean => key === demoMark.key;
   const [{ id: leaseId }] = await Promise.all([
     client.lease.grant({ ttl: lockTtlSeconds }),
-    ...rolloutPrefixes.map((prefix) =>
-      client.kv.deleteRange({ key: toBytes(prefix), rangeEnd: toBytes(prefixEnd(prefix)) }),
-    ),
+    // The mark comes first, so that an interrupted demo does not look like other data.
+    ...entries.filter(isMark).map((mark) => putEntry(client, mark)),
+    ...rolloutPrefixes.map((prefix) => removeOwnObjects(client, prefix)),
   ]);
   const lock = { key: toBytes('/locks/leader-election/scheduler'), value: toBytes('node-1'), lease: leaseId };
-  await Promise.all([client.kv.put(lock), ...entries.map((entry) => putEntry(client, entry))]);
+  const others = entries.filter((entry) => !isMark(entry));
+  await Promise.all([client.kv.put(lock), ...others.map((entry) => putEntry(client, entry))]);
   return { scripts, leaseId };
+}
+
+/** Users may have written there, too. An object of the demo has the uid that follows from its name. */
+async function removeOwnObjects(client: EtcdClient, prefix: string): Promise<void> {
+  const { kvs } = await client.kv.range({ key: toBytes(prefix), rangeEnd: toBytes(prefixEnd(prefix)) });
+  const own = kvs.filter(({ key, value }) =>
+    Buffer.from(value).includes(deriveUid(posix.basename(Buffer.from(key).toString()))),
+  );
+  await Promise.all(own.map(({ key }) => client.kv.deleteRange({ key })));
 }
 
 async function putEntry(
