@@ -64,8 +64,6 @@ async function reportFirstProbe(
   dispatch({ type: 'probed', evidence, nowMs: services.nowMs() });
   // Opening the connections takes CPU time, which the frame with the verdict gets first.
   await nextTurn();
-  // The frame with the verdict is drawn before connections for the metrics are opened.
-  await new Promise((resolve) => setImmediate(resolve));
   const { members } = await metricsReader(services).addMetrics(evidence);
   if (!services.signal.aborted) {
     dispatch({ type: 'metrics-read', of: evidence.members, members });
