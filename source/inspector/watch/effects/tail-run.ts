@@ -1,9 +1,7 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { searchRegistry } from '../../../keyspace/search/find-registry.js';
-import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
-import type { ListingPorts } from '../../../keyspace/tree/listing.js';
-import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import { TailFollower } from '../../../kubernetes/tail/follow.js';
 import { pacePictures, TailPicture } from '../../../kubernetes/tail/tail-picture.js';
@@ -11,6 +9,7 @@ import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
 import { Ticker } from '../../effects/ticker.js';
+import { getListingPorts } from '../../keys/effects/run.js';
 import type { TailEvent } from '../tail.js';
 
 /** Shortest time between two pictures, in milliseconds. Lines that change faster cannot be read. */
@@ -18,8 +17,6 @@ const pictureMs = 250;
 
 /** A pod can become overdue without any change, so a picture is made at least this often. */
 const quietMs = 15_000;
-
-const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** Follows the pods of one namespace, or of all, and sends pictures of them while they are shown. */
 export class TailRun {
@@ -61,7 +58,7 @@ export class TailRun {
   async #follow(signal: AbortSignal): Promise<void> {
     const services = this.#services;
     const place = { likelyRoot: services.registryRoot, signal };
-    const root = await searchRegistry(services.client, createReads(services), place);
+    const root = await searchRegistry(services.client, getListingPorts(services), place);
     if (root === undefined) {
       throw new ExpectedError('No Kubernetes objects were found in this etcd. Press w for the log.');
     }
@@ -90,17 +87,4 @@ export class TailRun {
     this.#dispatch({ type: 'tail-ticked', picture });
     this.#ticker.intervalMs = pacePictures(pictureMs, this.#services.nowMs() - startMs);
   }
-}
-
-function createReads(services: Services): ListingPorts {
-  const { client } = services;
-  const nowMs = (): number => services.nowMs();
-  return {
-    range: (request, options) => client.kv.range(request, options),
-    stream: (request, options) => client.kv.rangeStream(request, options),
-    batch: new RangeBatch(client.kv),
-    budget: new Budget(ratesFor(client), { nowMs, sleep: createSleep(services) }),
-    pause: nextTurn,
-    nowMs,
-  };
 }
