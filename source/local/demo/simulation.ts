@@ -1,5 +1,6 @@
 /** Invents a Kubernetes cluster: shop/web rolls out, and metrics-server crashes, which is the one finding of triage. */
 
+import { dayMs } from '../../base/text/quantities.js';
 import { beginCrashLoop, crashForever } from './crash-loop.js';
 import { buildConfiguration, buildRateLimit } from './objects/configuration.js';
 import { buildHeartbeats, buildNamespaces, buildNodes } from './objects/control-plane.js';
@@ -19,7 +20,6 @@ export interface Simulation {
 /** The keys that rollouts create under changing names. */
 export const rolloutPrefixes = ['/registry/pods/shop/web-', '/registry/replicasets/shop/web-'] as const;
 
-const dayMs = 86_400_000;
 const heartbeatMs = 10_000;
 const rateLimitMs = 15_000;
 
