@@ -4,6 +4,8 @@ export type Severity = 'critical' | 'warning' | 'unknown' | 'ok';
 /** Worst first. */
 export const severityOrder: readonly Severity[] = ['critical', 'warning', 'unknown', 'ok'];
 
+export const isProblem = (severity: Severity): boolean => severity === 'critical' || severity === 'warning';
+
 export const worseSeverity = (one: Severity, other: Severity): Severity =>
   severityOrder.indexOf(one) <= severityOrder.indexOf(other) ? one : other;
 

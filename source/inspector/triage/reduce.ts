@@ -8,7 +8,7 @@ import { type CommandFlags, noCommandFlags } from '../../triage/etcd/typed-comma
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import { isPassed } from '../../triage/passed-checks.js';
 import type { Severity } from '../../triage/severity.js';
-import { severityOrder } from '../../triage/severity.js';
+import { isProblem, severityOrder } from '../../triage/severity.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -237,9 +237,8 @@ export function findingKey(state: TriageState, finding: AnyFinding): string {
 }
 
 export function isOpen(state: TriageState, finding: AnyFinding): boolean {
-  const isProblem = finding.severity === 'critical' || finding.severity === 'warning';
   // One fault of Kubernetes has many effects: the worst finding is open, and the others are an overview.
-  const atFirst = isProblem && kubernetesFindings(state).indexOf(finding) <= 0;
+  const atFirst = isProblem(finding.severity) && kubernetesFindings(state).indexOf(finding) <= 0;
   return state.toggled.has(findingKey(state, finding)) ? !atFirst : atFirst;
 }
 

@@ -1,7 +1,7 @@
 /** The tab of each pane, with a count of what needs a look there. */
 
 import { memberSeverity } from '../../../triage/etcd/member-severity.js';
-import type { Severity } from '../../../triage/severity.js';
+import { isProblem, type Severity } from '../../../triage/severity.js';
 import type { Tab, TabCount } from '../../components/tabs.js';
 import type { AppState } from '../../state/app.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
@@ -18,7 +18,7 @@ export function listTabbedPanes(state: AppState): readonly PaneId[] {
 }
 
 function countProblems(severities: readonly Severity[]): TabCount | undefined {
-  const problems = severities.filter((severity) => severity === 'critical' || severity === 'warning');
+  const problems = severities.filter(isProblem);
   const severity = problems.includes('critical') ? 'critical' : 'warning';
   return problems.length === 0 ? undefined : { count: problems.length, severity };
 }

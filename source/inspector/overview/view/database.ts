@@ -4,6 +4,7 @@ import { rowWidth, span } from '../../../base/text/rows.js';
 import type { RespondingMember } from '../../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../../triage/etcd/rules/alarms.js';
 import { fullRatio, measureQuotaUse, quotaWarning } from '../../../triage/etcd/rules/storage.js';
+import { isProblem } from '../../../triage/severity.js';
 import { findFullest } from '../fullness.js';
 import type { OverviewState } from '../state.js';
 import {
@@ -11,7 +12,6 @@ import {
   createSummary,
   hintWidth,
   type Item,
-  isWrong,
   type Link,
   markStale,
   type Section,
@@ -31,7 +31,7 @@ export function databaseSection(state: OverviewState, width: number): Section {
   const summary = createSummary('database', size, width, link);
   return {
     label: 'Database',
-    items: [addBar(summary, size.ratio, width), ...usageItems(state, isWrong(size.severity), link, width)],
+    items: [addBar(summary, size.ratio, width), ...usageItems(state, isProblem(size.severity), link, width)],
   };
 }
 

@@ -3,7 +3,7 @@ import { clockTime } from '../../../base/text/quantities.js';
 import type { Row, Tone } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
-import type { Severity } from '../../../triage/severity.js';
+import { isProblem, type Severity } from '../../../triage/severity.js';
 import type { Intent } from '../../state/intent.js';
 
 /** What return does on an item. */
@@ -61,10 +61,8 @@ export const rankWrong = (index: number): number =>
 export const rankFine = (index: number, first: number): number =>
   rankInList(index < first ? ranks.firstFine : ranks.fine, index);
 
-export const isWrong = (severity: Severity): boolean => severity === 'critical' || severity === 'warning';
-
 export const rankSummary = (severity: Severity): number =>
-  isWrong(severity) ? ranks.wrongSummary : ranks.summary;
+  isProblem(severity) ? ranks.wrongSummary : ranks.summary;
 
 /** Cells that the first row of an item leaves for the hint of its link. A narrow pane leaves the hint to the footer. */
 export const hintWidth = (width: number): number => (width < 56 ? 0 : 16);
@@ -74,14 +72,14 @@ export const barWidth = 20;
 /** Draws a sign and a text. Only what is wrong has a colour. */
 export function statementRows(severity: Severity, text: string, width: number): readonly Row[] {
   const sign = severitySign(severity);
-  const tone: Tone = isWrong(severity) ? sign.tone : 'plain';
+  const tone: Tone = isProblem(severity) ? sign.tone : 'plain';
   const room = Math.max(12, width - 2 - hintWidth(width));
   const rowsMax = hintWidth(width) === 0 ? 3 : 5;
   const lines = wrap(text, room);
   const last = cutEnd(lines.slice(rowsMax - 1).join(' '), room);
   return [...lines.slice(0, rowsMax - 1), ...(last === '' ? [] : [last])].map((line, index) => [
     span(index === 0 ? `${sign.text} ` : '  ', sign.tone),
-    span(line, tone, isWrong(severity)),
+    span(line, tone, isProblem(severity)),
   ]);
 }
 

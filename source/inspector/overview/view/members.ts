@@ -14,13 +14,13 @@ import {
   mayBeHealthy,
   memberLabel,
 } from '../../../triage/etcd/responding-members.js';
+import { isProblem } from '../../../triage/severity.js';
 import { columnWidth } from '../../components/table.js';
 import type { ShownFile } from '../../state/session.js';
 import type { OverviewState } from '../state.js';
 import {
   createSummary,
   type Item,
-  isWrong,
   type Link,
   markStale,
   rankFine,
@@ -78,7 +78,7 @@ function summarizeMembers(evidence: ClusterEvidence, { findings }: OverviewState
   }
   const severity = isSilent ? 'warning' : statuses.length < members.length ? 'unknown' : 'ok';
   const text = `${responding}, leader ${labelOf(evidence, leader.id)}`;
-  const unhealthy = members.filter((member) => isWrong(memberSeverity(member, findings))).length;
+  const unhealthy = members.filter((member) => isProblem(memberSeverity(member, findings))).length;
   return severity === 'ok' && unhealthy > 0
     ? { severity: 'warning', text: `${text}; ${unhealthy} unhealthy` }
     : { severity, text };
@@ -86,7 +86,7 @@ function summarizeMembers(evidence: ClusterEvidence, { findings }: OverviewState
 
 function memberItems(evidence: ClusterEvidence, { findings }: OverviewState): readonly Item[] {
   const nameWidth = columnWidth(evidence.members.map(memberLabel), 2, 24);
-  const wrong = evidence.members.filter((member) => isWrong(memberSeverity(member, findings)));
+  const wrong = evidence.members.filter((member) => isProblem(memberSeverity(member, findings)));
   return evidence.members.map((member, index) => {
     const severity = memberSeverity(member, findings);
     const { text, tone } = severitySign(severity);
@@ -100,7 +100,7 @@ function memberItems(evidence: ClusterEvidence, { findings }: OverviewState): re
         ],
       ],
       // The healthy members come after three changes. A list of only some of them would look complete.
-      ...(isWrong(severity)
+      ...(isProblem(severity)
         ? { rank: rankWrong(wrong.indexOf(member)) }
         : { rank: rankFine(3, 4), group: 'members' }),
       link: linkToMember(member.id),

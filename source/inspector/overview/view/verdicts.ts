@@ -5,13 +5,12 @@ import { clockTime, formatCount, formatNumber, formatProgress } from '../../../b
 import { span } from '../../../base/text/rows.js';
 import type { Finding } from '../../../triage/etcd/finding.js';
 import { formatList } from '../../../triage/etcd/responding-members.js';
-import { severityOrder } from '../../../triage/severity.js';
+import { isProblem, severityOrder } from '../../../triage/severity.js';
 import { hasUnhealthyObjects, summarizeSubject } from '../../../triage/subject-verdict.js';
 import type { ShownFile } from '../../state/session.js';
 import { isCutOff, type OverviewState } from '../state.js';
 import {
   type Item,
-  isWrong,
   type Link,
   markStale,
   rankInList,
@@ -115,7 +114,7 @@ function judgeFile(file: ShownFile): Judged {
 /** The first subject with the worst severity. Backups that this host does not know decide nothing. */
 export function findWorst(all: readonly Judged[]): Judged | undefined {
   return all
-    .filter(({ name, severity }) => name !== 'Backups' || isWrong(severity))
+    .filter(({ name, severity }) => name !== 'Backups' || isProblem(severity))
     .toSorted((a, b) => severityOrder.indexOf(a.severity) - severityOrder.indexOf(b.severity))[0];
 }
 
@@ -123,7 +122,7 @@ export function findWorst(all: readonly Judged[]): Judged | undefined {
 export function describeAll(all: readonly Judged[]): Statement {
   const severity = findWorst(all)?.severity ?? 'unknown';
   const alike = all.filter(
-    (each) => each.severity === severity && (each.name !== 'Backups' || isWrong(severity)),
+    (each) => each.severity === severity && (each.name !== 'Backups' || isProblem(severity)),
   );
   const names = formatList(alike.map(({ name }) => subjectNames[name]));
   if (severity === 'ok' && alike.some(({ isOnlyControlPlane }) => isOnlyControlPlane)) {
@@ -149,7 +148,7 @@ const subjectNames = {
 function linkToTriage({ name }: Judged, finding: AnyFinding | undefined): Link {
   const about = name === 'Kubernetes' ? 'kubernetes' : 'etcd';
   return {
-    hint: finding !== undefined && isWrong(finding.severity) ? 'what to do' : 'all checks',
+    hint: finding !== undefined && isProblem(finding.severity) ? 'what to do' : 'all checks',
     intents: [
       { type: 'select-finding', about, finding },
       { type: 'focus', pane: 'triage' },
@@ -158,7 +157,7 @@ function linkToTriage({ name }: Judged, finding: AnyFinding | undefined): Link {
 }
 
 export const listProblems = ({ findings }: Judged): readonly AnyFinding[] =>
-  findings.filter(({ severity }) => isWrong(severity));
+  findings.filter(({ severity }) => isProblem(severity));
 
 /** @param isWorst true if the remedy of the subject's worst finding should have room */
 export function verdictSection(judged: Judged, isWorst: boolean, width: number): Section {

@@ -16,6 +16,7 @@ import type { KubernetesFinding } from '../../../triage/kubernetes/finding.js';
 import { judgeKubernetes } from '../../../triage/kubernetes/judge.js';
 import { ObjectReader } from '../../../triage/kubernetes/read-objects.js';
 import { isHostApiServerDown } from '../../../triage/kubernetes/rules/host-api-server.js';
+import { isProblem } from '../../../triage/severity.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { createHostPorts } from './host-ports.js';
@@ -182,7 +183,7 @@ export class FollowedKubernetes {
     return findings.filter(
       ({ rule, severity }) =>
         (this.#stage === 'following' || rule !== 'coverage') &&
-        (this.#surroundings !== undefined || severity === 'critical' || severity === 'warning'),
+        (this.#surroundings !== undefined || isProblem(severity)),
     );
   }
 

@@ -2,6 +2,7 @@ import { duration, formatCount, formatNumber } from '../../../base/text/quantiti
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Verdict } from '../../etcd/finding.js';
 import { etcdscopeCommand } from '../../etcd/typed-command.js';
+import { isProblem } from '../../severity.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubernetesEvidence, WorkloadEvidence } from '../evidence.js';
 import { isControllerSilent } from './controllers.js';
@@ -22,7 +23,7 @@ export function judgeSystemWorkloads(evidence: KubernetesEvidence): readonly Ver
 }
 
 const hasProblem = (verdicts: readonly Verdict[]): boolean =>
-  verdicts.some(({ severity }) => severity === 'critical' || severity === 'warning');
+  verdicts.some(({ severity }) => isProblem(severity));
 
 /** A StatefulSet waits for a pod that is not ready, and a node under pressure evicts the pods of a DaemonSet. */
 function isExplained({ kind, namespace, name, failure }: WorkloadEvidence, evidence: KubernetesEvidence) {
