@@ -105,10 +105,11 @@ function compile(text) {
 
 /** Returns the text of each part by its name, and esbuild's metafiles. */
 async function buildParts() {
-  const [bcryptWorker, indexWorker, valueWorker] = await Promise.all([
+  const [bcryptWorker, indexWorker, valueWorker, gcmWorker] = await Promise.all([
     buildThread('node-core/storage/auth/bcrypt-worker.ts'),
     buildThread('node-core/offline/open/index-worker.ts'),
     buildThread('source/inspector/value/effects/worker.ts'),
+    buildThread('source/kubernetes/encryption/gcm/worker.ts'),
   ]);
   const chunks = await build({
     ...settings,
@@ -118,6 +119,7 @@ async function buildParts() {
       __ETCDSCOPE_BCRYPT_WORKER__: JSON.stringify(bcryptWorker.outputFiles[0].text),
       __ETCDSCOPE_INDEX_WORKER__: JSON.stringify(indexWorker.outputFiles[0].text),
       __ETCDSCOPE_VALUE_WORKER__: JSON.stringify(valueWorker.outputFiles[0].text),
+      __ETCDSCOPE_GCM_WORKER__: JSON.stringify(gcmWorker.outputFiles[0].text),
     },
     alias: { ...settings.alias, 'node:process': './scripts/build/process.mjs' },
     entryPoints: { cli: 'source/cli.ts' },
@@ -130,7 +132,7 @@ async function buildParts() {
   });
   return {
     parts: await makeParts(chunks),
-    metafiles: [bcryptWorker, indexWorker, valueWorker, chunks].map(({ metafile }) => metafile),
+    metafiles: [bcryptWorker, indexWorker, valueWorker, gcmWorker, chunks].map(({ metafile }) => metafile),
   };
 }
 

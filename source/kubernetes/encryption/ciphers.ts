@@ -1,27 +1,37 @@
-import { createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto';
+import { createDecipheriv, createSecretKey } from 'node:crypto';
 import { isCbor } from '../codec/cbor.js';
 import { isKubernetesProtobuf } from '../codec/envelope.js';
 import type { LocalKey } from './configuration.js';
+import { decryptGcm, type GcmSecret } from './gcm/decrypt.js';
+import type { GcmThread } from './gcm/thread.js';
 import { createSecretboxDecipher } from './secretbox.js';
 
 /** Decrypts the bytes after a value's prefix. Undefined for another key, and for damage that the cipher detects. */
-type Decipher = (data: Uint8Array, etcdKey: Uint8Array) => Uint8Array | undefined;
+type Decipher = (data: Uint8Array) => Uint8Array | undefined;
 
 /** Plaintext; undefined for a wrong key; a text if a plugin failed. */
 export type Attempt = Uint8Array | undefined | string;
-export type KeyDecipher = (data: Uint8Array, etcdKey: Uint8Array) => Attempt | Promise<Attempt>;
+export type KeyDecipher = (
+  data: Uint8Array,
+  etcdKey: Uint8Array,
+  thread?: GcmThread,
+) => Attempt | Promise<Attempt>;
 
 export const aesKeyLengths: readonly number[] = [16, 24, 32];
 
-export function createDecipher({ provider, secret }: Omit<LocalKey, 'name'>): Decipher {
+export function createDecipher({ provider, secret }: Omit<LocalKey, 'name'>): KeyDecipher {
   if (provider === 'aescbc') {
     return createCbcDecipher(secret);
   }
   if (provider === 'secretbox') {
     return createSecretboxDecipher(secret);
   }
-  const key = createSecretKey(secret);
-  return (data, etcdKey) => decryptGcm(key, data, etcdKey);
+  return createGcmDecipher({ key: createSecretKey(secret), isSeed: false });
+}
+
+export function createGcmDecipher(secret: GcmSecret): KeyDecipher {
+  return (data, etcdKey, thread) =>
+    thread === undefined ? decryptGcm(secret, data, etcdKey) : thread.decrypt(secret, data, etcdKey);
 }
 
 const blockBytes = 16;
@@ -30,7 +40,7 @@ const blockBytes = 16;
  * One stream serves all values, because setting one up costs more than a value. In CBC a block depends only on the block
  * before it, so a value's IV restarts the chain, and yields one block to drop.
  */
-function createCbcDecipher(secret: Uint8Array): Decipher {
+export function createCbcDecipher(secret: Uint8Array): Decipher {
   const stream = createDecipheriv(`aes-${secret.length * 8}-cbc`, secret, Buffer.alloc(blockBytes));
   stream.setAutoPadding(false);
   return (data) => {
@@ -51,24 +61,3 @@ function createCbcDecipher(secret: Uint8Array): Decipher {
 /** CBC is not authenticated, and a wrong key gives a valid padding once in 256 times. */
 const beginsAsObject = (bytes: Uint8Array): boolean =>
   isKubernetesProtobuf(bytes) || isCbor(bytes) || (bytes[0] === 0x7b && bytes[1] === 0x22);
-
-const gcmNonceBytes = 12;
-const tagBytes = 16;
-
-/** Decrypts nonce, ciphertext and tag. The key has 16, 24 or 32 bytes; a text is Latin-1. A Buffer would be slow. */
-export function decryptGcm(key: KeyObject | string, data: Uint8Array, aad: Uint8Array): Buffer | undefined {
-  if (data.length < gcmNonceBytes + tagBytes) {
-    return undefined;
-  }
-  const bytes = typeof key === 'string' ? key.length : key.symmetricKeySize;
-  const cipher = bytes === 32 ? 'aes-256-gcm' : bytes === 24 ? 'aes-192-gcm' : 'aes-128-gcm';
-  const decipher = createDecipheriv(cipher, key, data.subarray(0, gcmNonceBytes), { encoding: 'latin1' });
-  decipher.setAAD(aad).setAuthTag(data.subarray(-tagBytes));
-  const plaintext = decipher.update(data.subarray(gcmNonceBytes, -tagBytes));
-  try {
-    decipher.final();
-    return plaintext;
-  } catch {
-    return undefined;
-  }
-}

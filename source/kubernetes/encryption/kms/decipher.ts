@@ -4,17 +4,25 @@ import { type KeyObject, randomUUID } from 'node:crypto';
 import { newWriter } from '../../../../proto/wire.js';
 import { bufferOf } from '../../../base/bytes/buffer-of.js';
 import { FieldScanner } from '../../codec/wire.js';
-import { type Attempt, aesKeyLengths, createDecipher, decryptGcm, type KeyDecipher } from '../ciphers.js';
+import {
+  type Attempt,
+  aesKeyLengths,
+  createCbcDecipher,
+  createGcmDecipher,
+  type KeyDecipher,
+} from '../ciphers.js';
 import type { KmsProvider } from '../configuration.js';
+import { decryptGcm } from '../gcm/decrypt.js';
 import { KmsPlugin, type PluginPorts } from './plugin.js';
-import { createExpander, infoBytes } from './seed.js';
 
 /** A stored value in its parts. */
 interface Sealed {
   /** Equal for values that have the same data key. */
   readonly id: string;
   createRequest(): Uint8Array;
-  open(dataKey: KeyObject, etcdKey: Uint8Array): Uint8Array | undefined;
+  readonly payload: Uint8Array;
+  /** The result decrypts the payloads of all values with this id. */
+  createDecipher(dataKey: KeyObject): KeyDecipher;
 }
 
 /** KMS v1 has a data key for each value. */
@@ -23,31 +31,32 @@ const cachedKeysMax = 50_000;
 export function createKmsDecipher(provider: KmsProvider, ports: PluginPorts): KeyDecipher {
   const plugin = new KmsPlugin(provider, ports);
   const parse = provider.provider === 'kms v1' ? parseV1 : parseV2;
-  const dataKeys = new Map<string, KeyObject | Promise<KeyObject | string>>();
-  const unwrap = ({ id, createRequest }: Sealed): Promise<KeyObject | string> => {
+  const dataKeys = new Map<string, KeyDecipher | Promise<KeyDecipher | string>>();
+  const unwrap = ({ id, createRequest, createDecipher }: Sealed): Promise<KeyDecipher | string> => {
     if (dataKeys.size >= cachedKeysMax) {
       dataKeys.clear();
     }
     const pending = plugin.decrypt(createRequest()).then((result) => {
       if (typeof result === 'string') {
         dataKeys.delete(id);
-      } else {
-        dataKeys.set(id, result);
+        return result;
       }
-      return result;
+      const decipher = createDecipher(result);
+      dataKeys.set(id, decipher);
+      return decipher;
     });
     dataKeys.set(id, pending);
     return pending;
   };
-  return (data, etcdKey) => {
+  return (data, etcdKey, thread) => {
     const sealed = parse(bufferOf(data));
     if (sealed === undefined) {
       return undefined;
     }
-    const dataKey = dataKeys.get(sealed.id) ?? unwrap(sealed);
-    return dataKey instanceof Promise
-      ? dataKey.then((late): Attempt => (typeof late === 'string' ? late : sealed.open(late, etcdKey)))
-      : sealed.open(dataKey, etcdKey);
+    const decipher = dataKeys.get(sealed.id) ?? unwrap(sealed);
+    return decipher instanceof Promise
+      ? decipher.then<Attempt>((late) => (typeof late === 'string' ? late : late(sealed.payload, etcdKey)))
+      : decipher(sealed.payload, etcdKey, thread);
   };
 }
 
@@ -66,10 +75,10 @@ function parseV1(data: Buffer): Sealed | undefined {
     id: wrapped.toString('latin1'),
     createRequest: () =>
       newWriter().uint32(tagOf(1)).string('v1beta1').uint32(tagOf(2)).bytes(wrapped).finish(),
-    open: (secret, etcdKey) =>
-      isAesKey(secret)
-        ? (decryptGcm(secret, payload, etcdKey) ??
-          createDecipher({ provider: 'aescbc', secret: secret.export() })(payload, etcdKey))
+    payload,
+    createDecipher: (key) => (sealed, etcdKey) =>
+      isAesKey(key)
+        ? (decryptGcm({ key, isSeed: false }, sealed, etcdKey) ?? createCbcDecipher(key.export())(sealed))
         : undefined,
   };
 }
@@ -109,16 +118,11 @@ function parseV2(data: Buffer): Sealed | undefined {
     // The payload comes first, after a tag and a length of up to four bytes.
     id: (start > 5 ? data.toString('latin1', 0, start) : '') + readTail(data, end),
     createRequest: () => createV2Request(data),
-    open: (secret, etcdKey) => {
-      if (sourceType === 1) {
-        return decryptGcm(
-          expandSeed(secret, payload.subarray(0, infoBytes)),
-          payload.subarray(infoBytes),
-          etcdKey,
-        );
-      }
-      return isAesKey(secret) ? decryptGcm(secret, payload, etcdKey) : undefined;
-    },
+    payload,
+    createDecipher: (key) =>
+      sourceType === 1 || isAesKey(key)
+        ? createGcmDecipher({ key, isSeed: sourceType === 1 })
+        : () => undefined,
   };
 }
 
@@ -141,15 +145,4 @@ function createV2Request(data: Buffer): Uint8Array {
     }
   }
   return writer.finish();
-}
-
-const expanders = new WeakMap<KeyObject, ReturnType<typeof createExpander>>();
-
-function expandSeed(seed: KeyObject, info: Buffer): string {
-  let expand = expanders.get(seed);
-  if (expand === undefined) {
-    expand = createExpander(seed.export());
-    expanders.set(seed, expand);
-  }
-  return expand(info);
 }

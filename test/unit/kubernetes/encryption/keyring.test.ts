@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
 import { readEncryption } from '../../../../source/kubernetes/codec/envelope.js';
 import { textAt } from '../../../../source/kubernetes/codec/tree.js';
-import { createExpander } from '../../../../source/kubernetes/encryption/kms/seed.js';
+import { createExpander } from '../../../../source/kubernetes/encryption/gcm/seed.js';
 import { eventually } from '../../../support/eventually.js';
 import { tree } from '../../../support/hosts/searching.js';
 import {
