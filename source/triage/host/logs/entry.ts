@@ -1,5 +1,6 @@
 /** Parses a line in the format of zap, capnslog (etcd 3.4), logrus (k3s, k0s, containerd) or klog (Kubernetes). */
 
+import { dayMs } from '../../../base/text/quantities.js';
 import { type LogLine, parseObject, parseTime, traceHeads } from './read/log.js';
 
 /** Its text is hostile, and may hold secrets: see `quoteLine`. */
@@ -104,8 +105,11 @@ function parseKlog(text: string): Entry | undefined {
   const body = text.slice(head.length, messageLengthMax);
   const [whole = '', said, error] = /^"((?:[^"\\]|\\.)*)"(?: err="((?:[^"\\]|\\.)*)")?/u.exec(body) ?? [];
   const message = joinError(unquote(said ?? ''), error && unquote(error)) + body.slice(whole.length);
-  // klog writes no year.
-  const atMs = parseTime(`${new Date().getFullYear()}-${month}-${day} ${time}`);
+  // klog writes no year. A day that is still to come is of the last one; time zones differ by less than a day.
+  const latest = new Date(Date.now() + dayMs);
+  const atMs = [latest.getFullYear(), latest.getFullYear() - 1]
+    .map((year) => parseTime(`${year}-${month}-${day} ${time}`))
+    .find((each) => each !== undefined && each <= latest.getTime());
   return { message, atMs, kind: level === 'F' ? 'fatal' : 'logged' };
 }
 
