@@ -1,5 +1,6 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { reportOk, type Verdict } from '../../etcd/finding.js';
+import { findDownMember } from '../../etcd/host-member.js';
 import { hostCommand } from '../../etcd/typed-command.js';
 import type { Severity } from '../../severity.js';
 import { findClusterTime } from '../cluster-time.js';
@@ -14,7 +15,12 @@ import { judgeCopies } from './manifest-copies.js';
 /** Judges the manifests of the control plane on this host. */
 export function judgeStaticPods(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
   const pods = evidence.host?.staticPods ?? [];
-  const verdicts = pods.flatMap((pod) => {
+  const causes = (evidence.etcd && findDownMember(evidence.etcd))?.causes ?? [];
+  // The triage of etcd has the remedy for its configuration, and a second advice would compete with it.
+  const judged = causes.some(({ concerns }) => concerns === 'configuration')
+    ? pods.filter(({ program }) => program !== 'etcd')
+    : pods;
+  const verdicts = judged.flatMap((pod) => {
     // Other masters can do its work.
     const severity = isProgramMissed(pod.program, evidence) ? 'critical' : 'warning';
     const place = ['etcd', 'kube-apiserver'].includes(pod.program)
@@ -25,7 +31,7 @@ export function judgeStaticPods(evidence: KubernetesEvidence): readonly Kubernet
       ...place,
     }));
   });
-  return verdicts.length === 0 && pods.length > 0
+  return verdicts.length === 0 && pods.length > 0 && judged.length === pods.length
     ? [reportOk('the manifests of this host are complete', thisHost)]
     : verdicts;
 }

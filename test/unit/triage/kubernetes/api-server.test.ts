@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { StartCause } from '../../../../source/triage/etcd/start/cause.js';
 import type { Readiness } from '../../../../source/triage/kubernetes/evidence.js';
 import { worstKubernetesSeverity } from '../../../../source/triage/kubernetes/judge.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
@@ -26,6 +27,7 @@ import {
   service,
   webhook,
 } from '../../../support/kubernetes/objects.js';
+import { aloneAndDown, staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
 
 const problemsOf = async (kubernetes: FakeKubernetes, atMs = nowMs) =>
   (await judgeFake(kubernetes, atMs)).filter(({ severity }) => severity !== 'ok');
@@ -279,6 +281,21 @@ test('of several manifests of a pod, the last valid one runs', async () => {
   assert.deepEqual(await titlesWith({ 'etcd.yaml': good, '.etcd.yaml.swp': good, 'etcd.yaml~': '[' }), []);
   assert.deepEqual(
     await titlesWith({ 'etcd.yaml': good, 'etcd-events.yaml': good.replace('name: etcd', 'name: events') }),
+    [],
+  );
+});
+
+test('a fault in the configuration of etcd that its own triage names gets no second advice', async () => {
+  const key = '/etc/kubernetes/pki/etcd/server.key';
+  const files = masterWith({ [`${manifests}/etcd.yaml`]: manifest('etcd', `--key-file=${key}`) });
+  const titlesWith = async (cause: StartCause) =>
+    (await judgeFake(kubernetesWith([], { etcd: withStartCause(aloneAndDown, cause), files }), nowMs))
+      .filter(({ rule }) => rule === 'static-pods')
+      .map(({ title }) => title);
+  const title = `${key} does not exist`;
+  assert.deepEqual(await titlesWith(staleDatabase), [`etcd cannot start: ${title}`]);
+  assert.deepEqual(
+    await titlesWith({ id: 'key', concerns: 'configuration', title, evidence: '', next: 'renew it' }),
     [],
   );
 });
