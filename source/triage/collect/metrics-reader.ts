@@ -14,7 +14,7 @@ interface MetricsPorts {
 }
 
 /** Metrics are read less often than the status, because a page has some hundred kilobytes. */
-const everyMs = 10_000;
+const everyMs = 12_000;
 /** The pause after a failure. A URL that serves no metrics will not do so a moment later. */
 const retryMs = 60_000;
 /** Probes end a little before or after a full second. */
@@ -39,7 +39,7 @@ export class MetricsReader {
   }
 
   /**
-   * Adds the metrics of the members that respond. Those read less than ten seconds ago are not read again, unless
+   * Adds the metrics of the members that respond. Those read less than twelve seconds ago are not read again, unless
    * `isNow` is set. Those that could not be read are left alone for a minute in any case. `deadline` ends the wait:
    * a page that arrives later is in the next evidence.
    */

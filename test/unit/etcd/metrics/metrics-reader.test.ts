@@ -40,7 +40,7 @@ const start = () => {
 const knownIn = ({ members }: ClusterEvidence): readonly boolean[] =>
   members.map(({ metrics }) => metrics.known);
 
-test('each member is asked once in ten seconds, or when the operator asks', async () => {
+test('each member is asked once in twelve seconds, or when the operator asks', async () => {
   const { cluster, reader } = start();
   assert.deepEqual(knownIn(await cluster.look(reader)), [true, true, true]);
   assert.equal(cluster.asked.length, 3);
@@ -50,17 +50,20 @@ test('each member is asked once in ten seconds, or when the operator asks', asyn
   await cluster.look(reader, { isNow: true });
   assert.equal(cluster.asked.length, 3);
   cluster.nowMs += 10_000;
+  await cluster.look(reader);
+  assert.deepEqual(cluster.asked, []);
+  cluster.nowMs += 2_000;
   const evidence = await cluster.look(reader);
   assert.equal(cluster.asked.length, 3);
   const [first] = evidence.members;
-  assert.equal(first?.metrics.known === true && first.metrics.value.recentMs, 12_000);
+  assert.equal(first?.metrics.known === true && first.metrics.value.recentMs, 14_000);
 });
 
 test('a failure is one sentence, is not repeated at each look, and does not end the history', async () => {
   const { cluster, reader } = start();
   await cluster.look(reader);
   cluster.answer = 'failure';
-  cluster.nowMs += 10_000;
+  cluster.nowMs += 12_000;
   const failed = await cluster.look(reader);
   const [first] = failed.members;
   assert.ok(first?.status.known === true && !first.metrics.known);
@@ -71,7 +74,7 @@ test('a failure is one sentence, is not repeated at each look, and does not end 
   cluster.answer = 'page';
   cluster.nowMs += 50_000;
   const [again] = (await cluster.look(reader)).members;
-  assert.equal(again?.metrics.known === true && again.metrics.value.recentMs, 70_000);
+  assert.equal(again?.metrics.known === true && again.metrics.value.recentMs, 72_000);
 });
 
 test('a page that does not come delays nothing once patience has ended', async () => {
