@@ -51,7 +51,8 @@ function runTests(summary, { flags, files, env }) {
     const child = spawn(process.execPath, args, {
       cwd: root,
       // The program has the production build of React, too. The other one takes a fifth more time.
-      env: { ...process.env, NODE_ENV: 'production', ...env },
+      // Go's servers use less CPU time when they collect garbage less often.
+      env: { ...process.env, NODE_ENV: 'production', GOGC: '400', ...env },
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
     for (const output of [child.stdout, child.stderr]) {

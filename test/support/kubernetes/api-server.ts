@@ -41,7 +41,7 @@ export function runKubectl(
   input = '',
 ): Promise<string> {
   return new Promise((resolve, reject) => {
-    const env = { PATH: process.env['PATH'], HOME: home, KUBECONFIG: kubeconfig };
+    const env = { PATH: process.env['PATH'], HOME: home, KUBECONFIG: kubeconfig, GOGC: '400' };
     const options = { env, maxBuffer: 1 << 28 };
     const child = execFile(kubernetesBinary('kubectl'), args, options, (error, stdout, stderr) => {
       if (error === null) {
