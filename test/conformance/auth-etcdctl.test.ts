@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
-import { type EtcdVersion, etcdVersions, findEtcd, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import {
+  chooseVersions,
+  type EtcdVersion,
+  etcdVersions,
+  findEtcd,
+  haveEtcd,
+} from '../support/etcd/etcd-binaries.js';
 import { type SubjectName, startSubject } from '../support/wire/subjects.js';
 
 /** The arguments of etcdctl, one command after the other. */
@@ -70,7 +76,7 @@ const commands: readonly string[] = [
 
 // The output for the role root is not compared with 3.4, which does not show that this role permits
 // everything.
-for (const version of etcdVersions) {
+for (const version of chooseVersions(etcdVersions, '3.6')) {
   test(`etcdctl ${version} tells of users and roles as with etcd ${version}`, async (t) => {
     if (haveEtcd(t, version)) {
       const [ours, theirs] = await Promise.all([runAll('node-core', version), runAll(version, version)]);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ClusterService, MaintenanceService } from '../../proto/generated/etcdserverpb.js';
-import { type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { chooseVersions, type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { startNodeCluster } from '../support/etcd/node-cluster.js';
 import { startEtcd } from '../support/etcd/start-etcd.js';
 import { eventually } from '../support/eventually.js';
@@ -52,7 +52,7 @@ const commands = [
   'member list',
 ] as const;
 
-for (const version of ['3.4', '3.6', '3.7'] as const) {
+for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.7')) {
   test(`etcdctl ${version} prints the same of three node-core members as of three etcds`, async (t) => {
     if (!haveEtcd(t, version) || !haveEtcd(t, '3.6')) {
       return;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { LeaseService } from '../../proto/generated/etcdserverpb.js';
-import { type EtcdVersion, etcdVersions, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { chooseVersions, type EtcdVersion, etcdVersions, haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { startSubject } from '../support/wire/subjects.js';
 import { WireClient } from '../support/wire/wire-client.js';
 import {
@@ -26,7 +26,7 @@ const scripts = {
   watches: watchCommands,
 } as const;
 
-for (const version of etcdVersions) {
+for (const version of chooseVersions(etcdVersions, '3.6')) {
   for (const [name, commands] of Object.entries(scripts)) {
     test(`etcdctl ${version} prints the same of node-core as of etcd 3.6: ${name}`, async (t) => {
       if (!haveEtcd(t, version) || !haveEtcd(t, '3.6')) {

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { ClusterService, KVService } from '../../proto/generated/etcdserverpb.js';
 import { findLeader, readStatus, waitForSameData } from '../support/etcd/ask-members.js';
 import { createAuthority, loopbackHosts } from '../support/etcd/certificates.js';
-import { findEtcd } from '../support/etcd/etcd-binaries.js';
+import { chooseVersions, findEtcd } from '../support/etcd/etcd-binaries.js';
 import { joinEtcd } from '../support/etcd/join-etcd.js';
 import {
   type NodeCluster,
@@ -170,7 +170,7 @@ test('a member continues alone after the others are lost permanently, and takes 
   }
 });
 
-for (const version of ['3.4', '3.6', '3.7'] as const) {
+for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.4')) {
   const binaries = findEtcd(version);
   test(`etcdctl ${version} adds, promotes and removes members`, {
     skip: binaries === undefined,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { chooseVersions, type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../support/etcd/start-etcd.js';
 import { temporaryDirectory } from '../support/node-core/temporary-backend.js';
 import { sourceFlags } from '../support/program/source-flags.js';
@@ -39,7 +39,7 @@ test('verify finds a change of any byte of a snapshot', async (t) => {
   assert.equal(await changeEachByte('verify', path), (await stat(path)).size);
 });
 
-for (const version of ['3.4', '3.6', '3.7'] as const) {
+for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.6')) {
   test(`without the SHA-256 of a snapshot of etcd ${version}, no change of a byte hides or moves an entry`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -1,10 +1,10 @@
 import { test } from 'node:test';
 import { bigJson, bigText, bigValueFlags, needle, putValues } from '../../support/etcd/big-values.js';
-import { haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { openShell } from '../../support/program/shell.js';
 
-for (const version of oldestAndNewest) {
+for (const version of chooseVersions(oldestAndNewest, '3.7')) {
   test(`etcd ${version}: values of 15 MB are read, laid out, scrolled and searched`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

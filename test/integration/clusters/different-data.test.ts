@@ -11,7 +11,7 @@ import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import type { Finding } from '../../../source/triage/etcd/finding.js';
 import { judgeCluster, triageExitCode } from '../../../source/triage/etcd/judge.js';
 import { connect } from '../../support/etcd/connect.js';
-import { etcdVersions, findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, etcdVersions, findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { runProgram } from '../../support/program/run-program.js';
@@ -84,7 +84,7 @@ async function compared(t: TestContext, evidence: ClusterEvidence, endpoints: re
   return dataFinding({ ...evidence, dataCheck });
 }
 
-for (const version of etcdVersions) {
+for (const version of chooseVersions(etcdVersions, '3.6')) {
   test(`etcd ${version}: members with different data are critical, by their revisions or by a hash`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

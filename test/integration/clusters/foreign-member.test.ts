@@ -8,7 +8,7 @@ import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import { judgeCluster, triageExitCode } from '../../../source/triage/etcd/judge.js';
 import { commandText, noCommandFlags, type TypedCommand } from '../../../source/triage/etcd/typed-command.js';
 import { bytes, connect, failure, text } from '../../support/etcd/connect.js';
-import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually, eventuallySucceeds } from '../../support/eventually.js';
 import { typeCommand } from '../../support/program/type-command.js';
@@ -133,7 +133,7 @@ async function followAdvice(t: TestContext, etcd: RunningEtcd): Promise<void> {
   });
 }
 
-for (const version of etcdVersions) {
+for (const version of chooseVersions(etcdVersions, '3.4')) {
   test(`etcd ${version}: a member that runs as a cluster of its own is named, and never mixed in`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

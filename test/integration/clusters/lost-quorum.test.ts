@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { type EtcdVersion, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, type EtcdVersion, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
 import { type MemberHosts, startMemberHosts, startNewHost } from '../../support/hosts/member-hosts.js';
 import { runProgram } from '../../support/program/run-program.js';
@@ -92,7 +92,7 @@ async function addNewHosts(hosts: MemberHosts, { ways }: Guide): Promise<void> {
   }
 }
 
-for (const version of ['3.4', '3.7'] as const) {
+for (const version of chooseVersions(['3.4', '3.7'], '3.7')) {
   test(`etcd ${version}: two of three members are lost, and the last one continues with all data`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { test } from 'node:test';
-import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import {
   assertWritable,
   readActions,
@@ -12,7 +12,7 @@ import {
 import { runProgram } from '../../support/program/run-program.js';
 import { openShell } from '../../support/program/shell.js';
 
-for (const version of etcdVersions) {
+for (const version of chooseVersions(etcdVersions, '3.6')) {
   test(`etcd ${version} over TLS: a full cluster accepts writes again after one command`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

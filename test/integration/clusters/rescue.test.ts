@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { copyFile, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { haveEtcd, skip } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, haveEtcd, skip } from '../../support/etcd/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
 import { startProgram } from '../../support/program/run-program.js';
 import { everyKey, listKept, startHost } from './rescue-host.js';
 import { connect, writeLate } from './stopped-member.js';
 
-for (const version of ['3.4', '3.5', '3.6', '3.7'] as const) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.5')) {
   test(`etcd ${version}: a killed follower with --wal-dir keeps every acknowledged write, and the others join it`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

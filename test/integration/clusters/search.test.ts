@@ -12,7 +12,7 @@ import { Budget } from '../../../source/keyspace/tree/budget.js';
 import type { ListingPorts } from '../../../source/keyspace/tree/listing.js';
 import { RangeBatch } from '../../../source/keyspace/tree/range-batch.js';
 import { connect } from '../../support/etcd/connect.js';
-import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { batchPortsOf } from '../../support/etcd/fake-range.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { type SeededRandom, seededRandom } from '../../support/seeded-random.js';
@@ -114,7 +114,7 @@ function namespaceOf(key: string): string | undefined {
   return more.length === 0 ? '' : first;
 }
 
-for (const version of etcdVersions) {
+for (const version of chooseVersions(etcdVersions, '3.4')) {
   test(`etcd ${version}: keys and bytes are added up as they are`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

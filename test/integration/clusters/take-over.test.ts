@@ -4,7 +4,7 @@ import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ClusterService, KVService } from '../../../proto/generated/etcdserverpb.js';
-import { type EtcdVersion, findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, type EtcdVersion, findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { bytes, toTheEnd } from '../../support/wire/requests.js';
@@ -48,7 +48,7 @@ async function readFromEtcd(version: EtcdVersion, directory: string): Promise<un
 /** Leaves nearly everything to the log. */
 const writesDatabaseLate = ['--backend-batch-interval=1h', '--backend-batch-limit=1000000'];
 
-for (const version of allVersions) {
+for (const version of chooseVersions(allVersions, '3.4')) {
   test(`the data of a killed etcd ${version} is taken over when asked, with what only its log has`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
@@ -118,7 +118,7 @@ async function look(
   }
 }
 
-for (const version of allVersions) {
+for (const version of chooseVersions(allVersions, '3.7')) {
   test(`one of three members of etcd ${version} continues alone only when told, without what the others lack`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

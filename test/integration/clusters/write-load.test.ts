@@ -6,7 +6,7 @@ import type { LoadStep } from '../../../source/actions/plans/plan.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
 import { connect } from '../../support/etcd/connect.js';
-import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 
 const never = new AbortController().signal;
@@ -35,7 +35,7 @@ async function countLeft(client: EtcdClient): Promise<readonly number[]> {
   return [count, (await client.lease.list()).leases.length];
 }
 
-for (const version of etcdVersions) {
+for (const version of chooseVersions(etcdVersions, '3.4')) {
   test(`etcd ${version}: a load is written with TLS and a login, and removed`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { runProgram } from '../../support/program/run-program.js';
 
-for (const version of oldestAndNewest) {
+for (const version of chooseVersions(oldestAndNewest, '3.7')) {
   test(`etcd ${version}: du and search are right, and report how much they have read`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { clientOf } from '../../support/etcd/connect.js';
-import { haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { parseEtcdctl } from '../../support/etcd/etcdctl-json.js';
 import { type EtcdOptions, type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { freePorts } from '../../support/network/free-ports.js';
@@ -58,7 +58,7 @@ async function fill(etcd: RunningEtcd, megabytes: number): Promise<void> {
   }
 }
 
-for (const version of oldestAndNewest) {
+for (const version of chooseVersions(oldestAndNewest, '3.4')) {
   test(`etcd ${version}: triage finds a healthy member healthy`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -17,6 +17,12 @@ export const oldestAndNewest: readonly EtcdVersion[] = (['3.4', '3.7'] as const)
   (version) => version === (process.env['ETCDSCOPE_TEST_ETCD'] ?? version),
 );
 
+/** Returns all versions for a slow test, or only `one` of them under `ETCDSCOPE_FEW_VERSIONS=1`, which keeps CI in its time. */
+export const chooseVersions = <Version extends EtcdVersion>(
+  all: readonly Version[],
+  one: Version,
+): readonly Version[] => (process.env['ETCDSCOPE_FEW_VERSIONS'] === '1' ? [one] : all);
+
 export interface EtcdBinaries {
   readonly version: EtcdVersion;
   readonly etcd: string;
