@@ -62,6 +62,19 @@ export function createKmsDecipher(provider: KmsProvider, ports: PluginPorts): Ke
 
 const isAesKey = ({ symmetricKeySize = 0 }: KeyObject): boolean => aesKeyLengths.includes(symmetricKeySize);
 
+// The results are cached. A closure inside a parser would keep the value, and with it etcd's whole response.
+const createV1Decipher =
+  (key: KeyObject): KeyDecipher =>
+  (payload, etcdKey) =>
+    isAesKey(key)
+      ? (decryptGcm({ key, isSeed: false }, payload, etcdKey) ?? createCbcDecipher(key.export())(payload))
+      : undefined;
+
+const createV2Decipher = (key: KeyObject): KeyDecipher =>
+  isAesKey(key) ? createGcmDecipher({ key, isSeed: false }) : () => undefined;
+
+const createSeedDecipher = (key: KeyObject): KeyDecipher => createGcmDecipher({ key, isSeed: true });
+
 const tagOf = (number: number): number => (number << 3) | 2;
 
 /** Two bytes of length, the wrapped key, and the payload: AES-GCM since Kubernetes 1.25, AES-CBC before. */
@@ -76,10 +89,7 @@ function parseV1(data: Buffer): Sealed | undefined {
     createRequest: () =>
       newWriter().uint32(tagOf(1)).string('v1beta1').uint32(tagOf(2)).bytes(wrapped).finish(),
     payload,
-    createDecipher: (key) => (sealed, etcdKey) =>
-      isAesKey(key)
-        ? (decryptGcm({ key, isSeed: false }, sealed, etcdKey) ?? createCbcDecipher(key.export())(sealed))
-        : undefined,
+    createDecipher: createV1Decipher,
   };
 }
 
@@ -119,10 +129,7 @@ function parseV2(data: Buffer): Sealed | undefined {
     id: (start > 5 ? data.toString('latin1', 0, start) : '') + readTail(data, end),
     createRequest: () => createV2Request(data),
     payload,
-    createDecipher: (key) =>
-      sourceType === 1 || isAesKey(key)
-        ? createGcmDecipher({ key, isSeed: sourceType === 1 })
-        : () => undefined,
+    createDecipher: sourceType === 1 ? createSeedDecipher : createV2Decipher,
   };
 }
 
