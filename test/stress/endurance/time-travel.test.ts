@@ -14,6 +14,12 @@ async function revisionOf(etcd: RunningEtcd): Promise<number> {
 
 const grouped = (count: number): string => count.toLocaleString('en');
 
+/** A time zone in which it is about noon. Just after midnight a recent moment is of yesterday, and is shown with its day. */
+function createNoonEnvironment(): Record<string, string> {
+  const hours = new Date().getUTCHours() - 12;
+  return { TZ: `Etc/GMT${hours < 0 ? hours : `+${hours}`}` };
+}
+
 /** Writes a Kubernetes Lease, as an API server with JSON storage does. */
 async function renew(etcd: RunningEtcd, renewTime: Date): Promise<void> {
   const lease = {
@@ -108,7 +114,9 @@ for (const version of oldestAndNewest) {
         await etcd.etcdctl('put', '/app/state', 'after');
       }
     }
-    const shell = await openShell(t, ['--endpoints', etcd.endpoints[0] ?? '']);
+    const shell = await openShell(t, ['--endpoints', etcd.endpoints[0] ?? ''], {
+      env: createNoonEnvironment(),
+    });
     await shell.see('● healthy');
     await shell.see(/\/app\/ +1/u);
     shell.type('\r');
@@ -118,7 +126,7 @@ for (const version of oldestAndNewest) {
     // The value was changed between two renewals of the Lease.
     const between = new Date(now - 20.25 * minute).toISOString().replace(/\.\d+/u, '');
     shell.type(`:at ${between}\r`);
-    await shell.see(/▲ PAST: rev \d+, about (?:[\d-]{10} )?\d\d:\d\d:\d\d, 2\d m (?:\d+ s )?ago/u);
+    await shell.see(/▲ PAST: rev \d+, about \d\d:\d\d:\d\d, 2\d m (?:\d+ s )?ago/u);
     await shell.see('before');
     shell.type(':at 2h\r');
     await shell.see(/is compacted|is not known: the first with a known time is/u);
@@ -133,7 +141,8 @@ test('tree and get at a revision and at a time, on the command line', async (t) 
   }
   const etcd = await startEtcd({ version: '3.6' });
   t.after(etcd.stop);
-  const run = (...args: readonly string[]) => runProgram([...args, '--endpoints', etcd.endpoints[0] ?? '']);
+  const run = (...args: readonly string[]) =>
+    runProgram([...args, '--endpoints', etcd.endpoints[0] ?? ''], { env: createNoonEnvironment() });
   const now = Date.now();
   for (const ago of [30, 20, 10]) {
     await renew(etcd, new Date(now - ago * 60_000));
@@ -144,7 +153,7 @@ test('tree and get at a revision and at a time, on the command line', async (t) 
   assert.equal((await run('tree', '/app/', '--rev', String(at20))).stdout, '20\n30\n');
   const past = await run('tree', '/app/', '--at', '15m');
   assert.match(past.stdout, /^(20\n)?30\n$/u);
-  assert.match(past.stderr, /^as of rev \d+, about (?:[\d-]{10} )?\d\d:\d\d:\d\d, 15 m \d* ?s? ?ago$/mu);
+  assert.match(past.stderr, /^as of rev \d+, about \d\d:\d\d:\d\d, 15 m \d* ?s? ?ago$/mu);
   assert.equal((await run('get', '/app/20', '--rev', String(at20), '--print-value-only')).stdout, '20\n');
   assert.match(
     (await run('get', '/app/20', '--at', '@1', '--print-value-only')).stderr,
