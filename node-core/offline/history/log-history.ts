@@ -1,0 +1,131 @@
+/** The past of a cluster as a member's write-ahead log shows it. All data here can pass between threads. */
+
+import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
+
+export interface HistorySources {
+  readonly walDirectory: string;
+  /** Uncompressed snapshot files, newest first. One that lies inside the log's reach makes the history exact. */
+  readonly backups: readonly string[];
+}
+
+/** Reads the cluster that the log belongs to, or the server of its data directory. Values are as stored. */
+export type ReadLive = (request: Partial<RangeRequest>) => Promise<RangeResponse>;
+
+export interface ReadOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?:
+    | ((progress: { readonly readBytes: number; readonly totalBytes: number }) => void)
+    | undefined;
+}
+
+/** The revisions that were read so far. */
+export interface Reach {
+  /** The oldest revision at which `range` responds. `changes` begins with the next. */
+  readonly oldestRevision: number;
+  readonly newestRevision: number;
+  /** False while older parts of the log are unread. */
+  readonly isWhole: boolean;
+  /** The state from which the replay began, if there is one. The history after it has no gaps. */
+  readonly base: { readonly revision: number; readonly backup: string | undefined } | undefined;
+  /** The size of all files of the log, without their reserved room if that is known. */
+  readonly logBytes: number;
+}
+
+/** All that a response lacks. Whatever is not listed here is exact. */
+export interface Gaps {
+  /** The first keys that existed, and whose value was written before the log begins. */
+  readonly withoutValue: readonly Uint8Array[];
+  readonly withoutValueCount: number;
+  /** The first keys of which the log does not show whether they existed, or with which value. */
+  readonly undecided: readonly Uint8Array[];
+  readonly undecidedCount: number;
+  /** The number of later revisions that may have deleted keys of the range which the log never names. */
+  readonly unnamedDeletions: number;
+}
+
+/** A key that was put or deleted. `createRevision` and `version` are 0 where they are not known. */
+export interface LoggedChange {
+  readonly isDeletion: boolean;
+  readonly kv: KeyValue;
+  /** The key before the change. Its value is only there if it was asked for. */
+  readonly previous: KeyValue | 'absent' | 'unknown';
+}
+
+export interface LoggedRevision {
+  readonly revision: number;
+  /** The index of the entry that made it. */
+  readonly index: number;
+  /** etcd's user, or the common name of the client's certificate. Empty if the entry has none. */
+  readonly user: string;
+  readonly isLeaseEnd: boolean;
+  /** Each is proven, in etcd's order. */
+  readonly changes: readonly LoggedChange[];
+  /** False if the revision may have changed more keys of the range than these. */
+  readonly isComplete: boolean;
+}
+
+export interface ChangesRequest {
+  readonly key: Uint8Array;
+  /** As in a range request. */
+  readonly rangeEnd: Uint8Array;
+  /** Both are included. */
+  readonly fromRevision: number;
+  readonly toRevision: number;
+  readonly values: 'none' | 'new' | 'both';
+}
+
+/** A bounded part of the changes. */
+export interface ChangesPage {
+  /** Ascending. Revisions that are known to have changed nothing in the range are left out. */
+  readonly revisions: readonly LoggedRevision[];
+  /** Revisions of this page whose changes could not be proven, ascending. Both ends are included. */
+  readonly holes: readonly { readonly fromRevision: number; readonly toRevision: number }[];
+  /** The `fromRevision` of the next page. Undefined after the last. */
+  readonly nextRevision: number | undefined;
+}
+
+/** An entry or a file of the log that changes no key, but tells what happened or when. */
+export type LogMark = { readonly index: number } & (
+  | { readonly kind: 'election'; readonly term: number }
+  /** `startedMs` is the member's own clock, from its request ids. Those hold the low 16 bits of its id. */
+  | {
+      readonly kind: 'start';
+      readonly memberBits: number;
+      readonly name: string | undefined;
+      readonly startedMs: number;
+    }
+  | { readonly kind: 'alarm'; readonly alarm: string; readonly memberId: bigint; readonly isRaised: boolean }
+  | {
+      readonly kind: 'membership';
+      readonly change: 'added' | 'learner-added' | 'promoted' | 'removed' | 'updated';
+      readonly memberId: bigint;
+    }
+  /** `index` is the last entry of a file, which was written at `modifiedMs`. */
+  | { readonly kind: 'file-end'; readonly modifiedMs: number }
+);
+
+/**
+ * Each call reads as much of the log as it needs, newest first, and what etcd has appended since the last call.
+ * Calls reject with an ExpectedError if the log cannot be read, or belongs to another cluster.
+ */
+export interface LogHistory {
+  /** Reads back to a revision, or to the beginning of the log if that comes first. 0 reads all of it. */
+  reach(revision: number, options?: ReadOptions): Promise<Reach>;
+  /**
+   * Responds as etcd would have before its compaction, in ascending order of keys. Keys without a known value are only
+   * in counts and in `keysOnly` responses; undecided keys are in none. Undefined if the log does not reach that far.
+   */
+  range(
+    request: Partial<RangeRequest>,
+    options?: ReadOptions,
+  ): Promise<{ readonly response: RangeResponse; readonly gaps: Gaps } | undefined>;
+  /** Revisions before the log's reach are a hole. */
+  changes(request: ChangesRequest, options?: ReadOptions): Promise<ChangesPage>;
+  /** The marks since a revision, ascending. Each has the revision that was the newest then, or the nearest known. */
+  marks(
+    fromRevision: number,
+    options?: ReadOptions,
+  ): Promise<readonly (LogMark & { readonly revision: number })[]>;
+  close(): Promise<void>;
+}
