@@ -1,6 +1,6 @@
 /** The past of a cluster as a member's write-ahead log shows it. All data here can pass between threads. */
 
-import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
+import type { RangeRequest, RangeResponse, StatusResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 
 export interface HistorySources {
@@ -11,6 +11,9 @@ export interface HistorySources {
 
 /** Reads the cluster that the log belongs to, or the server of its data directory. Values are as stored. */
 export type ReadLive = (request: Partial<RangeRequest>) => Promise<RangeResponse>;
+
+/** Asks the member that `ReadLive` reads. Its Raft indexes tie a live revision to an entry of the log. */
+export type ReadStatus = () => Promise<StatusResponse>;
 
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
