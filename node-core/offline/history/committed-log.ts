@@ -1,5 +1,11 @@
 import type { Entry } from '../../../proto/generated/raftpb.js';
+import type { Snapshot } from '../../../proto/generated/walpb.js';
 import type { MemberIdentity } from '../../server/member.js';
+
+export interface EntryId {
+  readonly index: number;
+  readonly term: number;
+}
 
 /**
  * The committed entries of a member's log, which is read without locks while etcd appends, cuts and purges it. The
@@ -14,13 +20,24 @@ export interface CommittedLog {
   readonly hasBeginning: boolean;
   readonly scannedBytes: number;
   readonly totalBytes: number;
-  /** For each scanned file, its last entry and its time of modification. */
+  /** For each scanned file, its last committed entry and its time of modification, which may be later. */
   readonly fileEnds: readonly { readonly index: number; readonly modifiedMs: number }[];
+  /** The snapshot records of the scanned files. */
+  readonly snapshots: readonly Snapshot[];
+  /** Lists the indexes of the entries that are no requests about keys or leases, ascending. */
+  listRareEntries(): number[];
   /** Scans the next older file. Returns false at the oldest, and at a gap or damage that older entries cannot bridge. */
   extendBack(): boolean;
-  /** Scans what etcd has committed since the last call. Returns false if that does not continue the entries. */
-  follow(): boolean;
-  /** Reads the entries from `from` to `to`, both included. The data of each is valid until the next is read. */
+  /**
+   * Scans what etcd has committed since the last call. Returns false, then and ever after, if a scanned file was purged
+   * or replaced, or if the new entries do not continue the others: the log must be opened again.
+   * @param applied the last entry that a member has applied. The files learn of a commit only with the next write.
+   */
+  follow(applied?: EntryId): boolean;
+  /**
+   * Reads the entries from `from` to `to`, both included. The data of each is valid until the next is read.
+   * @throws LogChangedError if their file is gone
+   */
   read(from: number, to: number): Generator<Entry, void>;
   close(): void;
 }

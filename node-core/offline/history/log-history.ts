@@ -103,8 +103,10 @@ export type LogMark = { readonly index: number } & (
       readonly kind: 'membership';
       readonly change: 'added' | 'learner-added' | 'promoted' | 'removed' | 'updated';
       readonly memberId: bigint;
+      /** True if the log does not show whether etcd accepted the request. */
+      readonly isRequestOnly?: boolean;
     }
-  /** `index` is the last entry of a file, which was written at `modifiedMs`. */
+  /** `index` is the last entry of a file, which was written at `modifiedMs` or before. */
   | { readonly kind: 'file-end'; readonly modifiedMs: number }
 );
 

@@ -1,0 +1,66 @@
+import { type Entry, EntryType } from '../../../../proto/generated/raftpb.js';
+
+/** The first bytes of requests about keys and leases: the tags of fields 4 to 9 and 11 of `InternalRaftRequest`. */
+const usualTags: ReadonlySet<number | undefined> = new Set([0x22, 0x2a, 0x32, 0x3a, 0x42, 0x4a, 0x5a]);
+
+/** The places of the entries in one file that no later one has replaced, from the last gap on. 8 bytes for each. */
+export class EntryRun {
+  first = 0;
+  length = 0;
+  /** True if entries are missing before `first`, so that no older file leads to it. */
+  isAfterGap = false;
+  /** The indexes of the entries that are no requests about keys or leases, ascending. */
+  readonly rare: number[] = [];
+  readonly #terms: { readonly index: number; readonly term: number }[] = [];
+  /** Pairs of a record's offset and its checksum. */
+  #places = new Uint32Array(1024);
+
+  get last(): number {
+    return this.first + this.length - 1;
+  }
+
+  offsetOf(index: number): number {
+    return this.#places[2 * (index - this.first)] ?? 0;
+  }
+
+  crcOf(index: number): number {
+    return this.#places[2 * (index - this.first) + 1] ?? 0;
+  }
+
+  termOf(index: number): number | undefined {
+    return this.#terms.findLast((start) => start.index <= index)?.term;
+  }
+
+  /** An entry replaces that of the same index, and all after it. */
+  add({ index, term, type, data }: Entry, offset: number, crc: number): void {
+    if (this.length === 0 || index !== this.last + 1) {
+      this.#continueAt(index);
+    }
+    if (2 * this.length === this.#places.length) {
+      const grown = new Uint32Array(2 * this.#places.length);
+      grown.set(this.#places);
+      this.#places = grown;
+    }
+    this.#places[2 * this.length] = offset;
+    this.#places[2 * this.length + 1] = crc;
+    this.length += 1;
+    if (this.#terms.at(-1)?.term !== term) {
+      this.#terms.push({ index, term });
+    }
+    if (type !== EntryType.EntryNormal || !usualTags.has(data[0])) {
+      this.rare.push(index);
+    }
+  }
+
+  #continueAt(index: number): void {
+    const isGap = this.length > 0 && index > this.last;
+    this.isAfterGap ||= isGap;
+    if (isGap || this.length === 0 || index < this.first) {
+      this.first = index;
+    }
+    this.length = index - this.first;
+    const isKept = (earlier: number): boolean => this.length > 0 && earlier < index;
+    this.rare.length = this.rare.findLastIndex(isKept) + 1;
+    this.#terms.length = this.#terms.findLastIndex((start) => isKept(start.index)) + 1;
+  }
+}
