@@ -33,6 +33,7 @@ export async function runOnTerminal(
     readHost: target.readHost,
     registryRoot: target.registryRoot,
     openKeyring: target.openKeyring,
+    openHistory: target.openHistory,
     ownMembers: target.ownMembers,
     file: target.file,
     clusters: createClusters(target, flags, io),

@@ -18,6 +18,7 @@ import { parseConnection } from '../../etcd/connect/parse-connection.js';
 import { ofCluster, type Resolved, resolveConnection } from '../../etcd/connect/resolve-connection.js';
 import type { Clusters, OpenedCluster } from '../../inspector/contexts/effects/clusters.js';
 import type { ClusterChoice, ClusterChoices } from '../../inspector/contexts/reduce.js';
+import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
@@ -39,6 +40,7 @@ export interface StartedCluster {
   readonly readHost?: ReadHost;
   readonly registryRoot?: Resolved['registryRoot'];
   readonly openKeyring: OpenKeyring;
+  readonly openHistory?: OpenHistory;
   readonly ownMembers?: OwnMembers;
   readonly file?: OpenedCluster['file'];
 }

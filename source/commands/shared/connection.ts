@@ -12,6 +12,7 @@ import { contextsPath, readContexts } from '../../etcd/connect/contexts/contexts
 import { type ConnectOptions, localConnection } from '../../etcd/connect/options.js';
 import { checkConnectionFlags, parseConnection } from '../../etcd/connect/parse-connection.js';
 import { type Resolved, resolveConnection } from '../../etcd/connect/resolve-connection.js';
+import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
@@ -45,6 +46,8 @@ export interface ConnectionTarget {
   readonly registryRoot?: Resolved['registryRoot'];
   /** Opens the keys of values that Kubernetes has encrypted. */
   readonly openKeyring: OpenKeyring;
+  /** Opens the past that a member's log has. */
+  readonly openHistory?: OpenHistory;
   /** Set for a file that is shown in place of a cluster. */
   readonly file?: FileContents;
   /** Set if this program has started the members. */
@@ -65,6 +68,7 @@ export async function withClient<T>(
       await checkToken(client, target.openKeyring, invocation);
       return await use(client, target);
     } finally {
+      await target.openHistory?.close?.();
       client.close();
     }
   } finally {

@@ -5,6 +5,7 @@ import { type Instance, render } from 'ink';
 import type { ReactNode } from 'react';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
@@ -64,6 +65,8 @@ export interface InspectorOptions {
   readonly registryRoot?: string | undefined;
   /** Opens the keys of values that Kubernetes has encrypted. */
   readonly openKeyring?: OpenKeyring | undefined;
+  /** Opens the past that a member's log has. */
+  readonly openHistory?: OpenHistory | undefined;
   /** Control over the members, if this program has started them. */
   readonly ownMembers?: OwnMembers | undefined;
   /** Set if this is a file, and no running cluster. */
@@ -102,13 +105,13 @@ const machineClock: Clock = {
 
 type OpenedParts = Pick<
   OpenedCluster,
-  'client' | 'readHost' | 'registryRoot' | 'openKeyring' | 'ownMembers' | 'file'
+  'client' | 'readHost' | 'registryRoot' | 'openKeyring' | 'openHistory' | 'ownMembers' | 'file'
 >;
 
 /** Creates the services of one session. Its timers end when `signal` aborts. */
 function makeServices(
   { environment, clock = machineClock }: InspectorOptions,
-  { client, readHost, registryRoot, openKeyring, ownMembers, file }: OpenedParts,
+  { client, readHost, registryRoot, openKeyring, openHistory, ownMembers, file }: OpenedParts,
   signal: AbortSignal,
   switching: Switching | undefined,
   lender: TerminalLender,
@@ -118,6 +121,7 @@ function makeServices(
     readHost,
     registryRoot,
     openKeyring,
+    openHistory,
     ownMembers,
     isFile: file !== undefined,
     dataTimeMs: () => (file?.current.kind === 'read' ? file.current.newest.time?.atMs : undefined),
@@ -200,6 +204,7 @@ class Sessions {
   #switchTo(opened: OpenedCluster): void {
     const { contextName, source, commandFlags, notes } = opened;
     this.#ending.abort();
+    void this.#cluster.openHistory?.close?.();
     this.#cluster.client.close();
     this.#cluster = opened;
     this.#ending = new AbortController();
@@ -215,7 +220,8 @@ class Sessions {
 
   end(): void {
     this.#ending.abort();
-    const { client } = this.#cluster;
+    const { client, openHistory } = this.#cluster;
+    void openHistory?.close?.();
     if (client !== this.#options.client) {
       client.close();
     }

@@ -1,4 +1,5 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
+import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
@@ -17,6 +18,8 @@ export interface Services {
   readonly registryRoot?: string | undefined;
   /** Opens the keys of values that Kubernetes has encrypted. */
   readonly openKeyring?: OpenKeyring | undefined;
+  /** Opens the past that a member's log has. */
+  readonly openHistory?: OpenHistory | undefined;
   /** Control over the members; undefined unless this program has started them. */
   readonly ownMembers?: OwnMembers | undefined;
   /** True if a file is shown, and no running cluster. */

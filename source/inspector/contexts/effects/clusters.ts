@@ -1,6 +1,7 @@
 // The inspector's interface to other clusters: list them, connect, and switch the session.
 
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import type { OpenHistory } from '../../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../../local/cluster/own-members.js';
 import type { ReadHost } from '../../../triage/collect/host-report.js';
@@ -23,6 +24,8 @@ export interface OpenedCluster {
   readonly registryRoot?: string | undefined;
   /** Opens the keys of values that Kubernetes has encrypted. */
   readonly openKeyring?: OpenKeyring | undefined;
+  /** Opens the past that a member's log has. */
+  readonly openHistory?: OpenHistory | undefined;
   /** Set if this program has started the members. */
   readonly ownMembers?: OwnMembers | undefined;
   /** Set if this is a file, and no running cluster. */
