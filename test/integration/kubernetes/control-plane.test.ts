@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { createEtcdClient } from '../../../source/etcd/client/client.js';
 import { systemEnvironment } from '../../../source/etcd/client/environment.js';
 import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
@@ -19,12 +19,8 @@ import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { batchPortsOf } from '../../support/etcd/fake-range.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
-import {
-  haveKubernetes,
-  kubernetesBinary,
-  type RunningApiServer,
-  startApiServer,
-} from '../../support/kubernetes/api-server.js';
+import { haveKubernetes, kubernetesBinary, startApiServer } from '../../support/kubernetes/api-server.js';
+import { startComponent } from '../../support/kubernetes/component.js';
 import { runProgram } from '../../support/program/run-program.js';
 import { openTerminal } from '../../support/program/terminal.js';
 import { typeCommand } from '../../support/program/type-command.js';
@@ -140,24 +136,6 @@ kind: ConfigMap
 metadata: {name: order, namespace: old-shop, finalizers: [acme.io/archive]}
 `;
 
-function startProgram(
-  test: TestContext,
-  api: RunningApiServer,
-  program: string,
-  flags: readonly string[],
-): () => Promise<void> {
-  const usual = [`--kubeconfig=${api.kubeconfig}`, '--bind-address=127.0.0.1', '--secure-port=0'];
-  const directory = `--cert-dir=${join(api.directory, program)}`;
-  const child = spawn(kubernetesBinary(program), [...usual, directory, ...flags], { stdio: 'ignore' });
-  const ended = new Promise<void>((resolve) => child.once('close', () => resolve()));
-  const stop = async () => {
-    child.kill('SIGKILL');
-    await ended;
-  };
-  test.after(stop);
-  return stop;
-}
-
 test('each fault of a control plane is found, also when no API server runs any more', async (t) => {
   if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
     return;
@@ -175,11 +153,13 @@ test('each fault of a control plane is found, also when no API server runs any m
   ]);
   t.after(() => api.stop());
   const apply = (manifest: string) => api.kubectl(['apply', '-f', '-'], manifest);
-  const stopManager = startProgram(t, api, 'kube-controller-manager', [
+  const stopManager = startComponent(api, 'kube-controller-manager', [
     `--service-account-private-key-file=${join(api.directory, 'account.key')}`,
     `--root-ca-file=${at('pki/ca.crt')}`,
   ]);
-  const stopScheduler = startProgram(t, api, 'kube-scheduler', []);
+  t.after(stopManager);
+  const stopScheduler = startComponent(api, 'kube-scheduler');
+  t.after(stopScheduler);
   const client = createEtcdClient(localConnection(endpoint), systemEnvironment);
   t.after(() => client.close());
   const look = async (laterMs = 0): Promise<readonly KubernetesFinding[]> =>

@@ -1,13 +1,10 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
-import {
-  kubernetesBinary,
-  type RunningApiServer,
-  startApiServer,
-} from '../../support/kubernetes/api-server.js';
+import { type RunningApiServer, startApiServer } from '../../support/kubernetes/api-server.js';
+import { startControllers } from '../../support/kubernetes/component.js';
 import {
   customObjects,
   deletedPods,
@@ -37,33 +34,6 @@ export async function startShopCluster(test: TestContext): Promise<ShopCluster> 
   await fillShop(api);
   await stopControllers();
   return { endpoint, api };
-}
-
-/**
- * Starts the controller manager without the controllers that would mark nodes without a kubelet, and delete
- * their pods.
- */
-export function startControllers(api: RunningApiServer): () => Promise<void> {
-  const child = spawn(
-    kubernetesBinary('kube-controller-manager'),
-    [
-      `--kubeconfig=${api.kubeconfig}`,
-      `--service-account-private-key-file=${join(api.directory, 'account.key')}`,
-      `--cert-dir=${join(api.directory, 'controllers')}`,
-      '--bind-address=127.0.0.1',
-      '--secure-port=0',
-      '--controllers=*,-node-lifecycle-controller,-taint-eviction-controller,-pod-garbage-collector-controller',
-    ],
-    { stdio: 'ignore' },
-  );
-  const end = () => child.kill('SIGKILL');
-  process.once('exit', end);
-  const ended = new Promise<void>((resolve) => child.once('close', () => resolve()));
-  return async () => {
-    end();
-    await ended;
-    process.off('exit', end);
-  };
 }
 
 async function fillShop({ kubectl, directory }: RunningApiServer): Promise<void> {

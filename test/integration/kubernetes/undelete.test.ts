@@ -12,10 +12,11 @@ import {
   type RunningApiServer,
   startApiServer,
 } from '../../support/kubernetes/api-server.js';
+import { startControllers } from '../../support/kubernetes/component.js';
 import { testKey, writeConfiguration } from '../../support/kubernetes/encryption.js';
 import { runCommandWith } from '../../support/program/run-command.js';
 import { runProgram } from '../../support/program/run-program.js';
-import { startControllers, startShopCluster } from './shop-cluster.js';
+import { startShopCluster } from './shop-cluster.js';
 
 const definition = `
 apiVersion: apiextensions.k8s.io/v1

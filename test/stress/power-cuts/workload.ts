@@ -1,7 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { Agent, request } from 'node:https';
-import { text } from 'node:stream/consumers';
 import type { RunningApiServer } from '../../support/kubernetes/api-server.js';
+import { RestClient } from '../../support/kubernetes/rest-client.js';
 import { seededRandom } from '../../support/seeded-random.js';
 import { base64, type RealEtcd } from './real-etcd.js';
 
@@ -10,21 +8,18 @@ const namespaces = ['shop', 'billing', 'monitoring'];
 /** Creates, changes and deletes objects through an API server, and writes what Kubernetes does not to etcd itself. */
 export class Workload {
   readonly #random = seededRandom(24);
-  readonly #agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
-  readonly #url: string;
-  readonly #token: string;
+  readonly #api: RestClient;
   /** The paths of the objects that exist. */
   readonly #objects: string[] = [];
   #count = 0;
 
-  constructor({ url, kubeconfig }: RunningApiServer) {
-    this.#url = url;
-    this.#token = JSON.parse(readFileSync(kubeconfig, 'utf8')).users[0].user.token;
+  constructor(server: RunningApiServer) {
+    this.#api = new RestClient(server);
   }
 
   async createNamespaces(): Promise<void> {
     for (const name of namespaces) {
-      await this.#send('POST', '/api/v1/namespaces', { metadata: { name } });
+      await this.#api.send('POST', '/api/v1/namespaces', { metadata: { name } });
     }
   }
 
@@ -38,9 +33,9 @@ export class Workload {
         await this.#create();
       } else if (draw < 8) {
         const annotations = { step: String(this.#count) };
-        await this.#send('PATCH', this.#objects[at] ?? '', { metadata: { annotations } });
+        await this.#api.send('PATCH', this.#objects[at] ?? '', { metadata: { annotations } });
       } else {
-        await this.#send('DELETE', this.#objects.splice(at, 1)[0] ?? '', {});
+        await this.#api.send('DELETE', this.#objects.splice(at, 1)[0] ?? '', {});
       }
     }
   }
@@ -66,7 +61,7 @@ export class Workload {
   }
 
   close(): void {
-    this.#agent.destroy();
+    this.#api.close();
   }
 
   async #create(): Promise<void> {
@@ -82,25 +77,8 @@ export class Workload {
       ['apis/coordination.k8s.io/v1', 'leases', { spec: { holderIdentity: name } }],
     ] as const);
     const path = `/${group}/namespaces/${namespace}/${resource}`;
-    await this.#send('POST', path, { metadata: { name }, ...fields });
+    await this.#api.send('POST', path, { metadata: { name }, ...fields });
     this.#objects.push(`${path}/${name}`);
-  }
-
-  #send(method: string, path: string, body: object): Promise<void> {
-    const json = JSON.stringify(body);
-    const headers = {
-      authorization: `Bearer ${this.#token}`,
-      'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
-      'content-length': Buffer.byteLength(json),
-    };
-    return new Promise((resolve, reject) => {
-      request(this.#url + path, { method, headers, agent: this.#agent }, (response) => {
-        const isOk = (response.statusCode ?? 500) < 300;
-        text(response).then((said) => (isOk ? resolve() : reject(new Error(`${path}: ${said}`))), reject);
-      })
-        .on('error', reject)
-        .end(json);
-    });
   }
 }
 
