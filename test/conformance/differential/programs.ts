@@ -1,6 +1,6 @@
 import { Dice } from '../../support/dice.js';
+import { keysProgram } from '../../support/wire/keys-program.js';
 import type { Program } from '../../support/wire/random-program.js';
-import { keysProgram } from './generate-keys.js';
 import { usersProgram } from './generate-users.js';
 
 /** Generates the program for a seed. */

@@ -10,7 +10,7 @@ import { temporaryDirectory } from './temporary-backend.js';
 
 /** Serves a file in this process until the test ends, and connects to it. */
 export async function openServed(
-  t: TestContext,
+  t: Pick<TestContext, 'after'>,
   path: string,
   log?: LogOptions,
 ): Promise<{ readonly client: EtcdClient; readonly contents: FileContents }> {

@@ -7,7 +7,7 @@ import { openBackend } from '../../../node-core/storage/backend/open.js';
 import type { Backend } from '../../../node-core/storage/backend/types.js';
 import { testClock } from './clocks.js';
 
-export function temporaryDirectory(t: TestContext): string {
+export function temporaryDirectory(t: Pick<TestContext, 'after'>): string {
   const directory = mkdtempSync(join(tmpdir(), 'etcdscope-backend-'));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   return directory;

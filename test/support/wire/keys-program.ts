@@ -1,5 +1,5 @@
-import type { Dice } from '../../support/dice.js';
-import type { Fields, Program, Step, Value } from '../../support/wire/random-program.js';
+import type { Dice } from '../dice.js';
+import type { Fields, Program, Step, Value } from './random-program.js';
 
 const keys = ['a', 'a\0', 'b', 'c', 'd', 'd/1', 'd/2', '\xff', '\xff\xff', '\0', ' '] as const;
 const ends = ['', '', '', 'b', 'd0', 'e', '\0', '\0', '\xff', 'a', 'a\0'] as const;
