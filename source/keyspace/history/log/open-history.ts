@@ -1,13 +1,18 @@
 import type { LogHistory } from '../../../../node-core/offline/history/log-history.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 
+export interface OpenedHistory extends LogHistory {
+  /** The directory of the log, as this process sees it. Undefined for a history that has no files. */
+  readonly walDirectory?: string | undefined;
+}
+
 /**
  * Finds the log of a connection's cluster. Nothing is read before the first call, and all calls get the same history.
  * `reason` is a sentence that says why there is no log, and what to do. It is safe text.
  */
 export interface OpenHistory {
   /** @param storedClient delivers values as they are stored, so it does not decrypt */
-  (storedClient: EtcdClient): Promise<LogHistory | { readonly reason: string }>;
+  (storedClient: EtcdClient): Promise<OpenedHistory | { readonly reason: string }>;
   /** Closes the history with its connection. A later call opens another. */
   readonly close?: () => Promise<void>;
 }
