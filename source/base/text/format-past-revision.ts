@@ -1,6 +1,6 @@
 /** Names the moment that time travel shows. */
 
-import { calendarDay, clockTime, dayMs, duration, formatNumber } from './quantities.js';
+import { calendarDay, clockTime, dayMs, duration, formatNumber, minuteMs } from './quantities.js';
 
 /**
  * A revision and its time, if that is known (see keyspace/history/moment.ts). `doubtMs` is the uncertainty of
@@ -18,14 +18,15 @@ function formatTime(atMs: number, nowMs: number): string {
 }
 
 /**
- * Formats a past revision: `rev 28,900,112, about 10:32:05, 10 m ago`. `about` marks an estimated time. The
- * last part is left out unless `isRoomy`.
+ * Formats a past revision: `rev 28,900,112, about 10:32:05, 10 m ago`. `about` marks an estimated time, and
+ * `±` follows if it may be wrong by more than a minute. The last part is left out unless `isRoomy`.
  */
 export function formatPastRevision({ revision, time }: PastRevision, nowMs: number, isRoomy = true): string {
   if (time === undefined) {
     return `rev ${formatNumber(revision)}`;
   }
   const about = time.doubtMs > 0 ? 'about ' : '';
+  const doubt = time.doubtMs > minuteMs ? ` ± ${duration(time.doubtMs)}` : '';
   const ago = isRoomy ? `, ${duration(Math.max(0, nowMs - time.atMs))} ago` : '';
-  return `rev ${formatNumber(revision)}, ${about}${formatTime(time.atMs, nowMs)}${ago}`;
+  return `rev ${formatNumber(revision)}, ${about}${formatTime(time.atMs, nowMs)}${doubt}${ago}`;
 }

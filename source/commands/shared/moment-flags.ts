@@ -2,14 +2,15 @@ import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { formatPastRevision } from '../../base/text/format-past-revision.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { findMoment } from '../../keyspace/history/find-moment.js';
+import type { Moment } from '../../keyspace/history/moment.js';
 import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
-import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
-import { type CommandIo, type FlagSpec, type FlagValues, UsageError } from './command.js';
-import type { ConnectionTarget } from './connection.js';
+import { type CommandIo, type FlagSpec, type FlagValues, type Invocation, UsageError } from './command.js';
+import { type ConnectionTarget, withClient } from './connection.js';
 import { parseCountFlag } from './numbers.js';
 import { write } from './output/write.js';
 import { createPacedReads } from './paced-reads.js';
+import { CommandPast } from './past.js';
 
 /** The flags that read an earlier state of the keys. `--rev` is etcdctl's. */
 export const momentFlags: readonly FlagSpec[] = [
@@ -23,11 +24,10 @@ export const momentFlags: readonly FlagSpec[] = [
   },
 ];
 
+export type PastMoment = Exclude<RequestedMoment, { kind: 'now' }>;
+
 /** undefined: now. @throws UsageError */
-export function parseMomentFlags(
-  flags: FlagValues,
-  nowMs: number,
-): Exclude<RequestedMoment, { kind: 'now' }> | undefined {
+export function parseMomentFlags(flags: FlagValues, nowMs: number): PastMoment | undefined {
   const at = flags.get('at');
   const revision = parseCountFlag(flags, 'rev', 0);
   if (typeof at !== 'string') {
@@ -36,32 +36,30 @@ export function parseMomentFlags(
   if (flags.has('rev')) {
     throw new UsageError('use only one of --rev and --at');
   }
-  const parsed = parseMoment(at, nowMs);
+  return parseTimeFlag(flags, 'at', nowMs);
+}
+
+/** Parses a flag that takes a time or a revision. undefined: not given, or now. @throws UsageError */
+export function parseTimeFlag(flags: FlagValues, name: string, nowMs: number): PastMoment | undefined {
+  const text = flags.get(name);
+  const parsed = parseMoment(typeof text === 'string' ? text : 'now', nowMs);
   if (parsed.kind === 'refused') {
-    throw new UsageError(`--at ${JSON.stringify(at)}: ${parsed.reason}`);
+    throw new UsageError(`--${name} ${JSON.stringify(text)}: ${parsed.reason}`);
   }
   return parsed.wanted.kind === 'now' ? undefined : parsed.wanted;
 }
 
-/**
- * Finds the revision to read at; 0 is the current one. The revision of a time is an estimate, which is
- * printed on stderr. @throws Error with a sentence when that revision is compacted or cannot be estimated
- */
-export async function findRevision(
-  wanted: Exclude<RequestedMoment, { kind: 'now' }> | undefined,
-  storedClient: EtcdClient,
+/** Finds a moment, also in the log. @throws ExpectedError when it cannot be read, or its time is not known */
+export async function findPastMoment(
+  wanted: PastMoment,
+  past: CommandPast,
   io: CommandIo,
-  { registryRoot, openKeyring }: Pick<ConnectionTarget, 'registryRoot' | 'openKeyring'>,
-): Promise<number> {
-  if (wanted === undefined) {
-    return 0;
-  }
-  if (wanted.kind === 'revision') {
-    return wanted.revision;
-  }
-  const client = createDecryptingClient(storedClient, openKeyring);
+  { registryRoot }: Pick<ConnectionTarget, 'registryRoot'>,
+): Promise<{ readonly moment: Moment; readonly newest: number }> {
+  const client = past.decrypt(past.probes);
   const found = await findMoment(wanted, {
     client,
+    past: past.probes.past,
     clock: [],
     nowMs: io.now(),
     signal: io.signal,
@@ -71,6 +69,49 @@ export async function findRevision(
   if (found.kind === 'refused') {
     throw new ExpectedError(found.reason);
   }
-  await write(io.stderr, `as of ${formatPastRevision(found.moment, io.now())}\n`);
-  return found.moment.revision;
+  return found;
+}
+
+/**
+ * Finds the revision to read at; 0 is the current one. The revision of a time is an estimate, which is
+ * printed on stderr. @throws Error with a sentence when that revision is compacted or cannot be estimated
+ */
+export async function findRevision(
+  wanted: PastMoment | undefined,
+  storedClient: EtcdClient,
+  io: CommandIo,
+  target: ConnectionTarget,
+  label = 'as of',
+): Promise<number> {
+  if (wanted === undefined) {
+    return 0;
+  }
+  if (wanted.kind === 'revision') {
+    return wanted.revision;
+  }
+  const { moment } = await findPastMoment(wanted, new CommandPast(storedClient, target, io), io, target);
+  await write(io.stderr, `${label} ${formatPastRevision(moment, io.now())}\n`);
+  return moment.revision;
+}
+
+/** The state that `momentFlags` name. */
+export interface OpenMoment {
+  /** 0 is the current one. */
+  readonly revision: number;
+  readonly past: CommandPast;
+  readonly target: ConnectionTarget;
+}
+
+/** Connects, finds the moment of `--at` or `--rev`, and runs `use` as `CommandPast.run` does. */
+export function withMoment(
+  invocation: Invocation,
+  use: (moment: OpenMoment) => Promise<number>,
+): Promise<number> {
+  const { flags, io } = invocation;
+  const wanted = parseMomentFlags(flags, io.now());
+  return withClient(invocation, async (client, target) => {
+    const revision = await findRevision(wanted, client, io, target);
+    const past = new CommandPast(client, target, io, revision > 0);
+    return past.run(() => use({ revision, past, target }));
+  });
 }

@@ -36,6 +36,8 @@ export interface WatchOptions {
   readonly filters?: readonly etcd.WatchCreateRequest_FilterType[];
   /** True for a watch that reads the past, and is cancelled at the present. It gets `progress` as soon as it is there. */
   readonly isReplay?: boolean;
+  /** Awaited between two pages of changes that come from the write-ahead log, faster than a reader may take them. */
+  readonly pace?: () => Promise<void>;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -58,8 +60,16 @@ export type WatchMessage =
   | { readonly kind: 'progress'; readonly revision: number }
   /** The stream broke. The client retries and resumes at `nextRevision`. */
   | { readonly kind: 'interrupted'; readonly error: EtcdError; readonly nextRevision: number }
-  /** Changes from `fromRevision` to `toRevision` are gone: they were compacted before they could be read. */
-  | { readonly kind: 'hole'; readonly fromRevision: number; readonly toRevision: number }
+  /**
+   * Changes from `fromRevision` to `toRevision` are gone: they were compacted before they could be read. `reason` is a
+   * sentence that says why the write-ahead log does not have them, if it was asked.
+   */
+  | {
+      readonly kind: 'hole';
+      readonly fromRevision: number;
+      readonly toRevision: number;
+      readonly reason?: string;
+    }
   /**
    * The server refuses this watch. When rights or a login are missing, the client asks again now and then,
    * and `created` follows once it succeeds. After any other reason, such as an impossible range, no message

@@ -11,6 +11,10 @@ import { isCompacted } from '../../etcd/client/read-failure.js';
 import { usualRoots } from '../../kubernetes/codec/resources.js';
 import { findRegistry } from '../search/find-registry.js';
 import type { ListingPorts } from '../tree/listing.js';
+import { findInLog } from './log/find-in-log.js';
+import { openLogTicks } from './log/log-clock.js';
+import { NoLogError, type Past } from './log/past.js';
+import { BeyondReachError } from './log/past-errors.js';
 import type { Moment, MomentTime } from './moment.js';
 import { explainEncryptedLeases, findLeaseClock, readEventSamples, readLeaseTick } from './moment-clocks.js';
 import type { RequestedMoment } from './parse-moment.js';
@@ -27,6 +31,8 @@ import {
 /** The client and the options that a search for a moment needs. */
 export interface MomentPorts {
   readonly client: Pick<EtcdClient, 'kv'>;
+  /** The log from which `client` continues past the compaction. Without it the search ends there. */
+  readonly past?: Past | undefined;
   /** Times of revisions that were seen while this program ran. */
   readonly clock: RevisionClock;
   readonly nowMs: number;
@@ -51,7 +57,7 @@ export type FoundMoment = MomentResult & { readonly newest: number };
 /** The same, with a key that this user may read. */
 type SearchPorts = MomentPorts & { readonly probeKey: Uint8Array };
 
-type Past = Exclude<RequestedMoment, { kind: 'now' }>;
+type PastRequest = Exclude<RequestedMoment, { kind: 'now' }>;
 
 const refuseMoment = (reason: string, isCompacted = false): MomentResult => ({
   kind: 'refused',
@@ -64,16 +70,16 @@ const closeMs = 10_000;
 
 /**
  * Finds the revision of a past moment, and makes sure that it can be read. A time is looked up in the samples
- * first, then in Kubernetes' Leases and Events. That takes at most about sixty reads of a single key, a few
+ * first, then in Kubernetes' Leases and Events, then in the log. Without the log that takes at most about sixty reads of a single key, a few
  * reads of a hundred keys, and a count of all keys if the registry has to be found. Rejects as the client
  * does.
  */
-export async function findMoment(wanted: Past, ports: MomentPorts): Promise<FoundMoment> {
+export async function findMoment(wanted: PastRequest, ports: MomentPorts): Promise<FoundMoment> {
   const { key, revision: newest } = await findProbeKey(ports.client, ports.signal);
   return { ...(await findRequested(wanted, newest, { ...ports, probeKey: key })), newest };
 }
 
-async function findRequested(wanted: Past, newest: number, ports: SearchPorts): Promise<MomentResult> {
+async function findRequested(wanted: PastRequest, newest: number, ports: SearchPorts): Promise<MomentResult> {
   if (wanted.kind === 'time') {
     return findAtTime(wanted.atMs, newest, ports);
   }
@@ -109,15 +115,20 @@ async function findAtRevision(revision: number, newest: number, ports: SearchPor
     if (!isCompacted(error)) {
       throw error;
     }
-    const oldest = await findOldestReadableRevision(ports.client, newest, ports.signal);
+    const oldest = await findOldestStored(newest, ports);
+    const reason = error instanceof BeyondReachError ? ` ${error.reason}` : '';
+    const what = ports.past?.reach === undefined ? 'can be read' : 'etcd has';
     return refuseMoment(
-      `Revision ${formatNumber(revision)} is compacted; the oldest that can be read is ${formatNumber(oldest)}.`,
+      `Revision ${formatNumber(revision)} is compacted; the oldest that ${what} is ${formatNumber(oldest)}.${reason}`,
       true,
     );
   }
   const time = timeOfRevision(ports.clock, revision) ?? (await findTimeByLease(revision, ports));
   return { kind: 'moment', moment: { revision, time } };
 }
+
+const findOldestStored = (newest: number, { client, past, signal }: MomentPorts): Promise<number> =>
+  findOldestReadableRevision(past?.storedClient ?? client, newest, signal);
 
 /** A Lease is renewed every two to ten seconds. */
 const leaseIntervalMs = 10_000;
@@ -157,11 +168,43 @@ async function findAtTime(atMs: number, newest: number, ports: SearchPorts): Pro
   if (isClose || before?.revision === after.revision) {
     return findBetween(before, after, atMs, ports);
   }
-  const oldest = before?.revision ?? (await findOldestReadableRevision(ports.client, newest, ports.signal));
+  const oldest = before?.revision ?? (await findOldestStored(newest, ports));
   const lease = await findLeaseAnywhere(ports);
-  return lease === undefined
+  const found = await (lease === undefined
     ? findByEvents({ before, after, oldest }, atMs, ports)
-    : findByLease(lease, { before, after, oldest }, atMs, ports);
+    : findByLease(lease, { before, after, oldest }, atMs, ports));
+  if (found.kind === 'moment' || ports.past === undefined || before !== undefined) {
+    return found;
+  }
+  try {
+    return await findByLog(ports.past, lease, after, atMs, ports);
+  } catch (error) {
+    if (!(error instanceof NoLogError)) {
+      throw error;
+    }
+    return oldest > 1 ? { ...found, reason: `${found.reason} ${error.message}` } : found;
+  }
+}
+
+async function findByLog(
+  past: Past,
+  lease: ByteString | undefined,
+  after: RevisionSample,
+  atMs: number,
+  ports: SearchPorts,
+): Promise<MomentResult> {
+  const { client, signal } = ports;
+  const ticks = await openLogTicks({ client, past, roots: rootsOf(ports), lease, signal });
+  const found = await findInLog(atMs, after, { past, ticks }, signal);
+  if (found.kind === 'between') {
+    return findBetween(found.before, found.after, atMs, ports);
+  }
+  const { first, oldestRevision } = found;
+  const next = oldestRevision > 1 ? 'or read an older backup with --file' : 'or a revision';
+  return refuseMoment(
+    `The history does not reach ${formatDayAndTime(atMs)}: the write-ahead log begins at rev ${formatNumber(oldestRevision)}, and its first known time is ${formatDayAndTime(first.atMs)} (rev ${formatNumber(first.revision)}). Specify a later time, ${next}.`,
+    oldestRevision > 1,
+  );
 }
 
 /** The bounds between which the revision lies. Revisions before `oldest` cannot be read. */

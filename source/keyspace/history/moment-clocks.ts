@@ -15,6 +15,7 @@ import { EtcdError } from '../../etcd/client/errors.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
 import { explainEncryption } from '../../kubernetes/codec/explain-unreadable.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
+import { UnknownPastError } from './log/past-errors.js';
 import type { RevisionClock, RevisionSample } from './revision-clock.js';
 
 type Reading = Pick<EtcdClient, 'kv'>;
@@ -103,8 +104,8 @@ export async function explainEncryptedLeases(
 }
 
 /**
- * Reads the last renewal of a Lease as of a revision. Undefined when the Lease did not exist then. Rejects
- * when the revision is compacted.
+ * Reads the last renewal of a Lease as of a revision. Undefined when the Lease did not exist then, or its
+ * value is not known. Rejects when the revision is compacted.
  */
 export async function readLeaseTick(
   { kv }: Reading,
@@ -113,9 +114,15 @@ export async function readLeaseTick(
   options: CallOptions,
 ): Promise<RevisionSample | undefined> {
   const request = { key: toBytes(key), revision, serializable: true };
-  const [lease] = (await kv.range(request, options)).kvs;
+  const [lease] = (await kv.range(request, options).catch(ignoreUnknown))?.kvs ?? [];
   const atMs = lease === undefined ? undefined : parseRenewTime(lease);
   return lease === undefined || atMs === undefined ? undefined : { revision: lease.modRevision, atMs };
+}
+
+function ignoreUnknown(error: unknown): undefined {
+  if (!(error instanceof UnknownPastError)) {
+    throw error;
+  }
 }
 
 /**

@@ -1,0 +1,118 @@
+import type { Json } from '../../base/text/json-output.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { GapTally } from '../../keyspace/history/log/gap-tally.js';
+import {
+  describeExtent,
+  extentJson,
+  findExtent,
+  type HistoryExtent,
+} from '../../keyspace/history/log/history-extent.js';
+import { openLogTicks } from '../../keyspace/history/log/log-clock.js';
+import type { LogProgress } from '../../keyspace/history/log/past.js';
+import { createPastClient, type PastClient } from '../../keyspace/history/log/past-client.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
+import type { CommandIo, ExitCode } from './command.js';
+import type { ConnectionTarget } from './connection.js';
+import { linesText, write } from './output/write.js';
+import { ProgressLine } from './progress.js';
+
+/** As for a search that did not see all keys. */
+export const incompletePast: ExitCode = {
+  code: 2,
+  meaning: 'the output is incomplete, because the write-ahead log lacks a part of that past',
+};
+
+const namedKeysMax = 10;
+
+/** The past as one command reads it: its client, and what the command has to say about the log. */
+export class CommandPast {
+  /** For the reads of the output. All that they lack is reported. Values are as stored. */
+  readonly client: PastClient;
+  /** For searches and clocks, whose gaps are not those of the output. */
+  readonly probes: PastClient;
+  readonly gaps = new GapTally();
+  readonly #io: CommandIo;
+  readonly #target: ConnectionTarget;
+  #isAnnounced = false;
+
+  /** @param isWanted false for a command that reads the present: its pinned revision does not open the log */
+  constructor(storedClient: EtcdClient, target: ConnectionTarget, io: CommandIo, isWanted = true) {
+    this.#io = io;
+    this.#target = target;
+    const line = new ProgressLine(io);
+    const onProgress = (progress: LogProgress | undefined): void =>
+      progress === undefined
+        ? line.end()
+        : line.showBytes('reading the write-ahead log:', progress.readBytes, progress.totalBytes);
+    const { openHistory } = target;
+    const options = { onProgress, isWanted: () => isWanted };
+    this.probes = createPastClient(storedClient, openHistory, options);
+    this.client = createPastClient(storedClient, openHistory, {
+      ...options,
+      onGaps: (gaps) => this.gaps.add(gaps),
+    });
+  }
+
+  /** The same as `client`, with plaintext. */
+  decrypt(client: EtcdClient = this.client): EtcdClient {
+    return createDecryptingClient(client, this.#target.openKeyring);
+  }
+
+  /** The field `history`, if the output so far has come from the log. */
+  async readJsonFields(): Promise<{ readonly history?: Json }> {
+    const extent = await this.#findExtent();
+    if (extent === undefined) {
+      return {};
+    }
+    const gaps = this.gaps.isEmpty ? {} : this.gaps.toJson();
+    return { history: { source: 'log', ...extentJson(extent), complete: this.gaps.isEmpty, ...gaps } };
+  }
+
+  /** Says on stderr that the output comes from the log, if it does, and only once. */
+  async announce(): Promise<void> {
+    const extent = this.#isAnnounced ? undefined : await this.#findExtent();
+    if (extent !== undefined) {
+      this.#isAnnounced = true;
+      const text = describeExtent(extent, this.#target.file !== undefined, this.#io.now());
+      await write(this.#io.stderr, `${safeText(text)}\n`);
+    }
+  }
+
+  /**
+   * Runs the reads and the output of a command, and reports their source and gaps afterwards.
+   * @param incomplete returns the exit code of an output with gaps
+   */
+  async run(
+    work: () => Promise<number>,
+    incomplete: (code: number) => number = () => incompletePast.code,
+  ): Promise<number> {
+    const code = await work().catch(async (error: unknown) => {
+      await this.report().catch(() => undefined);
+      throw error;
+    });
+    await this.report();
+    return this.gaps.isEmpty ? code : incomplete(code);
+  }
+
+  /** Names the source and the gaps on stderr. */
+  async report(): Promise<void> {
+    if (!this.#io.signal.aborted) {
+      await this.announce();
+    }
+    await write(this.#io.stderr, linesText(this.gaps.describe(namedKeysMax)));
+  }
+
+  async #findExtent(): Promise<HistoryExtent | undefined> {
+    const read = this.client.past.reach;
+    if (read === undefined) {
+      return undefined;
+    }
+    const { signal } = this.#io;
+    const { past } = this.probes;
+    const roots = likelyRoots(this.#target.registryRoot);
+    const ticks = await openLogTicks({ client: this.decrypt(this.probes), past, roots, signal });
+    return findExtent(await past.reachBack(read.oldestRevision, signal), ticks);
+  }
+}

@@ -1,0 +1,52 @@
+import { narrowBracket, type RevisionSample } from '../revision-clock.js';
+import type { LogTicks } from './log-clock.js';
+import type { Past } from './past.js';
+
+export type LogBracket =
+  | { readonly kind: 'between'; readonly before: RevisionSample; readonly after: RevisionSample }
+  /** No known time of the log is that early. `first` is the earliest. */
+  | { readonly kind: 'too-old'; readonly first: RevisionSample; readonly oldestRevision: number };
+
+const firstStep = 256;
+
+/**
+ * Finds the samples around a time before `later`. It goes back in growing steps, so that the log is read little further
+ * than that time.
+ */
+export async function findInLog(
+  atMs: number,
+  later: RevisionSample,
+  { past, ticks }: { readonly past: Past; readonly ticks: LogTicks },
+  signal: AbortSignal | undefined,
+): Promise<LogBracket> {
+  let after = later;
+  for (let step = firstStep; ; step = nextStep(step, later, after, atMs)) {
+    const wanted = Math.max(1, later.revision - step);
+    const { oldestRevision } = await past.reachBack(wanted, signal);
+    const revision = Math.max(wanted, oldestRevision);
+    const tick = await ticks.at(revision);
+    const isBefore = tick !== undefined && tick.atMs <= atMs;
+    if (!isBefore && tick !== undefined && tick.revision >= oldestRevision) {
+      after = tick;
+    }
+    if (isBefore || wanted === 1 || wanted < oldestRevision) {
+      // A tick from before the log does not show that the log reaches back to the time.
+      const isInLog = isBefore && tick.revision >= oldestRevision;
+      const start = isInLog ? tick : { revision, atMs: Number.NEGATIVE_INFINITY };
+      const found = await narrowBracket({ before: start, after }, atMs, ticks.at);
+      if (Number.isFinite(found.before.atMs)) {
+        return { kind: 'between', ...found };
+      }
+      if (wanted === 1 || wanted < oldestRevision) {
+        return { kind: 'too-old', first: found.after, oldestRevision };
+      }
+    }
+  }
+}
+
+/** Aims a little beyond the time, at the rate of the revisions so far. A step grows by a quarter to fourfold. */
+function nextStep(step: number, later: RevisionSample, reached: RevisionSample, atMs: number): number {
+  const coveredMs = later.atMs - reached.atMs;
+  const growth = coveredMs > 0 ? (1.1 * (later.atMs - atMs)) / coveredMs : 2;
+  return Math.ceil(step * Math.min(4, Math.max(1.25, growth)));
+}

@@ -1,0 +1,72 @@
+import type { Reach } from '../../../../node-core/offline/history/log-history.js';
+import type { Json } from '../../../base/text/json-output.js';
+import { calendarDay, clockTime, dayMs, formatNumber } from '../../../base/text/quantities.js';
+import type { RevisionSample } from '../revision-clock.js';
+import type { LogTicks } from './log-clock.js';
+
+/** How far back the log goes, as far as it was read. */
+export interface HistoryExtent {
+  readonly oldestRevision: number;
+  /** False while older parts of the log are unread. */
+  readonly isWhole: boolean;
+  /** A time that the log reaches. `isFirst` if it begins about then, and not earlier. */
+  readonly since: { readonly atMs: number; readonly isFirst: boolean } | undefined;
+}
+
+/** A sample within so many revisions of the oldest one dates the beginning. */
+const nearRevisions = 64;
+
+/** Dates the beginning of the log without reading more of it. */
+export async function findExtent(reach: Reach, ticks: LogTicks): Promise<HistoryExtent> {
+  const { oldestRevision, isWhole } = reach;
+  const first = await findFirstSample(reach, ticks);
+  const isFirst = isWhole && first !== undefined && first.revision - oldestRevision <= nearRevisions;
+  return { oldestRevision, isWhole, since: first && { atMs: first.atMs, isFirst } };
+}
+
+async function findFirstSample(
+  { oldestRevision, newestRevision }: Reach,
+  ticks: LogTicks,
+): Promise<RevisionSample | undefined> {
+  for (let step = 0; ; step = Math.max(1, 2 * step)) {
+    const revision = Math.min(oldestRevision + step, newestRevision);
+    const tick = await ticks.at(revision);
+    if (tick !== undefined && tick.revision >= oldestRevision) {
+      return tick;
+    }
+    if (revision === newestRevision) {
+      return undefined;
+    }
+  }
+}
+
+const weekdays = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
+
+/** `14:02` today, `Tue 14:02` within a week, else `2026-11-21 14:02`. */
+function formatMinute(atMs: number, nowMs: number): string {
+  const time = clockTime(atMs).slice(0, 5);
+  if (calendarDay(atMs) === calendarDay(nowMs)) {
+    return time;
+  }
+  const isThisWeek = atMs < nowMs && nowMs - atMs < 6 * dayMs;
+  return `${isThisWeek ? weekdays[new Date(atMs).getDay()] : calendarDay(atMs)} ${time}`;
+}
+
+/** `since Tue 14:02`, `since 02:10 or earlier` or `since rev 1,200`. */
+export function describeSince({ oldestRevision, isWhole, since }: HistoryExtent, nowMs: number): string {
+  const start = since === undefined ? `rev ${formatNumber(oldestRevision)}` : formatMinute(since.atMs, nowMs);
+  return `since ${start}${(since?.isFirst ?? isWhole) ? '' : ' or earlier'}`;
+}
+
+export const describeOrigin = (isFile: boolean): string =>
+  isFile ? "from the data directory's log" : "from this host's log";
+
+/** `history since Tue 14:02, from this host's log` */
+export const describeExtent = (extent: HistoryExtent, isFile: boolean, nowMs: number): string =>
+  `history ${describeSince(extent, nowMs)}, ${describeOrigin(isFile)}`;
+
+export function extentJson({ oldestRevision, isWhole, since }: HistoryExtent): {
+  readonly [name: string]: Json | undefined;
+} {
+  return { oldestRevision, wholeLogRead: isWhole, since: since && new Date(since.atMs).toISOString() };
+}

@@ -1,0 +1,153 @@
+/** Finds the times of revisions in the log, whose entries have none. */
+
+import type { LoggedChange, LogMark } from '../../../../node-core/offline/history/log-history.js';
+import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
+import { findLeaseClock, readLeaseTick } from '../moment-clocks.js';
+import { addSample, type RevisionClock, type RevisionSample } from '../revision-clock.js';
+import type { Past } from './past.js';
+import { readWriteTime } from './write-time.js';
+
+export interface TickPorts {
+  /** The client of `past`, decrypting. */
+  readonly client: Pick<EtcdClient, 'kv'>;
+  readonly past: Past;
+  /** The prefixes under which a Kubernetes registry may be. */
+  readonly roots: readonly ByteString[];
+  /** The key of the Lease that shows the time, if it was found elsewhere. */
+  readonly lease?: ByteString | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface LogTicks {
+  /** The best clock. The others stand in where it shows nothing. */
+  readonly source: 'leases' | 'objects and files';
+  /** Finds a recent sample at or before a revision of the log's reach. Undefined if there is none. */
+  at(revision: number): Promise<RevisionSample | undefined>;
+}
+
+/** Takes times from a Lease, else from the times in objects, else from the ends of files and the starts of members. */
+export async function openLogTicks(ports: TickPorts): Promise<LogTicks> {
+  const { client, roots, signal } = ports;
+  const lease = ports.lease ?? (await findLeaseClock(client, roots, { signal }));
+  const readMarks = createMarkReader(ports);
+  return {
+    source: lease === undefined ? 'objects and files' : 'leases',
+    at: async (revision) =>
+      (lease === undefined ? undefined : await readLeaseTick(client, lease, revision, { signal })) ??
+      (await readObjectTick(revision, ports)) ??
+      (await readMarks(revision)).findLast((sample) => sample.revision <= revision),
+  };
+}
+
+/** So many revisions are searched for an object that shows the time. */
+const windowRevisions = 32;
+
+/** The newest time of several objects decides, because one that was put back from a backup has old times. */
+async function readObjectTick(
+  toRevision: number,
+  { past, roots, signal }: TickPorts,
+): Promise<RevisionSample | undefined> {
+  const { oldestRevision } = await past.reachBack(toRevision, signal);
+  const fromRevision = Math.max(oldestRevision + 1, toRevision - windowRevisions);
+  let newest: RevisionSample | undefined;
+  for (const root of fromRevision > toRevision ? [] : roots) {
+    const keys = { key: rangeStart(root), rangeEnd: rangeEnd(prefixEnd(root)) };
+    const request = { ...keys, fromRevision, toRevision, values: 'both' } as const;
+    const { revisions } = await past.read((history, options) => history.changes(request, options), signal);
+    for (const change of revisions.flatMap(({ changes }) => changes)) {
+      const atMs = readChangeTime(change);
+      if (atMs !== undefined && atMs > (newest?.atMs ?? 0)) {
+        newest = { revision: change.kv.modRevision, atMs };
+      }
+    }
+  }
+  return newest;
+}
+
+/** Undefined unless this very change has set the newest time of its object. */
+function readChangeTime({ isDeletion, kv, previous }: LoggedChange): number | undefined {
+  const atMs = isDeletion || previous === 'unknown' ? undefined : readWriteTime(kv.value);
+  const beforeMs = typeof previous === 'object' ? readWriteTime(previous.value) : undefined;
+  return atMs !== undefined && atMs > (beforeMs ?? 0) ? atMs : undefined;
+}
+
+/** The marks are read again only after older parts of the log were. */
+function createMarkReader({ past, signal }: TickPorts): (revision: number) => Promise<RevisionClock> {
+  let known: { readonly from: number; readonly clock: RevisionClock } | undefined;
+  return async (revision) => {
+    const { oldestRevision: from } = await past.reachBack(revision, signal);
+    if (known?.from !== from) {
+      const marks = await past.read((history, options) => history.marks(from, options), signal);
+      known = { from, clock: sampleMarks(marks) };
+    }
+    return known.clock;
+  };
+}
+
+/** No member writes a whole file of the log in this time, but `cp` does. */
+const copiedWithinMs = 1_000;
+
+/** A copy of a directory may have new times on its files. Such a time is next to, or after, that of a later mark. */
+export function sampleMarks(marks: readonly (LogMark & { readonly revision: number })[]): RevisionClock {
+  const samples: RevisionSample[] = [];
+  let nextFileMs = Number.POSITIVE_INFINITY;
+  for (const mark of marks.toReversed()) {
+    const laterMs = samples.at(-1)?.atMs ?? Number.POSITIVE_INFINITY;
+    if (mark.kind === 'start' && mark.startedMs < laterMs) {
+      samples.push({ revision: mark.revision, atMs: mark.startedMs });
+    } else if (mark.kind === 'file-end') {
+      if (mark.modifiedMs < Math.min(laterMs, nextFileMs - copiedWithinMs)) {
+        samples.push({ revision: mark.revision, atMs: mark.modifiedMs });
+      }
+      nextFileMs = mark.modifiedMs;
+    }
+  }
+  return samples.reverse();
+}
+
+export interface ClockRequest {
+  /** A revision of the log's reach. */
+  readonly fromRevision: number;
+  /** The last revision, and a time at which it was the newest. */
+  readonly newest: RevisionSample;
+  /** Samples that are this close together need none between them. */
+  readonly resolutionMs: number;
+}
+
+const probesMax = 500;
+
+/** Revisions between two samples. Those up to `low` have no further sample. */
+interface Interval {
+  readonly low: number;
+  readonly beforeMs: number;
+  readonly after: RevisionSample;
+}
+
+/** Reads samples for a span of revisions. The longest interval is split first, until all are short or 500 were. */
+export async function readLogClock(
+  ticks: LogTicks,
+  { fromRevision, newest, resolutionMs }: ClockRequest,
+): Promise<RevisionClock> {
+  const first = await ticks.at(fromRevision);
+  const samples = first === undefined ? [newest] : [first, newest];
+  const lengthOf = ({ beforeMs, after }: Interval): number => after.atMs - beforeMs;
+  let open: Interval[] = [{ low: fromRevision, beforeMs: first?.atMs ?? 0, after: newest }];
+  for (let probe = 0; probe < probesMax; probe += 1) {
+    const [longest, ...others] = open
+      .filter((each) => each.after.revision - each.low > 1 && lengthOf(each) > resolutionMs)
+      .sort((one, other) => lengthOf(other) - lengthOf(one));
+    if (longest === undefined) {
+      break;
+    }
+    const middle = Math.floor((longest.low + longest.after.revision) / 2);
+    const tick = await ticks.at(middle);
+    if (tick === undefined || tick.revision <= longest.low) {
+      open = [...others, { ...longest, low: middle }];
+    } else {
+      samples.push(tick);
+      open = [...others, { ...longest, after: tick }, { ...longest, low: middle, beforeMs: tick.atMs }];
+    }
+  }
+  return samples.sort((one, other) => one.revision - other.revision).reduce<RevisionClock>(addSample, []);
+}

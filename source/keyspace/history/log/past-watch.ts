@@ -1,0 +1,126 @@
+import type {
+  ChangesPage,
+  LoggedChange,
+  LoggedRevision,
+} from '../../../../node-core/offline/history/log-history.js';
+import { WatchCreateRequest_FilterType as Filter } from '../../../../proto/generated/etcdserverpb.js';
+import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
+import { explainError } from '../../../base/errors/explain-error.js';
+import type { WatchMessage, WatchOptions, WatchSubscription } from '../../../etcd/client/api.js';
+import { noGaps, type Past } from './past.js';
+import { explainLogBeginning } from './past-errors.js';
+
+type Listener = (message: WatchMessage) => void;
+type Hole = Extract<WatchMessage, { kind: 'hole' }>;
+
+/** Watches etcd, and fills each hole from the log. etcd's watch is closed meanwhile, so that no changes queue up. */
+export function watchPast(past: Past, options: WatchOptions, listener: Listener): WatchSubscription {
+  const ended = new AbortController();
+  const signal = AbortSignal.any([ended.signal, ...(options.signal ? [options.signal] : [])]);
+  const replay = new Replay(past, { ...options, signal }, (message) => signal.aborted || listener(message));
+  let subscription: WatchSubscription;
+  const subscribe = (startRevision: number, wasCreated: boolean): void => {
+    let isRepeat = wasCreated;
+    subscription = past.storedClient.watch({ ...options, startRevision }, (message) => {
+      if (message.kind === 'hole') {
+        subscription.cancel();
+        void replay.fill(message).then(() => signal.aborted || subscribe(message.toRevision + 1, true));
+      } else if (message.kind !== 'created' || !isRepeat) {
+        listener(message);
+      }
+      isRepeat = false;
+    });
+  };
+  subscribe(options.startRevision ?? 0, false);
+  return {
+    cancel() {
+      ended.abort();
+      subscription.cancel();
+    },
+  };
+}
+
+const unproven = 'The write-ahead log does not prove what they changed.';
+
+/** Turns the changes of the log into the messages of one watch. */
+class Replay {
+  readonly #past: Past;
+  readonly #options: WatchOptions;
+  readonly #listener: Listener;
+  #incomplete = 0;
+
+  constructor(past: Past, options: WatchOptions, listener: Listener) {
+    this.#past = past;
+    this.#options = options;
+    this.#listener = listener;
+  }
+
+  /** Delivers the revisions of a hole. Those that cannot be read stay a hole, with the reason. */
+  async fill({ fromRevision, toRevision }: Hole): Promise<void> {
+    const { key, rangeEnd = new Uint8Array(), prevKv, signal, pace } = this.#options;
+    const request = { key, rangeEnd, toRevision, values: prevKv ? 'both' : 'new' } as const;
+    // An empty store is at revision 1, which no change made.
+    let next: number | undefined = Math.max(2, fromRevision);
+    try {
+      const { oldestRevision } = await this.#past.reachBack(next - 1, signal);
+      if (next <= oldestRevision) {
+        const last = Math.min(oldestRevision, toRevision);
+        this.#sendHole(fromRevision, last, explainLogBeginning(oldestRevision));
+        next = last + 1;
+      }
+      while (next !== undefined && next <= toRevision) {
+        const asked = { ...request, fromRevision: next };
+        const page: ChangesPage = await this.#past.read(
+          (history, options) => history.changes(asked, options),
+          signal,
+        );
+        next = page.nextRevision;
+        this.#sendPage(page);
+        await pace?.();
+      }
+      this.#listener({ kind: 'progress', revision: toRevision });
+    } catch (error) {
+      if (next !== undefined && signal?.aborted !== true) {
+        this.#sendHole(next === 2 ? fromRevision : next, toRevision, explainError(error));
+      }
+    }
+  }
+
+  #sendPage({ revisions, holes }: ChangesPage): void {
+    let rest = revisions;
+    for (const { fromRevision, toRevision } of holes) {
+      this.#sendRevisions(rest.filter(({ revision }) => revision < fromRevision));
+      rest = rest.filter(({ revision }) => revision >= fromRevision);
+      this.#sendHole(fromRevision, toRevision, unproven);
+    }
+    this.#sendRevisions(rest);
+    const incomplete = revisions.filter(({ isComplete }) => !isComplete).length;
+    this.#incomplete += incomplete;
+    if (incomplete > 0) {
+      this.#past.reportGaps({ ...noGaps, unnamedDeletions: this.#incomplete });
+    }
+  }
+
+  #sendRevisions(revisions: readonly LoggedRevision[]): void {
+    const { filters = [], prevKv = false } = this.#options;
+    const events = revisions
+      .flatMap(({ changes }) => changes)
+      .filter(({ isDeletion }) => !filters.includes(isDeletion ? Filter.NODELETE : Filter.NOPUT))
+      .map((change) => toEvent(change, prevKv));
+    const revision = events.at(-1)?.kv?.modRevision;
+    if (revision !== undefined) {
+      this.#listener({ kind: 'events', revision, events, receivedMs: Date.now() });
+    }
+  }
+
+  #sendHole(fromRevision: number, toRevision: number, reason: string): void {
+    this.#listener({ kind: 'hole', fromRevision, toRevision, reason });
+  }
+}
+
+/** A previous value that is not known is left out, as etcd does with one that is compacted. */
+const toEvent = ({ isDeletion, kv, previous }: LoggedChange, withPrevious: boolean): Event => ({
+  type: isDeletion ? Event_EventType.DELETE : Event_EventType.PUT,
+  kv,
+  prevKv: withPrevious && typeof previous === 'object' ? previous : undefined,
+});

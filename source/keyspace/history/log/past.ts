@@ -1,0 +1,113 @@
+import type {
+  Gaps,
+  LogHistory,
+  Reach,
+  ReadOptions,
+} from '../../../../node-core/offline/history/log-history.js';
+import { ExpectedError, isDefect } from '../../../../node-core/ports/expected-error.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
+import { EtcdError } from '../../../etcd/client/errors.js';
+import type { OpenHistory } from './open-history.js';
+
+export interface LogProgress {
+  readonly readBytes: number;
+  readonly totalBytes: number;
+}
+
+export interface PastListener {
+  /** Called with undefined when the call that reported progress has ended. */
+  onProgress?(progress: LogProgress | undefined): void;
+  /** Called when the log is first read, and whenever older parts of it were. */
+  onReach?(reach: Reach): void;
+  /** Called for each response that lacks something. The gaps of two responses can overlap. */
+  onGaps?(gaps: Gaps): void;
+}
+
+/** There is no log, or it cannot be read. The message is a sentence that says why, and what to do. */
+export class NoLogError extends ExpectedError {
+  override readonly name = 'NoLogError';
+}
+
+const withoutOpener = 'No write-ahead log is known for this connection.';
+
+/** The log of one connection, for one reader. It is opened by the first read. */
+export class Past {
+  /** The client whose reads end at the compaction. */
+  readonly storedClient: EtcdClient;
+  readonly #openHistory: OpenHistory | undefined;
+  readonly #listener: PastListener;
+  #reach: Reach | undefined;
+
+  constructor(storedClient: EtcdClient, openHistory: OpenHistory | undefined, listener: PastListener) {
+    this.storedClient = storedClient;
+    this.#openHistory = openHistory;
+    this.#listener = listener;
+  }
+
+  /** Undefined until this reader has needed the log. */
+  get reach(): Reach | undefined {
+    return this.#reach;
+  }
+
+  /** Reads back to a revision, or to the beginning of the log. Rejects as `read` does. */
+  async reachBack(revision: number, signal: AbortSignal | undefined): Promise<Reach> {
+    const known = this.#reach;
+    if (known !== undefined && (known.isWhole || known.oldestRevision <= revision)) {
+      return known;
+    }
+    const reach = await this.read((history, options) => history.reach(revision, options), signal);
+    this.#reach = reach;
+    this.#listener.onReach?.(reach);
+    return reach;
+  }
+
+  /** Runs calls of the history, and reports their progress. Rejects with a NoLogError or an EtcdError. */
+  async read<T>(
+    work: (history: LogHistory, options: ReadOptions) => Promise<T>,
+    signal: AbortSignal | undefined,
+  ): Promise<T> {
+    let hasProgress = false;
+    const onProgress = (progress: LogProgress): void => {
+      hasProgress = true;
+      this.#listener.onProgress?.(progress);
+    };
+    try {
+      const history = (await this.#openHistory?.(this.storedClient)) ?? { reason: withoutOpener };
+      if ('reason' in history) {
+        throw new NoLogError(history.reason);
+      }
+      return await work(history, { signal, onProgress });
+    } catch (error) {
+      throw classifyFailure(error, signal);
+    } finally {
+      if (hasProgress) {
+        this.#listener.onProgress?.(undefined);
+      }
+    }
+  }
+
+  reportGaps(gaps: Gaps): void {
+    if (gaps.withoutValueCount + gaps.undecidedCount + gaps.unnamedDeletions > 0) {
+      this.#listener.onGaps?.(gaps);
+    }
+  }
+}
+
+function classifyFailure(error: unknown, signal: AbortSignal | undefined): unknown {
+  if (signal?.aborted === true) {
+    return new EtcdError('cancelled', 'The request was cancelled.', '');
+  }
+  const isOfLog = error instanceof Error && !isDefect(error) && !(error instanceof EtcdError);
+  return isOfLog ? new NoLogError(toSentence(error.message), { cause: error }) : error;
+}
+
+const toSentence = (text: string): string =>
+  `${text.charAt(0).toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
+
+export const noGaps: Gaps = {
+  withoutValue: [],
+  withoutValueCount: 0,
+  undecided: [],
+  undecidedCount: 0,
+  unnamedDeletions: 0,
+};
