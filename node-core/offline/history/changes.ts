@@ -1,0 +1,214 @@
+/** Lists the proven changes of a range of keys, and the revisions that are not proven. */
+
+import { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { keyRange } from '../../storage/mvcc/key-range.js';
+import type { ChangesPage, ChangesRequest, LoggedChange, LoggedRevision } from './log-history.js';
+import { type Facts, Row, unknownLease } from './solver/facts.js';
+import { findSpan } from './solver/key-order.js';
+import { Op } from './solver/program.js';
+import { no, yes } from './solver/truth.js';
+import { listBlindSteps } from './unnamed.js';
+import { describe, keyOf, readLogged, readVersions, type ValueSources } from './versions.js';
+
+const pageChanges = 5_000;
+const pageBytes = 4 << 20;
+
+type Hole = ChangesPage['holes'][number];
+
+/** A revision with the rows of the range that it may have changed. */
+interface Found {
+  readonly step: number;
+  readonly rows: readonly number[];
+  readonly isBlind: boolean;
+}
+
+export async function listChanges(
+  sources: ValueSources,
+  request: ChangesRequest,
+  signal: AbortSignal | undefined,
+): Promise<ChangesPage> {
+  const { facts } = sources;
+  const holes: Hole[] = [];
+  const page = new Page(sources, request.values);
+  let nextRevision: number | undefined;
+  for (const item of walk(facts, request)) {
+    if ('step' in item) {
+      if (page.isFull) {
+        nextRevision = facts.low.get(item.step + 1);
+        break;
+      }
+      page.add(item);
+    } else {
+      const fromRevision =
+        holes.at(-1)?.toRevision === item.fromRevision - 1 ? holes.pop()?.fromRevision : undefined;
+      holes.push({ ...item, fromRevision: fromRevision ?? item.fromRevision });
+    }
+  }
+  return { revisions: await page.finish(signal), holes, nextRevision };
+}
+
+/** Walks from one exact position to the next. A stretch without one is a hole if it may have touched the range. */
+function* walk(facts: Facts, request: ChangesRequest): Generator<Found | Hole, void> {
+  // Revision 1 is the empty store.
+  const first = Math.max(2, request.fromRevision);
+  const last = request.toRevision;
+  const start = Math.max(0, facts.findLastUpTo(first - 1));
+  const find = createFinder(facts, request, start);
+  let done = first - 1;
+  let mayHaveChanged = facts.high.get(start) > done;
+  for (let position = start; position <= facts.stepCount && done < last; position += 1) {
+    const found = position > start ? find(position - 1) : undefined;
+    mayHaveChanged ||= found !== undefined;
+    if (!facts.isExact(position)) {
+      continue;
+    }
+    const revision = facts.low.get(position);
+    if (found !== undefined && facts.isExact(position - 1)) {
+      yield found;
+    } else if (mayHaveChanged && revision > done) {
+      yield { fromRevision: done + 1, toRevision: Math.min(revision, last) };
+    }
+    done = Math.max(done, revision);
+    mayHaveChanged = false;
+  }
+  if (done < last) {
+    yield { fromRevision: done + 1, toRevision: last };
+  }
+}
+
+/** Returns a function that tells what a step may have changed in the range. */
+function createFinder(
+  facts: Facts,
+  request: ChangesRequest,
+  start: number,
+): (step: number) => Found | undefined {
+  const { keys } = facts.program.names;
+  const range = keyRange(request.key, request.rangeEnd);
+  const { from, to } = findSpan(keys, keys.sort(), range);
+  const ids = keys.sort().subarray(from, to);
+  const isWanted = new Uint8Array(keys.count);
+  for (const id of ids) {
+    isWanted[id] = 1;
+  }
+  const blind = new Set(listBlindSteps(facts, range, start));
+  const [only = 0] = range.single ? ids : [];
+  return (step) => {
+    let rows: number[] | undefined;
+    for (let row = facts.firstRow.get(step), end = facts.endRow(step); row < end; row += 1) {
+      const key = facts.key.get(row);
+      if (
+        key !== 0 &&
+        isWanted[key] === 1 &&
+        facts.kind.get(row) >= Row.put &&
+        facts.isChange.get(row) !== no
+      ) {
+        rows ??= [];
+        rows.push(row);
+      }
+    }
+    const isBlind = blind.has(step) && !isSpared(facts, only, step);
+    return facts.wrote.get(step) !== no && (rows || isBlind)
+      ? { step, rows: rows ?? [], isBlind }
+      : undefined;
+  };
+}
+
+/** Returns true if the rows of a key show all that a step has done to it. */
+function isSpared(facts: Facts, key: number, step: number): boolean {
+  const row = facts.lastRow.get(key) === 0 ? 0 : facts.findSteadyRow(key, step + 1, step + 1);
+  const kind = facts.kind.get(row);
+  return kind === Row.initial || kind === Row.decay
+    ? row !== 0 && (facts.exists.get(row) === yes || (kind === Row.decay && facts.isChange.get(row) === no))
+    : true;
+}
+
+class Page {
+  readonly #sources: ValueSources;
+  readonly #values: ChangesRequest['values'];
+  readonly #found: Found[] = [];
+  /** By row. Undefined for one whose value the log lacks. */
+  readonly #versions = new Map<number, KeyValue | undefined>();
+  #changeCount = 0;
+  #bytes = 0;
+
+  constructor(sources: ValueSources, values: ChangesRequest['values']) {
+    this.#sources = sources;
+    this.#values = values;
+  }
+
+  get isFull(): boolean {
+    return this.#changeCount >= pageChanges || this.#bytes >= pageBytes;
+  }
+
+  add(found: Found): void {
+    const { facts } = this.#sources;
+    this.#found.push(found);
+    this.#changeCount += Math.max(1, found.rows.length);
+    for (const row of found.rows.filter((one) => facts.isChange.get(one) === yes)) {
+      if (this.#values !== 'none' && facts.kind.get(row) === Row.put) {
+        this.#read(row);
+      }
+      if (this.#values === 'both' && facts.exists.get(facts.previous.get(row)) === yes) {
+        this.#read(facts.previous.get(row));
+      }
+    }
+  }
+
+  async finish(signal: AbortSignal | undefined): Promise<LoggedRevision[]> {
+    const { facts } = this.#sources;
+    const { program } = facts;
+    const lacking = [...this.#versions].flatMap(([row, kv]) => (kv === undefined ? [row] : []));
+    const versions = await readVersions(this.#sources, lacking, signal);
+    for (const [at, row] of lacking.entries()) {
+      this.#versions.set(row, versions[at]);
+    }
+    return this.#found.map(({ step, rows, isBlind }) => {
+      const changes = rows.flatMap((row) => this.#describeChange(row) ?? []);
+      return {
+        revision: facts.low.get(step + 1),
+        index: program.index.get(step),
+        user: program.callerOf(step).username,
+        isLeaseEnd: program.kind.get(program.firstOp.get(step)) === Op.revoke,
+        changes,
+        isComplete: !isBlind && changes.length === rows.length,
+      };
+    });
+  }
+
+  #read(row: number): void {
+    if (!this.#versions.has(row)) {
+      const kv = readLogged(this.#sources, row);
+      this.#versions.set(row, kv);
+      this.#bytes += kv?.value.length ?? 1024;
+    }
+  }
+
+  #describeChange(row: number): LoggedChange | undefined {
+    const { facts } = this.#sources;
+    if (facts.isChange.get(row) !== yes) {
+      return undefined;
+    }
+    const isDeletion = facts.kind.get(row) !== Row.put;
+    const modRevision = facts.low.get(facts.step.get(row) + 1);
+    const kv = isDeletion ? KeyValue.create({ key: keyOf(facts, row), modRevision }) : this.#describePut(row);
+    return kv && { isDeletion, kv, previous: this.#describePrevious(facts.previous.get(row)) };
+  }
+
+  #describePut(row: number): KeyValue | undefined {
+    if (this.#values !== 'none') {
+      return this.#versions.get(row);
+    }
+    return this.#sources.facts.lease.get(row) === unknownLease ? undefined : describe(this.#sources, row);
+  }
+
+  #describePrevious(row: number): LoggedChange['previous'] {
+    const { facts } = this.#sources;
+    if (facts.exists.get(row) === no) {
+      return 'absent';
+    }
+    if (facts.exists.get(row) !== yes || facts.modOf(row) === 0) {
+      return 'unknown';
+    }
+    return this.#values === 'both' ? (this.#versions.get(row) ?? 'unknown') : describe(this.#sources, row);
+  }
+}

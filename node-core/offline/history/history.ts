@@ -1,0 +1,299 @@
+/** Turns a member's log and the live cluster into history. docs/history.md explains the method. */
+
+import { setImmediate, setTimeout } from 'node:timers/promises';
+import type { RangeRequest } from '../../../proto/generated/etcdserverpb.js';
+import type { Steps } from '../../ports/turns.js';
+import { createNames } from '../salvage/names.js';
+import { Backups } from './backups.js';
+import { listChanges } from './changes.js';
+import type { CommittedLog } from './committed-log.js';
+import { LogChangedError } from './log/errors.js';
+import { findMarks } from './log/marks.js';
+import type {
+  ChangesPage,
+  ChangesRequest,
+  Gaps,
+  LogHistory,
+  Reach,
+  ReadLive,
+  ReadOptions,
+  ReadStatus,
+} from './log-history.js';
+import { type Solution, solve } from './solution.js';
+import { type Bracket, type Cluster, type LiveKeys, readBracket, readLiveKeys } from './solver/live-keys.js';
+import { Program } from './solver/program.js';
+
+/**
+ * @param backups uncompressed snapshot files
+ * @param leastEntries how many of the newest entries are read at least
+ */
+export const createLogHistory = (
+  log: CommittedLog,
+  readLive: ReadLive,
+  backups: readonly string[],
+  readStatus: ReadStatus,
+  leastEntries = 4_096,
+): LogHistory =>
+  new History(log, { id: log.identity.clusterId, readLive, readStatus }, new Backups(backups), leastEntries);
+
+/** Each attempt begins anew with this many times the entries, so all earlier ones together cost a third of the last. */
+const growth = 4;
+/** Refused requests, leases and compactions make entries without a revision. */
+const entriesPerRevision = 1.25;
+const turnMs = 20;
+/** The log may be a little behind the member that responds. */
+const catchUp = { attempts: 5, delayMs: 20 };
+
+/** The newest entries of the log, and what follows from them. */
+interface Window {
+  readonly program: Program;
+  readonly solution: Solution | undefined;
+  readonly isWhole: boolean;
+}
+
+class History implements LogHistory {
+  readonly #log: CommittedLog;
+  readonly #cluster: Cluster;
+  readonly #backups: Backups;
+  readonly #leastEntries: number;
+  readonly #names = createNames();
+  #live: LiveKeys | undefined;
+  #window: Window | undefined;
+  /** The number of entries that the last window began with. */
+  #entries = 0;
+  #liveRevision = 0;
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(log: CommittedLog, cluster: Cluster, backups: Backups, leastEntries: number) {
+    this.#log = log;
+    this.#cluster = cluster;
+    this.#backups = backups;
+    this.#leastEntries = leastEntries;
+  }
+
+  reach(revision: number, options: ReadOptions = {}): Promise<Reach> {
+    return this.#inTurn(options, async () => {
+      const { solution, isWhole } = await this.#cover(revision, Number.POSITIVE_INFINITY, options);
+      return {
+        oldestRevision: solution?.revisions?.oldest ?? this.#liveRevision,
+        newestRevision: solution?.revisions?.newest ?? this.#liveRevision,
+        isWhole,
+        base: solution?.base,
+        logBytes: this.#log.totalBytes,
+      };
+    });
+  }
+
+  range(request: Partial<RangeRequest>, options: ReadOptions = {}): ReturnType<LogHistory['range']> {
+    const revision = request.revision ?? 0;
+    return this.#inTurn(options, () =>
+      this.#readWithoutGaps(revision, revision, options, async (solution) => {
+        const result = await solution?.momentAt(revision)?.range(request, options.signal);
+        return { result, hasGaps: result === undefined || hasGaps(result.gaps) };
+      }),
+    );
+  }
+
+  changes(request: ChangesRequest, options: ReadOptions = {}): Promise<ChangesPage> {
+    return this.#inTurn(options, () =>
+      this.#readWithoutGaps(request.fromRevision - 1, request.toRevision, options, async (solution) => {
+        const fromRevision = Math.max(2, request.fromRevision);
+        const toRevision = Math.min(
+          request.toRevision,
+          Math.max(this.#liveRevision, solution?.revisions?.newest ?? 0),
+        );
+        const result = solution
+          ? await listChanges(solution, { ...request, toRevision }, options.signal)
+          : {
+              revisions: [],
+              holes: fromRevision > toRevision ? [] : [{ fromRevision, toRevision }],
+              nextRevision: undefined,
+            };
+        return { result, hasGaps: lacksPast(result, request, solution?.revisions?.newest ?? toRevision) };
+      }),
+    );
+  }
+
+  marks(fromRevision: number, options: ReadOptions = {}): ReturnType<LogHistory['marks']> {
+    return this.#inTurn(options, async () => {
+      const { program, solution } = await this.#cover(fromRevision - 1, Number.POSITIVE_INFINITY, options);
+      if (solution?.revisions === undefined) {
+        return [];
+      }
+      const { oldest } = solution.revisions;
+      const revisionOf = (index: number) =>
+        Math.max(oldest, solution.facts.low.get(program.positionOf(index)));
+      return findMarks(this.#log, program.firstIndex, program.lastIndex)
+        .map((mark) => ({ ...mark, revision: revisionOf(mark.index) }))
+        .filter(({ revision }) => revision >= fromRevision);
+    });
+  }
+
+  close(): Promise<void> {
+    return this.#inTurn({}, () => {
+      this.#window = undefined;
+      this.#backups.close();
+      this.#log.close();
+      return Promise.resolve();
+    });
+  }
+
+  /** Calls run one after the other. One that is cancelled while it waits rejects at once. */
+  #inTurn<T>({ signal }: ReadOptions, work: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const cancel = () => reject(signal?.reason);
+      signal?.addEventListener('abort', cancel, { once: true });
+      this.#queue = this.#queue
+        .then(() => {
+          signal?.throwIfAborted();
+          return work();
+        })
+        .then(resolve, reject)
+        .finally(() => signal?.removeEventListener('abort', cancel));
+    });
+  }
+
+  /** Reads more of the log for as long as that may close a gap. */
+  async #readWithoutGaps<T>(
+    fromRevision: number,
+    toRevision: number,
+    options: ReadOptions,
+    read: (solution: Solution | undefined) => Promise<{ readonly result: T; readonly hasGaps: boolean }>,
+  ): Promise<T> {
+    let window = await this.#cover(fromRevision, toRevision, options);
+    for (;;) {
+      const { result, hasGaps } = await read(window.solution);
+      if (!hasGaps || window.isWhole) {
+        return result;
+      }
+      window = await this.#open(growth * this.#entries, options);
+    }
+  }
+
+  /** Returns a window with these revisions, as far as the log has them. */
+  async #cover(fromRevision: number, toRevision: number, options: ReadOptions): Promise<Window> {
+    if (this.#window !== undefined && toRevision > (this.#window.solution?.revisions?.newest ?? 0)) {
+      await this.#follow(this.#window, options);
+    }
+    await this.#readLive(options);
+    const needed =
+      fromRevision <= 1 ? Number.POSITIVE_INFINITY : entriesPerRevision * (this.#liveRevision - fromRevision);
+    let window =
+      this.#window ?? (await this.#open(Math.max(this.#entries, needed + this.#leastEntries), options));
+    while (
+      !window.isWhole &&
+      fromRevision < (window.solution?.revisions?.oldest ?? Number.POSITIVE_INFINITY)
+    ) {
+      window = await this.#open(Math.max(growth * this.#entries, needed + this.#leastEntries), options);
+    }
+    return window;
+  }
+
+  async #readLive({ signal }: ReadOptions): Promise<LiveKeys> {
+    if (this.#live === undefined) {
+      const live = await readLiveKeys(this.#cluster, this.#names, signal);
+      await this.#catchUp(live.brackets?.last);
+      this.#backups.setSamples(live.samples.values());
+      this.#liveRevision = live.brackets?.last.revision ?? live.highestRevision;
+      this.#live = live;
+    }
+    return this.#live;
+  }
+
+  async #catchUp(bracket: Bracket | undefined): Promise<void> {
+    for (let attempt = 1; ; attempt += 1) {
+      if (!this.#log.follow(bracket?.applied)) {
+        throw new LogChangedError('a file of the log');
+      }
+      if (attempt === catchUp.attempts || this.#log.lastIndex >= (bracket?.applied.index ?? 0)) {
+        return;
+      }
+      await setTimeout(catchUp.delayMs);
+    }
+  }
+
+  /** Adds what etcd has appended. The window is dropped if that contradicts it. */
+  async #follow(window: Window, options: ReadOptions): Promise<void> {
+    const { program, solution } = window;
+    const { revision, bracket } = await readBracket(this.#cluster);
+    await this.#catchUp(bracket);
+    this.#liveRevision = Math.max(this.#liveRevision, revision);
+    if (program.lastIndex < this.#log.lastIndex) {
+      // An interrupted window is useless.
+      this.#window = undefined;
+      const uncancelled = { onProgress: options.onProgress };
+      await this.#run(program.read(), uncancelled, () => 1);
+      if (solution !== undefined && (await this.#run(solution.advance(bracket), uncancelled, () => 1))) {
+        this.#window = window;
+      } else {
+        this.#live = undefined;
+      }
+    }
+  }
+
+  /** Solves the newest entries. The window before stays if this is cancelled. */
+  async #open(entries: number, options: ReadOptions): Promise<Window> {
+    const log = this.#log;
+    const live = await this.#readLive(options);
+    const wantedIndex = log.lastIndex + 1 - Math.ceil(entries);
+    const scanShare = 1 / 4;
+    const isWhole = await this.#run(scanBack(log, wantedIndex), options, () => scanShare);
+    const program = new Program(log, this.#names, Math.max(log.firstIndex, wantedIndex));
+    const readShare = () =>
+      (program.lastIndex + 1 - program.firstIndex) / Math.max(1, log.lastIndex + 1 - log.firstIndex);
+    await this.#run(program.read(), options, () => scanShare + readShare() / 2);
+    const evidence = {
+      program,
+      live,
+      cluster: this.#cluster,
+      backups: this.#backups,
+      hasBeginning: isWhole && log.hasBeginning,
+      usesBackups: isWhole || this.#entries > 0,
+    };
+    const solution = await this.#run(solve(evidence), options, () => scanShare + readShare() * 0.7);
+    this.#entries = Math.max(1, program.lastIndex + 1 - program.firstIndex);
+    this.#window = { program, solution, isWhole };
+    return this.#window;
+  }
+
+  /** @param share returns how much of the work on the scanned bytes is done */
+  async #run<T>(steps: Steps<T>, { signal, onProgress }: ReadOptions, share: () => number): Promise<T> {
+    for (let turnEndMs = performance.now() + turnMs; ; ) {
+      const step = steps.next();
+      if (step.done === true) {
+        return step.value;
+      }
+      if (performance.now() >= turnEndMs) {
+        onProgress?.({
+          readBytes: Math.floor(share() * this.#log.scannedBytes),
+          totalBytes: this.#log.totalBytes,
+        });
+        await setImmediate();
+        turnEndMs = performance.now() + turnMs;
+      }
+      signal?.throwIfAborted();
+    }
+  }
+}
+
+/** Scans older files until the log has an entry. @returns true if it has no older one */
+function* scanBack(log: CommittedLog, index: number): Steps<boolean> {
+  while (log.firstIndex >= index) {
+    if (!log.extendBack()) {
+      return true;
+    }
+    yield;
+  }
+  return false;
+}
+
+const hasGaps = ({ withoutValueCount, undecidedCount, unnamedDeletions }: Gaps): boolean =>
+  withoutValueCount + undecidedCount + unnamedDeletions > 0;
+
+/** Returns true if older entries may add to a page. They cannot fill a hole after the end of the log. */
+const lacksPast = ({ holes, revisions }: ChangesPage, { values }: ChangesRequest, newest: number): boolean =>
+  holes.some(({ fromRevision }) => fromRevision <= newest) ||
+  revisions.some(
+    ({ isComplete, changes }) =>
+      !isComplete || (values === 'both' && changes.some(({ previous }) => previous === 'unknown')),
+  );

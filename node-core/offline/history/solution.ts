@@ -1,0 +1,126 @@
+/** What follows from the newest part of a log. */
+
+import type { Steps } from '../../ports/turns.js';
+import type { Backups } from './backups.js';
+import { Moment } from './moment.js';
+import { type Base, readBase } from './solver/base.js';
+import type { Facts } from './solver/facts.js';
+import type { Bracket, Cluster, LiveKeys } from './solver/live-keys.js';
+import type { Program } from './solver/program.js';
+import { Solver } from './solver/solver.js';
+import { ContradictionError } from './solver/truth.js';
+import { readLocalValue, type ValueSources } from './versions.js';
+
+export interface Evidence {
+  readonly program: Program;
+  readonly live: LiveKeys;
+  readonly cluster: Cluster;
+  readonly backups: Backups;
+  /** True if the program begins with the first entry of a cluster without keys. */
+  readonly hasBeginning: boolean;
+  /** Reading a backup takes longer than solving a short part of the log. */
+  readonly usesBackups: boolean;
+}
+
+type NamedBase = Base & { readonly backup: string | undefined };
+
+const momentsKept = 4;
+
+export class Solution implements ValueSources {
+  readonly facts: Facts;
+  readonly live: LiveKeys;
+  readonly cluster: Cluster;
+  readonly backups: Backups;
+  readonly base: { readonly revision: number; readonly backup: string | undefined } | undefined;
+  /** The revisions of the first and the last exact position. Undefined if there is none. */
+  revisions: { readonly oldest: number; readonly newest: number } | undefined;
+  readonly #solver: Solver;
+  readonly #moments = new Map<number, Moment>();
+
+  constructor(
+    { program, live, cluster, backups }: Evidence,
+    base: NamedBase | undefined,
+    usesLandmarks: boolean,
+  ) {
+    const readValue = (facts: Facts, row: number) => readLocalValue(facts, backups, row);
+    this.#solver = new Solver(program, { live, base, usesLandmarks, readValue });
+    this.facts = this.#solver.facts;
+    this.live = live;
+    this.cluster = cluster;
+    this.backups = backups;
+    this.base = base && { revision: base.revision, backup: base.backup };
+  }
+
+  /** Solves the steps that the program has gained. @returns false after a contradiction: the solution is useless then */
+  *advance(bracket?: Bracket): Steps<boolean> {
+    const { facts } = this;
+    this.#moments.clear();
+    try {
+      yield* this.#solver.advance(bracket);
+    } catch (error) {
+      if (error instanceof ContradictionError) {
+        return false;
+      }
+      throw error;
+    }
+    let first = 0;
+    let last = facts.stepCount;
+    while (first <= last && !facts.isExact(first)) {
+      first += 1;
+    }
+    while (last > first && !facts.isExact(last)) {
+      last -= 1;
+    }
+    this.revisions = first > last ? undefined : { oldest: facts.low.get(first), newest: facts.low.get(last) };
+    return true;
+  }
+
+  momentAt(revision: number): Moment | undefined {
+    if (
+      this.revisions === undefined ||
+      revision < this.revisions.oldest ||
+      revision > this.revisions.newest
+    ) {
+      return undefined;
+    }
+    const hasBase = this.base !== undefined && this.base.revision <= revision;
+    const moment = this.#moments.get(revision) ?? new Moment(this, revision, hasBase);
+    this.#moments.delete(revision);
+    this.#moments.set(revision, moment);
+    for (const oldest of [...this.#moments.keys()].slice(0, -momentsKept)) {
+      this.#moments.delete(oldest);
+    }
+    return moment;
+  }
+}
+
+/** Tries the strongest premises first. Returns undefined if even the log and the live keys disagree. */
+export function* solve(evidence: Evidence): Steps<Solution | undefined> {
+  for (const base of listBases(evidence)) {
+    for (const usesLandmarks of [true, false]) {
+      const solution = new Solution(evidence, base, usesLandmarks);
+      if (yield* solution.advance()) {
+        return solution;
+      }
+    }
+  }
+  return undefined;
+}
+
+function* listBases({
+  program,
+  backups,
+  hasBeginning,
+  usesBackups,
+}: Evidence): Generator<NamedBase | undefined, void> {
+  if (hasBeginning) {
+    yield { ...readBase(undefined, program.names, program.firstIndex - 1), backup: undefined };
+  }
+  for (const backup of usesBackups ? backups.listWithin(program.firstIndex - 1, program.lastIndex) : []) {
+    const base = backups.readBase(backup, program.names);
+    if (base !== undefined) {
+      yield { ...base, backup: backup.file.path };
+    }
+  }
+  yield undefined;
+}

@@ -1,0 +1,271 @@
+/** Decides whether etcd refused a request for its alarms, its users, or a compacted revision. */
+
+import {
+  AlarmRequest_AlarmAction as AlarmAction,
+  AlarmRequest,
+  AlarmType,
+  type RequestOp,
+  type TxnRequest,
+} from '../../../../proto/generated/etcdserverpb.js';
+import { toBytes } from '../../../formats/schema/byte-string.js';
+import { unlessMalformed } from '../../../formats/unless-malformed.js';
+import { AuthApplier } from '../../../server/apply/auth-applier.js';
+import { Permissions } from '../../../server/apply/permissions.js';
+import { isRequestFailure } from '../../../server/apply/request-failure.js';
+import type { AuthKind } from '../../../server/apply/results.js';
+import { decodeProposal } from '../../../server/proposals/proposal-codec.js';
+import { AlarmStore } from '../../../storage/alarm/alarm-store.js';
+import { AuthStore } from '../../../storage/auth/auth-store.js';
+import { rootName } from '../../../storage/auth/directory.js';
+import { noTokens } from '../../../storage/auth/no-tokens.js';
+import type { Caller } from '../../../storage/auth/types.js';
+import { FileBackend } from '../../open/file-backend.js';
+import { decodeRequest } from '../../salvage/log/requests.js';
+import type { Base } from './base.js';
+import { Column } from './column.js';
+import type { Facts } from './facts.js';
+import { Op, type Program } from './program.js';
+import { and, no, type Truth, truthOf, unknown, yes } from './truth.js';
+
+/** Lists the keys that have a lease now, and those that may have it. */
+export type ListLeased = (lease: number) => { readonly certain: number[]; readonly possible: number[] };
+
+/**
+ * Requests that etcd's users treat alike, whatever their keys are: those of root, or those that only pass while
+ * authentication is off. One put that passed shows that all pass, unless an alarm refuses them.
+ */
+interface Gate {
+  readonly firstStep: number;
+  lastStep: number;
+  openFrom: number;
+}
+
+/** Authentication needs the user root and its role, and each of these raises the auth revision from 1. */
+const firstEnabledRevision = 3;
+
+export class Admission {
+  readonly #facts: Facts;
+  readonly #program: Program;
+  readonly #listLeased: ListLeased;
+  /** By step. A verdict that is unknown is up to the gate, if the step has one. */
+  readonly #verdict: Column<Truth>;
+  readonly #gate: Column;
+  readonly #gates: (Gate | undefined)[] = [undefined];
+  /** The gates since the last change of users, by the auth revision of their callers. */
+  readonly #currentGates = new Map<number, number>();
+  readonly #disarmSteps: number[] = [];
+  readonly #compactions: number[] = [];
+  /** Before a base, only the alarms that the log has raised. */
+  #alarms = new AlarmStore(new FileBackend({ database: undefined }));
+  /** Up to 3.5, etcd enforces only the type of alarm that was last raised, and none after one is cleared. */
+  #areAlarmsMixed = false;
+  #auth: AuthStore | undefined;
+  #base: { readonly step: number; readonly compactRevision: number } | undefined;
+
+  constructor(facts: Facts, listLeased: ListLeased) {
+    this.#facts = facts;
+    this.#program = facts.program;
+    this.#listLeased = listLeased;
+    this.#verdict = new Column(Uint8Array, facts.program.stepCount);
+    this.#gate = new Column(Int32Array, facts.program.stepCount);
+  }
+
+  /** Continues from the users and alarms of a base. */
+  begin(step: number, { database, compactRevision }: Base): void {
+    const backend = new FileBackend({ database });
+    this.#alarms = new AlarmStore(backend);
+    this.#areAlarmsMixed = this.#hasBothAlarms();
+    this.#auth = new AuthStore(backend, noTokens);
+    this.#base = { step, compactRevision };
+  }
+
+  /** Takes the steps in their order, before their rows are added. */
+  add(step: number): void {
+    const kind = this.#program.kind.get(this.#program.firstOp.get(step));
+    if (kind === Op.rule) {
+      this.#changeRules(step);
+      return;
+    }
+    if (kind === Op.compaction) {
+      this.#compactions.push(step);
+    }
+    const byAlarms = this.#askAlarms(step, kind);
+    if (this.#auth !== undefined) {
+      const byUsers = kind === Op.txn || kind === Op.revoke ? this.#askUsers(step, this.#auth) : yes;
+      // Up to 3.5, etcd skips its users after it has raised NOSPACE.
+      const isSkipped = byUsers === no && this.#alarms.isActive(AlarmType.NOSPACE);
+      this.#verdict.set(step, and(byAlarms, isSkipped ? unknown : byUsers));
+    } else if (byAlarms === yes) {
+      this.#gate.set(step, this.#findGate(step, this.#program.callerOf(step)));
+    } else {
+      this.#verdict.set(step, byAlarms);
+    }
+  }
+
+  allows(step: number): Truth {
+    const gate = this.#gates[this.#gate.get(step)];
+    return gate !== undefined && step >= gate.openFrom ? yes : this.#verdict.get(step);
+  }
+
+  /** A put that was carried out shows that no alarm from before the log was left. */
+  notePassedPut(step: number, isChange: Truth): void {
+    const gate = this.#gates[this.#gate.get(step)];
+    if (isChange === yes && gate !== undefined && step < gate.openFrom) {
+      gate.openFrom = this.#disarmSteps.findLast((other) => other < step) ?? 0;
+      for (let other = Math.max(gate.firstStep, gate.openFrom); other <= gate.lastStep; other += 1) {
+        if (this.#facts.passes.get(other) === unknown) {
+          this.#facts.isDirty.set(other, 1);
+        }
+      }
+    }
+  }
+
+  /** Returns whether a transaction can read at a revision: it must be neither compacted nor in the future. */
+  canRead(step: number, revision: number): Truth {
+    const { low, high } = this.#facts;
+    const base = this.#base !== undefined && this.#base.step <= step ? this.#base : undefined;
+    let canRead = and(
+      revision <= low.get(step) ? yes : revision > high.get(step) ? no : unknown,
+      base === undefined
+        ? revision >= high.get(0)
+          ? yes
+          : unknown
+        : truthOf(revision >= base.compactRevision),
+    );
+    for (const other of this.#compactions) {
+      const compacted = this.#program.number.get(this.#program.firstOp.get(other));
+      if (
+        other < step &&
+        other >= (base?.step ?? 0) &&
+        compacted > revision &&
+        compacted <= high.get(other)
+      ) {
+        const isDone = and(this.allows(other), compacted <= low.get(other) ? yes : unknown);
+        canRead = and(canRead, isDone === unknown ? unknown : truthOf(isDone === no));
+      }
+    }
+    return canRead;
+  }
+
+  #findGate(step: number, { username, authRevision }: Caller): number {
+    if (authRevision >= firstEnabledRevision && username !== rootName) {
+      return 0;
+    }
+    const kind = authRevision < firstEnabledRevision ? 0 : authRevision;
+    let id = this.#currentGates.get(kind);
+    if (id === undefined) {
+      id = this.#gates.push({ firstStep: step, lastStep: step, openFrom: Number.POSITIVE_INFINITY }) - 1;
+      this.#currentGates.set(kind, id);
+    }
+    const gate = this.#gates[id];
+    if (gate !== undefined) {
+      gate.lastStep = step;
+    }
+    return id;
+  }
+
+  #changeRules(step: number): void {
+    const { kind, body, caller } = decodeProposal(this.#program.readEntry(step).data);
+    if (kind === 'alarm') {
+      this.#changeAlarms(step, AlarmRequest.decode(body));
+      return;
+    }
+    this.#currentGates.clear();
+    const auth = this.#auth;
+    if (auth !== undefined) {
+      // The store keeps views of the request.
+      const copy = new Uint8Array(body);
+      const entry = { index: 0, revision: 0 };
+      unlessMalformed(() =>
+        isAllowed(() => new AuthApplier(auth).apply(kind as AuthKind, copy, caller, entry)),
+      );
+    }
+  }
+
+  #changeAlarms(step: number, { action, memberID, alarm }: AlarmRequest): void {
+    const alarms = this.#alarms;
+    if (action === AlarmAction.ACTIVATE && alarm !== AlarmType.NONE) {
+      alarms.activate({ memberID, alarm });
+    } else if (action === AlarmAction.DEACTIVATE) {
+      this.#disarmSteps.push(step);
+      alarms.deactivate({ memberID, alarm });
+      this.#areAlarmsMixed ||= this.#auth === undefined && !alarms.isActive(alarm);
+    }
+    this.#areAlarmsMixed =
+      this.#hasBothAlarms() || (this.#areAlarmsMixed && alarms.list(AlarmType.NONE).length > 0);
+  }
+
+  #hasBothAlarms(): boolean {
+    return this.#alarms.isActive(AlarmType.NOSPACE) && this.#alarms.isActive(AlarmType.CORRUPT);
+  }
+
+  #askAlarms(step: number, kind: Op): Truth {
+    const isCorrupt = this.#alarms.isActive(AlarmType.CORRUPT);
+    if (!isCorrupt && !this.#alarms.isActive(AlarmType.NOSPACE)) {
+      return yes;
+    }
+    const hasSpace = kind === Op.grant ? no : this.#findHasSpace(step);
+    if (this.#areAlarmsMixed) {
+      return hasSpace === no && this.#hasBothAlarms() ? no : unknown;
+    }
+    return isCorrupt ? no : hasSpace;
+  }
+
+  /** NOSPACE refuses a put in either branch. Only newer releases of etcd look into nested transactions. */
+  #findHasSpace(step: number): Truth {
+    const { firstOp, kind, parent } = this.#program;
+    let hasSpace: Truth = yes;
+    for (let op = firstOp.get(step); op < firstOp.get(step + 1); op += 1) {
+      if (kind.get(op) === Op.put) {
+        hasSpace = and(hasSpace, parent.get(op) === firstOp.get(step) ? no : unknown);
+      }
+    }
+    return hasSpace;
+  }
+
+  #askUsers(step: number, auth: AuthStore): Truth {
+    if (!auth.isEnabled) {
+      return yes;
+    }
+    const { names } = this.#program;
+    const caller = this.#program.callerOf(step);
+    const entry = this.#program.readEntry(step);
+    const request = decodeRequest(entry);
+    const isTxn = decodeProposal(entry.data).kind === 'txn';
+    const ask = (keys: 'certain' | 'possible', isLenient: boolean): boolean => {
+      const keysOf = (lease: bigint) =>
+        this.#listLeased(names.leases.idOf(lease))[keys].map((key) => toBytes(names.keys.at(key)));
+      const permissions = new Permissions(auth, { keysOf });
+      return isAllowed(() => {
+        if (request.kind === 'write') {
+          permissions.checkTxn(caller, isLenient ? toOldChecks(request.txn) : request.txn);
+        } else if (request.kind === 'revoke') {
+          permissions.checkLeaseKeys(caller, 'write', request.lease);
+        }
+      });
+    };
+    return ask('possible', false) ? yes : ask('certain', isTxn) ? unknown : no;
+  }
+}
+
+function isAllowed(check: () => void): boolean {
+  try {
+    check();
+    return true;
+  } catch (error) {
+    if (isRequestFailure(error)) {
+      return false;
+    }
+    throw error;
+  }
+}
+
+/** Older releases of etcd check neither nested transactions, nor the lease and `prev_kv` of a put in a transaction. */
+function toOldChecks({ compare, success, failure }: TxnRequest): TxnRequest {
+  const strip = ({ requestPut: put, ...operation }: RequestOp): RequestOp => ({
+    ...operation,
+    requestTxn: undefined,
+    requestPut: put && { ...put, lease: 0n, prevKv: false },
+  });
+  return { compare, success: success.map(strip), failure: failure.map(strip) };
+}

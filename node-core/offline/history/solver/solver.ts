@@ -1,0 +1,228 @@
+/** Deduces the outcome and the revision of each step by constraint propagation. What does not follow stays unknown. */
+
+import type { Steps } from '../../../ports/turns.js';
+import { Admission } from './admission.js';
+import type { Base } from './base.js';
+import { Facts, Row } from './facts.js';
+import { findLandmarks } from './landmarks.js';
+import { Linker, observe } from './linker.js';
+import type { Bracket, LiveKeys } from './live-keys.js';
+import { Outcomes } from './outcomes.js';
+import { Flag, Op, type Program } from './program.js';
+import { no } from './truth.js';
+
+export interface Premises {
+  readonly live: LiveKeys;
+  readonly base: Base | undefined;
+  readonly usesLandmarks: boolean;
+  readonly readValue: (facts: Facts, row: number) => Uint8Array | undefined;
+}
+
+const stepsPerTurn = 8192;
+/** Each round is two sweeps. Ending early leaves more unknown, and nothing wrong. */
+const roundsMax = 100;
+/** New steps are also pinned by the guards of this many older ones. */
+const overlapSteps = 5_000;
+
+/** All methods throw a ContradictionError if the premises do not fit the log. The solver is useless then. */
+export class Solver {
+  readonly facts: Facts;
+  readonly #premises: Premises;
+  readonly #linker: Linker;
+  readonly #admission: Admission;
+  readonly #outcomes: Outcomes;
+  /** The keys whose live state is not yet matched with one of their rows. */
+  #unobserved: number[] = [];
+  #namedCount = 1;
+  #boundedCount = 0;
+  #hasBase = false;
+  #hasLiveRows = false;
+  #initialHigh = Number.POSITIVE_INFINITY;
+
+  constructor(program: Program, premises: Premises) {
+    const facts = new Facts(program);
+    this.facts = facts;
+    this.#premises = premises;
+    this.#linker = new Linker(facts);
+    this.#admission = new Admission(facts, (lease) => this.#linker.listLeased(lease));
+    this.#outcomes = new Outcomes(facts, this.#admission, (row) => premises.readValue(facts, row));
+  }
+
+  /** Solves the steps that the program has gained. */
+  *advance(bracket?: Bracket): Steps<void> {
+    const { facts } = this;
+    const { program } = facts;
+    this.#bound(bracket);
+    yield;
+    for (let step = facts.stepCount; step < program.stepCount; step += 1) {
+      this.#arrive(program.index.get(step));
+      this.#admission.add(step);
+      this.#linker.link();
+      this.#outcomes.settle(step);
+      if (step % stepsPerTurn === 0) {
+        yield;
+      }
+    }
+    this.#arrive(program.lastIndex + 1);
+    this.#addLiveRows();
+    for (; this.#namedCount < program.names.keys.count; this.#namedCount += 1) {
+      this.#unobserved.push(this.#namedCount);
+    }
+    for (let round = 0, hasLearned = true; hasLearned && round < roundsMax; round += 1) {
+      this.#observeLive();
+      this.#boundInitialRows();
+      hasLearned = (yield* this.#sweep()) || round === 0;
+    }
+  }
+
+  /** Bounds the revisions before any step is linked, so that most are decided at their first visit. */
+  #bound(newest: Bracket | undefined): void {
+    const { facts } = this;
+    const { program } = facts;
+    const { live, base, usesLandmarks } = this.#premises;
+    for (; this.#boundedCount <= program.stepCount; this.#boundedCount += 1) {
+      facts.low.set(this.#boundedCount, 1);
+      facts.high.set(this.#boundedCount, Number.POSITIVE_INFINITY);
+    }
+    for (const bracket of [live.brackets?.first, live.brackets?.last, newest]) {
+      if (bracket !== undefined) {
+        this.#boundByBracket(bracket);
+      }
+    }
+    const basePosition = base === undefined ? Number.POSITIVE_INFINITY : program.positionOf(base.index);
+    if (base !== undefined) {
+      facts.narrowRevision(basePosition, base.revision, base.revision);
+    }
+    if (usesLandmarks) {
+      findLandmarks(program, live, Math.max(0, facts.stepCount - overlapSteps), (position, revision) =>
+        facts.narrowRevision(position, revision, revision),
+      );
+    }
+    for (let step = program.stepCount - 1; step >= facts.stepCount; step -= 1) {
+      const kind = program.kind.get(program.firstOp.get(step));
+      if (kind !== Op.txn && kind !== Op.revoke) {
+        facts.wrote.set(step, no);
+      }
+      facts.countRevision(step);
+    }
+  }
+
+  #boundByBracket({ revision, fromIndex, toIndex }: Bracket): void {
+    const { program } = this.facts;
+    if (fromIndex >= program.firstIndex - 1) {
+      this.facts.narrowRevision(program.positionOf(fromIndex), 1, revision);
+    }
+    const unread = Math.max(0, toIndex - program.lastIndex);
+    this.facts.narrowRevision(program.positionOf(toIndex), revision - unread, Number.POSITIVE_INFINITY);
+  }
+
+  /** Takes in what is known of the moment before an entry. */
+  #arrive(index: number): void {
+    const { live, base } = this.#premises;
+    if (base !== undefined && !this.#hasBase && index > base.index) {
+      this.#hasBase = true;
+      this.#linker.begin(base);
+      this.#admission.begin(this.facts.stepCount, base);
+    }
+    if (index > (live.brackets?.first.fromIndex ?? 0)) {
+      this.#addLiveRows();
+    }
+    this.#linker.areKeysNamed ||= index > (live.brackets?.last.toIndex ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** The live keys need their rows before the moment at which they were read. */
+  #addLiveRows(): void {
+    if (!this.#hasLiveRows) {
+      this.#hasLiveRows = true;
+      this.#linker.catchUp(this.#premises.live.keys);
+    }
+  }
+
+  #observeLive(): void {
+    const { facts } = this;
+    const { keys, seenAt, lowestRevision, highestRevision } = this.#premises.live;
+    this.#unobserved = this.#unobserved.filter((key) => {
+      if (facts.lastRow.get(key) === 0) {
+        return false;
+      }
+      // A key has its live state from its mod_revision to its page. An absent one was absent at one of the pages.
+      const last = facts.findLastUpTo(seenAt.get(key) || lowestRevision);
+      const first = facts.findFirstFrom(keys.mod.get(key) || highestRevision);
+      const row =
+        last < 0 || first > facts.stepCount ? 0 : this.#findLiveRow(key, last, Math.max(first, last));
+      if (row !== 0) {
+        observe(facts, row, keys);
+        this.#observeValue(row);
+      }
+      return row === 0;
+    });
+  }
+
+  #findLiveRow(key: number, from: number, to: number): number {
+    const { facts } = this;
+    if (this.#premises.live.keys.mod.get(key) === 0) {
+      return facts.findSteadyRow(key, from, to);
+    }
+    // A key that exists has not ended with a lease before.
+    let row = facts.lastRow.get(key);
+    for (; facts.beginOf(row) > from; row = facts.previous.get(row)) {
+      if (facts.beginOf(row) <= to && facts.isChange.get(row) !== no) {
+        return 0;
+      }
+    }
+    return row;
+  }
+
+  /** A put of another value has not made the live key. */
+  #observeValue(liveRow: number): void {
+    const { facts } = this;
+    const { program } = facts;
+    const sample = this.#premises.live.samples.get(facts.key.get(liveRow));
+    for (
+      let row = liveRow;
+      sample !== undefined && facts.kind.get(row) !== Row.initial;
+      row = facts.previous.get(row)
+    ) {
+      const op = facts.op.get(row);
+      if (facts.kind.get(row) === Row.put && facts.isChange.get(row) !== no) {
+        const mayBeSame =
+          program.flags.get(op) & Flag.ignoresValue ||
+          Buffer.compare(sample.value, program.readValue(facts.step.get(row), op)) === 0;
+        if (mayBeSame) {
+          return;
+        }
+        facts.learnOfRow(facts.isChange, row, no);
+      }
+    }
+  }
+
+  /** A key that the log finds was written before the log's first position. */
+  #boundInitialRows(): void {
+    const { facts } = this;
+    const high = facts.high.get(0);
+    for (let row = 1; high < this.#initialHigh && row < facts.rowCount; row += 1) {
+      if (facts.kind.get(row) === Row.initial && facts.key.get(row) !== 0) {
+        facts.narrowMod(row, 1, high);
+      }
+    }
+    this.#initialHigh = high;
+  }
+
+  /** Settles the steps that have news, backward and then forward. @returns false if none had */
+  *#sweep(): Steps<boolean> {
+    const { facts } = this;
+    const last = facts.stepCount;
+    let settled = 0;
+    for (let turn = -last; turn <= last; turn += 1) {
+      const step = Math.abs(turn);
+      if (facts.isDirty.get(step) === 1) {
+        this.#outcomes.settle(step);
+        settled += 1;
+        if (settled % stepsPerTurn === 0) {
+          yield;
+        }
+      }
+    }
+    return settled > 0;
+  }
+}

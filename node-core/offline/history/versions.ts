@@ -1,0 +1,115 @@
+/** Turns rows into key-values. A value comes from the log, else from the live cluster, else from a backup. */
+
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { emptyBytes } from '../../../proto/wire.js';
+import { fromBytes, toBytes } from '../../formats/schema/byte-string.js';
+import type { Backups } from './backups.js';
+import { type Facts, Row, unknownLease } from './solver/facts.js';
+import { type Cluster, type LiveKeys, readRange } from './solver/live-keys.js';
+import { Flag } from './solver/program.js';
+import { yes } from './solver/truth.js';
+
+export interface ValueSources {
+  readonly facts: Facts;
+  readonly live: LiveKeys;
+  readonly cluster: Cluster;
+  readonly backups: Backups;
+}
+
+const livePageKeys = 200;
+
+/** A copy: a view of a pooled buffer would take the whole pool to another thread. */
+export const keyOf = ({ program, key }: Facts, row: number): Uint8Array =>
+  new Uint8Array(toBytes(program.names.keys.at(key.get(row))));
+
+/** Returns the key-value of a row without its value. Unknown numbers are 0. */
+export function describe({ facts, live }: ValueSources, row: number): KeyValue {
+  const key = facts.key.get(row);
+  const known = facts.lease.get(row);
+  const liveLease = live.keys.mod.get(key) === facts.modOf(row) ? live.keys.lease.get(key) : 0;
+  return {
+    key: keyOf(facts, row),
+    createRevision: facts.created.get(row),
+    modRevision: facts.modOf(row),
+    version: facts.version.get(row),
+    value: emptyBytes,
+    lease: facts.program.names.leases.at(known === unknownLease ? liveLease : known - 1),
+  };
+}
+
+/** Returns the value of a row if a file of this host has it. */
+export function readLocalValue(facts: Facts, backups: Backups, row: number): Uint8Array | undefined {
+  return readLoggedValue(facts, row) ?? findInBackups(facts, backups, facts.sourceOf(row))?.value;
+}
+
+function readLoggedValue(facts: Facts, row: number): Uint8Array | undefined {
+  const source = facts.sourceOf(row);
+  const op = facts.op.get(source);
+  const isLogged =
+    facts.kind.get(source) === Row.put &&
+    facts.isChange.get(source) === yes &&
+    (facts.program.flags.get(op) & Flag.ignoresValue) === 0;
+  return isLogged ? facts.program.readValue(facts.step.get(source), op) : undefined;
+}
+
+const findInBackups = (facts: Facts, backups: Backups, row: number): KeyValue | undefined =>
+  facts.modOf(row) === 0 ? undefined : backups.find(keyOf(facts, row), facts.modOf(row));
+
+/** Returns the whole key-value of a row if it needs no request. */
+export function readLogged(sources: ValueSources, row: number): KeyValue | undefined {
+  const value =
+    sources.facts.lease.get(row) === unknownLease ? undefined : readLoggedValue(sources.facts, row);
+  return value && { ...describe(sources, row), value };
+}
+
+/** Returns the whole key-value of each row that anything still has. */
+export async function readVersions(
+  sources: ValueSources,
+  rows: readonly number[],
+  signal: AbortSignal | undefined,
+): Promise<(KeyValue | undefined)[]> {
+  const { facts, live, backups } = sources;
+  const versions = rows.map((row) => readLogged(sources, row));
+  const isLive = (row: number) =>
+    facts.modOf(row) !== 0 && facts.modOf(row) === live.keys.mod.get(facts.key.get(row));
+  const nameOf = (row: number) => facts.program.names.keys.at(facts.key.get(row));
+  const wanted = rows.filter((row, at) => versions[at] === undefined && isLive(row)).map(nameOf);
+  const current = await readCurrent(sources.cluster, [...new Set(wanted)].sort(), signal);
+  return rows.map((row, at) => {
+    if (versions[at] !== undefined) {
+      return versions[at];
+    }
+    const kv = current.get(nameOf(row));
+    const stored = kv?.modRevision === facts.modOf(row) ? kv : findInBackups(facts, backups, row);
+    const value =
+      stored || facts.lease.get(row) === unknownLease ? undefined : readLocalValue(facts, backups, row);
+    return stored ?? (value && { ...describe(sources, row), value });
+  });
+}
+
+/** Reads sorted keys in pages. Each begins at a wanted key, and is short while most of its keys are not wanted. */
+async function readCurrent(
+  cluster: Cluster,
+  keys: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<Map<string, KeyValue>> {
+  const found = new Map<string, KeyValue>();
+  for (let at = 0, limit = 16; at < keys.length; ) {
+    signal?.throwIfAborted();
+    const wanted = keys.slice(at, at + limit);
+    const range = { key: toBytes(wanted[0] ?? ''), rangeEnd: toBytes(`${wanted.at(-1)}\0`), limit };
+    const { kvs, more } = await readRange(cluster, range);
+    const page = new Map(kvs.map((kv) => [fromBytes(kv.key), kv]));
+    const last = fromBytes(kvs.at(-1)?.key ?? emptyBytes);
+    const covered = more ? wanted.filter((key, place) => key <= last || place === 0) : wanted;
+    for (const key of covered) {
+      const kv = page.get(key);
+      if (kv !== undefined) {
+        found.set(key, kv);
+      }
+    }
+    at += covered.length;
+    limit = Math.min(livePageKeys, 2 * covered.length);
+  }
+  return found;
+}
