@@ -3,6 +3,8 @@ import { resolve } from 'node:path';
 import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { findMember } from '../../etcd/connect/discovery/discover.js';
 import { listSnapshots } from '../../etcd/snapshots/list-snapshots.js';
 import { findOwnDirectory } from '../../triage/host/backups.js';
 import { waitAtMost } from '../../triage/host/wait-at-most.js';
@@ -18,6 +20,10 @@ export interface FoundBackups {
   readonly problems: readonly string[];
 }
 
+interface StoredId {
+  readonly clusterId: bigint | undefined;
+}
+
 /** The log reaches back hours or days, so older backups of a directory cannot serve as its base. */
 const perDirectoryMax = 20;
 const listingMs = 10_000;
@@ -29,7 +35,11 @@ const listingMs = 10_000;
  * @throws RescueError if `named` cannot be read
  */
 export async function findBackups(
-  { etcd, peerUrls, stored }: Pick<LocalMember, 'etcd' | 'peerUrls' | 'stored'>,
+  {
+    etcd,
+    peerUrls,
+    stored,
+  }: Pick<LocalMember, 'etcd' | 'peerUrls'> & { readonly stored: StoredId | undefined },
   named: string | undefined,
   ports: Pick<RescuePorts, 'environment' | 'signal'>,
 ): Promise<FoundBackups> {
@@ -59,6 +69,21 @@ export async function findBackups(
   }
   const found = files.toSorted((one, other) => other.savedAtMs - one.savedAtMs).map(({ path }) => path);
   return { paths: [...new Set([...(given?.isDirectory === false ? [given.path] : []), ...found])], problems };
+}
+
+/** The same for a cluster that is running. @throws RescueError if `named` cannot be read */
+export async function findClusterBackups(
+  { cluster }: Pick<EtcdClient, 'cluster'>,
+  named: string | undefined,
+  ports: Pick<RescuePorts, 'environment' | 'signal'>,
+): Promise<FoundBackups> {
+  const [etcd, list] = await Promise.all([
+    waitAtMost(findMember(openHost(ports)), undefined),
+    // A learner lists no members.
+    cluster.memberList({}, { signal: ports.signal }).catch(() => undefined),
+  ]);
+  const peerUrls = list?.members.flatMap(({ peerURLs }) => peerURLs) ?? etcd?.peerUrls ?? [];
+  return findBackups({ etcd, peerUrls, stored: { clusterId: list?.header?.clusterId } }, named, ports);
 }
 
 const mayBeSame = (one: bigint | undefined, other: bigint | undefined): boolean =>
