@@ -119,7 +119,7 @@ export class Segment {
     for (let index = from; index <= to; index += 1) {
       const record = unlessLost(() => frames.read(entries.offsetOf(index)));
       // The scan has verified the data. A file that took this one's name has other checksums.
-      if (record?.crc !== entries.crcOf(index)) {
+      if (index < entries.first || record?.crc !== entries.crcOf(index)) {
         throw new LogChangedError(this.path);
       }
       yield Entry.decode(record.data);
