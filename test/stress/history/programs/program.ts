@@ -1,0 +1,106 @@
+import { Permission_Type } from '../../../../proto/generated/authpb.js';
+import { AlarmRequest_AlarmAction, AlarmType } from '../../../../proto/generated/etcdserverpb.js';
+import { Dice } from '../../../support/dice.js';
+import type { SeededRandom } from '../../../support/seeded-random.js';
+import { keysProgram } from '../../../support/wire/keys-program.js';
+import { directories, endOf, Requests, type Style } from './requests.js';
+import type { Server } from './server.js';
+
+export interface Plan {
+  /** `differential` takes the programs that compare node-core with etcd: odd keys, odd numbers, and few values. */
+  readonly style: Style | 'differential';
+  /** `alarms` are raised by request, and `quota` lets etcd raise its own. */
+  readonly trouble: 'none' | 'auth' | 'alarms' | 'quota';
+}
+
+const styles = ['kubernetes', 'mixed', 'plain', 'differential'] as const;
+const troubles = ['none', 'auth', 'alarms', 'quota', 'none'] as const;
+
+/** Twenty seeds in a row have all plans. */
+export const planOf = (seed: number): Plan => ({
+  style: styles[seed % styles.length] ?? 'mixed',
+  trouble: troubles[seed % troubles.length] ?? 'none',
+});
+
+export const flagsOf = ({ trouble }: Plan): readonly string[] =>
+  trouble === 'quota' ? ['--quota-backend-bytes=300000', '--backend-batch-limit=1'] : [];
+
+/** Sends random requests to a server, some of them at once. */
+export class Program {
+  readonly #server: Server;
+  readonly #plan: Plan;
+  readonly #random: SeededRandom;
+  readonly #requests: Requests | undefined;
+
+  constructor(server: Server, plan: Plan, random: SeededRandom) {
+    this.#server = server;
+    this.#plan = plan;
+    this.#random = random;
+    const valueBytes = plan.trouble === 'quota' ? 5_000 : 0;
+    this.#requests =
+      plan.style === 'differential' ? undefined : new Requests(random, server.truth, plan.style, valueBytes);
+  }
+
+  /** Sends about 50 requests. */
+  async runPart(): Promise<void> {
+    const random = this.#random;
+    const requests = this.#requests;
+    if (requests === undefined) {
+      const baseRevision = await this.#server.catchUp();
+      for (const step of keysProgram(new Dice(random.below(2 ** 31))).filter((each) => 'call' in each)) {
+        await this.#server.send({ ...step, as: this.#drawUser() }, baseRevision);
+        await this.#makeTrouble();
+      }
+      return;
+    }
+    for (let step = 0; step < 40; step += 1) {
+      const racers = Array.from({ length: random.pick([1, 1, 1, 2]) }, () => ({
+        ...requests.draw(),
+        as: this.#drawUser(),
+      }));
+      await Promise.all(racers.map((racer) => this.#server.send(racer)));
+      await this.#makeTrouble();
+    }
+    await this.#server.send({
+      call: 'compact',
+      request: { revision: random.below(this.#server.truth.revision) },
+    });
+  }
+
+  #drawUser(): string {
+    return this.#random.pick(['root', 'root', 'app', 'app', 'app', 'nobody']);
+  }
+
+  async #makeTrouble(): Promise<void> {
+    const random = this.#random;
+    const { trouble } = this.#plan;
+    if (trouble === 'auth' && random.chance(10)) {
+      await (random.chance(30) ? this.#server.toggleAuth() : this.#changePermission());
+    } else if (trouble === 'alarms' && random.chance(15)) {
+      const { ACTIVATE, DEACTIVATE } = AlarmRequest_AlarmAction;
+      const request = {
+        action: random.chance(25) ? ACTIVATE : DEACTIVATE,
+        memberID: random.pick([7, 8]),
+        alarm: AlarmType.NOSPACE,
+      };
+      await this.#server.send({ call: 'alarm', request });
+    } else if (trouble === 'quota' && random.chance(2)) {
+      await this.#server.reclaim();
+    }
+  }
+
+  #changePermission(): Promise<void> {
+    const key = this.#random.pick([...directories, 'd/']);
+    const range = { key, rangeEnd: endOf(key) };
+    const permType = this.#random.pick([
+      Permission_Type.READWRITE,
+      Permission_Type.READWRITE,
+      Permission_Type.WRITE,
+    ]);
+    return this.#server.send(
+      this.#random.chance(70)
+        ? { call: 'roleGrantPermission', request: { name: 'app', perm: { ...range, permType } } }
+        : { call: 'roleRevokePermission', request: { role: 'app', ...range } },
+    );
+  }
+}

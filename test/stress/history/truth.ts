@@ -1,0 +1,109 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { type Event, Event_EventType, KeyValue } from '../../../proto/generated/mvccpb.js';
+
+/** A change as a watch delivered it. `previous` is the last put of its key that the watch delivered. */
+export interface TrueChange {
+  readonly isDeletion: boolean;
+  readonly kv: KeyValue;
+  readonly previous: KeyValue | undefined;
+}
+
+/** One character for each byte, so that texts sort as etcd's keys do. */
+export const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
+
+export interface KeyRange {
+  readonly key: Uint8Array;
+  readonly rangeEnd: Uint8Array;
+}
+
+export const allKeys: KeyRange = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+
+export function isInRange(candidate: Uint8Array, { key, rangeEnd }: KeyRange): boolean {
+  const order = Buffer.compare(candidate, key);
+  if (rangeEnd.length === 0) {
+    return order === 0;
+  }
+  return order >= 0 && (textOf(rangeEnd) === '\0' || Buffer.compare(candidate, rangeEnd) < 0);
+}
+
+/** Every change of a cluster since its beginning, as watches delivered it. */
+export class Truth {
+  readonly #revisions: { readonly changes: readonly TrueChange[]; readonly receivedMs: number }[] = [];
+  readonly #keys = new Map<string, KeyValue>();
+
+  /** An empty cluster has revision 1. */
+  get revision(): number {
+    return this.#revisions.length + 1;
+  }
+
+  get changes(): readonly TrueChange[] {
+    return this.#revisions.flatMap(({ changes }) => changes);
+  }
+
+  /** Takes whole revisions, and ignores all but those that continue the record. So several watches can feed it. */
+  take(events: readonly Event[], receivedMs: number): void {
+    for (const [revision, ofRevision] of Map.groupBy(events, ({ kv }) => kv?.modRevision)) {
+      if (revision === this.revision + 1) {
+        this.#revisions.push({ changes: ofRevision.map((event) => this.#apply(event)), receivedMs });
+      }
+    }
+  }
+
+  changesAt(revision: number): readonly TrueChange[] {
+    return this.#revisions[revision - 2]?.changes ?? [];
+  }
+
+  /** Returns the keys of a range at a revision, ascending. */
+  keysAt(revision: number, range: KeyRange): readonly KeyValue[] {
+    const last = new Map<string, TrueChange>();
+    for (const change of this.changes.filter(({ kv }) => kv.modRevision <= revision)) {
+      last.set(textOf(change.kv.key), change);
+    }
+    return [...last.values()]
+      .filter(({ isDeletion, kv }) => !isDeletion && isInRange(kv.key, range))
+      .map(({ kv }) => kv)
+      .sort((a, b) => Buffer.compare(a.key, b.key));
+  }
+
+  /** Writes a line of JSON for each change. */
+  save(path: string): void {
+    const lines = this.#revisions.flatMap(({ changes, receivedMs }) =>
+      changes.map(({ isDeletion, kv }) => {
+        const value = Buffer.from(kv.value).toString('base64');
+        return `${JSON.stringify({ ...kv, key: textOf(kv.key), lease: String(kv.lease), isDeletion, receivedMs, value })}\n`;
+      }),
+    );
+    writeFileSync(path, lines.join(''));
+  }
+
+  static load(path: string): Truth {
+    const truth = new Truth();
+    const lines = readFileSync(path, 'utf8').trimEnd().split('\n');
+    const rows = lines.map((line) => JSON.parse(line));
+    for (const ofRevision of Map.groupBy(rows, (row) => row.modRevision).values()) {
+      const events = ofRevision.map(({ key, value, lease, isDeletion, receivedMs: _, ...numbers }) => ({
+        type: isDeletion ? Event_EventType.DELETE : Event_EventType.PUT,
+        kv: {
+          ...numbers,
+          key: Buffer.from(key, 'latin1'),
+          value: Buffer.from(value, 'base64'),
+          lease: BigInt(lease),
+        },
+        prevKv: undefined,
+      }));
+      truth.take(events, ofRevision[0].receivedMs);
+    }
+    return truth;
+  }
+
+  #apply({ type, kv = KeyValue.create() }: Event): TrueChange {
+    const name = textOf(kv.key);
+    const change = { isDeletion: type === Event_EventType.DELETE, kv, previous: this.#keys.get(name) };
+    if (change.isDeletion) {
+      this.#keys.delete(name);
+    } else {
+      this.#keys.set(name, kv);
+    }
+    return change;
+  }
+}
