@@ -212,7 +212,7 @@ class History implements LogHistory {
     }
   }
 
-  /** Adds what etcd has appended. The window is dropped if that contradicts it. */
+  /** Adds what etcd has appended. If that contradicts the window or leaves doubts, the live keys are read again. */
   async #follow(window: Window, options: ReadOptions): Promise<void> {
     const { program, solution } = window;
     const { revision, bracket } = await readBracket(this.#cluster);
@@ -223,7 +223,9 @@ class History implements LogHistory {
       this.#window = undefined;
       const uncancelled = { onProgress: options.onProgress };
       await this.#run(program.read(), uncancelled, () => 1);
-      if (solution !== undefined && (await this.#run(solution.advance(bracket), uncancelled, () => 1))) {
+      const position = solution?.facts.stepCount ?? 0;
+      const isSound = solution && (await this.#run(solution.advance(bracket), uncancelled, () => 1));
+      if (isSound && !solution.hasDoubtsAfter(position)) {
         this.#window = window;
       } else {
         this.#live = undefined;

@@ -4,11 +4,12 @@ import type { Steps } from '../../ports/turns.js';
 import type { Backups } from './backups.js';
 import { Moment } from './moment.js';
 import { type Base, readBase } from './solver/base.js';
-import type { Facts } from './solver/facts.js';
+import { allDialects, type Dialect } from './solver/dialects.js';
+import { type Facts, Row } from './solver/facts.js';
 import type { Bracket, Cluster, LiveKeys } from './solver/live-keys.js';
 import type { Program } from './solver/program.js';
-import { Solver } from './solver/solver.js';
-import { ContradictionError } from './solver/truth.js';
+import { type Premises, Solver } from './solver/solver.js';
+import { ContradictionError, unknown } from './solver/truth.js';
 import { readLocalValue, type ValueSources } from './versions.js';
 
 export interface Evidence {
@@ -24,6 +25,8 @@ export interface Evidence {
 
 type NamedBase = Base & { readonly backup: string | undefined };
 
+type Assumed = Pick<Premises, 'usesLandmarks' | 'dialects'> & { readonly base: NamedBase | undefined };
+
 const momentsKept = 4;
 
 export class Solution implements ValueSources {
@@ -37,18 +40,19 @@ export class Solution implements ValueSources {
   readonly #solver: Solver;
   readonly #moments = new Map<number, Moment>();
 
-  constructor(
-    { program, live, cluster, backups }: Evidence,
-    base: NamedBase | undefined,
-    usesLandmarks: boolean,
-  ) {
+  constructor({ program, live, cluster, backups }: Evidence, assumed: Assumed) {
+    const { base } = assumed;
     const readValue = (facts: Facts, row: number) => readLocalValue(facts, backups, row);
-    this.#solver = new Solver(program, { live, base, usesLandmarks, readValue });
+    this.#solver = new Solver(program, { ...assumed, live, readValue });
     this.facts = this.#solver.facts;
     this.live = live;
     this.cluster = cluster;
     this.backups = backups;
     this.base = base && { revision: base.revision, backup: base.backup };
+  }
+
+  get needsDialect(): boolean {
+    return this.base !== undefined && this.#solver.needsDialect;
   }
 
   /** Solves the steps that the program has gained. @returns false after a contradiction: the solution is useless then */
@@ -75,6 +79,21 @@ export class Solution implements ValueSources {
     return true;
   }
 
+  /** Returns true if a step after a position has changes that are not proven, or not named. */
+  hasDoubtsAfter(position: number): boolean {
+    const { facts } = this;
+    for (let row = facts.firstRow.get(position); row < facts.rowCount; row += 1) {
+      if (
+        facts.key.get(row) !== 0 &&
+        facts.kind.get(row) !== Row.initial &&
+        facts.isChange.get(row) === unknown
+      ) {
+        return true;
+      }
+    }
+    return !facts.isExact(facts.stepCount);
+  }
+
   momentAt(revision: number): Moment | undefined {
     if (
       this.revisions === undefined ||
@@ -98,13 +117,30 @@ export class Solution implements ValueSources {
 export function* solve(evidence: Evidence): Steps<Solution | undefined> {
   for (const base of listBases(evidence)) {
     for (const usesLandmarks of [true, false]) {
-      const solution = new Solution(evidence, base, usesLandmarks);
-      if (yield* solution.advance()) {
-        return solution;
+      const assumed = { base, usesLandmarks, dialects: allDialects };
+      const solution = yield* attempt(evidence, assumed);
+      if (solution !== undefined) {
+        return (solution.needsDialect ? yield* solveByDialects(evidence, assumed) : undefined) ?? solution;
       }
     }
   }
   return undefined;
+}
+
+function* attempt(evidence: Evidence, assumed: Assumed): Steps<Solution | undefined> {
+  const solution = new Solution(evidence, assumed);
+  return (yield* solution.advance()) ? solution : undefined;
+}
+
+/** Rules out the dialects whose replay contradicts the live keys. All do if an upgrade has changed the dialect. */
+function* solveByDialects(evidence: Evidence, assumed: Assumed): Steps<Solution | undefined> {
+  const dialects: Dialect[] = [];
+  for (const dialect of allDialects) {
+    if ((yield* attempt(evidence, { ...assumed, dialects: [dialect] })) !== undefined) {
+      dialects.push(dialect);
+    }
+  }
+  return dialects.length === 0 ? undefined : yield* attempt(evidence, { ...assumed, dialects });
 }
 
 function* listBases({

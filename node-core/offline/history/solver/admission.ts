@@ -23,6 +23,7 @@ import { FileBackend } from '../../open/file-backend.js';
 import { decodeRequest } from '../../salvage/log/requests.js';
 import type { Base } from './base.js';
 import { Column } from './column.js';
+import type { Dialect } from './dialects.js';
 import type { Facts } from './facts.js';
 import { Op, type Program } from './program.js';
 import { and, no, type Truth, truthOf, unknown, yes } from './truth.js';
@@ -44,9 +45,12 @@ interface Gate {
 const firstEnabledRevision = 3;
 
 export class Admission {
+  /** The steps that some dialects refuse and others do not. */
+  readonly disputedSteps: number[] = [];
   readonly #facts: Facts;
   readonly #program: Program;
   readonly #listLeased: ListLeased;
+  readonly #dialects: readonly Dialect[];
   /** By step. A verdict that is unknown is up to the gate, if the step has one. */
   readonly #verdict: Column<Truth>;
   readonly #gate: Column;
@@ -57,12 +61,14 @@ export class Admission {
   readonly #compactions: number[] = [];
   /** Before a base, only the alarms that the log has raised. */
   #alarms = new AlarmStore(new FileBackend({ database: undefined }));
-  /** Up to 3.5, etcd enforces only the type of alarm that was last raised, and none after one is cleared. */
-  #areAlarmsMixed = false;
+  #gravestAlarm: AlarmType = AlarmType.NONE;
+  /** The type of alarm that a release enforces which does not stack them. */
+  #lastAlarm: AlarmType = AlarmType.NONE;
   #auth: AuthStore | undefined;
   #base: { readonly step: number; readonly compactRevision: number } | undefined;
 
-  constructor(facts: Facts, listLeased: ListLeased) {
+  constructor(facts: Facts, listLeased: ListLeased, dialects: readonly Dialect[]) {
+    this.#dialects = dialects;
     this.#facts = facts;
     this.#program = facts.program;
     this.#listLeased = listLeased;
@@ -74,7 +80,8 @@ export class Admission {
   begin(step: number, { database, compactRevision }: Base): void {
     const backend = new FileBackend({ database });
     this.#alarms = new AlarmStore(backend);
-    this.#areAlarmsMixed = this.#hasBothAlarms();
+    this.#gravestAlarm = this.#findGravestAlarm();
+    this.#lastAlarm = this.#gravestAlarm;
     this.#auth = new AuthStore(backend, noTokens);
     this.#base = { step, compactRevision };
   }
@@ -89,16 +96,11 @@ export class Admission {
     if (kind === Op.compaction) {
       this.#compactions.push(step);
     }
-    const byAlarms = this.#askAlarms(step, kind);
-    if (this.#auth !== undefined) {
-      const byUsers = kind === Op.txn || kind === Op.revoke ? this.#askUsers(step, this.#auth) : yes;
-      // Up to 3.5, etcd skips its users after it has raised NOSPACE.
-      const isSkipped = byUsers === no && this.#alarms.isActive(AlarmType.NOSPACE);
-      this.#verdict.set(step, and(byAlarms, isSkipped ? unknown : byUsers));
-    } else if (byAlarms === yes) {
+    const verdict = this.#judge(step, kind);
+    if (verdict === yes && this.#auth === undefined) {
       this.#gate.set(step, this.#findGate(step, this.#program.callerOf(step)));
     } else {
-      this.#verdict.set(step, byAlarms);
+      this.#verdict.set(step, verdict);
     }
   }
 
@@ -184,67 +186,86 @@ export class Admission {
 
   #changeAlarms(step: number, { action, memberID, alarm }: AlarmRequest): void {
     const alarms = this.#alarms;
+    const wasActive = alarms.isActive(alarm);
     if (action === AlarmAction.ACTIVATE && alarm !== AlarmType.NONE) {
       alarms.activate({ memberID, alarm });
+      this.#lastAlarm = wasActive ? this.#lastAlarm : alarm;
     } else if (action === AlarmAction.DEACTIVATE) {
       this.#disarmSteps.push(step);
       alarms.deactivate({ memberID, alarm });
-      this.#areAlarmsMixed ||= this.#auth === undefined && !alarms.isActive(alarm);
+      const isCleared = (wasActive || this.#auth === undefined) && !alarms.isActive(alarm);
+      this.#lastAlarm = isCleared ? AlarmType.NONE : this.#lastAlarm;
     }
-    this.#areAlarmsMixed =
-      this.#hasBothAlarms() || (this.#areAlarmsMixed && alarms.list(AlarmType.NONE).length > 0);
+    this.#gravestAlarm = this.#findGravestAlarm();
   }
 
-  #hasBothAlarms(): boolean {
-    return this.#alarms.isActive(AlarmType.NOSPACE) && this.#alarms.isActive(AlarmType.CORRUPT);
+  #findGravestAlarm(): AlarmType {
+    return (
+      [AlarmType.CORRUPT, AlarmType.NOSPACE].find((type) => this.#alarms.isActive(type)) ?? AlarmType.NONE
+    );
   }
 
-  #askAlarms(step: number, kind: Op): Truth {
-    const isCorrupt = this.#alarms.isActive(AlarmType.CORRUPT);
-    if (!isCorrupt && !this.#alarms.isActive(AlarmType.NOSPACE)) {
+  /** Returns the verdict that all dialects agree on. */
+  #judge(step: number, kind: Op): Truth {
+    const auth = this.#auth;
+    const isChecked = auth?.isEnabled === true && (kind === Op.txn || kind === Op.revoke);
+    if (this.#gravestAlarm === AlarmType.NONE && !isChecked) {
       return yes;
     }
-    const hasSpace = kind === Op.grant ? no : this.#findHasSpace(step);
-    if (this.#areAlarmsMixed) {
-      return hasSpace === no && this.#hasBothAlarms() ? no : unknown;
+    const byUsers = isChecked ? this.#askUsers(step, auth) : ({ deeply: yes, shallowly: yes } as const);
+    const [first = unknown, ...others] = this.#dialects.map(
+      ({ stacksAlarms, countsNestedPuts, checksDeeply }) => {
+        const alarm = stacksAlarms ? this.#gravestAlarm : this.#lastAlarm;
+        const isFull = alarm === AlarmType.NOSPACE;
+        if (
+          alarm === AlarmType.CORRUPT ||
+          (isFull && (kind === Op.grant || this.#hasPut(step, countsNestedPuts)))
+        ) {
+          return no;
+        }
+        return isFull && !stacksAlarms ? yes : checksDeeply ? byUsers.deeply : byUsers.shallowly;
+      },
+    );
+    if (others.every((verdict) => verdict === first)) {
+      return first;
     }
-    return isCorrupt ? no : hasSpace;
+    this.disputedSteps.push(step);
+    return unknown;
   }
 
-  /** NOSPACE refuses a put in either branch. Only newer releases of etcd look into nested transactions. */
-  #findHasSpace(step: number): Truth {
+  /** NOSPACE refuses a put in either branch. */
+  #hasPut(step: number, countsNested: boolean): boolean {
     const { firstOp, kind, parent } = this.#program;
-    let hasSpace: Truth = yes;
     for (let op = firstOp.get(step); op < firstOp.get(step + 1); op += 1) {
-      if (kind.get(op) === Op.put) {
-        hasSpace = and(hasSpace, parent.get(op) === firstOp.get(step) ? no : unknown);
+      if (kind.get(op) === Op.put && (countsNested || parent.get(op) === firstOp.get(step))) {
+        return true;
       }
     }
-    return hasSpace;
+    return false;
   }
 
-  #askUsers(step: number, auth: AuthStore): Truth {
-    if (!auth.isEnabled) {
-      return yes;
-    }
+  #askUsers(step: number, auth: AuthStore): { readonly deeply: Truth; readonly shallowly: Truth } {
     const { names } = this.#program;
     const caller = this.#program.callerOf(step);
     const entry = this.#program.readEntry(step);
     const request = decodeRequest(entry);
     const isTxn = decodeProposal(entry.data).kind === 'txn';
-    const ask = (keys: 'certain' | 'possible', isLenient: boolean): boolean => {
+    const ask = (keys: 'certain' | 'possible', isShallow: boolean): boolean => {
       const keysOf = (lease: bigint) =>
         this.#listLeased(names.leases.idOf(lease))[keys].map((key) => toBytes(names.keys.at(key)));
       const permissions = new Permissions(auth, { keysOf });
       return isAllowed(() => {
         if (request.kind === 'write') {
-          permissions.checkTxn(caller, isLenient ? toOldChecks(request.txn) : request.txn);
+          permissions.checkTxn(caller, isShallow ? toShallowChecks(request.txn) : request.txn);
         } else if (request.kind === 'revoke') {
           permissions.checkLeaseKeys(caller, 'write', request.lease);
         }
       });
     };
-    return ask('possible', false) ? yes : ask('certain', isTxn) ? unknown : no;
+    const judge = (isShallow: boolean) =>
+      ask('possible', isShallow) ? yes : ask('certain', isShallow) ? unknown : no;
+    const deeply = judge(false);
+    return { deeply, shallowly: isTxn && deeply !== yes ? judge(true) : deeply };
   }
 }
 
@@ -260,8 +281,8 @@ function isAllowed(check: () => void): boolean {
   }
 }
 
-/** Older releases of etcd check neither nested transactions, nor the lease and `prev_kv` of a put in a transaction. */
-function toOldChecks({ compare, success, failure }: TxnRequest): TxnRequest {
+/** Leaves what a dialect checks that does not check deeply. */
+function toShallowChecks({ compare, success, failure }: TxnRequest): TxnRequest {
   const strip = ({ requestPut: put, ...operation }: RequestOp): RequestOp => ({
     ...operation,
     requestTxn: undefined,

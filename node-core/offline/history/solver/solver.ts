@@ -3,18 +3,21 @@
 import type { Steps } from '../../../ports/turns.js';
 import { Admission } from './admission.js';
 import type { Base } from './base.js';
+import type { Dialect } from './dialects.js';
 import { Facts, Row } from './facts.js';
 import { findLandmarks } from './landmarks.js';
 import { Linker, observe } from './linker.js';
 import type { Bracket, LiveKeys } from './live-keys.js';
 import { Outcomes } from './outcomes.js';
 import { Flag, Op, type Program } from './program.js';
-import { no } from './truth.js';
+import { no, unknown } from './truth.js';
 
 export interface Premises {
   readonly live: LiveKeys;
   readonly base: Base | undefined;
   readonly usesLandmarks: boolean;
+  /** The members have one of these throughout. */
+  readonly dialects: readonly Dialect[];
   readonly readValue: (facts: Facts, row: number) => Uint8Array | undefined;
 }
 
@@ -44,8 +47,13 @@ export class Solver {
     this.facts = facts;
     this.#premises = premises;
     this.#linker = new Linker(facts);
-    this.#admission = new Admission(facts, (lease) => this.#linker.listLeased(lease));
+    this.#admission = new Admission(facts, (lease) => this.#linker.listLeased(lease), premises.dialects);
     this.#outcomes = new Outcomes(facts, this.#admission, (row) => premises.readValue(facts, row));
+  }
+
+  /** True if the outcome of a step is unknown that depends on the dialect. */
+  get needsDialect(): boolean {
+    return this.#admission.disputedSteps.some((step) => this.facts.passes.get(step) === unknown);
   }
 
   /** Solves the steps that the program has gained. */
