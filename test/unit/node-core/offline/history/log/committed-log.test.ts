@@ -23,7 +23,10 @@ function makeDirectory(t: TestContext): string {
   return directory;
 }
 
-function forSeeds(t: TestContext, run: (directory: string, random: SeededRandom) => void): void {
+async function forSeeds(
+  t: TestContext,
+  run: (directory: string, random: SeededRandom) => void,
+): Promise<void> {
   const [root, first] = [makeDirectory(t), testSeed()];
   for (let seed = first; seed < first + seeds; seed += 1) {
     try {
@@ -31,6 +34,8 @@ function forSeeds(t: TestContext, run: (directory: string, random: SeededRandom)
     } catch (cause) {
       throw new Error(`TEST_SEED=${seed} repeats this`, { cause });
     }
+    // The logs close their files.
+    await turn();
   }
 }
 
@@ -61,8 +66,8 @@ function writeEntries(directory: string, count: number, commit = count, id = ide
   return writer;
 }
 
-test('a reader has exactly the committed entries while the member overwrites, cuts and purges', (t) => {
-  forSeeds(t, (directory, random) => {
+test('a reader has exactly the committed entries while the member overwrites, cuts and purges', async (t) => {
+  await forSeeds(t, (directory, random) => {
     const member = new RandomMember(directory, random);
     let log = openCommittedLog(directory);
     for (let step = 0; step < 40; step += 1) {
@@ -107,8 +112,8 @@ function damage(paths: readonly string[], random: SeededRandom): void {
   fs.writeFileSync(path, bytes.length === 0 ? bytes : random.pick(ways)());
 }
 
-test('damaged files shorten the log, and never change an entry', (t) => {
-  forSeeds(t, (directory, random) => {
+test('damaged files shorten the log, and never change an entry', async (t) => {
+  await forSeeds(t, (directory, random) => {
     const member = new RandomMember(directory, random);
     for (let step = 0; step < 20; step += 1) {
       member.step();
