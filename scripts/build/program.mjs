@@ -52,8 +52,8 @@ const settings = {
 };
 
 /** Builds the program of a thread as text, so that it needs no file of its own. */
-const buildThread = (entry) =>
-  build({ ...settings, entryPoints: [entry], format: 'cjs', write: false, metafile: true });
+const buildThread = (entry, options = {}) =>
+  build({ ...settings, entryPoints: [entry], format: 'cjs', write: false, metafile: true, ...options });
 
 const banner = {
   js: "import{createRequire as __createRequire}from'node:module';const require=__createRequire(import.meta.url);",
@@ -105,11 +105,15 @@ function compile(text) {
 
 /** Returns the text of each part by its name, and esbuild's metafiles. */
 async function buildParts() {
-  const [bcryptWorker, indexWorker, valueWorker, gcmWorker] = await Promise.all([
+  const [bcryptWorker, indexWorker, valueWorker, gcmWorker, historyWorker] = await Promise.all([
     buildThread('node-core/storage/auth/bcrypt-worker.ts'),
     buildThread('node-core/offline/open/index-worker.ts'),
     buildThread('source/inspector/value/effects/worker.ts'),
     buildThread('source/kubernetes/encryption/gcm/worker.ts'),
+    // It has the auth store for its permissions, and never starts the thread of that store.
+    buildThread('node-core/offline/history/thread/worker.ts', {
+      logOverride: { 'empty-import-meta': 'silent' },
+    }),
   ]);
   const chunks = await build({
     ...settings,
@@ -120,6 +124,7 @@ async function buildParts() {
       __ETCDSCOPE_INDEX_WORKER__: JSON.stringify(indexWorker.outputFiles[0].text),
       __ETCDSCOPE_VALUE_WORKER__: JSON.stringify(valueWorker.outputFiles[0].text),
       __ETCDSCOPE_GCM_WORKER__: JSON.stringify(gcmWorker.outputFiles[0].text),
+      __ETCDSCOPE_HISTORY_WORKER__: JSON.stringify(historyWorker.outputFiles[0].text),
     },
     alias: { ...settings.alias, 'node:process': './scripts/build/process.mjs' },
     entryPoints: { cli: 'source/cli.ts' },
@@ -132,7 +137,9 @@ async function buildParts() {
   });
   return {
     parts: await makeParts(chunks),
-    metafiles: [bcryptWorker, indexWorker, valueWorker, gcmWorker, chunks].map(({ metafile }) => metafile),
+    metafiles: [bcryptWorker, indexWorker, valueWorker, gcmWorker, historyWorker, chunks].map(
+      ({ metafile }) => metafile,
+    ),
   };
 }
 

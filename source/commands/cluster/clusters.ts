@@ -27,6 +27,7 @@ import { clusterName } from '../shared/cluster-name.js';
 import type { CommandIo } from '../shared/command.js';
 import { fullCommandFlags } from '../shared/command-flags.js';
 import { openClient } from '../shared/connection.js';
+import { createHistoryOpener } from '../shared/history/opener.js';
 import { addHostKnowledge, openHost } from '../shared/host-knowledge.js';
 import { createKeyringOpener } from '../shared/keyring.js';
 import { acceptsConnections, probeLoopback } from '../shared/reachability.js';
@@ -95,7 +96,8 @@ export function createClusters(started: StartedCluster, flags: GivenFlags, io: C
       const commandFlags = fullCommandFlags({ flags: keptFlags, shell: io.env, env, ground });
       const openKeyring = createKeyringOpener({ flags: keptFlags, io });
       const target = { contextName, source, commandFlags, notes, readHost, registryRoot, openKeyring };
-      return openCluster(options, target, signal);
+      const openHistory = createHistoryOpener({ kind: 'host' }, { flags: keptFlags, io });
+      return openCluster(options, { ...target, openHistory }, signal);
     },
   };
 }

@@ -12,6 +12,7 @@ import { startLocalCluster } from '../../local/cluster/start.js';
 import { fillDemo, hasRoomForDemo, runDemo } from '../../local/demo/run.js';
 import { inspectCluster } from '../inspect.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { createHistoryOpener } from '../shared/history/opener.js';
 import { createKeyringOpener } from '../shared/keyring.js';
 
 export const localCommand: Command = {
@@ -120,6 +121,7 @@ async function inspectLocal(cluster: LocalCluster, invocation: Invocation): Prom
         exported: {},
       },
       openKeyring: createKeyringOpener(invocation),
+      openHistory: createHistoryOpener({ kind: 'own', dataDirectories: cluster.dataDirectories }, invocation),
       notes: [...(writable && cluster.members.length > 1 ? [drillNote] : []), ...(isDemo ? [demoNote] : [])],
       ...(writable ? { ownMembers: controlCluster(cluster, ownClient) } : {}),
     };

@@ -21,6 +21,7 @@ import { clusterName } from './cluster-name.js';
 import { type CommandIo, type Invocation, UsageError } from './command.js';
 import { commandFlagsOf } from './command-flags.js';
 import { fileFlag } from './file-flag.js';
+import { createHistoryOpener } from './history/opener.js';
 import { addHostKnowledge, hasStartFault, openHost } from './host-knowledge.js';
 import { checkToken, createKeyringOpener, readKeyringFlags } from './keyring.js';
 import { formatKeyringFlags } from './keyring-flags.js';
@@ -142,6 +143,7 @@ export const fileTarget = (
   },
   notes: [],
   openKeyring: createKeyringOpener(invocation),
+  openHistory: createHistoryOpener({ kind: 'file', path }, invocation),
 });
 
 /** Opens a client. Its code is loaded only here, because loading takes a good part of the start. */
@@ -174,6 +176,7 @@ async function resolveTarget(invocation: Invocation): Promise<ConnectionTarget> 
     notes,
     registryRoot,
     openKeyring: createKeyringOpener(invocation),
+    openHistory: createHistoryOpener({ kind: 'host' }, invocation),
     ...addHostKnowledge(resolved, options, io),
   };
 }

@@ -39,6 +39,10 @@ export class LocalCluster {
     return this.members.map(({ clientUrl }) => clientUrl);
   }
 
+  get dataDirectories(): readonly string[] {
+    return this.members.map(({ dataDirectory }) => dataDirectory);
+  }
+
   async startAll(): Promise<void> {
     const started = await Promise.allSettled(this.members.map((member) => member.start(undefined)));
     const failure = started.find((result) => result.status === 'rejected');

@@ -25,6 +25,10 @@ export class LocalMember {
     return localUrl(this.#options.clientPort);
   }
 
+  get dataDirectory(): string {
+    return this.#options.dataDirectory;
+  }
+
   get state(): ProcessState {
     return this.#state;
   }

@@ -46,7 +46,7 @@ export async function findOlderData(
   const directories: string[] = [];
   // One after the other: each file system that hangs takes one of Node's few threads.
   for (const place of places) {
-    directories.push(...(await expand(host, place)));
+    directories.push(...(await expandPlace(host, place)));
   }
   const found: OlderData[] = [];
   for (const path of new Set(directories.slice(0, directoriesMax))) {
@@ -58,7 +58,8 @@ export async function findOlderData(
   return found.toSorted((a, b) => b.revision - a.revision).slice(0, shownMax);
 }
 
-async function expand(host: HostFiles, place: string): Promise<readonly string[]> {
+/** @param place a path with `*` for any end of a name */
+export async function expandPlace(host: HostFiles, place: string): Promise<readonly string[]> {
   let paths: readonly string[] = [''];
   for (const part of place.split('/').slice(1)) {
     const next: string[] = [];

@@ -1,10 +1,8 @@
 // Program of the thread that analyses a large value or compares two. It sends its result in parts, each when
 // asked, because receiving everything at once would stop the screen.
 
-import { readlinkSync } from 'node:fs';
-import { constants, setPriority } from 'node:os';
-import path from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
+import { lowerThreadPriority } from '../../../../node-core/ports/thread-priority.js';
 import {
   buildTextDocuments,
   detectNature,
@@ -34,17 +32,7 @@ function runJob(job: Job): readonly PreparedPart[] {
   return [...documents.flatMap(splitDocument), { kind: 'nature', nature: dropTexts(nature) }];
 }
 
-/** Lets the screen and an etcd on the same host go first. Only Linux has priorities for single threads. */
-function lowerPriority(): void {
-  try {
-    const thread = Number(path.basename(readlinkSync('/proc/thread-self')));
-    setPriority(thread, constants.priority.PRIORITY_BELOW_NORMAL);
-  } catch {
-    // The thread then runs at normal priority.
-  }
-}
-
-lowerPriority();
+lowerThreadPriority();
 const parts = [...runJob(workerData as Job)];
 
 parentPort?.on('message', () => {

@@ -1,0 +1,105 @@
+/**
+ * Proves that a log is the one that a cluster is writing now. The cluster's id does not: a restore can keep the id,
+ * and leave the old directory behind.
+ */
+
+import { ExpectedError } from '../../../ports/expected-error.js';
+import { shellWord } from '../../../ports/shell-word.js';
+import type { CommittedLog } from '../committed-log.js';
+import { LogChangedError } from '../log/errors.js';
+import type { ReadLive, ReadStatus } from '../log-history.js';
+
+export interface ClusterPorts {
+  readonly readLive: ReadLive;
+  readonly readStatus: ReadStatus;
+  /** Waits for the members to get the same entries. */
+  pause(): Promise<void>;
+  nowMs(): number;
+}
+
+/** The log is of a cluster with this id, but does not end where that cluster is. */
+export class StaleLogError extends ExpectedError {
+  override readonly name = 'StaleLogError';
+}
+
+const pausesMax = 15;
+const recentMs = 60_000;
+
+export const isDenied = (error: unknown): boolean =>
+  error instanceof Error && 'kind' in error && error.kind === 'permission-denied';
+
+/** Any read has the ids in its header. */
+export const readHeader = async ({ readLive }: ClusterPorts) =>
+  (await readLive({ key: Uint8Array.of(0), countOnly: true, serializable: true })).header;
+
+/** Returns undefined for a user without the role root, whom etcd 3.6 refuses it. */
+export const readStatusIfAllowed = ({ readStatus }: ClusterPorts) =>
+  readStatus().catch((error: unknown) => (isDenied(error) ? undefined : Promise.reject(error)));
+
+/**
+ * The log must get all that the cluster has applied, and the cluster all that the log has committed.
+ * @throws StaleLogError, LogChangedError, and the errors of the ports
+ */
+export async function requireCurrent(
+  log: CommittedLog,
+  directory: string,
+  ports: ClusterPorts,
+): Promise<void> {
+  const first = await readStatusIfAllowed(ports);
+  if (first === undefined) {
+    return requireRecent(log, directory, ports);
+  }
+  const applied = { index: first.raftAppliedIndex, term: first.raftTerm };
+  const advice = `etcdscope --file ${shellWord(directory.replace(/\/member\/wal$/u, ''))}`;
+  const hasApplied = () => follow(log, directory, applied) >= applied.index;
+  if (!(await becomesTrue(hasApplied, ports))) {
+    throw new StaleLogError(
+      `the log in ${directory} ends at entry ${log.lastIndex}, and the cluster is at entry ${applied.index}, so its member is stopped or behind, or the cluster was restored: run etcdscope on another member's host, or read a stopped member's past with ${advice}`,
+    );
+  }
+  const { lastIndex } = log;
+  const isCommitted = async () =>
+    first.raftIndex >= lastIndex || (await ports.readStatus()).raftIndex >= lastIndex;
+  if (!(await becomesTrue(isCommitted, ports))) {
+    throw new StaleLogError(
+      `the log in ${directory} has entry ${lastIndex}, and the endpoint is at entry ${first.raftIndex}, so that member is behind, or the cluster was restored: give the endpoint of this host's member, or read the old data's past with ${advice}`,
+    );
+  }
+}
+
+/** Without a status, only a member that has just written in the cluster's term shows that it is running. */
+async function requireRecent(log: CommittedLog, directory: string, ports: ClusterPorts): Promise<void> {
+  const header = await readHeader(ports);
+  const lastIndex = follow(log, directory);
+  const [last] = lastIndex < log.firstIndex ? [] : log.read(lastIndex, lastIndex);
+  const ageMs = ports.nowMs() - (log.fileEnds.at(-1)?.modifiedMs ?? 0);
+  if (last?.term !== header?.raftTerm || ageMs > recentMs) {
+    throw new StaleLogError(
+      `the log in ${directory} may be an old one, and this user may not read the cluster's status to check that: connect as a user with the role root`,
+    );
+  }
+}
+
+function follow(
+  log: CommittedLog,
+  directory: string,
+  ...applied: Parameters<CommittedLog['follow']>
+): number {
+  if (!log.follow(...applied)) {
+    throw new LogChangedError(directory);
+  }
+  return log.lastIndex;
+}
+
+async function becomesTrue(
+  isTrue: () => boolean | Promise<boolean>,
+  { pause }: ClusterPorts,
+): Promise<boolean> {
+  for (let pauses = 0; !(await isTrue()); pauses += 1) {
+    if (pauses === pausesMax) {
+      return false;
+    }
+    await pause();
+  }
+  return true;
+}

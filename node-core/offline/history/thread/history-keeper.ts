@@ -1,0 +1,168 @@
+/** Keeps the history of a cluster open while its log is purged, replaced, or left behind by its member. */
+
+import { errorCode } from '../../../ports/disk-error.js';
+import { errorMessage } from '../../../ports/error-message.js';
+import { ExpectedError, isDefect } from '../../../ports/expected-error.js';
+import type { CommittedLog } from '../committed-log.js';
+import { LogChangedError } from '../log/errors.js';
+import { openCommittedLog } from '../log/open-committed-log.js';
+import type { LogHistory } from '../log-history.js';
+import {
+  type ClusterPorts,
+  readHeader,
+  readStatusIfAllowed,
+  requireCurrent,
+  StaleLogError,
+} from './current-log.js';
+import type { LogSources } from './messages.js';
+
+export interface KeeperPorts extends ClusterPorts {
+  findSources(): Promise<LogSources>;
+  createHistory(log: CommittedLog, backups: readonly string[]): LogHistory;
+}
+
+export interface OpenedLog {
+  readonly directory: string;
+  readonly log: CommittedLog;
+  readonly history: LogHistory;
+  readonly isServed: boolean;
+}
+
+const attemptsMax = 3;
+/** A search makes hundreds of calls in a row, and they share one check. */
+const checkedMs = 1_000;
+
+export class HistoryKeeper {
+  readonly #ports: KeeperPorts;
+  #opened: OpenedLog | undefined;
+  #checkedAtMs = 0;
+  #refreshing: Promise<OpenedLog> | undefined;
+
+  constructor(ports: KeeperPorts) {
+    this.#ports = ports;
+  }
+
+  /** Repeats `work` on a new history if the files change under it. */
+  async use<T>(work: (opened: OpenedLog) => Promise<T>, signal: AbortSignal): Promise<T> {
+    for (let attempt = 1; ; attempt += 1) {
+      this.#refreshing ??= this.#refresh().finally(() => {
+        this.#refreshing = undefined;
+      });
+      const opened = await this.#refreshing;
+      signal.throwIfAborted();
+      try {
+        return await work(opened);
+      } catch (error) {
+        const isReplaced =
+          opened !== this.#opened || error instanceof LogChangedError || !opened.log.follow();
+        if (!isReplaced || signal.aborted || attempt === attemptsMax) {
+          throw error;
+        }
+        await this.#drop(opened);
+      }
+    }
+  }
+
+  async #refresh(): Promise<OpenedLog> {
+    const opened = this.#opened;
+    if (opened !== undefined && (await this.#isUsable(opened))) {
+      return opened;
+    }
+    await this.#drop(opened);
+    this.#opened = await this.#open();
+    this.#checkedAtMs = this.#ports.nowMs();
+    return this.#opened;
+  }
+
+  async #isUsable({ log, directory, isServed }: OpenedLog): Promise<boolean> {
+    if (isServed || Math.abs(this.#ports.nowMs() - this.#checkedAtMs) < checkedMs) {
+      return true;
+    }
+    try {
+      await requireCurrent(log, directory, this.#ports);
+    } catch (error) {
+      if (error instanceof StaleLogError || error instanceof LogChangedError) {
+        return false;
+      }
+      throw error;
+    }
+    this.#checkedAtMs = this.#ports.nowMs();
+    return true;
+  }
+
+  async #drop(opened: OpenedLog | undefined): Promise<void> {
+    if (opened !== undefined && opened === this.#opened) {
+      this.#opened = undefined;
+      await opened.history.close();
+      opened.log.close();
+    }
+  }
+
+  async #open(): Promise<OpenedLog> {
+    const ports = this.#ports;
+    const [{ walDirectories, backups, isServed, absence }, status] = await Promise.all([
+      ports.findSources(),
+      readStatusIfAllowed(ports),
+    ]);
+    const clusterId = (status?.header ?? (await readHeader(ports)))?.clusterId;
+    const obstacles: ExpectedError[] = [];
+    for (const directory of walDirectories) {
+      const found = await this.#openLog(directory, clusterId, isServed);
+      if (found instanceof ExpectedError) {
+        obstacles.push(found);
+      } else if (found !== undefined) {
+        return { directory, log: found, isServed, history: ports.createHistory(found, backups) };
+      }
+    }
+    throw (
+      obstacles.find((each) => each instanceof StaleLogError) ?? obstacles[0] ?? new ExpectedError(absence)
+    );
+  }
+
+  /** Returns undefined if the directory has no log of the cluster, and an error if it may have one. */
+  async #openLog(
+    directory: string,
+    clusterId: bigint | undefined,
+    isServed: boolean,
+  ): Promise<CommittedLog | ExpectedError | undefined> {
+    for (let attempt = 1; ; attempt += 1) {
+      const log = tryToOpen(directory, clusterId);
+      if (log === undefined || log instanceof ExpectedError || isServed) {
+        return log;
+      }
+      try {
+        await requireCurrent(log, directory, this.#ports);
+        return log;
+      } catch (error) {
+        log.close();
+        if (error instanceof StaleLogError) {
+          return error;
+        }
+        if (!(error instanceof LogChangedError) || attempt === attemptsMax) {
+          throw error;
+        }
+      }
+    }
+  }
+}
+
+function tryToOpen(
+  directory: string,
+  clusterId: bigint | undefined,
+): CommittedLog | ExpectedError | undefined {
+  try {
+    return openCommittedLog(directory, clusterId);
+  } catch (error) {
+    const code = errorCode(error);
+    if (isDefect(error)) {
+      throw error;
+    }
+    if (code === 'EACCES' || code === 'EPERM') {
+      return new ExpectedError(`this user may not read the log in ${directory}: run etcdscope with sudo`);
+    }
+    const isAbsent = code === undefined || code === 'ENOENT' || code === 'ENOTDIR';
+    return isAbsent
+      ? undefined
+      : new ExpectedError(`the log in ${directory} cannot be read: ${errorMessage(error)}`);
+  }
+}

@@ -1,0 +1,39 @@
+import type { EtcdClient } from '../../../etcd/client/api.js';
+import type { OpenHistory } from '../../../keyspace/history/log/open-history.js';
+import type { Invocation } from '../command.js';
+import type { HistoryAttempt } from './open.js';
+
+/** Says where the log of a connection is. */
+export type LogPlace =
+  | { readonly kind: 'host' }
+  /** The absolute path of `--file`. */
+  | { readonly kind: 'file'; readonly path: string }
+  /** Members that this program has started. */
+  | { readonly kind: 'own'; readonly dataDirectories: readonly string[] };
+
+/** Loads no code before the first call. A call that finds no log is not remembered: its member may start again. */
+export function createHistoryOpener(
+  place: LogPlace,
+  invocation: Pick<Invocation, 'flags' | 'io'>,
+): OpenHistory {
+  let current: Promise<HistoryAttempt> | undefined;
+  const open = async (storedClient: EtcdClient) => {
+    const attempt =
+      current ?? import('./open.js').then(({ openHistory }) => openHistory(place, storedClient, invocation));
+    current = attempt;
+    let isOpen = false;
+    try {
+      const result = await (await attempt).result;
+      isOpen = !('reason' in result);
+      return result;
+    } finally {
+      current = isOpen || current !== attempt ? current : undefined;
+    }
+  };
+  const close = async (): Promise<void> => {
+    const closing = current;
+    current = undefined;
+    await (await closing?.catch(() => undefined))?.close();
+  };
+  return Object.assign(open, { close });
+}

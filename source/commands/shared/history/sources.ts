@@ -1,0 +1,89 @@
+/** Finds the directories that may have the log of a connection's cluster, and its backups. */
+
+import { stat } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import type { LogSources } from '../../../../node-core/offline/history/thread/messages.js';
+import { findClusterBackups } from '../../../actions/rescue/find-backups.js';
+import { findLogOptions } from '../../../actions/rescue/find-log-options.js';
+import { openHost, type RescuePorts } from '../../../actions/rescue/situation.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
+import { findMember } from '../../../etcd/connect/discovery/discover.js';
+import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { expandPlace } from '../../../triage/host/older-data.js';
+import { findRunningLogs } from '../../../triage/host/running-logs.js';
+import { waitAtMost } from '../../../triage/host/wait-at-most.js';
+import type { FlagValues } from '../command.js';
+import { backupsFlag } from '../salvage-flags.js';
+import { parseTextFlag } from '../text-flag.js';
+import type { LogPlace } from './opener.js';
+
+type Ports = Pick<RescuePorts, 'environment' | 'signal'>;
+
+const waitMs = 10_000;
+/** etcd-manager mounts a volume for each cluster. */
+const kopsPlaces = ['/mnt/*/data/*', '/mnt/disks/*/data/*'];
+
+const walOf = (dataDirectory: string): string => join(dataDirectory, 'member', 'wal');
+
+/** @throws RescueError if the path of `--backups` cannot be read */
+export async function findSources(
+  place: LogPlace,
+  client: EtcdClient,
+  flags: FlagValues,
+  ports: Ports,
+): Promise<LogSources> {
+  const named = parseTextFlag(flags, backupsFlag.name);
+  if (place.kind === 'file') {
+    return findServedLog(place.path, named, ports);
+  }
+  const [walDirectories, { paths }] = await Promise.all([
+    place.kind === 'own' ? place.dataDirectories.map(walOf) : findHostLogs(openHost(ports)),
+    findClusterBackups(client, named, ports),
+  ]);
+  const user = process.geteuid?.() === 0 ? '' : ' with sudo';
+  const absence = `no write-ahead log of this cluster was found on this host: run etcdscope${user} on a member's host, or give --file with a stopped member's data directory`;
+  return { walDirectories, backups: paths, isServed: false, absence };
+}
+
+async function findServedLog(path: string, named: string | undefined, ports: Ports): Promise<LogSources> {
+  if (!(await stat(path)).isDirectory()) {
+    const absence = "a snapshot has no write-ahead log: give --file with a stopped member's data directory";
+    return { walDirectories: [], backups: [], isServed: true, absence };
+  }
+  const options = await findLogOptions(path, { named, includesGuesses: false }, ports);
+  const directory = options.directory ?? (basename(path) === 'member' ? join(path, 'wal') : walOf(path));
+  const absence = `the write-ahead log in ${directory} is missing or damaged: use the data directory of another member`;
+  return { walDirectories: [directory], backups: options.salvage?.backups ?? [], isServed: true, absence };
+}
+
+/** A unit or manifest may name a directory that its running member does not use yet, so processes come first. */
+async function findHostLogs(host: HostFiles): Promise<readonly string[]> {
+  const findConfigured = async () => {
+    const etcd = await findMember(host);
+    const paths = etcd === undefined ? [] : await listConfiguredLogs(host, etcd);
+    return Promise.all(paths.map((path) => host.actualPath(path)));
+  };
+  const found = await Promise.all([
+    waitAtMost(findRunningLogs(host), [], waitMs),
+    waitAtMost(findConfigured(), [], waitMs),
+  ]);
+  return [...new Set(found.flat())];
+}
+
+/** Some installations start etcd with flags that no file of the host has. */
+async function listConfiguredLogs(host: HostFiles, etcd: HostEtcd): Promise<readonly string[]> {
+  const { walDirectory, dataDirectory, installation } = etcd;
+  if (walDirectory !== undefined || dataDirectory !== undefined) {
+    return [walDirectory ?? walOf(dataDirectory ?? '')];
+  }
+  switch (installation.kind) {
+    case 'k3s':
+    case 'rke2':
+      return [walOf(`${installation.dataDirectory ?? '/var/lib/rancher/k3s'}/server/db/etcd`)];
+    case 'kops':
+      return (await Promise.all(kopsPlaces.map((place) => expandPlace(host, place)))).flat().map(walOf);
+    default:
+      return [walOf('/var/lib/etcd')];
+  }
+}

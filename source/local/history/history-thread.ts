@@ -1,0 +1,121 @@
+/** One run of the thread that reads a log. */
+
+import { Worker } from 'node:worker_threads';
+import type { ReadOptions } from '../../../node-core/offline/history/log-history.js';
+import type {
+  Failure,
+  FromThread,
+  HistoryCall,
+  ProgramCall,
+  ToThread,
+} from '../../../node-core/offline/history/thread/messages.js';
+import { awaitOutcome, rebuildError } from '../../../node-core/offline/history/thread/outcome.js';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { errorCode } from '../../base/files/error-code.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
+
+/** The program of the thread. The build sets it. Without a build, the thread loads the module. */
+declare const __ETCDSCOPE_HISTORY_WORKER__: string | undefined;
+
+/** A log that needs more ends the thread, and not the program. A small young generation keeps the peak low. */
+const resourceLimits = { maxOldGenerationSizeMb: 2_048, maxYoungGenerationSizeMb: 16 };
+
+const startWorker = (): Worker =>
+  typeof __ETCDSCOPE_HISTORY_WORKER__ === 'string'
+    ? new Worker(__ETCDSCOPE_HISTORY_WORKER__, { eval: true, resourceLimits })
+    : new Worker(new URL('../../../node-core/offline/history/thread/worker.ts', import.meta.url), {
+        resourceLimits,
+      });
+
+interface PendingCall extends PromiseWithResolvers<unknown>, Pick<ReadOptions, 'onProgress'> {}
+
+export class HistoryThread {
+  readonly #worker = startWorker();
+  readonly #pending = new Map<number, PendingCall>();
+  readonly #ending = new AbortController();
+  readonly #respond: (call: ProgramCall, signal: AbortSignal) => Promise<unknown>;
+  #lastId = 0;
+
+  constructor(respond: (call: ProgramCall, signal: AbortSignal) => Promise<unknown>) {
+    this.#respond = respond;
+    this.#worker
+      .on('message', (message: FromThread) => this.#receive(message))
+      .on('error', (error) => this.end(explainCrash(error)))
+      .on('exit', () => this.end(new ExpectedError('the thread that reads the log ended early')));
+  }
+
+  get hasEnded(): boolean {
+    return this.#ending.signal.aborted;
+  }
+
+  get isIdle(): boolean {
+    return this.#pending.size === 0;
+  }
+
+  /** Rejects as soon as the signal aborts, however busy the thread is. */
+  async call(call: HistoryCall, { signal, onProgress }: ReadOptions): Promise<unknown> {
+    signal?.throwIfAborted();
+    this.#lastId += 1;
+    const id = this.#lastId;
+    const pending = { ...Promise.withResolvers<unknown>(), onProgress };
+    const abort = (): void => {
+      this.#send({ type: 'abort', id });
+      pending.reject(signal?.reason);
+    };
+    signal?.addEventListener('abort', abort, { once: true });
+    this.#pending.set(id, pending);
+    this.#worker.ref();
+    try {
+      this.#send({ type: 'call', id, call });
+      return await pending.promise;
+    } finally {
+      signal?.removeEventListener('abort', abort);
+      this.#pending.delete(id);
+      if (this.isIdle) {
+        this.#worker.unref();
+      }
+    }
+  }
+
+  /** Does not wait for the thread, because its disk may hang. */
+  end(reason: unknown): void {
+    this.#ending.abort();
+    for (const { reject } of this.#pending.values()) {
+      reject(reason);
+    }
+    void this.#worker.terminate();
+  }
+
+  #send(message: ToThread): void {
+    this.#worker.postMessage(message);
+  }
+
+  #receive(message: FromThread): void {
+    if (message.type === 'call') {
+      const response = this.#respond(message.call, this.#ending.signal);
+      void awaitOutcome(message.id, response).then((outcome) => this.#send(outcome));
+      return;
+    }
+    const pending = this.#pending.get(message.id);
+    if (message.type === 'progress') {
+      pending?.onProgress?.(message.progress);
+    } else if (message.type === 'result') {
+      pending?.resolve(message.value);
+    } else {
+      pending?.reject(toError(message.failure));
+    }
+  }
+}
+
+/** A `kind` has come from this program's client, through the thread. */
+function toError(failure: Failure): Error {
+  return failure.kind === undefined
+    ? rebuildError({ ...failure, message: safeText(failure.message) })
+    : new EtcdError(failure.kind as EtcdErrorKind, failure.message, '');
+}
+
+const explainCrash = (error: unknown): unknown =>
+  errorCode(error) === 'ERR_WORKER_OUT_OF_MEMORY'
+    ? new ExpectedError('the index of the log needs more than 2 GB of memory: ask for a shorter past')
+    : error;

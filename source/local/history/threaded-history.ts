@@ -1,0 +1,93 @@
+import type { LogHistory, ReadOptions } from '../../../node-core/offline/history/log-history.js';
+import type {
+  HistoryCall,
+  LogSources,
+  ProgramCall,
+} from '../../../node-core/offline/history/thread/messages.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import type { OpenedHistory } from '../../keyspace/history/log/open-history.js';
+import { HistoryThread } from './history-thread.js';
+
+/** An inspector may stay open for days. The index is freed after this time, and built again when it is needed. */
+const idleMs = 10 * 60_000;
+
+type Result<Method extends keyof LogHistory> = Awaited<ReturnType<LogHistory[Method]>>;
+
+/** A history whose work is done on a thread, so that no key press waits for it. */
+export class ThreadedHistory implements OpenedHistory {
+  walDirectory: string | undefined;
+  readonly #client: Pick<EtcdClient, 'kv' | 'maintenance'>;
+  readonly #findSources: (signal: AbortSignal) => Promise<LogSources>;
+  #thread: HistoryThread | undefined;
+  #idle: NodeJS.Timeout | undefined;
+  #isClosed = false;
+
+  /** @param findSources is called whenever the log must be opened */
+  constructor(
+    storedClient: Pick<EtcdClient, 'kv' | 'maintenance'>,
+    findSources: (signal: AbortSignal) => Promise<LogSources>,
+  ) {
+    this.#client = storedClient;
+    this.#findSources = findSources;
+  }
+
+  /** Rejects with a sentence if no directory has the cluster's current log. */
+  async open(): Promise<void> {
+    this.walDirectory = await this.#call<string>({ method: 'open' });
+  }
+
+  readonly reach: LogHistory['reach'] = (revision, options) =>
+    this.#call<Result<'reach'>>({ method: 'reach', revision }, options);
+
+  readonly range: LogHistory['range'] = (request, options) =>
+    this.#call<Result<'range'>>({ method: 'range', request }, options);
+
+  readonly changes: LogHistory['changes'] = (request, options) =>
+    this.#call<Result<'changes'>>({ method: 'changes', request }, options);
+
+  readonly marks: LogHistory['marks'] = (revision, options) =>
+    this.#call<Result<'marks'>>({ method: 'marks', revision }, options);
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#endThread();
+  }
+
+  async #call<Value>(call: HistoryCall, options: ReadOptions = {}): Promise<Value> {
+    if (this.#isClosed) {
+      throw createClosedError();
+    }
+    if (this.#thread?.hasEnded !== false) {
+      this.#thread = new HistoryThread((asked, signal) => this.#respond(asked, signal));
+    }
+    const thread = this.#thread;
+    clearTimeout(this.#idle);
+    try {
+      return (await thread.call(call, options)) as Value;
+    } finally {
+      if (thread.isIdle && !thread.hasEnded) {
+        clearTimeout(this.#idle);
+        this.#idle = setTimeout(() => this.#endThread(), idleMs).unref();
+      }
+    }
+  }
+
+  #endThread(): void {
+    clearTimeout(this.#idle);
+    this.#thread?.end(createClosedError());
+  }
+
+  async #respond(call: ProgramCall, signal: AbortSignal): Promise<unknown> {
+    switch (call.method) {
+      case 'sources':
+        return this.#findSources(signal);
+      case 'status':
+        return this.#client.maintenance.status({ signal, unexplained: true });
+      case 'range':
+        return this.#client.kv.range(call.request, { signal });
+    }
+  }
+}
+
+const createClosedError = (): EtcdError => new EtcdError('cancelled', 'The history was closed.', '');
