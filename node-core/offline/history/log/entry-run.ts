@@ -1,8 +1,3 @@
-import { type Entry, EntryType } from '../../../../proto/generated/raftpb.js';
-
-/** The first bytes of requests about keys and leases: the tags of fields 4 to 9 and 11 of `InternalRaftRequest`. */
-const usualTags: ReadonlySet<number | undefined> = new Set([0x22, 0x2a, 0x32, 0x3a, 0x42, 0x4a, 0x5a]);
-
 /** The places of the entries in one file that no later one has replaced, from the last gap on. 8 bytes for each. */
 export class EntryRun {
   first = 0;
@@ -32,7 +27,7 @@ export class EntryRun {
   }
 
   /** An entry replaces that of the same index, and all after it. */
-  add({ index, term, type, data }: Entry, offset: number, crc: number): void {
+  add(index: number, term: number, offset: number, crc: number, isRare: boolean): void {
     if (this.length === 0 || index !== this.last + 1) {
       this.#continueAt(index);
     }
@@ -47,7 +42,7 @@ export class EntryRun {
     if (this.#terms.at(-1)?.term !== term) {
       this.#terms.push({ index, term });
     }
-    if (type !== EntryType.EntryNormal || !usualTags.has(data[0])) {
+    if (isRare) {
       this.rare.push(index);
     }
   }

@@ -1,15 +1,20 @@
 import { fstatSync } from 'node:fs';
-import * as walpb from '../../../../proto/generated/walpb.js';
+import { crc32cOfView } from '../../../formats/checksum/crc32c.js';
 import { frameHeaderBytes, readFrameHeader } from '../../../formats/wal/record.js';
 import { readBytes } from '../../open/database-file.js';
+import { Fields } from './fields.js';
 
 /** etcd refuses a request of more than 10 MB by default. The bound keeps a damaged length from taking the memory. */
 const recordBytesMax = 128 << 20;
 
-/** Reads the records of a file that may grow or vanish. It does not verify their checksums. */
+/** The fields of `walpb.Record`. */
+const field = { type: 1, crc: 2, data: 3 } as const;
+
+/** Reads the records of a file that may grow or vanish. Its members describe the last one that was read. */
 export class Frames {
-  /** The offset after the last record that was read. */
+  /** The offset after the record. */
   end = 0;
+  readonly #record = new Fields();
   readonly #open: () => number;
   readonly #room: Uint8Array;
   #window: Uint8Array = new Uint8Array(0);
@@ -22,25 +27,58 @@ export class Frames {
     this.#room = Buffer.allocUnsafe(windowBytes);
   }
 
+  get type(): number {
+    return this.#record.get(field.type);
+  }
+
+  get crc(): number {
+    return this.#record.get(field.crc);
+  }
+
+  /** Valid until the next record is read. */
+  get data(): Uint8Array {
+    return this.cut(this.#record);
+  }
+
+  /** Returns the field of bytes of a message in the record. */
+  cut({ start, end }: Fields): Uint8Array {
+    return this.#window.subarray(start, end);
+  }
+
+  /** Returns the first byte of that field, or 0 if it is empty. */
+  peek({ start, end }: Fields): number {
+    return start < end ? this.#view.getUint8(start) : 0;
+  }
+
+  /** Returns true if the record's checksum follows from its data, and from the checksum before it. */
+  continues(crc: number): boolean {
+    return crc32cOfView(this.#view, this.#record.start, this.#record.end, crc) === this.crc;
+  }
+
+  /** Reads the record's data as a message. See `Fields.read`. */
+  readData(into: Fields, bytesField: number): boolean {
+    return into.read(this.#window, this.#record.start, this.#record.end, bytesField);
+  }
+
   /**
-   * @returns undefined if no whole record is there. The data is valid until the next call.
-   * @throws MalformedMessageError, ErrnoException
+   * @returns false if no whole record is there
+   * @throws ErrnoException
    */
-  read(offset: number): walpb.Record | undefined {
+  read(offset: number): boolean {
     if (!this.#load(offset, frameHeaderBytes)) {
-      return undefined;
+      return false;
     }
     const header = readFrameHeader(this.#view, offset - this.#windowStart);
     if (typeof header === 'string' || header.recordBytes > recordBytesMax) {
-      return undefined;
+      return false;
     }
     const frameBytes = frameHeaderBytes + header.recordBytes + header.paddingBytes;
     if (!this.#load(offset, frameBytes)) {
-      return undefined;
+      return false;
     }
     this.end = offset + frameBytes;
     const start = offset - this.#windowStart + frameHeaderBytes;
-    return walpb.Record.decode(this.#window.subarray(start, start + header.recordBytes));
+    return this.#record.read(this.#window, start, start + header.recordBytes, field.data);
   }
 
   #load(offset: number, length: number): boolean {

@@ -1,22 +1,26 @@
 import { fstatSync } from 'node:fs';
 import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
-import { Entry } from '../../../../proto/generated/raftpb.js';
+import { type Entry, EntryType } from '../../../../proto/generated/raftpb.js';
 import * as walpb from '../../../../proto/generated/walpb.js';
-import { crc32c } from '../../../formats/checksum/crc32c.js';
 import { unlessMalformed } from '../../../formats/unless-malformed.js';
-import { decodeEntry, decodeHardState } from '../../../formats/wal/contents.js';
 import { recordType } from '../../../formats/wal/record.js';
 import { errorCode } from '../../../ports/disk-error.js';
 import type { MemberIdentity } from '../../../server/member.js';
 import type { Descriptors } from './descriptors.js';
 import { EntryRun } from './entry-run.js';
 import { LogChangedError } from './errors.js';
+import { Fields } from './fields.js';
 import { Frames } from './frames.js';
 
 const windowBytes = 256 << 10;
 const headBytes = 512;
 /** Offsets are kept in 32 bits. etcd ends a file after 64 MB and one batch of entries. */
 const offsetMax = 2 ** 31;
+
+const entryField = { type: 1, term: 2, index: 3, data: 4 } as const;
+const hardStateField = { term: 1, commit: 3, none: 4 } as const;
+/** The first bytes of requests about keys and leases: the tags of fields 4 to 9 and 11 of `InternalRaftRequest`. */
+const usualTags: ReadonlySet<number> = new Set([0x22, 0x2a, 0x32, 0x3a, 0x42, 0x4a, 0x5a]);
 
 interface Head {
   readonly identity: MemberIdentity;
@@ -26,9 +30,9 @@ interface Head {
 }
 
 interface RecordPlace {
-  readonly offset: number;
-  readonly end: number;
-  readonly crc: number;
+  offset: number;
+  end: number;
+  crc: number;
 }
 
 /** Returns undefined if the file is gone, is no regular file, or cannot be read or decoded there. */
@@ -44,18 +48,19 @@ export function unlessLost<T>(read: () => T): T | undefined {
 }
 
 function readHead(frames: Frames): Head | undefined {
-  const start = frames.read(0);
-  if (start?.type !== recordType.crc) {
+  if (!frames.read(0) || frames.type !== recordType.crc) {
     return undefined;
   }
-  const offset = frames.end;
-  const record = frames.read(offset);
-  if (record?.type !== recordType.metadata || crc32c(record.data, start.crc) !== record.crc) {
+  return readMetadata(frames, frames.end, frames.crc);
+}
+
+function readMetadata(frames: Frames, offset: number, startCrc: number): Head | undefined {
+  if (!frames.read(offset) || frames.type !== recordType.metadata || !frames.continues(startCrc)) {
     return undefined;
   }
-  const { nodeID, clusterID } = Metadata.decode(record.data);
-  const last = { offset, end: frames.end, crc: record.crc };
-  return { identity: { memberId: nodeID, clusterId: clusterID }, startCrc: start.crc, last };
+  const { nodeID, clusterID } = Metadata.decode(frames.data);
+  const last = { offset, end: frames.end, crc: frames.crc };
+  return { identity: { memberId: nodeID, clusterId: clusterID }, startCrc, last };
 }
 
 /** One file of the log, up to its first record that is missing, half written or damaged. */
@@ -69,7 +74,8 @@ export class Segment {
   modifiedMs = 0;
   readonly #open: () => number;
   readonly #startCrc: number;
-  #last: RecordPlace;
+  readonly #last: RecordPlace;
+  readonly #fields = new Fields();
 
   private constructor(path: string, seq: number, open: () => number, head: Head) {
     this.path = path;
@@ -99,7 +105,8 @@ export class Segment {
   /** False once the file was removed, or its last scanned record replaced. */
   isUnchanged(): boolean {
     const { offset, crc } = this.#last;
-    return unlessLost(() => new Frames(this.#open, headBytes).read(offset)?.crc) === crc;
+    const frames = new Frames(this.#open, headBytes);
+    return unlessLost(() => frames.read(offset)) === true && frames.crc === crc;
   }
 
   /** Scans the records after those of the last call. */
@@ -116,44 +123,71 @@ export class Segment {
     const { entries } = this;
     const end = to < entries.last ? entries.offsetOf(to + 1) : this.#last.end;
     const frames = new Frames(this.#open, Math.min(windowBytes, end - entries.offsetOf(from)));
+    const fields = this.#fields;
     for (let index = from; index <= to; index += 1) {
-      const record = unlessLost(() => frames.read(entries.offsetOf(index)));
+      const isRead =
+        index >= entries.first && unlessLost(() => frames.read(entries.offsetOf(index))) === true;
       // The scan has verified the data. A file that took this one's name has other checksums.
-      if (index < entries.first || record?.crc !== entries.crcOf(index)) {
+      if (!isRead || frames.crc !== entries.crcOf(index) || !frames.readData(fields, entryField.data)) {
         throw new LogChangedError(this.path);
       }
-      yield Entry.decode(record.data);
+      const type = fields.get(entryField.type) as EntryType;
+      yield { type, term: fields.get(entryField.term), index, data: frames.cut(fields) };
     }
   }
 
   #scanRecord(frames: Frames): boolean {
-    const offset = this.#last.end;
-    const record = frames.read(offset);
-    if (record === undefined || crc32c(record.data, this.#last.crc) !== record.crc) {
+    const last = this.#last;
+    if (!frames.read(last.end) || !frames.continues(last.crc) || !this.#add(frames, last.end)) {
       return false;
     }
-    const isKnown = this.#add(record, offset);
-    if (isKnown) {
-      this.#last = { offset, end: frames.end, crc: record.crc };
-    }
-    return isKnown;
+    last.offset = last.end;
+    last.end = frames.end;
+    last.crc = frames.crc;
+    return true;
   }
 
   /** The checksum does not cover the type, so the data must fit it. @throws MalformedMessageError */
-  #add({ type, data, crc }: walpb.Record, offset: number): boolean {
-    if (type === recordType.entry) {
-      const entry = decodeEntry(data);
-      const isPossible = entry.index > this.commit && Number.isSafeInteger(entry.index);
-      if (isPossible) {
-        this.entries.add(entry, offset, crc);
-      }
-      return isPossible;
+  #add(frames: Frames, offset: number): boolean {
+    switch (frames.type) {
+      case recordType.entry:
+        return this.#addEntry(frames, offset);
+      case recordType.hardState:
+        return this.#addHardState(frames);
+      case recordType.snapshot:
+        this.snapshots.push(walpb.Snapshot.decode(frames.data));
+        return true;
+      default:
+        return false;
     }
-    if (type === recordType.hardState) {
-      this.commit = Math.max(this.commit, decodeHardState(data).commit);
-    } else if (type === recordType.snapshot) {
-      this.snapshots.push(walpb.Snapshot.decode(data));
+  }
+
+  /** A hard state would have its term as the type, and its vote as the term. */
+  #addEntry(frames: Frames, offset: number): boolean {
+    const fields = this.#fields;
+    if (!frames.readData(fields, entryField.data)) {
+      return false;
     }
-    return type === recordType.hardState || type === recordType.snapshot;
+    const type = fields.get(entryField.type);
+    const term = fields.get(entryField.term);
+    const index = fields.get(entryField.index);
+    const isPossibleType = type === EntryType.EntryNormal || fields.start < fields.end;
+    if (!isPossibleType || !Number.isSafeInteger(index) || index <= this.commit) {
+      return false;
+    }
+    const isRare = type !== EntryType.EntryNormal || !usualTags.has(frames.peek(fields));
+    this.entries.add(index, term, offset, frames.crc, isRare);
+    return true;
+  }
+
+  /** An entry would have data, or its type 0 as the term. */
+  #addHardState(frames: Frames): boolean {
+    const fields = this.#fields;
+    const isHardState =
+      frames.readData(fields, hardStateField.none) && fields.end === 0 && fields.get(hardStateField.term) > 0;
+    if (isHardState) {
+      this.commit = Math.max(this.commit, fields.get(hardStateField.commit));
+    }
+    return isHardState;
   }
 }

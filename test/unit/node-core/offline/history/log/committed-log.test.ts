@@ -72,6 +72,8 @@ test('a reader has exactly the committed entries while the member overwrites, cu
     let log = openCommittedLog(directory);
     for (let step = 0; step < 40; step += 1) {
       const { breaks } = member;
+      // The next committed entries may have been in a file that was purged earlier.
+      const isEmpty = log.firstIndex > log.lastIndex;
       member.step(() => {
         const early = random.chance(30) ? openWhole(directory) : log;
         if (early.follow()) {
@@ -80,7 +82,7 @@ test('a reader has exactly the committed entries while the member overwrites, cu
         early.close();
       });
       if (!log.follow()) {
-        assert.notEqual(member.breaks, breaks, 'the reader gave up without a reason');
+        assert.ok(member.breaks > breaks || isEmpty, 'the reader gave up without a reason');
         log = openCommittedLog(directory);
       }
       if (random.chance(30)) {
