@@ -51,7 +51,7 @@ export interface Gaps {
 export interface LoggedChange {
   readonly isDeletion: boolean;
   readonly kv: KeyValue;
-  /** The key before the change. Its value is only there if it was asked for. */
+  /** The key before the change. Its value is only there if it was asked for. Without it, an unknown lease is 0. */
   readonly previous: KeyValue | 'absent' | 'unknown';
 }
 

@@ -112,6 +112,9 @@ function compareChanges(
       ? wrong
       : [...wrong, `a previous key that is wrongly ${previous === 'absent' ? 'absent' : 'there'}`];
   }
-  const before = compareKeyValues(previous, real.previous, { hasValue: values === 'both', optional });
+  const before = compareKeyValues(previous, real.previous, {
+    hasValue: values === 'both',
+    optional: isExact || values === 'both' ? optional : [...optional, 'lease'],
+  });
   return [...wrong, ...before.map((text) => `a previous state with ${text}`)];
 }

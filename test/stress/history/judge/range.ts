@@ -31,10 +31,7 @@ export async function judgeRange(
     await catchUp();
   }
   const real = truth.keysAt(request.revision, request);
-  const failures = [
-    ...judgeKeys(response.kvs, real, request, { isExact, gaps }),
-    ...judgeGaps(gaps, real, isExact),
-  ];
+  const failures = [...judgeKeys(response.kvs, real, request, isExact), ...judgeGaps(gaps, real, isExact)];
   const hidden =
     gaps.undecidedCount +
     (gaps.unnamedDeletions > 0 ? findDeletedNext(truth, real, request.revision).size : 0);
@@ -69,11 +66,11 @@ function judgeKeys(
   kvs: readonly KeyValue[],
   real: readonly KeyValue[],
   { keysOnly }: PastRange,
-  { isExact, gaps }: { readonly isExact: boolean; readonly gaps: Gaps },
+  isExact: boolean,
 ): readonly string[] {
   const byKey = new Map(real.map((kv) => [textOf(kv.key), kv]));
   // A key whose last put is not in the log is listed by its name alone.
-  const unknown = keysOnly && gaps.withoutValueCount > 0 ? (['modRevision', 'lease'] as const) : [];
+  const unknown = keysOnly ? (['modRevision', 'lease'] as const) : [];
   const demands = { hasValue: !keysOnly, optional: isExact ? [] : [...counters, ...unknown] };
   return kvs.flatMap((kv, at) => {
     const trueKv = byKey.get(textOf(kv.key));

@@ -30,18 +30,20 @@ export class Program {
   readonly #server: Server;
   readonly #plan: Plan;
   readonly #random: SeededRandom;
+  readonly #rootPercent: number;
   readonly #requests: Requests | undefined;
 
   constructor(server: Server, plan: Plan, random: SeededRandom) {
     this.#server = server;
     this.#plan = plan;
     this.#random = random;
+    this.#rootPercent = random.pick([30, 90]);
     const valueBytes = plan.trouble === 'quota' ? 5_000 : 0;
     this.#requests =
       plan.style === 'differential' ? undefined : new Requests(random, server.truth, plan.style, valueBytes);
   }
 
-  /** Sends about 50 requests. */
+  /** Sends about 60 requests. */
   async runPart(): Promise<void> {
     const random = this.#random;
     const requests = this.#requests;
@@ -53,12 +55,11 @@ export class Program {
       }
       return;
     }
-    for (let step = 0; step < 40; step += 1) {
-      const racers = Array.from({ length: random.pick([1, 1, 1, 2]) }, () => ({
-        ...requests.draw(),
-        as: this.#drawUser(),
-      }));
-      await Promise.all(racers.map((racer) => this.#server.send(racer)));
+    for (let step = 0; step < 50; step += 1) {
+      await Promise.all(
+        requests.drawRacers().map((racer) => this.#server.send({ ...racer, as: this.#drawUser() })),
+      );
+      await this.#server.catchUp();
       await this.#makeTrouble();
     }
     await this.#server.send({
@@ -68,7 +69,9 @@ export class Program {
   }
 
   #drawUser(): string {
-    return this.#random.pick(['root', 'root', 'app', 'app', 'app', 'nobody']);
+    return this.#random.chance(this.#rootPercent)
+      ? 'root'
+      : this.#random.pick(['app', 'app', 'app', 'nobody']);
   }
 
   async #makeTrouble(): Promise<void> {
@@ -76,7 +79,7 @@ export class Program {
     const { trouble } = this.#plan;
     if (trouble === 'auth' && random.chance(10)) {
       await (random.chance(30) ? this.#server.toggleAuth() : this.#changePermission());
-    } else if (trouble === 'alarms' && random.chance(15)) {
+    } else if (trouble === 'alarms' && random.chance(6)) {
       const { ACTIVATE, DEACTIVATE } = AlarmRequest_AlarmAction;
       const request = {
         action: random.chance(25) ? ACTIVATE : DEACTIVATE,

@@ -22,6 +22,7 @@ export class Requests {
   readonly #inventedPercent: number;
   readonly #valueBytes: number;
   #count = 0;
+  #isCalm = false;
 
   constructor(random: SeededRandom, truth: Truth, style: Style, valueBytes: number) {
     this.#random = random;
@@ -32,8 +33,17 @@ export class Requests {
     this.#valueBytes = valueBytes;
   }
 
-  draw(): CallStep {
+  /** Returns requests to send at once. Calm stretches give a log without a base revisions to start from. */
+  drawRacers(): readonly CallStep[] {
+    this.#isCalm = this.#random.chance(this.#isCalm ? 96 : 3);
+    return Array.from({ length: this.#isCalm ? 1 : this.#random.pick([1, 1, 1, 2]) }, () => this.#draw());
+  }
+
+  #draw(): CallStep {
     const random = this.#random;
+    if (this.#isCalm) {
+      return this.#update();
+    }
     if (random.chance(10)) {
       return this.#lease();
     }
@@ -47,6 +57,20 @@ export class Requests {
       default:
         return { call: 'txn', request: this.#txn(2) };
     }
+  }
+
+  /** Succeeds, unless etcd refuses it. */
+  #update(): CallStep {
+    this.#count += 1;
+    const value = `value ${this.#count}`.padEnd(this.#valueBytes);
+    if (this.#style === 'plain') {
+      return { call: 'put', request: { key: `/app/at-rest-${this.#count}`, value } };
+    }
+    const key = `${this.#random.pick(directories)}${this.#random.below(2)}`;
+    const last = this.#truth.changes.findLast(({ kv }) => textOf(kv.key) === key);
+    const modRevision = last?.isDeletion === false ? last.kv.modRevision : 0;
+    const compare = [{ key, target: Compare_CompareTarget.MOD, modRevision }];
+    return { call: 'txn', request: { compare, success: [{ requestPut: { key, value } }] } };
   }
 
   /** A lease of one second expires during a program. */
