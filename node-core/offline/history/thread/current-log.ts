@@ -54,7 +54,7 @@ export async function requireCurrent(
   const hasApplied = () => follow(log, directory, applied) >= applied.index;
   if (!(await becomesTrue(hasApplied, ports))) {
     throw new StaleLogError(
-      `the log in ${directory} ends at entry ${log.lastIndex}, and the cluster is at entry ${applied.index}, so its member is stopped or behind, or the cluster was restored: run etcdscope on another member's host, or read a stopped member's past with ${advice}`,
+      `the log in ${directory} ends at entry ${log.lastIndex}, and the cluster is at entry ${applied.index}, so no member keeps it up to date: run etcdscope on another member's host, or read a stopped member's past with ${advice}`,
     );
   }
   const { lastIndex } = log;
@@ -62,7 +62,7 @@ export async function requireCurrent(
     first.raftIndex >= lastIndex || (await ports.readStatus()).raftIndex >= lastIndex;
   if (!(await becomesTrue(isCommitted, ports))) {
     throw new StaleLogError(
-      `the log in ${directory} has entry ${lastIndex}, and the endpoint is at entry ${first.raftIndex}, so that member is behind, or the cluster was restored: give the endpoint of this host's member, or read the old data's past with ${advice}`,
+      `the log in ${directory} has entry ${lastIndex}, and the endpoint is at entry ${first.raftIndex}, so the endpoint is behind, or the log is from before a restore: give the endpoint of this host's member, or read the old data's past with ${advice}`,
     );
   }
 }
