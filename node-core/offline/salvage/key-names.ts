@@ -155,6 +155,16 @@ export class KeyNames {
     return length - otherLength;
   }
 
+  #isSame(one: number, other: number): boolean {
+    const first = this.locate(one);
+    const second = this.locate(other);
+    let isSame = first.length === second.length;
+    for (let at = 0; isSame && at < first.length; at += wordBytes) {
+      isSame = first.view.getInt32(first.start + at, true) === second.view.getInt32(second.start + at, true);
+    }
+    return isSame;
+  }
+
   #wordAt(id: number, offset: number): number {
     const view = this.#blocks[this.#read(id, field.block)] ?? noBlock;
     return offset < this.#read(id, field.length) ? view.getUint32(this.#read(id, field.start) + offset) : 0;
@@ -170,7 +180,7 @@ export class KeyNames {
     const hash = this.#read(id, field.hash);
     for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
       const other = (this.#slots[slot] ?? 0) - 1;
-      if (other < 0 || (this.#read(other, field.hash) === hash && this.#compare(id, other, 0) === 0)) {
+      if (other < 0 || (this.#read(other, field.hash) === hash && this.#isSame(id, other))) {
         return slot;
       }
     }

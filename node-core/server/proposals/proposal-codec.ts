@@ -133,6 +133,6 @@ export function decodeProposal(data: Uint8Array): LoggedRequest {
           'start the member with the version that wrote the log',
       );
     }
-    return { id, caller, ...request };
+    return { id, caller, kind: request.kind, body: request.body };
   });
 }
