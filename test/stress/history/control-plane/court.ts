@@ -1,12 +1,12 @@
-import { createLogHistory } from '../../../../node-core/offline/history/history.js';
-import { openCommittedLog } from '../../../../node-core/offline/history/log/open-committed-log.js';
 import type { LogHistory } from '../../../../node-core/offline/history/log-history.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
+import { ThreadedHistory } from '../../../../source/local/history/threaded-history.js';
 import type { SeededRandom } from '../../../support/seeded-random.js';
 import { bytes } from '../../../support/wire/requests.js';
-import { findKnowable, logDirectoryOf, readEntries } from '../judge/entries.js';
+import { logDirectoryOf, readEntries } from '../judge/entries.js';
 import { judgeRecent, judgeWhole, type Trial } from '../judge/history.js';
 import { quote } from '../judge/key-values.js';
+import { findNamed, findPlaceable } from '../judge/knowable.js';
 import { type Act, judgeMarks } from '../judge/marks.js';
 import { type Case, hear } from '../outcome.js';
 import type { Truth } from '../truth.js';
@@ -17,6 +17,8 @@ export interface Defendant {
   readonly name: string;
   readonly directory: string;
   readonly client: EtcdClient;
+  /** True if the client reads the directory's files, not a running member. */
+  readonly isServed?: boolean;
 }
 
 export interface Record {
@@ -58,7 +60,7 @@ export class Court {
   async judgeMember(member: Defendant): Promise<void> {
     const { truth, acts, backupPath } = this.#record;
     const entries = readEntries(logDirectoryOf(member.directory));
-    const knowable = findKnowable(entries, truth);
+    const knowable = findNamed(entries, truth);
     const backup = acts.find(({ kind }) => kind === 'backup')?.window;
     const isWhole = entries[0]?.index === 1;
     const reachesBackup = backup !== undefined && knowable.fromRevision <= backup.fromRevision;
@@ -68,8 +70,11 @@ export class Court {
       const history = openHistory(member, backups);
       const trial = await this.#prepare(member, history, isWhole ? 1 : backupRevision);
       const name = `${member.name} from entry ${entries[0]?.index}${backups.length > 0 ? ', with the backup' : ''}`;
-      const judged = await hear(name, Number.isFinite(trial.baseRevision), async () => {
-        const verdict = await judgeWhole(trial, readEntries(logDirectoryOf(member.directory)), knowable);
+      const hasBase = Number.isFinite(trial.baseRevision);
+      const judged = await hear(name, hasBase, async () => {
+        const entriesNow = readEntries(logDirectoryOf(member.directory));
+        const due = hasBase ? findNamed(entriesNow, truth) : findPlaceable(entriesNow, truth);
+        const verdict = await judgeWhole(trial, entriesNow, due);
         const { missing } = verdict;
         const lacks = missing.slice(0, 5).map(({ kv }) => `${quote(kv.key)} at ${kv.modRevision}`);
         const failures = [
@@ -77,7 +82,7 @@ export class Court {
           ...(missing.length > (1 - knownShareMin) * verdict.knowable
             ? [`${missing.length} of ${verdict.knowable} changes are unknown: ${lacks.join(', ')}`]
             : []),
-          ...judgeMarks(await history.marks(0), acts, entries, knowable.fromRevision),
+          ...judgeMarks(await history.marks(0), acts, entriesNow, { ...knowable, holes: verdict.holes }),
           ...(await judgeBypass(trial)),
         ];
         return { ...verdict, failures };
@@ -95,14 +100,17 @@ export class Court {
   }
 }
 
-export function openHistory({ directory, client }: Defendant, backups: readonly string[]): LogHistory {
-  const log = openCommittedLog(logDirectoryOf(directory));
-  return createLogHistory(
-    log,
-    (request) => client.kv.range(request),
+export function openHistory(
+  { directory, client, isServed = false }: Defendant,
+  backups: readonly string[],
+): LogHistory {
+  const sources = {
+    walDirectories: [logDirectoryOf(directory)],
     backups,
-    () => client.maintenance.status(),
-  );
+    isServed,
+    absence: 'there is no log',
+  };
+  return new ThreadedHistory(client, () => Promise.resolve(sources));
 }
 
 async function judgeBypass({ history, revision }: Trial): Promise<readonly string[]> {

@@ -21,7 +21,7 @@ export async function replayControlPlane(root: string, seed: number): Promise<Ou
     await using cleanup = new AsyncDisposableStack();
     const directory = join(root, name);
     const { client } = await openServed(cleanupOf(cleanup), directory);
-    await court.judgeMember({ name, directory, client });
+    await court.judgeMember({ name, directory, client, isServed: true });
   }
   return { cases: court.cases, failures: listFailures(court.cases), directory: undefined };
 }

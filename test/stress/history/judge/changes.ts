@@ -11,6 +11,7 @@ import { compareKeyValues, counters, quote } from './key-values.js';
 export interface ChangesVerdict {
   readonly failures: readonly string[];
   readonly revisions: readonly LoggedRevision[];
+  readonly holes: ChangesPage['holes'];
   /** The changes of the truth that the history gave. */
   readonly found: ReadonlySet<TrueChange>;
 }
@@ -57,7 +58,7 @@ export async function judgeChanges(
       found.add(change);
     }
   }
-  return { failures, revisions, found };
+  return { failures, revisions, holes, found };
 }
 
 async function readPages(history: LogHistory, request: ChangesRequest): Promise<readonly ChangesPage[]> {

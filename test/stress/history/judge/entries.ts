@@ -2,17 +2,19 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { InternalRaftRequest, RequestOp } from '../../../../proto/generated/etcdserverpb.js';
+import { type Compare, InternalRaftRequest, RequestOp } from '../../../../proto/generated/etcdserverpb.js';
 import { Entry, EntryType } from '../../../../proto/generated/raftpb.js';
 import { Record } from '../../../../proto/generated/walpb.js';
 import { listSegments, readLogRecords } from '../../../support/etcd/damage/log-layout.js';
-import { type TrueChange, type Truth, textOf } from '../truth.js';
 
 export interface SeenEntry {
   readonly index: number;
   readonly term: number;
   readonly user: string;
-  readonly isLeaseEnd: boolean;
+  /** The ids of leases. */
+  readonly granted: bigint | undefined;
+  readonly revoked: bigint | undefined;
+  readonly compares: readonly Compare[];
   /** The operations of all branches. */
   readonly operations: readonly RequestOp[];
 }
@@ -37,10 +39,18 @@ export function readEntries(directory: string): readonly SeenEntry[] {
 
 function describe({ index, term, type, data }: Entry): SeenEntry {
   const request = type === EntryType.EntryNormal ? decodeRequest(data) : undefined;
-  const { put, deleteRange, txn, header, leaseRevoke } = request ?? {};
+  const { put, deleteRange, txn, header, leaseGrant, leaseRevoke } = request ?? {};
   const whole = RequestOp.create({ requestPut: put, requestDeleteRange: deleteRange, requestTxn: txn });
   const user = header?.username ?? '';
-  return { index, term, user, isLeaseEnd: leaseRevoke !== undefined, operations: flatten(whole) };
+  return {
+    index,
+    term,
+    user,
+    granted: leaseGrant?.id,
+    revoked: leaseRevoke?.id,
+    compares: txn?.compare ?? [],
+    operations: flatten(whole),
+  };
 }
 
 /** Returns undefined for a request of etcd's version 2. */
@@ -57,47 +67,4 @@ function flatten(operation: RequestOp): readonly RequestOp[] {
   return requestTxn === undefined
     ? [operation]
     : [...requestTxn.success, ...requestTxn.failure].flatMap(flatten);
-}
-
-/** The part of the truth that a log can give. */
-export interface Knowable {
-  /** The first revision that is certainly in the log. */
-  readonly fromRevision: number;
-  has(change: TrueChange): boolean;
-}
-
-/** Larger values are fillers. */
-const comparedBytesMax = 100_000;
-
-/**
- * The log gives each put since its first entry, and each deletion of a key that one of its entries names. The first
- * put whose bytes occur once in the log and once in the truth shows the revision at which the log begins.
- */
-export function findKnowable(entries: readonly SeenEntry[], truth: Truth, firstIndex = 0): Knowable {
-  const nameOf = (put: { key: Uint8Array; value: Uint8Array }) => `${textOf(put.key)}\n${textOf(put.value)}`;
-  const logged = entries.flatMap(({ index, operations }) =>
-    operations.flatMap(({ requestPut: put }) =>
-      put && put.value.length < comparedBytesMax ? [{ index, put }] : [],
-    ),
-  );
-  const truePuts = Map.groupBy(
-    truth.changes.filter(({ isDeletion }) => !isDeletion),
-    ({ kv }) => nameOf(kv),
-  );
-  const first = [...Map.groupBy(logged, ({ put }) => nameOf(put))].find(
-    ([name, same]) =>
-      same.length === 1 && (same[0]?.index ?? 0) >= firstIndex && truePuts.get(name)?.length === 1,
-  );
-  const fromRevision = truePuts.get(first?.[0] ?? '')?.[0]?.kv.modRevision ?? truth.revision + 1;
-  const deletedByName = new Set(
-    entries
-      .flatMap(({ index, operations }) => (index >= firstIndex ? operations : []))
-      .flatMap(({ requestDeleteRange: range }) => (range?.rangeEnd.length === 0 ? [textOf(range.key)] : [])),
-  );
-  const isNamed = ({ kv, previous }: TrueChange) =>
-    (previous?.modRevision ?? 0) >= fromRevision || deletedByName.has(textOf(kv.key));
-  return {
-    fromRevision,
-    has: (change) => change.kv.modRevision >= fromRevision && (!change.isDeletion || isNamed(change)),
-  };
 }

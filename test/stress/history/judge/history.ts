@@ -1,8 +1,13 @@
-import type { LoggedRevision, LogHistory } from '../../../../node-core/offline/history/log-history.js';
+import type {
+  ChangesPage,
+  LoggedRevision,
+  LogHistory,
+} from '../../../../node-core/offline/history/log-history.js';
 import type { SeededRandom } from '../../../support/seeded-random.js';
 import { allKeys, type KeyRange, type TrueChange, type Truth } from '../truth.js';
 import { judgeChanges } from './changes.js';
-import type { Knowable, SeenEntry } from './entries.js';
+import type { SeenEntry } from './entries.js';
+import type { Knowable } from './knowable.js';
 import { judgeRange } from './range.js';
 
 export interface Trial {
@@ -60,10 +65,10 @@ export async function judgeWhole(
   trial: Trial,
   entries: readonly SeenEntry[],
   knowable: Knowable,
-): Promise<Verdict> {
+): Promise<Verdict & Pick<ChangesPage, 'holes'>> {
   const { history, truth, revision, baseRevision } = trial;
   const request = { ...allKeys, fromRevision: 2, toRevision: revision, values: 'both' } as const;
-  const { failures, revisions, found } = await judgeChanges(history, truth, request, baseRevision);
+  const { failures, revisions, holes, found } = await judgeChanges(history, truth, request, baseRevision);
   const fromRevision = Number.isFinite(baseRevision) ? baseRevision + 1 : 0;
   const due = truth.changes.filter(
     (change) =>
@@ -75,6 +80,7 @@ export async function judgeWhole(
       ...revisions.flatMap((logged) => judgeEntry(logged, entries)),
       ...(await judgeRecent(trial, 0)),
     ],
+    holes,
     knowable: due.length,
     missing: due.filter((change) => !found.has(change)),
   };
@@ -93,7 +99,7 @@ function judgeEntry(
         ({ requestPut: put }) => put !== undefined && Buffer.compare(put.key, kv.key) === 0,
       ),
   );
-  const isRight = hasPuts && entry?.user === user && entry.isLeaseEnd === isLeaseEnd;
+  const isRight = hasPuts && entry?.user === user && (entry.revoked !== undefined) === isLeaseEnd;
   return isRight ? [] : [`revision ${revision} does not agree with its entry ${index}`];
 }
 

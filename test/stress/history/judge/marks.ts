@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { LogHistory } from '../../../../node-core/offline/history/log-history.js';
+import type { ChangesPage, LogHistory } from '../../../../node-core/offline/history/log-history.js';
 import type { SeenEntry } from './entries.js';
 
 /** Something that was done to a cluster, or seen of it, between two readings of clock and revision. */
@@ -31,10 +31,11 @@ export const loadActs = (path: string): readonly Act[] =>
 /** Each act since `fromRevision` must have its mark, and each mark its act or its entry. Returns the failures. */
 export function judgeMarks(
   marks: readonly Mark[],
-  acts: readonly Act[],
+  done: readonly Act[],
   entries: readonly SeenEntry[],
-  fromRevision: number,
+  { fromRevision, holes }: { readonly fromRevision: number } & Pick<ChangesPage, 'holes'>,
 ): readonly string[] {
+  const acts = done.map((act) => widen(act, holes));
   const due = acts.filter(
     ({ kind, window }) =>
       window.fromRevision >= fromRevision && !['founder', 'move-leader', 'backup'].includes(kind),
@@ -56,6 +57,20 @@ export function judgeMarks(
       .filter((act) => !marks.some((mark) => isMarkOf(mark, act)))
       .map((act) => `${print(act)} has no mark`),
   ];
+}
+
+/** A mark inside a hole has the nearest revision that is known. */
+function widen(act: Act, holes: ChangesPage['holes']): Act {
+  const { fromRevision, toRevision } = act.window;
+  const touched = holes.filter(
+    (hole) => hole.fromRevision <= toRevision + 1 && hole.toRevision >= fromRevision,
+  );
+  const window = {
+    ...act.window,
+    fromRevision: Math.min(fromRevision, ...touched.map((hole) => hole.fromRevision - 1)),
+    toRevision: Math.max(toRevision, ...touched.map((hole) => hole.toRevision)),
+  };
+  return { ...act, window };
 }
 
 function isMarkOf(mark: Mark, act: Act): boolean {

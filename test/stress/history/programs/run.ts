@@ -4,8 +4,9 @@ import { openCommittedLog } from '../../../../node-core/offline/history/log/open
 import type { LogHistory } from '../../../../node-core/offline/history/log-history.js';
 import type { EtcdVersion } from '../../../support/etcd/etcd-binaries.js';
 import { type SeededRandom, seededRandom } from '../../../support/seeded-random.js';
-import { findKnowable, logDirectoryOf, readEntries } from '../judge/entries.js';
+import { logDirectoryOf, readEntries } from '../judge/entries.js';
 import { judgeRecent, judgeWhole } from '../judge/history.js';
+import { findNamed } from '../judge/knowable.js';
 import { type Case, hear, keepFiles, listFailures, type Outcome } from '../outcome.js';
 import { CutLog } from './cut-log.js';
 import { flagsOf, Program, planOf } from './program.js';
@@ -95,7 +96,7 @@ class Court {
     const revision = await catchUp();
     const entries = readEntries(this.#log);
     for (const { name, history, cutIndex, hasBackup } of views) {
-      const knowable = findKnowable(entries, truth, cutIndex);
+      const knowable = findNamed(entries, truth, cutIndex);
       const { least, most } = this.#backupRevisions;
       const backupRevision = hasBackup && knowable.fromRevision <= least ? most : Number.POSITIVE_INFINITY;
       const baseRevision = cutIndex === 1 ? 1 : backupRevision;
