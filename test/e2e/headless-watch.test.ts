@@ -167,7 +167,7 @@ for (const version of oldestAndNewest) {
     assert.match(wrong.stderr, /invalid filter: in re:\(a, missing closing \)/u);
   });
 
-  test(`etcd ${version}: watch says which revisions it missed`, async (t) => {
+  test(`etcd ${version}: watch says which revisions it missed on a host without the log`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }
@@ -176,17 +176,10 @@ for (const version of oldestAndNewest) {
       await etcd.etcdctl('put', '/p/a', value); // revisions 2 to 5
     }
     await etcd.etcdctl('compact', '4');
-    const watch = startProgram([
-      'watch',
-      '/p/',
-      '--rev',
-      '2',
-      '--max-events',
-      '1',
-      '-w',
-      'json',
-      ...at(etcd),
-    ]);
+    const watch = startProgram(
+      ['watch', '/p/', '--rev', '2', '--max-events', '1', '-w', 'json', ...at(etcd)],
+      { env: { ETCDSCOPE_ROOT: etcd.directory } },
+    );
     const { code, stdout } = await watch.finished;
     assert.equal(code, 0);
     const told = lines(stdout).filter(({ type }) => type !== 'created');

@@ -80,6 +80,7 @@ class History implements LogHistory {
         isWhole,
         base: solution?.base,
         logBytes: this.#log.totalBytes,
+        ...(!isWhole && { oldestFileEndMs: this.#log.oldestFileEndMs }),
       };
     });
   }

@@ -33,6 +33,8 @@ export interface Reach {
   readonly base: { readonly revision: number; readonly backup: string | undefined } | undefined;
   /** The size of all files of the log, without their reserved room if that is known. */
   readonly logBytes: number;
+  /** The time of the last write to the oldest file. It shows about how far unread files go back. */
+  readonly oldestFileEndMs?: number | undefined;
 }
 
 /** All that a response lacks. Whatever is not listed here is exact. */

@@ -1,15 +1,29 @@
 import { arrayOf, type Field, oneOf, type Shape } from './shape.js';
 
-const versionFields = (prefix: string, when?: string): readonly Field[] =>
+const versionFields = (prefix: string, when = 'always'): readonly Field[] =>
   (
     [
       ['createRevision', 'revision that created the key'],
       ['modRevision', 'revision of its last change'],
       ['version', 'writes since it was created'],
     ] as const
-  ).map(([name, meaning]) =>
-    when === undefined ? [prefix + name, 'number', meaning] : [prefix + name, 'number', meaning, when],
-  );
+  ).map(([name, meaning]) => [prefix + name, 'number', meaning, `${when}; ${ifKnown}`]);
+
+const ifKnown = 'from the write-ahead log, only if it is known';
+
+export const historyField: Field = [
+  'history',
+  { shape: 'Source of the past' },
+  'where the output comes from',
+  'the write-ahead log was read',
+];
+
+const gapFields = (name: string, meaning: string): readonly Field[] => [
+  [name, 'object', meaning, 'not `complete`'],
+  [`${name}.count`, 'number', 'how many, at least'],
+  [`${name}.keys`, 'object[]', 'the first of them'],
+  [`${name}.keys[].key`, 'bytes', 'the key'],
+];
 
 const ifLeased = 'the key has a lease';
 const ifChange = '`put`, `delete`';
@@ -24,6 +38,31 @@ export const keyShapes: readonly Shape[] = [
       ['kvs', arrayOf('Key and value'), 'the keys that were read', ifSized],
       ['count', 'number', 'keys in the range, also those beyond `--limit`'],
       ['revision', 'number', "revision in the header of etcd's response", ifSized],
+      historyField,
+    ],
+  },
+  {
+    title: 'Source of the past',
+    about: 'The field `history` of a command that has read [past the compaction](history.md).',
+    fields: [
+      ['source', oneOf('log'), "a member's write-ahead log"],
+      ['oldestRevision', 'number', 'oldest revision of the part that was read'],
+      ['wholeLogRead', 'boolean', 'false if the log may go further back'],
+      [
+        'since',
+        'time',
+        "the log's first known time; unless `wholeLogRead`, the last write to its oldest file",
+        'it is known',
+      ],
+      ['complete', 'boolean', 'false if keys are left out of the output, or may be'],
+      ...gapFields('withoutValue', 'keys that existed, with a value from before the log begins'),
+      ...gapFields('undecided', 'keys whose state the log does not prove'),
+      [
+        'unnamedDeletions',
+        'number',
+        'revisions that may have deleted keys which the log never names',
+        'not `complete`',
+      ],
     ],
   },
   {
@@ -48,9 +87,10 @@ export const keyShapes: readonly Shape[] = [
       ['entries[].path', 'bytes', 'the whole key, or the prefix of the directory'],
       ['entries[].kind', oneOf('directory', 'key'), 'what the entry is'],
       ['entries[].keys', 'number', 'keys below it', 'a directory that was counted'],
-      ['entries[].modRevision', 'number', 'revision of its last change', 'a key'],
+      ['entries[].modRevision', 'number', 'revision of its last change', `a key; ${ifKnown}`],
       ['entries[].children', { shape: 'tree' }, 'the next level', 'a directory within `--depth`'],
       ['complete', 'boolean', 'false if entries are left out, as by `--limit`'],
+      historyField,
     ],
   },
   {
@@ -79,6 +119,7 @@ export const keyShapes: readonly Shape[] = [
       ['damaged.first', 'object[]', 'the first few'],
       ['damaged.first[].key', 'bytes', 'the key'],
       ['damaged.first[].damage', 'prose', 'what is wrong'],
+      historyField,
     ],
   },
   {
@@ -113,6 +154,7 @@ export const keyShapes: readonly Shape[] = [
       ['compactedRevisions[].upTo', 'bytes', 'the key up to which it was read'],
       ['stoppedAt', 'bytes', 'the key at which the search stopped', 'it did not reach the end'],
       ['error', 'prose', 'why it stopped', 'a request failed'],
+      historyField,
     ],
   },
   {
@@ -137,8 +179,8 @@ export const keyShapes: readonly Shape[] = [
     fields: [
       [
         'type',
-        oneOf('put', 'delete', 'created', 'progress', 'interrupted', 'hole'),
-        'a change, or the state of the watch; a `hole` is a range of revisions that was compacted before it was read',
+        oneOf('put', 'delete', 'created', 'progress', 'interrupted', 'hole', 'history'),
+        'a change, or the state of the watch; a `hole` is a range of revisions that was compacted before it was read; `history` precedes the changes from the write-ahead log',
       ],
       ['time', 'time', 'when the event was received', `${ifChange}; every line of an export`],
       ['kv', { shape: 'Key and value' }, 'the new state', '`put`'],
@@ -149,7 +191,13 @@ export const keyShapes: readonly Shape[] = [
       ['namespace', 'string', 'its namespace', 'the object has one'],
       ['name', 'string', 'its name', ifObject],
       ['noise', 'string', 'the kind of routine change, such as `leases` or `events`', 'it is routine'],
-      ['replayed', 'boolean', 'true: it happened before the watch began', 'with `--rev`'],
+      ['replayed', 'boolean', 'true: it happened before the watch began', 'with `--rev` or `--since`'],
+      [
+        'writtenAfter',
+        'time',
+        'the last time that the write-ahead log shows before it',
+        'it comes from that log, which shows one',
+      ],
       ['changes', 'prose[]', 'what changed in the value', 'it can be described'],
       [
         'writer',
@@ -163,6 +211,14 @@ export const keyShapes: readonly Shape[] = [
       ['error', 'prose', 'why the stream broke', '`interrupted`'],
       ['fromRevision', 'number', 'first lost revision', '`hole`'],
       ['toRevision', 'number', 'last lost revision', '`hole`'],
+      ['reason', 'prose', 'why the write-ahead log does not have them', '`hole`, with `--rev` or `--since`'],
+      [
+        'history',
+        { shape: 'Source of the past' },
+        'where the next changes come from',
+        '`history`, but not in an export',
+      ],
+      ['note', 'prose', 'where the changes came from, or what they lack', '`history` in an export'],
     ],
   },
   {
@@ -183,6 +239,28 @@ export const keyShapes: readonly Shape[] = [
     ],
   },
   {
+    title: 'top of the past',
+    about: '`etcdscope top --since` prints one line.',
+    fields: [
+      ['time', 'time', 'end of the span', 'it is known'],
+      ['seconds', 'number', 'its length', 'the times of both ends are known'],
+      ['by', oneOf('kind', 'prefix', 'writer'), 'the grouping'],
+      ['fromRevision', 'number', 'first revision of the span'],
+      ['toRevision', 'number', 'its last'],
+      ['missingRevisions', 'number', 'revisions whose changes could not be read'],
+      ['names', 'number', 'all groups, also those beyond `--limit`'],
+      ['rows', 'object[]', 'in the order of `--sort`'],
+      ['rows[].name', 'bytes', 'kind, prefix or writer'],
+      ...['', 'rows[].'].flatMap((prefix): readonly Field[] => [
+        [`${prefix}events`, 'number', 'changes'],
+        [`${prefix}bytes`, 'number', 'their size'],
+        [`${prefix}eventsPerSecond`, 'number', 'their average rate', 'with `seconds`'],
+        [`${prefix}bytesPerSecond`, 'number', 'the same in bytes', 'with `seconds`'],
+      ]),
+      historyField,
+    ],
+  },
+  {
     title: 'history',
     about: '`etcdscope history`.',
     fields: [
@@ -191,18 +269,21 @@ export const keyShapes: readonly Shape[] = [
       ['revisions[].revision', 'number', 'revision of the change'],
       ['revisions[].change', 'prose', 'what changed'],
       ['revisions[].deleted', 'boolean', 'true', 'a deletion'],
-      ['revisions[].version', 'number', 'writes since the key was created', 'a put'],
-      ['revisions[].createRevision', 'number', 'revision that created the key', 'a put'],
+      ['revisions[].version', 'number', 'writes since the key was created', `a put; ${ifKnown}`],
+      ['revisions[].createRevision', 'number', 'revision that created the key', `a put; ${ifKnown}`],
       ['revisions[].sizeBytes', 'number', 'size of the value', 'a put'],
       ['revisions[].lease', 'id', 'its lease', ifLeased],
       ['end', 'object', 'why the list ends'],
       [
         'end.kind',
-        oneOf('created', 'compacted', 'limit', 'stopped'),
-        '`limit`: `--limit` was reached; `stopped`: the limit for requests was',
+        oneOf('created', 'compacted', 'limit', 'stopped', 'unknown'),
+        '`limit`: `--limit` was reached; `stopped`: the limit for requests was; `unknown`: the write-ahead log lacks the state before',
       ],
       ['end.oldestRevision', 'number', 'oldest readable revision', '`created`, `compacted`'],
       ['end.revisionsNotLookedAt', 'number', 'earlier revisions that were not checked', '`created`'],
+      ['end.revision', 'number', 'the revision at which the state is not known', '`unknown`'],
+      ['end.reason', 'prose', 'why the write-ahead log has nothing older', 'it was asked in vain'],
+      historyField,
     ],
   },
   {
@@ -225,6 +306,7 @@ export const keyShapes: readonly Shape[] = [
       ['changes[].path', 'string', 'path of the field'],
       ['changes[].before', 'string', 'its old value, as JSON text', 'it existed'],
       ['changes[].after', 'string', 'its new value, as JSON text', 'it exists'],
+      historyField,
     ],
   },
   {
@@ -255,7 +337,8 @@ export const keyShapes: readonly Shape[] = [
       ...versionFields('changes[].after.'),
       ['changes[].lines', 'prose[]', 'the difference as text', 'values of two sources were compared'],
       ['unchanged', 'number', 'keys that are the same'],
-      ['complete', 'boolean', 'false if `--limit` ended the comparison'],
+      ['complete', 'boolean', 'false if `--limit` ended the comparison, or the write-ahead log lacks keys'],
+      historyField,
     ],
   },
 ];

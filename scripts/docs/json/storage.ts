@@ -1,3 +1,4 @@
+import { historyField } from './keys.js';
 import { oneOf, type Shape } from './shape.js';
 
 export const storageShape: Shape = {
@@ -5,6 +6,7 @@ export const storageShape: Shape = {
   about: '`etcdscope kube storage -o json`.',
   fields: [
     ['revision', 'number', 'the revision at which reading began'],
+    historyField,
     ['complete', 'boolean', 'whether every object was read'],
     ['kubernetes', 'string', 'the version of Kubernetes, such as `1.34`'],
     ['kubernetesExact', 'boolean', '`false` if it may be newer'],

@@ -25,3 +25,17 @@ export function bytesField(name: string, bytes: Uint8Array): { readonly [field: 
 export function leaseField(lease: bigint): { readonly lease?: string } {
   return lease === 0n ? {} : { lease: hexLease(lease) };
 }
+
+/** The revisions and the version of a key. Those that the write-ahead log does not show are 0, and are left out. */
+export function versionFields(facts: {
+  readonly createRevision: number;
+  readonly modRevision: number;
+  readonly version: number;
+}): { readonly [name: string]: number } {
+  const { createRevision, modRevision, version } = facts;
+  return {
+    ...(createRevision === 0 ? {} : { createRevision }),
+    ...(modRevision === 0 ? {} : { modRevision }),
+    ...(version === 0 ? {} : { version }),
+  };
+}

@@ -48,6 +48,9 @@ export function percent(ratio: number): string {
   return Number.isFinite(ratio) ? `${(ratio * 100).toFixed(0)} %` : unknownText;
 }
 
+/** Formats a version or a revision of a key. It is 0 where the write-ahead log does not show it. */
+export const formatKnown = (count: number): string => (count === 0 ? unknownText : formatNumber(count));
+
 export const secondMs = 1_000;
 export const minuteMs = 60 * secondMs;
 export const hourMs = 60 * minuteMs;

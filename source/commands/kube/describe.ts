@@ -43,7 +43,7 @@ export async function runDescribe(invocation: Invocation, operands: readonly str
   const unchecked = new UnreadableTally();
   return withDecryptedObjects(
     invocation,
-    async ({ source }) => {
+    async ({ source, past }) => {
       const missing: ObjectRange[] = [];
       let printed = 0;
       let isComplete = true;
@@ -67,7 +67,7 @@ export async function runDescribe(invocation: Invocation, operands: readonly str
         await write(io.stderr, `${describeUnchecked(unchecked)}\n`);
         return unreadableExitCode;
       }
-      await write(io.stderr, printed === 0 ? 'No resources found\n' : '');
+      await write(io.stderr, printed === 0 && past.gaps.isEmpty ? 'No resources found\n' : '');
       return isComplete ? 0 : unreadableExitCode;
     },
     rootOf(targets),

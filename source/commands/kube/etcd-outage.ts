@@ -15,7 +15,7 @@ import type { OpenObjects } from './open-objects.js';
  */
 export async function reportEtcdOutage(
   error: unknown,
-  { client, target: { readHost, commandFlags } }: Omit<OpenObjects, 'source'>,
+  { client, target: { readHost, commandFlags } }: Pick<OpenObjects, 'client' | 'target'>,
   invocation: Invocation,
   printer: Printer,
 ): Promise<number> {

@@ -1,6 +1,7 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { isSecretKind } from '../../kubernetes/codec/mask.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
@@ -39,7 +40,7 @@ export async function runGet(invocation: Invocation, operands: readonly string[]
   }
   return withDecryptedObjects(
     invocation,
-    async ({ source }) => {
+    async ({ source, past }) => {
       const ranges = await findRanges(request.targets, request.namespace, source, invocation);
       const [range] = ranges;
       if (isWatch) {
@@ -48,7 +49,7 @@ export async function runGet(invocation: Invocation, operands: readonly string[]
         }
         return watchObjects(invocation, request, source, range);
       }
-      return new Listing(invocation, request, source).print(ranges);
+      return new Listing(invocation, request, source, past.gaps).print(ranges);
     },
     rootOf(request.targets),
   );
@@ -89,6 +90,7 @@ class Listing {
   readonly #invocation: Invocation;
   readonly #request: GetRequest;
   readonly #source: ObjectSource;
+  readonly #gaps: GapTally;
   readonly #problems = new Map<string, number>();
   readonly #unchecked = new UnreadableTally();
   readonly #storedForms = new Set<string>();
@@ -96,7 +98,8 @@ class Listing {
   #printed = 0;
   #hasSecrets = false;
 
-  constructor(invocation: Invocation, request: GetRequest, source: ObjectSource) {
+  constructor(invocation: Invocation, request: GetRequest, source: ObjectSource, gaps: GapTally) {
+    this.#gaps = gaps;
     this.#invocation = invocation;
     this.#request = request;
     this.#source = source;
@@ -195,7 +198,7 @@ class Listing {
   async #report(ranges: readonly ObjectRange[], reportsEmpty: boolean): Promise<void> {
     const { output, showsSecrets } = this.#request.print;
     const isPartial = this.#unchecked.count > 0;
-    const isEmpty = this.#printed === 0 && reportsEmpty && !isPartial;
+    const isEmpty = this.#printed === 0 && reportsEmpty && !isPartial && this.#gaps.isEmpty;
     const lines = [
       ...(isPartial ? [describeUnchecked(this.#unchecked)] : []),
       ...[...this.#problems].map(([what, count]) => `${safeText(what)} (${formatCount(count, 'object')})`),

@@ -187,7 +187,11 @@ export const kubeCommand: Command = {
   exitCodes: [
     ...triageExitCodes.map((each) => ({ ...each, action: 'triage' })),
     { code: 2, action: 'storage', meaning: 'not all objects were read' },
-    { code: 2, action: 'get', meaning: 'a selector or the output needs values that cannot be read' },
+    {
+      code: 2,
+      action: 'get',
+      meaning: 'a selector or the output needs values that cannot be read, or that the write-ahead log lacks',
+    },
     { code: 2, action: 'watch', meaning: 'with --once: not all objects were read' },
     { code: 2, action: 'describe', meaning: 'an object or an event cannot be read' },
   ],

@@ -2,12 +2,12 @@ import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { searchRegistry } from '../../keyspace/search/find-registry.js';
-import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { findRevision, parseMomentFlags } from '../shared/moment-flags.js';
 import { createPacedReads } from '../shared/paced-reads.js';
+import { CommandPast } from '../shared/past.js';
 
 export const registryFlag: FlagSpec = {
   name: 'etcd-prefix',
@@ -19,24 +19,27 @@ export const registryFlag: FlagSpec = {
 export interface OpenObjects {
   /** The registry of a live cluster, or of the past that `--at` or `--rev` names. */
   readonly source: EtcdObjects;
+  /** Continues past the compaction if a moment was named. */
   readonly client: EtcdClient;
   readonly target: ConnectionTarget;
+  readonly past: CommandPast;
 }
 
 /**
  * Connects, finds the registry of Kubernetes in etcd, and runs `use`.
  * @param knownRoot where the objects are, for those that are not in the registry
  */
-export function withObjects<T>(
+export function withObjects(
   invocation: Invocation,
-  use: (objects: OpenObjects) => Promise<T>,
+  use: (objects: OpenObjects) => Promise<number>,
   knownRoot?: ByteString,
-): Promise<T> {
+): Promise<number> {
   // A wrong moment is reported before a connection is made.
   parseMomentFlags(invocation.flags, invocation.io.now());
-  return withClient(invocation, async (client, target) =>
-    use(await openObjects(client, target, invocation, knownRoot)),
-  );
+  return withClient(invocation, async (client, target) => {
+    const objects = await openObjects(client, target, invocation, knownRoot);
+    return objects.past.run(() => use(objects));
+  });
 }
 
 /** Finds the registry on a connection that is open. */
@@ -49,19 +52,21 @@ export async function openObjects(
   const { flags, io } = invocation;
   const revision = (await findRevision(parseMomentFlags(flags, io.now()), client, io, target)) || undefined;
   const known = flags.has('etcd-prefix') ? undefined : knownRoot;
-  const root = known ?? (await findRoot(client, target, revision, invocation));
-  return { source: new EtcdObjects(client, root, revision), client, target };
+  const past = new CommandPast(client, target, io, revision !== undefined);
+  const reader = revision === undefined ? client : past.client;
+  const root = known ?? (await findRoot(past.probes, target, revision, invocation));
+  return { source: new EtcdObjects(reader, root, revision), client: reader, target, past };
 }
 
 /** The same for a command that shows objects: its `source` decrypts them. */
-export function withDecryptedObjects<T>(
+export function withDecryptedObjects(
   invocation: Invocation,
-  use: (objects: OpenObjects) => Promise<T>,
+  use: (objects: OpenObjects) => Promise<number>,
   knownRoot?: ByteString,
-): Promise<T> {
-  const decrypt = ({ source: { root, revision }, client, target }: OpenObjects): Promise<T> => {
-    const source = new EtcdObjects(createDecryptingClient(client, target.openKeyring), root, revision);
-    return use({ source, client, target });
+): Promise<number> {
+  const decrypt = (objects: OpenObjects): Promise<number> => {
+    const { source, client, past } = objects;
+    return use({ ...objects, source: new EtcdObjects(past.decrypt(client), source.root, source.revision) });
   };
   return withObjects(invocation, decrypt, knownRoot);
 }

@@ -4,18 +4,25 @@ import path from 'node:path';
 import { errorCode } from '../../base/files/error-code.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
+import { readGaps } from '../../keyspace/history/log/read-gaps.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
 import { selectFields } from '../../kubernetes/codec/field-selection.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
+import { keysOf } from '../../kubernetes/objects/etcd-objects.js';
 import type { ObjectSource } from '../../kubernetes/objects/object-source.js';
+import type { ApiOptions } from '../../kubernetes/serve/handler.js';
 import { serveApi } from '../../kubernetes/serve/serve.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { write } from '../shared/output/write.js';
-import { withDecryptedObjects } from './open-objects.js';
+import { type OpenObjects, withDecryptedObjects } from './open-objects.js';
 
 const portMax = 65_535;
+
+const gapsNotice =
+  'The log may lack objects of that time. kubectl prints a warning that names them; k9s does not show it.\n';
 
 /** Serves until it is interrupted. */
 export async function runServe(invocation: Invocation, operands: readonly string[]): Promise<number> {
@@ -33,10 +40,13 @@ export async function runServe(invocation: Invocation, operands: readonly string
       `${safeText(wanted)} exists, and kube serve would replace and then delete it: name a new file in --kubeconfig`,
     );
   }
-  return withDecryptedObjects(invocation, async ({ source, target: { contextName, file: backup } }) => {
+  return withDecryptedObjects(invocation, async (objects) => {
+    const { source, past, target } = objects;
+    const { contextName, file: backup } = target;
     const version = await findVersion(source);
+    const findGaps = createGapFinder(objects, io.signal);
     const api = await serveApi(
-      { source, version, showsSecrets: flags.has('show-secrets'), nowMs: io.now },
+      { source, version, showsSecrets: flags.has('show-secrets'), nowMs: io.now, findGaps },
       port,
     );
     const file = typeof wanted === 'string' ? path.resolve(wanted) : temporaryFile(api.url);
@@ -51,7 +61,12 @@ export async function runServe(invocation: Invocation, operands: readonly string
           flags.has('show-secrets'),
         ),
       );
+      await past.announce();
+      await write(io.stderr, past.client.past.reach === undefined ? '' : gapsNotice);
       await new Promise<void>((resolve) => {
+        if (io.signal.aborted) {
+          resolve();
+        }
         io.signal.addEventListener('abort', () => resolve(), { once: true });
       });
     } finally {
@@ -60,6 +75,28 @@ export async function runServe(invocation: Invocation, operands: readonly string
     }
     return 0;
   });
+}
+
+const namesInWarning = 5;
+
+/** Undefined for the present. The gaps of a range are read once, because the past does not change. */
+function createGapFinder(
+  { source: { root, revision }, past, target }: OpenObjects,
+  signal: AbortSignal,
+): ApiOptions['findGaps'] {
+  if (revision === undefined) {
+    return undefined;
+  }
+  const known = new Map<string, GapTally>();
+  return async (range) => {
+    const span = { ...keysOf(root, range), revision };
+    const { storedClient } = past.client.past;
+    const gaps = known.get(span.from) ?? (await readGaps(storedClient, target.openHistory, span, signal));
+    if (gaps !== undefined && range.name === undefined) {
+      known.set(span.from, gaps);
+    }
+    return gaps?.describe(namesInWarning) ?? [];
+  };
 }
 
 /** True for a file that is missing or empty, or that a killed `kube serve` has left. */

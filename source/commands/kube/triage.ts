@@ -1,12 +1,15 @@
 import { explainError } from '../../base/errors/explain-error.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
+import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
 import type { UsageProgress } from '../../keyspace/search/usage.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findLostOutput } from '../../process-io.js';
+import { reportUnknown } from '../../triage/etcd/finding.js';
 import { collectKubernetesEvidence } from '../../triage/kubernetes/collect.js';
+import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
 import {
   judgeKubernetes,
   kubernetesExitCode,
@@ -39,7 +42,12 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
   try {
     return await withClient({ ...invocation, isDiagnosis: true }, (client, target) =>
       openObjects(client, target, invocation)
-        .then((objects) => showFindings(objects, invocation, printer, nowMs))
+        .then((objects) =>
+          objects.past.run(
+            () => showFindings(objects, invocation, printer, nowMs),
+            (code) => code || uncheckedExitCode,
+          ),
+        )
         .catch((error: unknown) =>
           isLive(invocation)
             ? reportEtcdOutage(error, { client, target }, invocation, printer)
@@ -70,6 +78,12 @@ function parseMoment({ flags, io }: Invocation): () => number {
 /** A file is judged as of its newest data: at the time of now, all its nodes would be silent. */
 async function findDataTime({ client, target }: OpenObjects, nowMs: number): Promise<number | undefined> {
   return target.file === undefined ? undefined : (await readNewestMoment(client, nowMs)).time?.atMs;
+}
+
+/** The rules take an object that the log lacks for one that did not exist. */
+function reportGaps(gaps: GapTally): readonly KubernetesFinding[] {
+  const title = 'The log lacks objects of that time, so a finding about a missing object may be wrong';
+  return gaps.isEmpty ? [] : [{ rule: 'reading', ...reportUnknown(title, gaps.describe(3).join(' ')) }];
 }
 
 async function showFindings(
@@ -108,7 +122,7 @@ export async function examineKubernetes(objects: OpenObjects, invocation: Invoca
     nowMs: dataTimeMs === undefined ? nowMs : () => dataTimeMs,
     signal: io.signal,
   }).finally(() => line.end());
-  const findings = judgeKubernetes(evidence);
+  const findings = [...judgeKubernetes(evidence), ...reportGaps(objects.past.gaps)];
   const cost = `${formatCount(evidence.objectsRead, 'object')}, ${byteSize(evidence.bytesRead)}`;
   const view = {
     verdict: worstKubernetesSeverity(findings),

@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
-import { bytesField, type Json } from '../../base/text/json-output.js';
-import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { bytesField, type Json, versionFields } from '../../base/text/json-output.js';
+import { duration, formatCount, formatKnown, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import {
@@ -11,6 +11,7 @@ import {
   KeysDiff,
   type KeyVersion,
 } from '../../keyspace/history/keys-diff.js';
+import { UnknownPastError } from '../../keyspace/history/log/past-errors.js';
 import {
   describeDiff,
   diffLines,
@@ -27,10 +28,13 @@ import { parseCountFlag } from '../shared/numbers.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
+import type { CommandPast } from '../shared/past.js';
 
 /** One of the two states that are compared. */
 export interface DiffSide {
+  /** The client of `past`, decrypting. */
   readonly client: EtcdClient;
+  readonly past: CommandPast;
   /** Undefined: the newest. */
   readonly revision: number | undefined;
   /** The file, or the cluster. Undefined while both sides are of one cluster. */
@@ -77,11 +81,16 @@ export async function diffPrefix(
   const tally = { added: 0, removed: 0, changed: 0 };
   const next = () => diff.next(keysMax, io.signal);
   for (let change = await next(); change !== undefined; change = await next()) {
-    tally[classifyChange(change)] += 1;
-    await list.add([change]);
+    if (await isProven(change, { from, to }, areApart, io.signal)) {
+      tally[classifyChange(change)] += 1;
+      await list.add([change]);
+    }
   }
   const isWhole = diff.isDone;
-  await list.end({ tail: { unchanged: diff.unchanged, complete: isWhole } });
+  const complete = isWhole && from.past.gaps.isEmpty && to.past.gaps.isEmpty;
+  await list.end({
+    tail: { unchanged: diff.unchanged, complete, ...(await readHistoryFields({ from, to })) },
+  });
   await write(io.stderr, summaryText(diff, sides, tally, io.now() - startMs));
   const isDifferent = tally.added + tally.removed + tally.changed > 0;
   if (!isDifferent && !isWhole) {
@@ -90,6 +99,43 @@ export async function diffPrefix(
     );
   }
   return isDifferent;
+}
+
+/** The field `history` of the older side, or else of the newer. */
+export async function readHistoryFields({
+  from,
+  to,
+}: Pick<DiffSides, 'from' | 'to'>): Promise<{ readonly history?: Json }> {
+  const fields = await from.past.readJsonFields();
+  return fields.history === undefined ? to.past.readJsonFields() : fields;
+}
+
+/** False for a key that one side lacks only because the log does not have it: it was neither added nor removed. */
+async function isProven(
+  { key, before, after }: KeyChange,
+  { from, to }: Pick<DiffSides, 'from' | 'to'>,
+  withValues: boolean,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const side = before === undefined ? from : after === undefined ? to : undefined;
+  if (side?.past.gaps.mayLack(key) !== true) {
+    return true;
+  }
+  const request = {
+    key: toBytes(key),
+    revision: side.revision ?? 0,
+    keysOnly: !withValues,
+    serializable: true,
+  };
+  try {
+    await side.client.kv.range(request, { signal });
+    return true;
+  } catch (error) {
+    if (!(error instanceof UnknownPastError)) {
+      throw error;
+    }
+    return false;
+  }
 }
 
 /** @throws UsageError when the prefix has so many keys that `--limit` is required */
@@ -149,27 +195,25 @@ function diffChangedValues({ key, before, after }: KeyChange, showsSecrets: bool
 
 function changeText({ before, after }: KeyChange): string {
   if (before === undefined || after === undefined) {
-    return `rev ${formatNumber((before ?? after)?.modRevision ?? 0)}`;
+    return `rev ${formatKnown((before ?? after)?.modRevision ?? 0)}`;
   }
-  const again = before.createRevision === after.createRevision ? '' : '  deleted and created again';
-  return `rev ${formatNumber(before.modRevision)} → ${formatNumber(after.modRevision)}  version ${formatNumber(before.version)} → ${formatNumber(after.version)}${again}`;
+  const again = isCreatedAgain(before, after) ? '  deleted and created again' : '';
+  return `rev ${formatKnown(before.modRevision)} → ${formatKnown(after.modRevision)}  version ${formatKnown(before.version)} → ${formatKnown(after.version)}${again}`;
 }
+
+/** A revision of creation that the log does not show is 0. */
+const isCreatedAgain = (before: KeyVersion, after: KeyVersion): boolean =>
+  before.createRevision === 0
+    ? before.modRevision > 0 && after.createRevision > before.modRevision
+    : after.createRevision !== 0 && after.createRevision !== before.createRevision;
 
 function changeJson(change: KeyChange, showsSecrets: boolean): Json {
   const values = diffChangedValues(change, showsSecrets);
-  const versionJson = (version: KeyVersion | undefined): Json | undefined =>
-    version === undefined
-      ? undefined
-      : {
-          createRevision: version.createRevision,
-          modRevision: version.modRevision,
-          version: version.version,
-        };
   return {
     ...bytesField('key', toBytes(change.key)),
     change: classifyChange(change),
-    before: versionJson(change.before),
-    after: versionJson(change.after),
+    before: change.before && versionFields(change.before),
+    after: change.after && versionFields(change.after),
     ...(values === undefined ? {} : { lines: diffLines(values) }),
   };
 }

@@ -2,11 +2,10 @@ import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
-import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
-import { byteSize, formatNumber, hexLease } from '../../base/text/quantities.js';
+import { bytesField, type Json, leaseField, versionFields } from '../../base/text/json-output.js';
+import { byteSize, formatKnown, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
-import type { EtcdClient } from '../../etcd/client/api.js';
-import { EtcdError } from '../../etcd/client/errors.js';
+import { BeyondReachError } from '../../keyspace/history/log/past-errors.js';
 import {
   diffLines,
   diffValues,
@@ -17,16 +16,17 @@ import { detectNature } from '../../keyspace/values/document.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { describeStorage } from '../../kubernetes/codec/describe-storage.js';
 import { findLostOutput } from '../../process-io.js';
-import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
-import { withDecryptingClient } from '../shared/decrypting-connection.js';
+import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
-import { parseCountFlag } from '../shared/numbers.js';
+import { findRevision, type PastMoment, parseTimeFlag } from '../shared/moment-flags.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
-import { type DiffSide, type DiffSides, diffPrefix } from './diff-prefix.js';
+import { CommandPast } from '../shared/past.js';
+import { type DiffSide, type DiffSides, diffPrefix, readHistoryFields } from './diff-prefix.js';
 
 /** The exit codes of diff(1), so that a script cannot take a failure for a difference. */
 const same = 0;
@@ -46,9 +46,15 @@ export const diffCommand: Command = {
       name: 'from',
       type: 'string',
       placeholder: 'REVISION',
-      description: 'the older revision (default for one key: before its last change)',
+      description:
+        'the older revision, or a time such as 2h or 03:00 (default for one key: before its last change)',
     },
-    { name: 'to', type: 'string', placeholder: 'REVISION', description: 'the newer revision (default: now)' },
+    {
+      name: 'to',
+      type: 'string',
+      placeholder: 'REVISION',
+      description: 'the newer revision or time (default: now)',
+    },
     {
       name: 'prefix',
       type: 'boolean',
@@ -78,7 +84,7 @@ export const diffCommand: Command = {
   exitCodes: [
     { code: same, meaning: 'no difference' },
     { code: different, meaning: 'differences' },
-    { code: failed, meaning: 'could not compare' },
+    { code: failed, meaning: 'could not compare, or not all keys' },
   ],
   examples: [
     { line: 'etcdscope diff /registry/configmaps/kube-system/coredns', does: 'show its last change' },
@@ -103,7 +109,7 @@ async function runDiff(invocation: Invocation): Promise<number> {
   const { operands, flags, io } = invocation;
   const key = parseKeyOperand(operands[0] ?? '', flags.has('hex'));
   const isPrefix = flags.has('prefix');
-  const sides = parseSides(flags);
+  const sides = { from: parseTimeFlag(flags, 'from', io.now()), to: parseTimeFlag(flags, 'to', io.now()) };
   const sources = parseSources(invocation);
   const areApart = sources.length > 1;
   if (isPrefix && !areApart && sides.from === undefined) {
@@ -120,15 +126,13 @@ async function runDiff(invocation: Invocation): Promise<number> {
     throw new UsageError('--limit goes with --prefix');
   }
   try {
-    const isDifferent = await withSources(sources, invocation, (before, after) => {
+    return await withSources(sources, invocation, async (before, after) => {
       const nameSource = (at: number) => (areApart ? (sources[at] ?? 'the cluster') : undefined);
-      const from = { client: before, revision: sides.from, source: nameSource(0) };
-      const to = { client: after, revision: sides.to, source: nameSource(1) };
-      return isPrefix
-        ? diffPrefix({ from, to, areApart }, key, invocation)
-        : diffKey({ from, to, areApart }, key, invocation);
+      const from = { ...(await before(sides.from, 'from')), source: nameSource(0) };
+      const to = { ...(await after(sides.to, 'to')), source: nameSource(1) };
+      const compare = isPrefix ? diffPrefix : diffKey;
+      return (await compare({ from, to, areApart }, key, invocation)) ? different : same;
     });
-    return isDifferent ? different : same;
   } catch (error) {
     if (error instanceof UsageError || findLostOutput(io) !== undefined) {
       throw error;
@@ -155,16 +159,33 @@ function parseSources({ flags, repeated }: Invocation): readonly Source[] {
   return isWithLive ? [files[0], undefined] : files.length === 0 ? [undefined] : files;
 }
 
-async function withSources<T>(
+/** Finds a state of one source. `label` begins the line that names the revision of a time. */
+type OpenSide = (wanted: PastMoment | undefined, label: string) => Promise<DiffSide>;
+
+function withSources(
   [first, ...others]: readonly Source[],
   invocation: Invocation,
-  use: (before: EtcdClient, after: EtcdClient) => Promise<T>,
-): Promise<T> {
-  return withDecryptingClient(connectTo(first, invocation), (before) =>
+  use: (before: OpenSide, after: OpenSide) => Promise<number>,
+): Promise<number> {
+  return withSource(connectTo(first, invocation), (before) =>
     others.length === 0
       ? use(before, before)
-      : withDecryptingClient(connectTo(others[0], invocation), (after) => use(before, after)),
+      : withSource(connectTo(others[0], invocation), (after) => use(before, after)),
   );
+}
+
+function withSource(invocation: Invocation, use: (open: OpenSide) => Promise<number>): Promise<number> {
+  const { io } = invocation;
+  return withClient(invocation, (client, target) => {
+    const past = new CommandPast(client, target, io);
+    return past.run(() =>
+      use(async (wanted, label) => ({
+        past,
+        client: past.decrypt(),
+        revision: (await findRevision(wanted, client, io, target, label)) || undefined,
+      })),
+    );
+  });
 }
 
 /** With a file, the flags of a connection are those of the other side. */
@@ -179,18 +200,6 @@ function connectTo(source: Source, invocation: Invocation): Invocation {
     flags.delete('context');
   }
   return { ...invocation, flags };
-}
-
-/** undefined: not given. */
-interface Sides {
-  readonly from: number | undefined;
-  readonly to: number | undefined;
-}
-
-function parseSides(flags: FlagValues): Sides {
-  const parseRevision = (name: string): number | undefined =>
-    flags.has(name) ? parseCountFlag(flags, name, 0, 1) : undefined;
-  return { from: parseRevision('from'), to: parseRevision('to') };
 }
 
 /** A key as it was at a revision. */
@@ -216,8 +225,9 @@ async function diffKey(
     (before.kv === undefined) !== (after.kv === undefined);
   const isMasked = !flags.has('show-secrets') && (isSecret(key, before.kv) || isSecret(key, after.kv));
   const shown = isMasked && !isAboutEncryption(diff) ? undefined : diff;
+  const history = await readHistoryFields({ from, to });
   await createPrinter({ flags, io }).print({
-    json: () => diffJson(key, before, after, isDifferent, shown),
+    json: () => ({ ...diffJson(key, before, after, isDifferent, shown), ...history }),
     text: () => (isDifferent ? diffText(key, before, after, shown) : ''),
     notes: () =>
       isDifferent || after.kv !== undefined
@@ -240,11 +250,11 @@ async function readAt(
     const { kvs, header } = await client.kv.range({ key, revision, serializable: true }, { signal });
     return { revision: revision || (header?.revision ?? 0), kv: kvs[0], source };
   } catch (error) {
-    if (!(error instanceof EtcdError) || error.kind !== 'compacted') {
+    if (!(error instanceof BeyondReachError)) {
       throw error;
     }
     throw new ExpectedError(
-      `revision ${formatNumber(revision)} of ${keyText(key)} is compacted; etcdscope history shows which revisions are left`,
+      `revision ${formatNumber(revision)} of ${keyText(key)} is compacted; etcdscope history shows which revisions are left. ${error.reason}`,
     );
   }
 }
@@ -281,7 +291,7 @@ function sideText(key: Uint8Array, { revision, kv, source }: KeyAt): string {
   const state =
     kv === undefined
       ? `does not exist at rev ${formatNumber(revision)}`
-      : `rev ${formatNumber(kv.modRevision)}  version ${formatNumber(kv.version)}  ${byteSize(storedBytesOf(kv.value).length)}${storage === undefined ? '' : `  ${safeText(storage)}`}`;
+      : `rev ${formatNumber(kv.modRevision)}  version ${formatKnown(kv.version)}  ${byteSize(storedBytesOf(kv.value).length)}${storage === undefined ? '' : `  ${safeText(storage)}`}`;
   return `${keyText(key)}  ${state}${source === undefined ? '' : `  in ${safeText(source)}`}`;
 }
 
@@ -299,7 +309,7 @@ function diffJson(
   after: KeyAt,
   isDifferent: boolean,
   diff: ValueDiff | undefined,
-): Json {
+): { readonly [name: string]: Json } {
   return {
     ...bytesField('key', key),
     from: sideJson(before),
@@ -323,14 +333,12 @@ function sideJson({ revision, kv, source }: KeyAt): Json {
   if (kv === undefined) {
     return { ...from, revision, exists: false };
   }
-  const { createRevision, modRevision, version, value, lease } = kv;
+  const { value, lease } = kv;
   return {
     ...from,
     revision,
     exists: true,
-    createRevision,
-    modRevision,
-    version,
+    ...versionFields(kv),
     sizeBytes: storedBytesOf(value).length,
     ...leaseField(lease),
   };

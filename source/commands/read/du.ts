@@ -24,16 +24,16 @@ import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
-import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-flags.js';
+import { momentFlags, withMoment } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Result } from '../shared/output/printer.js';
 import { rightAligned } from '../shared/output/table.js';
 import { linesText, write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
+import { type CommandPast, incompletePast } from '../shared/past.js';
 import { ProgressLine } from '../shared/progress.js';
 import { confirmCost } from '../shared/read-cost.js';
 import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-flag.js';
@@ -92,6 +92,7 @@ export const duCommand: Command = {
     formatFlag,
     fileFlag,
   ],
+  exitCodes: [incompletePast],
   examples: [
     { line: 'etcdscope du --by kind', does: 'find the kind that fills the database' },
     {
@@ -106,11 +107,9 @@ export const duCommand: Command = {
   ],
   run: (invocation) => {
     const query = parseUsageFlags(invocation);
-    const moment = parseMomentFlags(invocation.flags, invocation.io.now());
-    return withClient(invocation, async (client, target) => {
-      const revision = await findRevision(moment, client, invocation.io, target);
-      const past = revision === 0 ? {} : { revision, isPast: true };
-      return showUsage(client, { ...query, ...past }, likelyRoots(target.registryRoot), invocation);
+    return withMoment(invocation, ({ revision, past, target }) => {
+      const moment = revision === 0 ? {} : { revision, isPast: true };
+      return showUsage(past, { ...query, ...moment }, likelyRoots(target.registryRoot), invocation);
     });
   },
 };
@@ -150,11 +149,12 @@ function parseUsageBy(flags: FlagValues, kind: string | undefined, namespace: st
 }
 
 async function showUsage(
-  client: EtcdClient,
+  past: CommandPast,
   query: UsageQuery,
   registryRoots: readonly ByteString[],
   { flags, io }: Invocation,
 ): Promise<number> {
+  const { client } = past;
   const startMs = io.now();
   const line = new ProgressLine(io);
   const reads = createPacedReads(client, io);
@@ -173,7 +173,7 @@ async function showUsage(
     await damage?.finish();
     line.end();
     await createPrinter({ flags, io }, 'table').print(
-      describeUsage(query.by, survey, sortRows(rows, flags), damage),
+      describeUsage(query.by, survey, sortRows(rows, flags), damage, await past.readJsonFields()),
     );
     const used = query.isPast === true ? undefined : await readBytesInUse(client);
     await write(io.stderr, notesText(survey, rows, used, io.now() - startMs) + (damage?.formatNote() ?? ''));
@@ -246,6 +246,7 @@ function describeUsage(
   survey: UsageSurvey,
   rows: readonly UsageRow[],
   damage: DamageTally | undefined,
+  history: { readonly history?: Json },
 ): Result {
   const sum = sumOfRows(rows);
   const total = {
@@ -253,7 +254,7 @@ function describeUsage(
     estimate: sum.bytes === undefined ? undefined : { ...sum, bytes: sum.bytes },
   };
   return {
-    json: () => ({ ...usageJson(by, survey, rows, sum), damaged: damage?.toJson() }),
+    json: () => ({ ...usageJson(by, survey, rows, sum), damaged: damage?.toJson(), ...history }),
     text: () =>
       linesText(rows.map((row) => `${row.group.keys}\t${row.estimate?.bytes ?? ''}\t${formatName(by, row)}`)),
     table: () => ({

@@ -2,8 +2,8 @@ import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { cutEnd } from '../../base/text/cells.js';
-import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
-import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { bytesField, type Json, leaseField, versionFields } from '../../base/text/json-output.js';
+import { formatCount, formatKnown, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { previewText } from '../../keyspace/watch/preview.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
@@ -18,6 +18,9 @@ import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type ListPrinter, type Printer } from '../shared/output/printer.js';
 import { maskedHint, printValue, showsManagedFields, type ValueForm } from '../shared/output/stored-value.js';
 import { rightAligned } from '../shared/output/table.js';
+import type { CommandPast } from '../shared/past.js';
+
+type PrintedPast = Pick<CommandPast, 'gaps' | 'readJsonFields'>;
 
 interface PrintOptions extends ValueForm {
   readonly keysOnly: boolean;
@@ -42,10 +45,12 @@ export class KeyPrinter {
   readonly remarks = new Set<string>();
   readonly #printer: Printer;
   readonly #options: PrintOptions;
+  readonly #past: PrintedPast;
   #list: ListPrinter<KeyValue> | undefined;
   #printed = 0;
 
-  constructor({ flags, io }: Pick<Invocation, 'flags' | 'io'>) {
+  constructor({ flags, io }: Pick<Invocation, 'flags' | 'io'>, past: PrintedPast) {
+    this.#past = past;
     this.#printer = createPrinter({ flags, io });
     this.#options = {
       form: 'yaml',
@@ -58,9 +63,15 @@ export class KeyPrinter {
     };
   }
 
-  printCount(count: number): Promise<void> {
-    return this.#printer.print({
-      json: () => ({ count }),
+  /** False if the write-ahead log has lacked some keys. */
+  get isComplete(): boolean {
+    return this.#past.gaps.isEmpty;
+  }
+
+  async printCount(count: number): Promise<void> {
+    const history = await this.#past.readJsonFields();
+    await this.#printer.print({
+      json: () => ({ count, ...history }),
       text: () => `${count}\n`,
       table: () => ({ columns: [], rows: [[`${formatNumber(count)} keys`]] }),
       yaml: () => `count: ${count}\n`,
@@ -74,7 +85,7 @@ export class KeyPrinter {
 
   async end({ count, header }: Pick<RangeResponse, 'count' | 'header'>): Promise<void> {
     await (await this.#begin()).end({
-      tail: { count, revision: header?.revision ?? 0 },
+      tail: { count, revision: header?.revision ?? 0, ...(await this.#past.readJsonFields()) },
       table: `${formatNumber(this.#printed)} of ${formatNumber(count)} keys\n`,
     });
   }
@@ -113,9 +124,7 @@ function maskedJson(kv: KeyValue, options: PrintOptions, remarks: Set<string>): 
 function keyValueJson(kv: KeyValue, keysOnly: boolean): { readonly [name: string]: Json | undefined } {
   return {
     ...bytesField('key', kv.key),
-    createRevision: kv.createRevision,
-    modRevision: kv.modRevision,
-    version: kv.version,
+    ...versionFields(kv),
     ...leaseField(kv.lease),
     ...(keysOnly ? {} : bytesField('value', kv.value)),
   };
@@ -124,7 +133,7 @@ function keyValueJson(kv: KeyValue, keysOnly: boolean): { readonly [name: string
 const tableValueCharacters = 80;
 
 function tableRow(kv: KeyValue, options: PrintOptions): string[] {
-  const head = [keyText(kv.key), formatNumber(kv.modRevision), formatNumber(kv.version)];
+  const head = [keyText(kv.key), formatKnown(kv.modRevision), formatKnown(kv.version)];
   return options.keysOnly
     ? head
     : [...head, formatNumber(storedBytesOf(kv.value).length), describeStored(tableValue(kv, options), kv)];

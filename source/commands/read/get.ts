@@ -15,7 +15,6 @@ import { EtcdError } from '../../etcd/client/errors.js';
 import { ResponseSize } from '../../etcd/client/response-size.js';
 import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
-import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import {
   type Command,
   type CommandIo,
@@ -23,16 +22,16 @@ import {
   type Invocation,
   UsageError,
 } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { fromKeyRange, type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
-import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-flags.js';
+import { momentFlags, withMoment } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
+import { type CommandPast, incompletePast } from '../shared/past.js';
 import { decodesValues, KeyPrinter } from './get-printer.js';
 
 /** Keys in the first request, which serves most calls alone. 128 values of etcd's default maximum fit one response. */
@@ -97,6 +96,7 @@ export const getCommand: Command = {
     fileFlag,
     ...keyringFlags,
   ],
+  exitCodes: [incompletePast],
   examples: [
     { line: 'etcdscope get /registry/pods/default/web-1', does: 'read one key' },
     { line: 'etcdscope get --prefix /registry/pods/ --keys-only --limit 50', does: 'the first 50 pods' },
@@ -113,23 +113,21 @@ export const getCommand: Command = {
   run: (invocation) => {
     const request = parseRangeRequest(invocation);
     const limit = parseCountFlag(invocation.flags, 'limit', Number.NaN);
-    const moment = parseMomentFlags(invocation.flags, invocation.io.now());
-    return withClient(invocation, async (client, target) => {
-      const revision = await findRevision(moment, client, invocation.io, target);
-      const reader = decodesValues(invocation) ? createDecryptingClient(client, target.openKeyring) : client;
-      return printKeys(reader, { ...request, revision }, limit, invocation);
-    });
+    return withMoment(invocation, ({ revision, past }) =>
+      printKeys(past, { ...request, revision }, limit, invocation),
+    );
   },
 };
 
 /** `limit` is NaN when it was not given. */
 async function printKeys(
-  client: EtcdClient,
+  past: CommandPast,
   request: Partial<RangeRequest>,
   limit: number,
   { flags, io }: Invocation,
 ): Promise<number> {
-  const printer = new KeyPrinter({ flags, io });
+  const client = decodesValues({ flags, io }) ? past.decrypt() : past.client;
+  const printer = new KeyPrinter({ flags, io }, past);
   if (flags.has('count-only')) {
     const { count } = await client.kv.range({ ...request, countOnly: true }, { signal: io.signal });
     await printer.printCount(count);
@@ -239,7 +237,7 @@ async function printPages(
     remaining -= page.length;
   }
   await printer.end(first);
-  if (first.kvs.length === 0 && first.count === 0) {
+  if (first.kvs.length === 0 && first.count === 0 && printer.isComplete) {
     await write(io.stderr, describeNothingFound(request));
   }
   return 0;

@@ -4,19 +4,20 @@ import {
   byteSize,
   duration,
   formatCount,
+  formatKnown,
   formatNumber,
   hexLease,
   unknownText,
 } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { EtcdClient } from '../../etcd/client/api.js';
 import { describeEnd } from '../../keyspace/history/describe-end.js';
 import { describeStep } from '../../keyspace/history/describe-step.js';
 import { type HistoryEnd, type HistoryStep, KeyHistory } from '../../keyspace/history/key-history.js';
+import { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { detectNature } from '../../keyspace/values/document.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
-import { withDecryptingClient } from '../shared/decrypting-connection.js';
+import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -26,6 +27,7 @@ import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
+import { CommandPast } from '../shared/past.js';
 
 const stepsMaxDefault = 100;
 /** Revisions that are read before they are printed together. */
@@ -38,7 +40,8 @@ const searchRequests = 300;
 
 export const historyCommand: Command = {
   name: 'history',
-  summary: 'list the earlier revisions of a key, newest first, back to the last compaction',
+  summary:
+    'list the earlier revisions of a key, newest first, as far back as etcd or its write-ahead log has them',
   operands: 'KEY',
   minOperands: 1,
   maxOperands: 1,
@@ -71,7 +74,14 @@ export const historyCommand: Command = {
       does: 'the last five revisions, for a script',
     },
   ],
-  run: (invocation) => withDecryptingClient(invocation, (client) => showHistory(client, invocation)),
+  run: (invocation) =>
+    withClient(invocation, async (client, target) => {
+      const past = new CommandPast(client, target, invocation.io);
+      // The end of the list says what is not known, as it does for a compaction.
+      const code = await showHistory(past, invocation);
+      await past.announce();
+      return code;
+    }),
 };
 
 /** One line of a history. */
@@ -90,7 +100,7 @@ interface DescribedStep {
   readonly change: string;
 }
 
-async function showHistory(client: EtcdClient, { operands, flags, io }: Invocation): Promise<number> {
+async function showHistory(past: CommandPast, { operands, flags, io }: Invocation): Promise<number> {
   const key = fromBytes(parseKeyOperand(operands[0] ?? '', flags.has('hex')));
   if (key === '') {
     throw new UsageError('etcd has no empty key; usage: etcdscope history KEY');
@@ -98,7 +108,7 @@ async function showHistory(client: EtcdClient, { operands, flags, io }: Invocati
   const stepsMax = parseCountFlag(flags, 'limit', stepsMaxDefault, 1);
   const reader = new KeyHistory(
     { key, requestsMax: stepsMax + searchRequests },
-    createPacedReads(client, io),
+    { ...createPacedReads(past.decrypt(), io), past: past.client.past },
   );
   const list = await createPrinter({ flags, io }, 'table').beginList<DescribedStep>({
     name: 'revisions',
@@ -123,7 +133,11 @@ async function showHistory(client: EtcdClient, { operands, flags, io }: Invocati
   if (page.length > 0) {
     await print();
   }
-  await list.end({ tail: { end: endJson(reader.end) }, text: endText(count, reader.end) });
+  const { end } = reader;
+  // The gaps of probes are not those of the list.
+  const tail = { end: endJson(end), ...(await past.readJsonFields(new GapTally())) };
+  await list.end({ tail, text: endText(count, end) });
+  await write(io.stderr, end?.reason === undefined ? '' : `${end.reason}\n`);
   const { requests, bytes, ms } = reader.cost;
   await write(
     io.stderr,
@@ -171,7 +185,7 @@ function formatCells({ revision, state, change }: DescribedStep): readonly strin
     state === undefined
       ? [unknownText, unknownText, unknownText]
       : [
-          formatNumber(state.version),
+          formatKnown(state.version),
           byteSize(state.sizeBytes),
           state.lease === 0n ? unknownText : hexLease(state.lease),
         ];
@@ -183,18 +197,29 @@ function stepJson({ revision, state, change }: DescribedStep): Json {
     return { revision, deleted: true, change };
   }
   const { version, createRevision, sizeBytes, lease } = state;
-  return { revision, version, createRevision, sizeBytes, ...leaseField(lease), change };
+  return {
+    revision,
+    version: version || undefined,
+    createRevision: createRevision || undefined,
+    sizeBytes,
+    ...leaseField(lease),
+    change,
+  };
 }
 
 function endJson(end: HistoryEnd | undefined): Json {
   if (end === undefined) {
     return { kind: 'limit' };
   }
+  if (end.kind === 'unknown') {
+    return { kind: end.kind, revision: end.revision };
+  }
   return end.kind === 'stopped'
     ? { kind: end.kind }
     : {
         kind: end.kind,
         oldestRevision: end.oldest,
+        reason: end.reason,
         ...(end.kind === 'created' ? { revisionsNotLookedAt: end.unseen } : {}),
       };
 }

@@ -5,7 +5,6 @@ import { boundHeap } from '../../base/heap-bounds.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
-import type { EtcdClient } from '../../etcd/client/api.js';
 import type { RankedKey } from '../../keyspace/search/best-matches.js';
 import {
   describeCost,
@@ -22,16 +21,16 @@ import {
   type Invocation,
   UsageError,
 } from '../shared/command.js';
-import { withDecryptingClient } from '../shared/decrypting-connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
-import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-flags.js';
+import { momentFlags, withMoment } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
+import type { CommandPast } from '../shared/past.js';
 import { ProgressLine } from '../shared/progress.js';
 import { confirmExtent, reportSearchFailure, searchToEnd, unfinishedExitCode } from './run-key-search.js';
 
@@ -99,11 +98,9 @@ export const searchCommand: Command = {
   ],
   run: (invocation) => {
     const options = parseSearchFlags(invocation);
-    const moment = parseMomentFlags(invocation.flags, invocation.io.now());
-    return withDecryptingClient(invocation, async (client, target) => {
-      const revision = await findRevision(moment, client, invocation.io, target);
-      return searchKeys(client, { ...options, revision: revision === 0 ? undefined : revision }, invocation);
-    }).catch((error: unknown) => reportSearchFailure(error, invocation.io));
+    return withMoment(invocation, ({ revision, past }) =>
+      searchKeys(past, { ...options, revision: revision === 0 ? undefined : revision }, invocation),
+    ).catch((error: unknown) => reportSearchFailure(error, invocation.io));
   },
 };
 
@@ -136,18 +133,18 @@ function parseSearchFlags({ operands, flags }: Invocation): Omit<SearchOptions, 
 }
 
 async function searchKeys(
-  client: EtcdClient,
+  past: CommandPast,
   options: SearchOptions,
   invocation: Invocation,
 ): Promise<number> {
   const { io } = invocation;
-  const reads = createPacedReads(client, io);
+  const reads = createPacedReads(past.decrypt(), io);
   const extent = await confirmExtent(options, reads, invocation);
   const job = new KeySearch(options, extent, reads);
   const output = new SearchOutput(options, createPrinter(invocation), io);
   boundHeap();
   const failure = await searchToEnd(job, (found, report) => output.showMatches(found, report), io.signal);
-  await output.finish(job, failure);
+  await output.finish(job, failure, past);
   if (io.signal.aborted) {
     throw failure;
   }
@@ -179,13 +176,15 @@ class SearchOutput {
     this.#line.show(`${describeSearched(report)}, ${formatCount(report.matchCount, 'match', 'matches')}`);
   }
 
-  async finish(job: KeySearch, failure: unknown): Promise<void> {
+  async finish(job: KeySearch, failure: unknown, past: CommandPast): Promise<void> {
     this.#line.end();
     if (this.#options.mode === 'fuzzy') {
       await this.#print(job.listRanked());
     }
     const { report } = job;
-    await this.#printer.printRecords([{ json: () => summaryJson(report, failure) }]);
+    const history = failure === undefined ? await past.readJsonFields() : {};
+    const summary = { ...summaryJson(report, failure, past.gaps.isEmpty), ...history };
+    await this.#printer.printRecords([{ json: () => summary }]);
     await write(this.#io.stderr, this.#summary(report, failure));
   }
 
@@ -229,13 +228,17 @@ class SearchOutput {
 
 const failureText = (failure: unknown): string => safeText(explainError(failure));
 
-function summaryJson(report: SearchReport, failure: unknown): Json {
+function summaryJson(
+  report: SearchReport,
+  failure: unknown,
+  hasAllKeys: boolean,
+): { readonly [name: string]: Json } {
   const { searched, of, matchCount, revision, shifts, position, isDone, unreadable } = report;
   return {
     matches: matchCount,
     searched,
     of,
-    complete: isDone && unreadable === undefined,
+    complete: isDone && unreadable === undefined && hasAllKeys,
     ...(unreadable === undefined ? {} : { unreadable: unreadable.count }),
     ...(revision === undefined ? {} : { revision }),
     compactedRevisions: shifts.map(({ key, fromRevision }) => ({

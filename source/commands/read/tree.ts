@@ -11,14 +11,14 @@ import { RangeBatch } from '../../keyspace/tree/range-batch.js';
 import { defaultSeparator, guessSeparator } from '../../keyspace/tree/separator.js';
 import { registryLayout } from '../../kubernetes/codec/registry-children.js';
 import type { Command, CommandIo, Invocation } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
-import { findRevision, momentFlags, parseMomentFlags } from '../shared/moment-flags.js';
+import { momentFlags, withMoment } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
+import { type CommandPast, incompletePast } from '../shared/past.js';
 import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-flag.js';
 
 export const treeCommand: Command = {
@@ -43,6 +43,7 @@ export const treeCommand: Command = {
     formatFlag,
     fileFlag,
   ],
+  exitCodes: [incompletePast],
   examples: [
     { line: 'etcdscope tree /registry/', does: 'show the kinds, and how many objects each has' },
     { line: 'etcdscope tree /registry/pods/ --depth 2', does: 'show the namespaces and their pods' },
@@ -51,11 +52,9 @@ export const treeCommand: Command = {
   ],
   run: (invocation) => {
     const options = parseTreeFlags(invocation);
-    const moment = parseMomentFlags(invocation.flags, invocation.io.now());
-    return withClient(invocation, async (client, target) => {
-      const revision = await findRevision(moment, client, invocation.io, target);
-      return showTree(client, { ...options, revision }, invocation);
-    });
+    return withMoment(invocation, ({ revision, past }) =>
+      showTree(past, { ...options, revision }, invocation),
+    );
   },
 };
 
@@ -71,12 +70,8 @@ function parseTreeFlags({ operands, flags }: Invocation): Omit<TreeOptions, 'rev
   };
 }
 
-async function showTree(
-  client: EtcdClient,
-  options: TreeOptions,
-  { flags, io }: Invocation,
-): Promise<number> {
-  const reader = new TreeReader(client, io, options);
+async function showTree(past: CommandPast, options: TreeOptions, { flags, io }: Invocation): Promise<number> {
+  const reader = new TreeReader(past.client, io, options);
   let entries = await reader.read(options.root, 1);
   const found = options.separator === undefined ? guessOtherSeparator(entries, options.root) : undefined;
   if (found !== undefined) {
@@ -85,8 +80,9 @@ async function showTree(
     const text = keyText(toBytes(found));
     await write(io.stderr, `using ${text} as the separator between names; --separator sets another\n`);
   }
+  const history = await past.readJsonFields();
   await createPrinter({ flags, io }).print({
-    json: () => entriesJson(entries),
+    json: () => ({ ...entriesJson(entries), ...history }),
     text: () => treeLines(entries, options.root, '').join(''),
   });
   await write(io.stderr, costText(reader.cost));
@@ -196,7 +192,13 @@ function addEntry(entries: Map<ByteString, Entry>, discovery: Discovery): void {
   switch (discovery.kind) {
     case 'leaf': {
       const { key, modRevision } = discovery.found;
-      entries.set(key, { path: key, directory: false, count: undefined, modRevision, children: undefined });
+      entries.set(key, {
+        path: key,
+        directory: false,
+        count: undefined,
+        modRevision: modRevision || undefined,
+        children: undefined,
+      });
       break;
     }
     case 'directory': {
@@ -213,7 +215,7 @@ function addEntry(entries: Map<ByteString, Entry>, discovery: Discovery): void {
   }
 }
 
-function entriesJson({ entries, complete }: Entries): Json {
+function entriesJson({ entries, complete }: Entries): { readonly [name: string]: Json } {
   return {
     entries: entries.map((entry) => ({
       ...bytesField('path', toBytes(entry.path)),

@@ -12,20 +12,27 @@ export interface Queued<Message> {
 
 /**
  * Turns the callbacks of a watch into an async sequence that ends with `signal`.
- * @param subscribe starts the watch, and returns the function that cancels it
+ * @param subscribe starts the watch, and returns the function that cancels it. `pace` resolves once the queue is empty
  */
 export async function* queueMessages<Message>(
-  subscribe: (listener: (message: Message) => void) => () => void,
+  subscribe: (listener: (message: Message) => void, pace: () => Promise<void>) => () => void,
   countEvents: (message: Message) => number,
   signal: AbortSignal,
 ): AsyncGenerator<Queued<Message>> {
   const queue: Message[] = [];
   let waiting = 0;
   let wake = (): void => undefined;
-  const cancel = subscribe((message) => {
+  let drained: PromiseWithResolvers<void> | undefined;
+  const listener = (message: Message): void => {
     queue.push(message);
     waiting += countEvents(message);
     wake();
+  };
+  const cancel = subscribe(listener, async () => {
+    if (queue.length > 0) {
+      drained ??= Promise.withResolvers();
+      await drained.promise;
+    }
   });
   const onAbort = (): void => wake();
   signal.addEventListener('abort', onAbort);
@@ -33,6 +40,8 @@ export async function* queueMessages<Message>(
     while (!signal.aborted) {
       const message = queue.shift();
       if (message === undefined) {
+        drained?.resolve();
+        drained = undefined;
         await new Promise<void>((resolve) => {
           wake = resolve;
         });

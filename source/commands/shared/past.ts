@@ -3,12 +3,12 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import {
-  describeExtent,
+  describeOrigin,
   extentJson,
   findExtent,
   type HistoryExtent,
 } from '../../keyspace/history/log/history-extent.js';
-import { openLogTicks } from '../../keyspace/history/log/log-clock.js';
+import { type LogTicks, openLogTicks } from '../../keyspace/history/log/log-clock.js';
 import type { LogProgress } from '../../keyspace/history/log/past.js';
 import { createPastClient, type PastClient } from '../../keyspace/history/log/past-client.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
@@ -51,23 +51,24 @@ export class CommandPast {
     this.probes = createPastClient(storedClient, openHistory, options);
     this.client = createPastClient(storedClient, openHistory, {
       ...options,
+      openTicks: () => this.#openTicks(),
       onGaps: (gaps) => this.gaps.add(gaps),
     });
   }
 
-  /** The same as `client`, with plaintext. */
+  /** Wraps one of the two clients so that it delivers plaintext. */
   decrypt(client: EtcdClient = this.client): EtcdClient {
     return createDecryptingClient(client, this.#target.openKeyring);
   }
 
   /** The field `history`, if the output so far has come from the log. */
-  async readJsonFields(): Promise<{ readonly history?: Json }> {
+  async readJsonFields(gaps = this.gaps): Promise<{ readonly history?: Json }> {
     const extent = await this.#findExtent();
     if (extent === undefined) {
       return {};
     }
-    const gaps = this.gaps.isEmpty ? {} : this.gaps.toJson();
-    return { history: { source: 'log', ...extentJson(extent), complete: this.gaps.isEmpty, ...gaps } };
+    const lacks = gaps.isEmpty ? {} : gaps.toJson();
+    return { history: { source: 'log', ...extentJson(extent), complete: gaps.isEmpty, ...lacks } };
   }
 
   /** Says on stderr that the output comes from the log, if it does, and only once. */
@@ -75,7 +76,7 @@ export class CommandPast {
     const extent = this.#isAnnounced ? undefined : await this.#findExtent();
     if (extent !== undefined) {
       this.#isAnnounced = true;
-      const text = describeExtent(extent, this.#target.file !== undefined, this.#io.now());
+      const { text } = describeOrigin(extent, this.#target.file !== undefined, this.#io.now());
       await write(this.#io.stderr, `${safeText(text)}\n`);
     }
   }
@@ -105,14 +106,14 @@ export class CommandPast {
   }
 
   async #findExtent(): Promise<HistoryExtent | undefined> {
-    const read = this.client.past.reach;
-    if (read === undefined) {
-      return undefined;
-    }
-    const { signal } = this.#io;
+    return (
+      this.client.past.reach && (await findExtent(this.probes.past, () => this.#openTicks(), this.#io.signal))
+    );
+  }
+
+  #openTicks(): Promise<LogTicks> {
     const { past } = this.probes;
     const roots = likelyRoots(this.#target.registryRoot);
-    const ticks = await openLogTicks({ client: this.decrypt(this.probes), past, roots, signal });
-    return findExtent(await past.reachBack(read.oldestRevision, signal), ticks);
+    return openLogTicks({ client: this.decrypt(this.probes), past, roots, signal: this.#io.signal });
   }
 }

@@ -1,6 +1,6 @@
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { cutEnd } from '../../base/text/cells.js';
-import { byteSize, clockTimeMs, formatNumber } from '../../base/text/quantities.js';
+import { byteSize, clockTime, clockTimeMs, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { findIdentifyingValue } from '../../keyspace/watch/changed-object.js';
 import { describeChange } from '../../keyspace/watch/describe-change.js';
@@ -39,7 +39,8 @@ function formatPreview(change: LoggedChange): string {
 }
 
 /** Printed in place of the time of a replayed change, which etcd does not know. As wide as a time. */
-const earlier = 'earlier'.padEnd(12);
+const formatEarlier = ({ writtenAfterMs }: LoggedChange): string =>
+  (writtenAfterMs === undefined ? 'earlier' : `>${clockTime(writtenAfterMs)}`).padEnd(12);
 
 /**
  * Formats a change as a line that is safe for a terminal:
@@ -48,7 +49,7 @@ const earlier = 'earlier'.padEnd(12);
 export function eventLine(change: LoggedChange, isDecoded: boolean): string {
   const words = isDecoded ? describeChange(change) : undefined;
   const parts = [
-    change.isReplayed === true ? earlier : clockTimeMs(change.atMs),
+    change.isReplayed === true ? formatEarlier(change) : clockTimeMs(change.atMs),
     `${signs[change.type]} ${formatName(change)}`,
     words === undefined ? formatPreview(change) : words.parts.join(' · '),
     words === undefined || words.writer === '' ? '' : `by ${words.writer}`,

@@ -3,7 +3,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { FlagValues } from '../shared/command.js';
 
 /** Flags that are not repeated. `user` and `password` may hold a password, and others can read the output. */
-const unrepeated: ReadonlySet<string> = new Set(['user', 'password', 'rev', 'max-events']);
+const unrepeated: ReadonlySet<string> = new Set(['user', 'password', 'rev', 'since', 'max-events']);
 
 /** The command line that resumes where this one stopped. A password has to be given again. */
 export function formatResumeCommand(

@@ -1,5 +1,4 @@
 import { parseGoDuration } from '../../../node-core/ports/duration.js';
-import { toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
 import { byteSize, clockTime, formatNumber, perSecond, secondMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -10,8 +9,6 @@ import { wholeBytesMax } from '../../keyspace/watch/log-entry.js';
 import { toLoggedChange } from '../../keyspace/watch/logged-change.js';
 import {
   ChangeRates,
-  type RateDimension,
-  type RateRow,
   type RateTable,
   rateDimensions,
   ratesKeptSeconds,
@@ -21,14 +18,19 @@ import { WriterBudget } from '../../keyspace/watch/writer-budget.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { withDecryptingClient } from '../shared/decrypting-connection.js';
+import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
+import { type PastMoment, parseTimeFlag } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned, tableText } from '../shared/output/table.js';
 import { linesText } from '../shared/output/write.js';
+import { incompletePast } from '../shared/past.js';
 import { findFatalError } from './fatal-error.js';
+import { nameBytes, roundRate, type TopOptions } from './top-options.js';
+import { showTopSince } from './top-since.js';
 
 export const topCommand: Command = {
   name: 'top',
@@ -51,6 +53,13 @@ export const topCommand: Command = {
       placeholder: 'DURATION',
       description: 'sampling interval, from 1s to 60s (default 10s)',
     },
+    {
+      name: 'since',
+      type: 'string',
+      placeholder: 'TIME',
+      description:
+        'count the changes since this time or revision, such as 6h or 03:00, print one table, and exit',
+    },
     { name: 'once', type: 'boolean', description: 'exit after the first table' },
     {
       name: 'sort',
@@ -61,14 +70,17 @@ export const topCommand: Command = {
     { name: 'limit', type: 'string', placeholder: 'N', description: 'show at most N rows (default 20)' },
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
     formatFlag,
+    { ...fileFlag, description: `with --since: ${fileFlag.description}` },
     ...keyringFlags,
   ],
+  exitCodes: [incompletePast],
   examples: [
     { line: 'etcdscope top', does: 'show what changes most, every ten seconds' },
     {
       line: 'etcdscope top --by writer --once --interval 30s /registry/',
       does: 'show who wrote most in half a minute',
     },
+    { line: 'etcdscope top --since 6h', does: 'show what has changed most in the last six hours' },
     {
       line: 'etcdscope top -w json --interval 5s',
       does: 'print one JSON object per line, every five seconds',
@@ -77,18 +89,27 @@ export const topCommand: Command = {
   run: (invocation) => {
     const options = parseTopFlags(invocation.flags);
     const key = parseKeyOperand(invocation.operands[0] ?? '', invocation.flags.has('hex'));
+    const since = parseSince(invocation);
+    if (since !== undefined) {
+      return withClient(invocation, (client, target) =>
+        showTopSince(since, key, options, { client, target }, invocation),
+      );
+    }
     // Only the writer is inside of a value.
     const connect = options.by === 'writer' ? withDecryptingClient : withClient;
     return connect(invocation, (client) => showTop(client, key, options, invocation));
   },
 };
 
-interface TopOptions {
-  readonly by: RateDimension;
-  readonly seconds: number;
-  readonly isOnce: boolean;
-  readonly sortBy: 'events' | 'bytes';
-  readonly limit: number;
+function parseSince({ flags, io }: Invocation): PastMoment | undefined {
+  const since = parseTimeFlag(flags, 'since', io.now());
+  if (since === undefined && flags.has(fileFlag.name)) {
+    throw new UsageError('nothing changes in a file: add --since TIME to count its past changes');
+  }
+  if (since !== undefined && flags.has('interval')) {
+    throw new UsageError('use only one of --since and --interval');
+  }
+  return since;
 }
 
 function parseTopFlags(flags: FlagValues): TopOptions {
@@ -235,11 +256,6 @@ async function sleep(ms: number, failed: Promise<never>, signal: AbortSignal): P
   }
 }
 
-/** The bytes of a name. Kinds and prefixes are parts of keys (`ByteString`), writers are text. */
-function nameBytes({ name }: RateRow, by: RateDimension): Uint8Array {
-  return by === 'writer' || name.startsWith('(') ? Buffer.from(name) : toBytes(name);
-}
-
 const listRemarks = (table: RateTable, isGap: boolean): readonly string[] => [
   ...(isGap ? ['the watch was interrupted: changes from that time may be missing, or counted late'] : []),
   ...(table.rows.some(({ name }) => name === unnamed.unread)
@@ -268,8 +284,6 @@ function tableLines(
   ];
   return `${head}\n${tableText({ columns, rows })}${linesText(foot)}\n`;
 }
-
-const roundRate = (rate: number): number => Math.round(rate * 100) / 100;
 
 function ratesJson(table: RateTable, { by, limit }: TopOptions, atMs: number, isGap: boolean): Json {
   const rows = table.rows.slice(0, limit).map(

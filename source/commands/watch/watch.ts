@@ -7,21 +7,27 @@ import { changeJson } from '../../keyspace/watch/change-json.js';
 import { explainUnreadChange, judgeEntry, type WatchFilter } from '../../keyspace/watch/filter.js';
 import { readChange } from '../../keyspace/watch/incremental-filter.js';
 import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
-import { toLoggedChange } from '../../keyspace/watch/logged-change.js';
+import { markReplayed, toLoggedChange } from '../../keyspace/watch/logged-change.js';
 import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
-import type { Command, Invocation } from '../shared/command.js';
-import { withDecryptingClient } from '../shared/decrypting-connection.js';
+import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
+import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { type ConnectionTarget, withClient } from '../shared/connection.js';
+import { fileFlag } from '../shared/file-flag.js';
 import { type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { queueMessages } from '../shared/message-queue.js';
+import { findRevision, type PastMoment, parseTimeFlag } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
+import { CommandPast, incompletePast } from '../shared/past.js';
 import { eventLine } from './event-line.js';
 import { findFatalError } from './fatal-error.js';
+import { describeHole } from './hole-text.js';
 import { pointToKubeWatch } from './kube-hint.js';
+import { hasReached } from './replay-changes.js';
 import { formatResumeCommand } from './resume-command.js';
 import { filterFlags, parseFilterFlags } from './watch-flags.js';
 
@@ -44,6 +50,12 @@ export const watchCommand: Command = {
       description:
         'start with the changes at this revision, and mark past ones as earlier (default: start with the next change)',
     },
+    {
+      name: 'since',
+      type: 'string',
+      placeholder: 'TIME',
+      description: 'start with the changes after this time, such as 20m or 03:00',
+    },
     { name: 'max-events', type: 'string', placeholder: 'N', description: 'exit after N events' },
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
     {
@@ -52,8 +64,13 @@ export const watchCommand: Command = {
       description: 'with -w json: also print the contents of Secrets',
     },
     formatFlag,
+    {
+      ...fileFlag,
+      description: `with --rev or --since: ${fileFlag.description}, and exit at its last change`,
+    },
     ...keyringFlags,
   ],
+  exitCodes: [incompletePast],
   examples: [
     {
       line: 'etcdscope watch /registry/pods/',
@@ -64,17 +81,29 @@ export const watchCommand: Command = {
       does: 'follow what kubelets change in pods and deployments',
     },
     {
+      line: 'etcdscope watch --since 03:00 --fold /registry/',
+      does: 'show what has happened since then, and follow',
+    },
+    {
       line: 'etcdscope tail --rev 29253440 -w json /registry/ >changes.jsonl',
       does: 'save all changes since a revision, one JSON object per line',
     },
   ],
   run: (invocation) => {
     const options = parseWatchFlags(invocation);
-    return withDecryptingClient(invocation, async (client, target) => {
+    const since = parseSince(invocation);
+    return withClient(invocation, async (client, target) => {
+      const after = await findRevision(since, client, invocation.io, target, 'since');
+      const startRevision = after === 0 ? options.startRevision : after + 1;
       const ended = new AbortController();
       const [code] = await Promise.all([
-        printChanges(client, invocation, options).finally(() => ended.abort()),
-        pointToKubeWatch(client, target, invocation, ended.signal),
+        printChanges(client, target, invocation, { ...options, startRevision }).finally(() => ended.abort()),
+        pointToKubeWatch(
+          createDecryptingClient(client, target.openKeyring),
+          target,
+          invocation,
+          ended.signal,
+        ),
       ]);
       return code;
     });
@@ -95,11 +124,28 @@ export interface TailOptions {
 }
 
 /** Prints changes until the signal is aborted, or enough were printed. Returns the exit code. */
-export const printChanges = (
-  client: EtcdClient,
+export function printChanges(
+  storedClient: EtcdClient,
+  target: ConnectionTarget,
   invocation: Invocation,
   options: TailOptions,
-): Promise<number> => new Tail(invocation, options).run(client);
+): Promise<number> {
+  const past = new CommandPast(storedClient, target, invocation.io);
+  return past.run(() => new Tail(invocation, options, past).run(target.file !== undefined));
+}
+
+function parseSince({ flags, io }: Invocation): PastMoment | undefined {
+  const since = parseTimeFlag(flags, 'since', io.now());
+  if (flags.has('since') && flags.has('rev')) {
+    throw new UsageError('use only one of --rev and --since');
+  }
+  if (flags.has(fileFlag.name) && since === undefined && !flags.has('rev')) {
+    throw new UsageError(
+      'nothing changes in a file: add --since TIME or --rev REVISION to list its past changes',
+    );
+  }
+  return since;
+}
 
 function parseWatchFlags(invocation: Invocation): TailOptions {
   const { operands, flags } = invocation;
@@ -128,31 +174,38 @@ class Tail {
   readonly #invocation: Invocation;
   readonly #options: TailOptions;
   readonly #printer: Printer;
+  readonly #past: CommandPast;
   readonly #folded = new Map<string, number>();
   readonly #unchecked = new UnreadableTally();
   #left: number;
   #nextRevision: number | undefined;
   #isDecoded = true;
   #wasSetUp = false;
+  #hasHoles = false;
+  #isAnnounced = false;
   /** Changes up to this revision happened before the command started. */
   #replayedTo = 0;
 
-  constructor(invocation: Invocation, options: TailOptions) {
+  constructor(invocation: Invocation, options: TailOptions, past: CommandPast) {
+    this.#past = past;
     this.#invocation = invocation;
     this.#options = options;
     this.#printer = options.printer;
     this.#left = options.eventsMax;
   }
 
-  async run(client: EtcdClient): Promise<number> {
+  /** @param isFile true to end at the newest revision, which no other follows */
+  async run(isFile: boolean): Promise<number> {
+    const client = this.#past.decrypt();
     const { range, startRevision } = this.#options;
     const { signal } = this.#invocation.io;
     if (startRevision > 0) {
-      await this.#printWait(client);
+      await this.#printWait(client, isFile);
     }
     const messages = queueMessages<WatchMessage>(
-      (listener) => {
-        const subscription = client.watch({ ...range, startRevision, prevKv: true }, listener);
+      (listener, pace) => {
+        const options = { ...range, startRevision, prevKv: true, isReplay: isFile, withTimes: true, pace };
+        const subscription = client.watch(options, listener);
         return () => subscription.cancel();
       },
       (message) => (message.kind === 'events' ? message.events.length : 0),
@@ -169,22 +222,35 @@ class Tail {
       this.#wasSetUp ||= message.kind === 'created';
       await this.#switchDecoding(behind <= decodedBehindMax);
       const wasChecked = this.#unchecked.count === 0;
+      await this.#announceLog();
       await this.#print(message);
+      this.#hasHoles ||= message.kind === 'hole' && this.#past.client.past.reach !== undefined;
       await write(this.#invocation.io.stderr, wasChecked ? linesText(this.#describeUnchecked()) : '');
       this.#nextRevision = nextRevisionAfter(message) ?? this.#nextRevision;
-      if (this.#left <= 0) {
+      if (this.#left <= 0 || (isFile && hasReached(message, this.#replayedTo))) {
         break;
       }
     }
     await this.#end();
-    return 0;
+    return this.#hasHoles ? incompletePast.code : 0;
+  }
+
+  /** Names the log before the first change that comes from it. */
+  async #announceLog(): Promise<void> {
+    if (this.#isAnnounced || this.#past.client.past.reach === undefined) {
+      return;
+    }
+    this.#isAnnounced = true;
+    const fields = await this.#past.readJsonFields();
+    await this.#printer.printRecords([{ json: () => ({ type: 'history', ...fields }) }]);
+    await this.#past.announce();
   }
 
   /**
    * Says that the start revision is in the future. etcd waits for it in silence, as after a restore or a
    * typing error.
    */
-  async #printWait(client: EtcdClient): Promise<void> {
+  async #printWait(client: EtcdClient, isFile: boolean): Promise<void> {
     const { range, startRevision } = this.#options;
     const { signal, stderr } = this.#invocation.io;
     const { header } = await client.kv.range(
@@ -198,7 +264,7 @@ class Tail {
     }
     await write(
       stderr,
-      `revision ${formatNumber(startRevision)} does not exist yet, the newest is ${formatNumber(newest)}: waiting for it\n`,
+      `revision ${formatNumber(startRevision)} does not exist yet, the newest is ${formatNumber(newest)}${isFile ? '' : ': waiting for it'}\n`,
     );
   }
 
@@ -233,10 +299,11 @@ class Tail {
   #selectChanges({
     events,
     receivedMs,
+    writtenAfterMs,
   }: Extract<PrintedMessage, { kind: 'events' }>): readonly LoggedChange[] {
     const shown: LoggedChange[] = [];
     for (const event of events) {
-      const change = this.#change(event, receivedMs);
+      const change = this.#change(event, receivedMs, writtenAfterMs);
       if (change !== undefined && this.#left > 0 && this.#passes(change)) {
         shown.push(change);
         this.#left -= 1;
@@ -245,10 +312,10 @@ class Tail {
     return shown;
   }
 
-  #change(event: Event, receivedMs: number): LoggedChange | undefined {
+  #change(event: Event, receivedMs: number, writtenAfterMs: number | undefined): LoggedChange | undefined {
     const change = toLoggedChange(event, receivedMs, Number.POSITIVE_INFINITY);
     const isReplayed = change !== undefined && change.revision <= this.#replayedTo;
-    return isReplayed ? { ...change, isReplayed } : change;
+    return isReplayed ? markReplayed(change, writtenAfterMs) : change;
   }
 
   #passes(change: LoggedChange): boolean {
@@ -321,7 +388,12 @@ function connectionJson(message: Exclude<PrintedMessage, { kind: 'events' }>): J
     case 'interrupted':
       return { type: 'interrupted', nextRevision: message.nextRevision, error: message.error.message };
     case 'hole':
-      return { type: 'hole', fromRevision: message.fromRevision, toRevision: message.toRevision };
+      return {
+        type: 'hole',
+        fromRevision: message.fromRevision,
+        toRevision: message.toRevision,
+        reason: message.reason,
+      };
   }
 }
 
@@ -338,6 +410,6 @@ function connectionLine(message: Exclude<PrintedMessage, { kind: 'events' }>): s
     case 'interrupted':
       return `interrupted: ${message.error.message} Retrying${formatResumeRevision(message.nextRevision)} …\n`;
     case 'hole':
-      return `missing: revisions ${formatNumber(message.fromRevision)} to ${formatNumber(message.toRevision)} were compacted before they could be read\n`;
+      return `${describeHole(message)}\n`;
   }
 }

@@ -38,6 +38,8 @@ export interface WatchOptions {
   readonly isReplay?: boolean;
   /** Awaited between two pages of changes that come from the write-ahead log, faster than a reader may take them. */
   readonly pace?: () => Promise<void>;
+  /** Asks for `writtenAfterMs` of the changes that come from the write-ahead log. */
+  readonly withTimes?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -55,6 +57,8 @@ export type WatchMessage =
       readonly revision: number;
       readonly events: readonly mvccpb.Event[];
       readonly receivedMs: number;
+      /** The last time that the log shows before these changes. */
+      readonly writtenAfterMs?: number | undefined;
     }
   /** All changes up to `revision` were delivered. */
   | { readonly kind: 'progress'; readonly revision: number }

@@ -1,7 +1,8 @@
 // Time travel: which revision belongs to which time, and the past revision that all panes show.
 
 import { formatNumber } from '../../base/text/quantities.js';
-import type { Moment } from '../../keyspace/history/moment.js';
+import type { LogProgress } from '../../keyspace/history/log/past.js';
+import type { LoggedMoment, Moment } from '../../keyspace/history/moment.js';
 import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
 import { addSample, type RevisionClock } from '../../keyspace/history/revision-clock.js';
 import { logLimits } from '../../keyspace/watch/watch-log.js';
@@ -14,6 +15,10 @@ import { type Reduce, type Step, step } from '../state/step.js';
 /** The known revisions with their times, and the moment that is shown. */
 export interface TimeState {
   readonly moment: Moment | undefined;
+  /** Set once a part of the moment has come from the write-ahead log. */
+  readonly logged: LoggedMoment | undefined;
+  /** Set while the write-ahead log is being read. */
+  readonly logProgress: LogProgress | undefined;
   readonly clock: RevisionClock;
   /** The oldest revision that can be read; undefined while it is not known. */
   readonly oldest: number | undefined;
@@ -39,6 +44,8 @@ export type TimeEvent =
       readonly newest: number;
     }
   | { readonly type: 'moment-refused'; readonly reason: string }
+  | { readonly type: 'moment-logged'; readonly logged: LoggedMoment }
+  | { readonly type: 'log-progressed'; readonly progress: LogProgress | undefined }
   /** Undefined if it could not be read. */
   | { readonly type: 'oldest-found'; readonly oldest: number | undefined };
 
@@ -48,11 +55,15 @@ export type TimeEffect =
       readonly wanted: Exclude<RequestedMoment, { kind: 'now' }>;
       readonly clock: RevisionClock;
     }
+  /** Ends the search for a moment, and lets the panes read this revision from the write-ahead log. */
+  | { readonly type: 'show-revision'; readonly revision: number | undefined }
   /** `known` is the last answer, which is tried first. */
   | { readonly type: 'find-oldest'; readonly known: number | undefined };
 
 export const initialTime: TimeState = {
   moment: undefined,
+  logged: undefined,
+  logProgress: undefined,
   clock: [],
   oldest: undefined,
   search: undefined,
@@ -139,6 +150,17 @@ function leaveLostMoment(state: TimeState, revision: number): TimeStep {
   return step(next, effects, [{ type: 'choose-moment', moment: undefined }, createWarning(text)]);
 }
 
+/** Notices name the source once, and the gaps whenever there are more. */
+function showLogged(state: TimeState, logged: LoggedMoment): TimeStep {
+  const gaps = logged.gaps.join(' ');
+  if (logged.revision !== state.moment?.revision || state.logged?.gaps.join(' ') === gaps) {
+    return step(state);
+  }
+  const source = `Revision ${formatNumber(logged.revision)} is compacted: ${logged.origin?.text ?? 'it comes from the log'}.`;
+  const notice: Intent = gaps === '' ? { type: 'notify', tone: 'ok', text: source } : createWarning(gaps);
+  return step({ ...state, logged }, [], [notice]);
+}
+
 function refreshOldest(state: TimeState, nowMs: number): TimeStep {
   const next = { ...state, nowMs };
   return state.isConnected && nowMs - state.oldestAskedMs >= oldestAgeMs ? askOldest(next) : step(next);
@@ -158,7 +180,13 @@ export const reduceTime: Reduce<TimeState, TimeEvent, TimeEffect> = (state, even
     case 'second-passed':
       return refreshOldest(state, event.nowMs);
     case 'moment-chosen':
-      return step({ ...state, moment: event.moment, search: undefined });
+      return step({ ...state, moment: event.moment, logged: undefined, search: undefined }, [
+        { type: 'show-revision', revision: event.moment?.revision },
+      ]);
+    case 'moment-logged':
+      return showLogged(state, event.logged);
+    case 'log-progressed':
+      return step({ ...state, logProgress: event.progress });
     case 'cluster-judged':
       return step(sampleRevision(state, event.evidence));
     case 'moment-wanted':

@@ -4,6 +4,7 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import { clampIndex } from '../../base/text/list-window.js';
 import { byteSize } from '../../base/text/quantities.js';
 import type { HistoryEnd, HistoryStep } from '../../keyspace/history/key-history.js';
+import type { LogOrigin } from '../../keyspace/history/moment.js';
 import { diffLines, diffValues } from '../../keyspace/history/value-diff.js';
 import {
   type Findings,
@@ -34,6 +35,8 @@ export interface PastState {
   readonly compare: Compare;
   /** Undefined while older revisions are being read. */
   readonly end: PastEnd | undefined;
+  /** Set at the end if the write-ahead log was read. */
+  readonly origin?: LogOrigin;
   /** Why reading failed. */
   readonly failure: string | undefined;
   /** The selected revision, or its diff, as it is shown. */
@@ -45,7 +48,7 @@ export type HistoryEvent =
   /** Back to the current value. */
   | { readonly type: 'history-closed' }
   | { readonly type: 'history-read'; readonly step: HistoryStep }
-  | { readonly type: 'history-ended'; readonly end: PastEnd }
+  | { readonly type: 'history-ended'; readonly end: PastEnd; readonly origin?: LogOrigin | undefined }
   | { readonly type: 'history-failed'; readonly reason: string }
   /** Moves to older revisions, or to newer ones if negative. */
   | { readonly type: 'history-moved'; readonly by: number }
@@ -64,7 +67,7 @@ export function reducePast(
     case 'history-read':
       return { ...past, steps: [...past.steps, event.step] };
     case 'history-ended':
-      return { ...past, end: event.end };
+      return { ...past, end: event.end, ...(event.origin && { origin: event.origin }) };
     case 'history-failed':
       return { ...past, failure: event.reason };
     case 'history-moved': {
@@ -156,8 +159,11 @@ function explainNoOlder({ steps, at, end }: PastState): string | undefined {
   if (end === undefined) {
     return 'The previous value has not been read yet.';
   }
+  if (end.kind === 'unknown') {
+    return 'The write-ahead log does not have the previous value. A backup may have it.';
+  }
   return end.kind === 'compacted'
-    ? 'The previous value was compacted.'
+    ? `The previous value was compacted.${end.reason === undefined ? '' : ` ${end.reason}`}`
     : 'Older values are not kept here. Run etcdscope history to read further back.';
 }
 

@@ -13,9 +13,21 @@ export function endTexts(end: HistoryEnd): readonly [string, ...string[]] {
       return compactedTexts(end.oldest);
     case 'created':
       return createdTexts(end);
+    case 'unknown':
+      return unknownTexts(end);
     case 'stopped':
       return [`stopped after ${formatCount(end.requests, 'request')}; there may be more`];
   }
+}
+
+function unknownTexts({
+  revision,
+  isPresent,
+}: Extract<HistoryEnd, { kind: 'unknown' }>): readonly [string, string] {
+  const at = `at rev ${formatNumber(revision)}`;
+  return isPresent
+    ? [`the key existed ${at}, with a value from before the log begins`, 'older value not in the log']
+    : [`the log does not prove the key's state ${at}`, 'older state not proven'];
 }
 
 const compactedTexts = (oldest: number): readonly [string, string] => [

@@ -4,6 +4,11 @@ import { decodeObject } from './object-changes.js';
 import { summariseObject } from './summarise-object.js';
 import { describeDiff, diffValues, isAboutEncryption } from './value-diff.js';
 
+const unreadValues: Partial<Record<HistoryEnd['kind'], string>> = {
+  compacted: 'the value before it is compacted',
+  unknown: 'the value before it is not in the log',
+};
+
 /**
  * Describes in a few words what a step did to the key. The text is as hostile as the values. `older` is the
  * step before it in time, and `end` the reason if there is none. For a secret it says only whether the value
@@ -23,9 +28,7 @@ export function describeStep(
     return 'created';
   }
   if (older?.kind !== 'written') {
-    return end?.kind === 'compacted'
-      ? 'the value before it is compacted'
-      : 'the value before it was not read';
+    return (end && unreadValues[end.kind]) ?? 'the value before it was not read';
   }
   const words = describeValueChange(older.kv.value, step.kv.value, isSecret);
   return step.kv.lease === older.kv.lease ? words : `${words}; lease changed`;

@@ -4,7 +4,10 @@ import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import type { ListingPorts } from '../tree/listing.js';
-import { AbsenceSearch, middle, type Presence } from './absence-search.js';
+import { type AbsenceFound, AbsenceSearch, middle, type Presence } from './absence-search.js';
+import { findLifeEnd } from './log/find-life-end.js';
+import type { Past } from './log/past.js';
+import { BeyondReachError, UnknownPastError } from './log/past-errors.js';
 
 /** One write or deletion of a key. */
 export type HistoryStep =
@@ -18,11 +21,18 @@ export type HistoryStep =
     };
 
 /** The reason why a history has no older steps. */
-export type HistoryEnd =
+export type HistoryEnd = EndKind & {
+  /** A sentence that says why the write-ahead log has nothing older, if it was asked. */
+  readonly reason?: string;
+};
+
+type EndKind =
   /** Everything before the oldest readable revision is compacted. */
   | { readonly kind: 'compacted'; readonly oldest: number }
   /** The key did not exist before, as far as was checked. `unseen` revisions were not checked. */
   | { readonly kind: 'created'; readonly oldest: number; readonly unseen: number }
+  /** The log does not have the state at `revision`. If `isPresent`, the key existed, with a value from before the log. */
+  | { readonly kind: 'unknown'; readonly revision: number; readonly isPresent: boolean }
   /** The limit for requests was reached. */
   | { readonly kind: 'stopped'; readonly requests: number };
 
@@ -42,6 +52,11 @@ export interface HistoryStart {
   readonly requestsMax: number;
 }
 
+export interface HistoryPorts extends ListingPorts {
+  /** The log from which `range` continues past the compaction. */
+  readonly past?: Past | undefined;
+}
+
 /** The server's responses contradict each other. Without this error the history would be read forever. */
 export class UnreadableHistoryError extends ExpectedError {
   override readonly name = 'UnreadableHistoryError';
@@ -54,7 +69,7 @@ export class UnreadableHistoryError extends ExpectedError {
  */
 export class KeyHistory {
   readonly #key: Uint8Array;
-  readonly #ports: ListingPorts;
+  readonly #ports: HistoryPorts;
   readonly #requestsMax: number;
   #cost: HistoryCost = { requests: 0, bytes: 0, ms: 0 };
   #end: HistoryEnd | undefined;
@@ -63,8 +78,10 @@ export class KeyHistory {
   /** The oldest revision that was read. */
   #readable = 0;
   #head: number | undefined;
+  /** The reason why the log could not respond to a read. */
+  #reason: string | undefined;
 
-  constructor({ key, revision = 0, requestsMax }: HistoryStart, ports: ListingPorts) {
+  constructor({ key, revision = 0, requestsMax }: HistoryStart, ports: HistoryPorts) {
     this.#key = toBytes(key);
     this.#revision = revision;
     this.#ports = ports;
@@ -97,6 +114,17 @@ export class KeyHistory {
     if (requests >= this.#requestsMax) {
       return this.#over({ kind: 'stopped', requests });
     }
+    try {
+      return await this.#readStep(signal);
+    } catch (error) {
+      if (!(error instanceof UnknownPastError)) {
+        throw error;
+      }
+      return this.#over({ kind: 'unknown', revision: this.#revision, isPresent: error.isPresent });
+    }
+  }
+
+  async #readStep(signal: AbortSignal | undefined): Promise<HistoryStep | undefined> {
     const response = await this.#read(this.#revision, false, signal);
     if (response === undefined) {
       return this.#compacted(signal);
@@ -108,7 +136,7 @@ export class KeyHistory {
   }
 
   #over(end: HistoryEnd): undefined {
-    this.#end = end;
+    this.#end = this.#reason === undefined ? end : { ...end, reason: this.#reason };
     return undefined;
   }
 
@@ -123,9 +151,13 @@ export class KeyHistory {
   async #compacted(signal: AbortSignal | undefined): Promise<undefined> {
     let gone = this.#revision;
     let readable = this.#readable;
+    const logged = this.#ports.past?.reach?.oldestRevision;
+    if (logged !== undefined && gone < logged && logged <= readable) {
+      readable = logged;
+    }
     while (readable - gone > 1) {
       const revision = middle(gone, readable);
-      if ((await this.#read(revision, true, signal)) === undefined) {
+      if ((await this.#probe(revision, signal)) === 'compacted') {
         gone = revision;
       } else {
         readable = revision;
@@ -135,16 +167,37 @@ export class KeyHistory {
   }
 
   async #absent(at: number, signal: AbortSignal | undefined): Promise<HistoryStep | undefined> {
-    const search = new AbsenceSearch(at);
-    for (let probe = search.next(); probe !== undefined; probe = search.next()) {
-      search.recordPresence(probe, presenceOf(await this.#read(probe, true, signal)));
-    }
-    const { lifeEnd, oldest, unseen } = search.found;
+    const { lifeEnd, oldest, unseen } = await this.#searchEarlierLife(at, signal);
     if (lifeEnd === undefined) {
       return this.#over({ kind: 'created', oldest, unseen });
     }
     this.#revision = lifeEnd;
     return { kind: 'deleted', revision: lifeEnd + 1, unseen };
+  }
+
+  /** Probes revisions of etcd. Once the log is open and covers them, it is searched instead. */
+  async #searchEarlierLife(at: number, signal: AbortSignal | undefined): Promise<AbsenceFound> {
+    const { past } = this.#ports;
+    const search = new AbsenceSearch(at);
+    for (let probe = search.next(); probe !== undefined; probe = search.next()) {
+      search.recordPresence(probe, await this.#probe(probe, signal));
+      if (past?.reach !== undefined && past.reach.oldestRevision <= probe) {
+        return findLifeEnd(past, this.#key, at, signal);
+      }
+    }
+    return search.found;
+  }
+
+  /** A state that the log does not prove counts as present, so that the next step ends there and says so. */
+  async #probe(revision: number, signal: AbortSignal | undefined): Promise<Presence> {
+    try {
+      return presenceOf(await this.#read(revision, true, signal));
+    } catch (error) {
+      if (!(error instanceof UnknownPastError)) {
+        throw error;
+      }
+      return 'present';
+    }
   }
 
   /** Returns undefined when the revision is compacted. */
@@ -167,6 +220,7 @@ export class KeyHistory {
         throw error;
       }
       this.#spend(0, nowMs() - startMs);
+      this.#reason = error instanceof BeyondReachError ? error.reason : undefined;
       return undefined;
     }
   }

@@ -10,3 +10,17 @@ export interface MomentTime {
   readonly atMs: number;
   readonly doubtMs: number;
 }
+
+/** Says where the past comes from and how far back it goes: whole, and as `since Tue 14:02`. */
+export interface LogOrigin {
+  readonly text: string;
+  readonly since: string;
+}
+
+/** A moment of which a part has come from the write-ahead log. */
+export interface LoggedMoment {
+  readonly revision: number;
+  /** Sentences about the keys that the log has lacked so far. */
+  readonly gaps: readonly string[];
+  readonly origin: LogOrigin | undefined;
+}

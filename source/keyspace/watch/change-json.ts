@@ -1,5 +1,5 @@
 import { toBytes } from '../../base/bytes/byte-string.js';
-import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
+import { bytesField, type Json, leaseField, versionFields } from '../../base/text/json-output.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
 import { findIdentifyingValue } from './changed-object.js';
@@ -34,9 +34,7 @@ function keyValue(key: Uint8Array, of: ValueOf, isMasked: boolean): Json {
     ...(facts === undefined
       ? {}
       : {
-          createRevision: facts.createRevision,
-          modRevision: facts.modRevision,
-          version: facts.version,
+          ...versionFields(facts),
           ...leaseField(facts.lease),
         }),
     ...valueFields(of, isMasked),
@@ -45,7 +43,7 @@ function keyValue(key: Uint8Array, of: ValueOf, isMasked: boolean): Json {
 
 /** The Kubernetes object that the key belongs to; no such fields for other keys. */
 function objectFields(change: LoggedChange): { readonly [name: string]: Json } {
-  const { key, noise, isReplayed } = change;
+  const { key, noise, isReplayed, writtenAfterMs } = change;
   const object = registryKey(Buffer.from(key, 'latin1').toString(), findIdentifyingValue(change));
   return {
     ...(object === undefined
@@ -57,6 +55,7 @@ function objectFields(change: LoggedChange): { readonly [name: string]: Json } {
         }),
     ...(noise === undefined ? {} : { noise }),
     ...(isReplayed === true ? { replayed: true } : {}),
+    ...(writtenAfterMs === undefined ? {} : { writtenAfter: new Date(writtenAfterMs).toISOString() }),
   };
 }
 
@@ -112,9 +111,17 @@ export function markJson(mark: LoggedMark): Json {
     case 'started':
     case 'reconnected':
       return { type: 'created', time, revision: mark.revision, endpoint: mark.endpoint };
+    case 'history':
+      return { type: 'history', time, note: mark.text };
     case 'cut':
       return { type: 'interrupted', time, error: mark.reason };
     case 'hole':
-      return { type: 'hole', time, fromRevision: mark.fromRevision, toRevision: mark.toRevision };
+      return {
+        type: 'hole',
+        time,
+        fromRevision: mark.fromRevision,
+        toRevision: mark.toRevision,
+        reason: mark.reason,
+      };
   }
 }

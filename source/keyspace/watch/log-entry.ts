@@ -55,6 +55,8 @@ export interface LoggedChange {
    * etcd does not store when a change happened.
    */
   readonly isReplayed?: true;
+  /** For a change from the write-ahead log: the last time that the log shows before it. */
+  readonly writtenAfterMs?: number | undefined;
   readonly notes: ChangeNotes;
 }
 
@@ -69,6 +71,8 @@ export type LoggedMark =
       /** The revision from which earlier changes are read again. */
       readonly since?: number;
     }
+  /** A remark about the changes that come from the write-ahead log. */
+  | { readonly kind: 'history'; readonly atMs: number; readonly text: string }
   | { readonly kind: 'cut'; readonly atMs: number; readonly reason: string }
   | {
       readonly kind: 'reconnected';
@@ -83,6 +87,8 @@ export type LoggedMark =
       readonly atMs: number;
       readonly fromRevision: number;
       readonly toRevision: number;
+      /** A sentence that says why the write-ahead log does not have them, if it was asked. */
+      readonly reason?: string | undefined;
     };
 
 export type LogEntry = LoggedChange | LoggedMark;

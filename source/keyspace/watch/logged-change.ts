@@ -37,6 +37,12 @@ export function toLoggedChange(event: Event, atMs: number, wholeMax: number): Lo
   };
 }
 
+export const markReplayed = (change: LoggedChange, writtenAfterMs: number | undefined): LoggedChange => ({
+  ...change,
+  isReplayed: true,
+  ...(writtenAfterMs === undefined ? {} : { writtenAfterMs }),
+});
+
 /** Returns what an event did to its key. */
 export function changeType({ type, kv }: Event): 'created' | 'updated' | 'deleted' {
   if (type === Event_EventType.DELETE) {

@@ -9,6 +9,7 @@ import {
   saveRecord,
 } from '../../kubernetes/codec/decryption-record.js';
 import { type ChangeNotes, headBytes, type KeyFacts, type LoggedChange } from './log-entry.js';
+import { markReplayed } from './logged-change.js';
 
 type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
 
@@ -24,6 +25,7 @@ interface PackedChange {
   size: number | undefined;
   noise: string | undefined;
   isReplayed: boolean;
+  writtenAfterMs: number | undefined;
   notes: ChangeNotes | undefined;
   /** The position of the first byte in the ring. */
   start: number;
@@ -59,6 +61,7 @@ const createPackedChange = (): PackedChange => ({
   size: undefined,
   noise: undefined,
   isReplayed: false,
+  writtenAfterMs: undefined,
   notes: undefined,
   start: 0,
   keyBytes: 0,
@@ -129,7 +132,7 @@ function unpack(packed: PackedChange, bytes: Uint8Array): LoggedChange {
     noise: packed.noise,
     notes: packed.notes,
   };
-  return packed.isReplayed ? { ...change, isReplayed: true } : change;
+  return packed.isReplayed ? markReplayed(change, packed.writtenAfterMs) : change;
 }
 
 /**
@@ -156,6 +159,7 @@ export class PackedChanges {
     packed.size = change.size;
     packed.noise = change.noise;
     packed.isReplayed = change.isReplayed === true;
+    packed.writtenAfterMs = change.writtenAfterMs;
     packed.notes = notes.writer === undefined && notes.described === undefined ? undefined : notes;
     packed.keyBytes = change.key.length;
     packed.beforeBytes = before?.length;

@@ -47,6 +47,7 @@ export class ValuePages {
   readonly #kv: Pick<EtcdClient['kv'], 'range'>;
   readonly #to: ByteString;
   readonly #limit: number;
+  readonly #isOneKey: boolean;
   readonly #size = new ResponseSize(firstPageValues, pageValuesMax, bulkPages);
   #next: ByteString;
   #revision: number;
@@ -63,6 +64,7 @@ export class ValuePages {
     this.#kv = kv;
     this.#next = from;
     this.#to = to;
+    this.#isOneKey = to === keyAfter(from);
     this.#revision = revision;
     this.#limit = limit;
   }
@@ -161,7 +163,8 @@ export class ValuePages {
   ) {
     const request = {
       key: rangeStart(from),
-      rangeEnd: rangeEnd(to),
+      // One object is asked for as one key: the read then fails if the write-ahead log lacks its value.
+      ...(this.#isOneKey ? {} : { rangeEnd: rangeEnd(to) }),
       revision: this.#revision,
       serializable: true,
       ...options,

@@ -46,6 +46,8 @@ export interface ApiOptions {
   /** The server version that `kubectl version` shows, such as `v1.34.3`. */
   readonly version: string;
   readonly nowMs: () => number;
+  /** Returns sentences about the objects of a past range that cannot be served. */
+  readonly findGaps?: ((range: ObjectRange) => Promise<readonly string[]>) | undefined;
 }
 
 type ObjectsRoute = Extract<Route, { readonly kind: 'objects' }>;
@@ -220,6 +222,7 @@ export class ApiHandler {
       await this.#serveObject(range, writer, response, signal);
       return;
     }
+    await this.#warnOfGaps(range, response);
     const list = { range, filter, writer, signal };
     if (parameters.get('watch') === 'true' || parameters.get('watch') === '1') {
       await this.#serveWatch(list, parameters, response);
@@ -267,9 +270,16 @@ export class ApiHandler {
         return;
       }
     }
+    await this.#warnOfGaps(range, response);
     const { kind, name = '' } = range;
     const details = { name, group: kind.group, kind: kind.plural };
     throw notFound(`${qualifiedPlural(kind)} ${JSON.stringify(name)} not found`, details);
+  }
+
+  async #warnOfGaps(range: ObjectRange, response: ServerResponse): Promise<void> {
+    for (const warning of (await this.#options.findGaps?.(range)) ?? []) {
+      addWarning(response, warning);
+    }
   }
 
   async #serveWatch(

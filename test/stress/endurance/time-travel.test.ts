@@ -32,7 +32,7 @@ async function renew(etcd: RunningEtcd, renewTime: Date): Promise<void> {
 }
 
 for (const version of oldestAndNewest) {
-  test(`etcd ${version}: back to a revision, and to now when compaction overtakes it`, async (t) => {
+  test(`etcd ${version}: back to a revision, and to now when compaction overtakes it on a host without the log`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }
@@ -44,7 +44,9 @@ for (const version of oldestAndNewest) {
     await etcd.etcdctl('put', '/app/kept', 'as it is');
     await etcd.etcdctl('del', '/app/dropped');
 
-    const shell = await openShell(t, ['--endpoints', etcd.endpoints[0] ?? '']);
+    const shell = await openShell(t, ['--endpoints', etcd.endpoints[0] ?? ''], {
+      env: { ETCDSCOPE_ROOT: etcd.directory },
+    });
     await shell.see('● healthy');
     await shell.see(/❯▾ \/app\/ +1/u);
     await shell.see(/\/app\/kept|kept +rev/u);
@@ -97,6 +99,41 @@ for (const version of oldestAndNewest) {
     assert.equal(await shell.backInShell(), 0);
   });
 
+  test(`etcd ${version}: past the compaction, with the log of this host`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    const etcd = await startEtcd({ version });
+    t.after(etcd.stop);
+    await etcd.etcdctl('put', '/app/kept', 'as it was');
+    await etcd.etcdctl('put', '/app/lost', 'x');
+    await etcd.etcdctl('put', '/app/kept', 'as it is');
+    await etcd.etcdctl('del', '/app/lost');
+    await etcd.etcdctl('compact', '5');
+
+    const shell = await openShell(t, ['--endpoints', etcd.endpoints[0] ?? '']);
+    await shell.see(/kept +rev 4/u);
+    shell.type('j');
+    await shell.see('as it is');
+    shell.type(':at 3\r');
+    await shell.see('▲ PAST (log): rev 3');
+    await shell.see(/history since .+, from this host's log/u);
+    await shell.see(/lost +rev 3/u);
+    await shell.see('as it was');
+    shell.type(':at now\r');
+    await shell.unsee('PAST');
+    await shell.see('as it is');
+    shell.type('2h');
+    await shell.see(/1 of 2 .*history is complete/u);
+    shell.type(':since 2\r');
+    await shell.see(/>\d\d:\d\d.* ~ \/app\/kept +as it was→is/u);
+    await shell.see(/− \/app\/lost/u);
+    await etcd.etcdctl('put', '/app/later', 'y');
+    await shell.see(/\d\d:\d\d:\d\d +\+ \/app\/later/u);
+    shell.type('q');
+    assert.equal(await shell.backInShell(), 0);
+  });
+
   test(`etcd ${version}: back to a time that a Kubernetes Lease tells`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
@@ -129,7 +166,7 @@ for (const version of oldestAndNewest) {
     await shell.see(/▲ PAST: rev \d+, about \d\d:\d\d:\d\d, 2\d m (?:\d+ s )?ago/u);
     await shell.see('before');
     shell.type(':at 2h\r');
-    await shell.see(/is compacted|is not known: the first with a known time is/u);
+    await shell.see(/The history does not reach/u);
     shell.type('q');
     assert.equal(await shell.backInShell(), 0);
   });
@@ -153,16 +190,28 @@ test('tree and get at a revision and at a time, on the command line', async (t) 
   assert.equal((await run('tree', '/app/', '--rev', String(at20))).stdout, '20\n30\n');
   const past = await run('tree', '/app/', '--at', '15m');
   assert.match(past.stdout, /^(20\n)?30\n$/u);
-  assert.match(past.stderr, /^as of rev \d+, about \d\d:\d\d:\d\d, 15 m \d* ?s? ?ago$/mu);
+  assert.match(past.stderr, /^as of rev \d+, about \d\d:\d\d:\d\d ± 10 m, 15 m \d* ?s? ?ago$/mu);
   assert.equal((await run('get', '/app/20', '--rev', String(at20), '--print-value-only')).stdout, '20\n');
   assert.match(
     (await run('get', '/app/20', '--at', '@1', '--print-value-only')).stderr,
-    /is not known: the first with a known time is/u,
+    /The history does not reach 1970-01-01 00:00:01: .* its first known time is/u,
   );
   assert.equal((await run('tree', '/app/', '--at', 'soon')).code, 64);
   assert.equal((await run('tree', '/app/', '--at', '1m', '--rev', '3')).code, 64);
   await etcd.etcdctl('compact', '6');
-  const gone = await run('tree', '/app/', '--rev', String(at20));
+  assert.equal((await run('tree', '/app/', '--rev', String(at20))).stdout, '20\n30\n');
+  const elsewhere = (...args: readonly string[]) =>
+    runProgram([...args, '--endpoints', etcd.endpoints[0] ?? ''], {
+      env: { ETCDSCOPE_ROOT: etcd.directory },
+    });
+  const gone = await elsewhere('tree', '/app/', '--rev', String(at20));
   assert.equal(gone.code, 1);
-  assert.match(gone.stderr, /compacted/u);
+  assert.match(
+    gone.stderr,
+    /Revision 5 is compacted\. No write-ahead log .* on a member's host, or give --file/u,
+  );
+  assert.match(
+    (await elsewhere('tree', '/app/', '--at', '25m')).stderr,
+    /is compacted: .* No write-ahead log/u,
+  );
 });

@@ -76,6 +76,13 @@ class LogFiles implements CommittedLog {
     return this.#layout.parts.map(({ last, segment }) => ({ index: last, modifiedMs: segment.modifiedMs }));
   }
 
+  get oldestFileEndMs(): number | undefined {
+    const [older] = this.#older;
+    return older === undefined
+      ? this.#segments.slice(0, -1)[0]?.modifiedMs
+      : unlessLost(() => statSync(join(this.#directory, older.file)).mtimeMs);
+  }
+
   get snapshots(): CommittedLog['snapshots'] {
     return this.#segments.flatMap(({ snapshots }) => snapshots);
   }

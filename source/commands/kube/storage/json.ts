@@ -3,7 +3,9 @@ import { bytesField, type Json } from '../../../base/text/json-output.js';
 import { isReadWhole, type KindStorage, sumCounts } from '../../../keyspace/storage/kind-storage.js';
 import type { StorageReport } from './report.js';
 
-export function storageJson({ survey, keys, oldVersions, backups = [] }: StorageReport): Json {
+export function storageJson({ survey, keys, oldVersions, backups = [] }: StorageReport): {
+  readonly [name: string]: Json | undefined;
+} {
   const { minor, isExact } = survey.types.release;
   return {
     revision: survey.revision,

@@ -39,8 +39,9 @@ export async function runKubeStorage(invocation: Invocation, operands: readonly 
       oldVersions: listOldVersions(survey),
       commandFlags: objects.target.commandFlags,
     };
+    const history = await objects.past.readJsonFields();
     await printer.print({
-      json: () => storageJson(report),
+      json: () => ({ ...storageJson(report), ...history }),
       text: () => storageText(report, invocation.io.stdout.columns),
     });
     return survey.kinds.every(isReadWhole) ? 0 : unfinishedExitCode;

@@ -1,5 +1,4 @@
 import { type ByteString, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
-import type { EtcdClient } from '../../../etcd/client/api.js';
 import { showAll } from '../../../keyspace/watch/filter.js';
 import type { LoggedChange } from '../../../keyspace/watch/log-entry.js';
 import { describeValue } from '../../../kubernetes/codec/describe.js';
@@ -14,6 +13,7 @@ import type { Invocation } from '../../shared/command.js';
 import { parseCountFlag } from '../../shared/numbers.js';
 import { createPrinter } from '../../shared/output/printer.js';
 import { printChanges } from '../../watch/watch.js';
+import type { OpenObjects } from '../open-objects.js';
 
 interface LogRequest {
   readonly root: ByteString;
@@ -31,11 +31,15 @@ interface Part {
 }
 
 /** Several kinds share one watch from their first key to their last, so that one revision resumes them in order. */
-export function printLog(client: EtcdClient, invocation: Invocation, request: LogRequest): Promise<number> {
+export function printLog(
+  { client, target }: OpenObjects,
+  invocation: Invocation,
+  request: LogRequest,
+): Promise<number> {
   const { flags, io } = invocation;
   const parts = request.ranges.flatMap((range) => listParts(range, request));
   const bounds = parts.flatMap(({ from, to }) => [from, to]).sort();
-  return printChanges(client, invocation, {
+  return printChanges(client, target, invocation, {
     range: { key: rangeStart(bounds[0] ?? ''), rangeEnd: rangeEnd(bounds.at(-1) ?? '') },
     startRevision: parseCountFlag(flags, 'rev', 0, 1),
     eventsMax: parseCountFlag(flags, 'max-events', Number.POSITIVE_INFINITY, 1),

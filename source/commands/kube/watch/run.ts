@@ -1,5 +1,4 @@
 import { safeText } from '../../../base/text/safe-text.js';
-import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
 import type { ObjectRange } from '../../../kubernetes/objects/object-source.js';
 import { isOfHelm } from '../../../kubernetes/objects/tables/helm.js';
 import { isViewedByWorkload } from '../../../kubernetes/tail/tail-model.js';
@@ -25,7 +24,8 @@ export async function runKubeWatch(typed: Invocation, words: readonly string[]):
   const present = { ...invocation, flags: new Map([...typed.flags].filter(([name]) => name !== 'rev')) };
   return withDecryptedObjects(
     present,
-    async ({ source, client, target }) => {
+    async (objects) => {
+      const { source } = objects;
       // A name without a namespace stands for the objects of that name in all namespaces.
       const found = await findRanges(targets, namespace ?? '', source, invocation);
       const ranges = found.map((range) => ({ ...range, namespace: range.namespace || undefined }));
@@ -36,7 +36,7 @@ export async function runKubeWatch(typed: Invocation, words: readonly string[]):
         await write(typed.io.stderr, `following ${subject}${other}\n`);
       }
       return isLog
-        ? printLog(createDecryptingClient(client, target.openKeyring), invocation, {
+        ? printLog(objects, invocation, {
             root: source.root,
             ranges,
             labels,

@@ -98,9 +98,21 @@ const healthRow = (state: HealthState, summary: ClusterSummary, width = Number.P
   verdictsRow(describeEtcd(state, summary), summarizeKubernetes(state), width);
 
 /** Warns that the screen shows the past, because old data looks like current data. */
-function pastRow({ ui: { moment, nowMs }, time: { search } }: StatusState, isRoomy: boolean): Row {
+function pastRow(
+  { ui: { moment, nowMs }, time: { search, logged, logProgress } }: StatusState,
+  isRoomy: boolean,
+): Row {
+  if (logProgress !== undefined) {
+    const share = formatProgress(logProgress.readBytes / Math.max(1, logProgress.totalBytes));
+    const past = moment === undefined ? [] : [span('▲ PAST ', 'warning', true)];
+    return [...past, span(`reading the log: ${share}${isRoomy ? ', esc stops' : ''}`, 'accent'), span('  ')];
+  }
   if (moment !== undefined) {
-    return [span(`▲ PAST: ${formatPastRevision(moment, nowMs, isRoomy)}`, 'warning', true), span('  ')];
+    const source = logged === undefined ? '' : logged.gaps.length === 0 ? ' (log)' : ' (log, gaps)';
+    return [
+      span(`▲ PAST${source}: ${formatPastRevision(moment, nowMs, isRoomy)}`, 'warning', true),
+      span('  '),
+    ];
   }
   return search === undefined ? [] : [span(`looking for ${safeText(search.text)} …`, 'accent'), span('  ')];
 }
@@ -168,10 +180,18 @@ function revisionFact({ time: { oldest } }: StatusState, { revision }: ClusterSu
   ];
 }
 
+function originFact({ time: { logged } }: StatusState): readonly Fact[] {
+  const origin = logged?.origin;
+  return origin === undefined
+    ? []
+    : [[origin.text, `log ${origin.since}`].map((text) => [span(text, 'dim')])];
+}
+
 /** Returns the facts, the most important first. A fact without room is left out. */
 function factsOf(state: StatusState, summary: ClusterSummary): readonly Fact[] {
   const { connection } = state.ui;
   return [
+    ...originFact(state),
     ...membersFact(summary),
     ...labelFact('leader', formatKnown(summary.leaderName, safeText)),
     ...revisionFact(state, summary),
@@ -236,11 +256,16 @@ export function statusRows(state: StatusState, columns: number): BarEnds {
   const { facts, connection, nowMs } = state.ui;
   if (facts?.file !== undefined && connection.kind !== 'down') {
     const file = state.time.moment === undefined ? fileRow(facts.file, nowMs, isRoomy) : shortFileRow;
-    return { left: [...before, ...file], right };
+    return addFacts({ left: [...before, ...file], right }, originFact(state), columns);
   }
   const left = [...before, ...healthRow(state, summary, columns - rowWidth(before) - rowWidth(right) - 1)];
+  return addFacts({ left, right }, factsOf(state, summary), columns);
+}
+
+function addFacts(ends: BarEnds, facts: readonly Fact[], columns: number): BarEnds {
+  const [left, right] = [[...ends.left], ends.right];
   let room = columns - rowWidth(left) - rowWidth(right) - 1;
-  for (const fact of factsOf(state, summary)) {
+  for (const fact of facts) {
     const fitting = fact.find((row) => rowWidth(row) + gap.length <= room);
     if (fitting === undefined) {
       continue;

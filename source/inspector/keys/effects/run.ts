@@ -11,6 +11,7 @@ import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { defaultSeparator } from '../../../keyspace/tree/separator.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { BudgetMeter } from '../../effects/budget-meter.js';
+import { getSessionPast } from '../../effects/past.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
@@ -40,7 +41,7 @@ class KeysRuns {
     const nowMs = () => services.nowMs();
     const clock = { nowMs, sleep: createSleep(services) };
     this.#budget = new Budget(ratesFor(services.client), clock, () => this.#meter?.recordSpending());
-    const { kv } = services.client;
+    const { kv } = getSessionPast(services).shownClient;
     this.#services = services;
     this.#roots = likelyRoots(services.registryRoot);
     this.#ports = {
@@ -146,7 +147,7 @@ class KeysRuns {
 
   async #lookUp({ key, revision = 0 }: Extract<KeysEffect, { type: 'look-up' }>): Promise<KeysEvent> {
     const request = { key: toBytes(key), revision, keysOnly: true, serializable: true };
-    const { kvs } = await this.#services.client.kv.range(request, { signal: this.#services.signal });
+    const { kvs } = await this.#ports.range(request, { signal: this.#services.signal });
     const [kv] = kvs;
     return { type: 'looked-up', key, found: kv === undefined ? undefined : toFoundKey(kv) };
   }

@@ -39,6 +39,9 @@ function edgeText({ moment, oldest }: KeysState): string {
   if (moment === undefined || oldest === undefined) {
     return '';
   }
+  if (moment < oldest) {
+    return ' · from the log';
+  }
   return oldest <= 1 ? ' · nothing is compacted' : ` · compacted before ${formatNumber(oldest)}`;
 }
 

@@ -2,7 +2,7 @@
 
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
-import { formatNumber } from '../../../base/text/quantities.js';
+import { formatKnown, formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { span, spreadRow } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
@@ -57,9 +57,9 @@ function leafText({ modRevision, version, lease }: Leaf, sortedBy: SortOrder): s
   switch (sortedBy) {
     case 'name':
     case 'revision':
-      return `rev ${formatNumber(modRevision)}`;
+      return `rev ${formatKnown(modRevision)}`;
     case 'version':
-      return `version ${formatNumber(version)}`;
+      return `version ${formatKnown(version)}`;
     case 'lease':
       return lease === 0n ? 'no lease' : `lease ${BigInt.asUintN(64, lease).toString(16)}`;
   }

@@ -10,6 +10,7 @@ import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import { type ProbeOptions, RegistryProbe } from '../../../kubernetes/objects/registry-probe.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
+import { getSessionPast } from '../../effects/past.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
@@ -119,7 +120,7 @@ class ObjectsRuns {
     { moment }: OpenEffect,
     signal: AbortSignal,
   ): Promise<string | undefined> {
-    const { client } = this.#services;
+    const client = getSessionPast(this.#services).shownClient;
     const revision = moment?.revision;
     const { from } = keysOf(root, { kind });
     const range: ProbeOptions['range'] = (request) =>
@@ -187,7 +188,7 @@ class ObjectsRuns {
     }
     const key = keysOf(root, { kind, name: argument }).from;
     const request = { key: toBytes(key), countOnly: true, serializable: true, revision };
-    const { count } = await this.#services.client.kv.range(request, { signal });
+    const { count } = await getSessionPast(this.#services).shownClient.kv.range(request, { signal });
     return count === 0 ? `${keyText(toBytes(key))} does not exist.` : { ...all, selected: key };
   }
 

@@ -4,13 +4,25 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
 import { findMoment, readNewestRevision } from '../../../keyspace/history/find-moment.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
-import { getDecryptingClient } from '../../effects/decrypting-client.js';
+import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
+import { getSessionPast } from '../../effects/past.js';
+import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { TimeEffect, TimeEvent } from '../reduce.js';
 
-export const timeSlots: EffectSlots<TimeEffect> = { 'find-moment': 'moment' };
+export const timeSlots: EffectSlots<TimeEffect> = { 'find-moment': 'moment', 'show-revision': 'moment' };
+
+const getSearch = perSession((): { ending?: AbortController } => ({}));
+
+/** Ends the search for a moment, and returns the signal for the next. */
+function restartSearch(services: Services): AbortSignal {
+  const search = getSearch(services);
+  search.ending?.abort();
+  search.ending = new AbortController();
+  return AbortSignal.any([services.signal, search.ending.signal]);
+}
 
 export const runTimeEffect: RunEffect<TimeEffect, TimeEvent, Services> = (effect, services, dispatch) => {
   const sendEvent = (event: TimeEvent): void => {
@@ -22,7 +34,16 @@ export const runTimeEffect: RunEffect<TimeEffect, TimeEvent, Services> = (effect
     case 'find-moment':
       void runFindMoment(effect, services).then(sendEvent);
       return;
+    case 'show-revision':
+      restartSearch(services);
+      getSessionPast(services).showRevision(effect.revision);
+      return;
     case 'find-oldest':
+      // This is the first effect of a connection, and has no slot that would drop its events.
+      getSessionPast(services).listener ??= {
+        onProgress: (progress) => sendEvent({ type: 'log-progressed', progress }),
+        onMoment: (logged) => sendEvent({ type: 'moment-logged', logged }),
+      };
       void findOldest(effect.known, services).then((oldest) => sendEvent({ type: 'oldest-found', oldest }));
   }
 };
@@ -31,10 +52,12 @@ async function runFindMoment(
   { wanted, clock }: Extract<TimeEffect, { type: 'find-moment' }>,
   services: Services,
 ): Promise<TimeEvent> {
-  const { signal } = services;
+  const signal = restartSearch(services);
+  const client = getSessionPast(services).createClient();
   try {
     const found = await findMoment(wanted, {
-      client: getDecryptingClient(services),
+      client: createDecryptingClient(client, services.openKeyring),
+      past: client.past,
       clock,
       nowMs: services.nowMs(),
       signal,

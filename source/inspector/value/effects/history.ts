@@ -2,7 +2,8 @@ import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { KeyHistory } from '../../../keyspace/history/key-history.js';
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
-import { getDecryptingClient } from '../../effects/decrypting-client.js';
+import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
+import { getSessionPast } from '../../effects/past.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
 import type { HistoryEvent } from '../history.js';
@@ -45,12 +46,15 @@ export class HistoryRun {
   }
 
   async #read(key: ByteString, revision: number | undefined, signal: AbortSignal): Promise<void> {
-    const client = getDecryptingClient(this.#services);
+    const session = getSessionPast(this.#services);
+    const pastClient = session.createClient();
+    const client = createDecryptingClient(pastClient, this.#services.openKeyring);
     const clock = { nowMs: () => this.#services.nowMs(), sleep: createSleep(this.#services) };
     const history = new KeyHistory(
       { key, revision, requestsMax },
       {
         range: (request, options) => client.kv.range(request, options),
+        past: pastClient.past,
         budget: new Budget(rates, clock),
         nowMs: clock.nowMs,
       },
@@ -65,6 +69,9 @@ export class HistoryRun {
       }
       this.#dispatch({ type: 'history-read', step });
     }
-    this.#dispatch({ type: 'history-ended', end: history.end ?? { kind: 'full' } });
+    const origin = await session.findOrigin(pastClient);
+    if (!signal.aborted) {
+      this.#dispatch({ type: 'history-ended', end: history.end ?? { kind: 'full' }, origin });
+    }
   }
 }

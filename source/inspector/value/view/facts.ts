@@ -1,7 +1,14 @@
 // The facts below a value: revisions, size, lease, position in the history, `kubectl` command and owners.
 
 import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
-import { byteSize, duration, formatCount, formatNumber, hexLease } from '../../../base/text/quantities.js';
+import {
+  byteSize,
+  duration,
+  formatCount,
+  formatKnown,
+  formatNumber,
+  hexLease,
+} from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -45,7 +52,7 @@ function changesText({ changes, changedMs }: LiveValue, clock: Clock): string {
 }
 
 function storedText({ modRevision, createRevision, version, value }: StoredValue): string {
-  const revisions = `rev ${formatNumber(modRevision)} · created ${formatNumber(createRevision)} · version ${formatNumber(version)}`;
+  const revisions = `rev ${formatNumber(modRevision)} · created ${formatKnown(createRevision)} · version ${formatKnown(version)}`;
   return `${revisions} · ${byteSize(storedBytesOf(value).length)}`;
 }
 
@@ -59,8 +66,8 @@ export function factRowsOf(live: LiveValue, stored: StoredValue, clock: Clock): 
 }
 
 /** `3 of 17 revisions · history from rev 28,900,112 (compacted before)`, shorter in narrow panes. */
-function pastText({ steps, at, end, failure }: PastState, columns: number): string {
-  const edges = pastEndTexts(end, failure);
+function pastText({ steps, at, end, failure, origin }: PastState, columns: number): string {
+  const edges = addOrigin(pastEndTexts(end, failure), end, origin);
   if (steps.length === 0) {
     return chooseFittingText(addPrefix('no revisions · ', edges), columns);
   }
@@ -75,6 +82,19 @@ const addPrefix = (prefix: string, [first, ...others]: Texts): Texts => [
   `${prefix}${first}`,
   ...others.map((each) => `${prefix}${each}`),
 ];
+
+/** The beginning of the log takes the place of the compaction. Any other end keeps its words. */
+function addOrigin(texts: Texts, end: PastState['end'], origin: PastState['origin']): Texts {
+  if (origin === undefined) {
+    return texts;
+  }
+  const isAtBeginning =
+    end?.kind === 'compacted' || (end?.kind === 'created' && end.unseen === 0 && end.oldest > 1);
+  const short = texts.at(-1) ?? '';
+  return isAtBeginning
+    ? [origin.text, `from the log, ${origin.since}`, `log ${origin.since}`]
+    : [`${texts[0]} · ${origin.text}`, `${short} · from the log`, short];
+}
 
 function pastEndTexts(end: PastState['end'], failure: string | undefined): Texts {
   if (failure !== undefined) {

@@ -2,17 +2,20 @@
 
 import type { Event } from '../../../../proto/generated/mvccpb.js';
 import { prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
-import type { WatchMessage } from '../../../etcd/client/api.js';
+import type { EtcdClient, WatchMessage } from '../../../etcd/client/api.js';
 import type { EtcdError } from '../../../etcd/client/errors.js';
+import { GapTally } from '../../../keyspace/history/log/gap-tally.js';
 import { countChange } from '../../../keyspace/watch/count-change.js';
 import { parseTerms } from '../../../keyspace/watch/filter-terms.js';
 import { type LoggedMark, wholeBytesMax } from '../../../keyspace/watch/log-entry.js';
-import { toLoggedChange } from '../../../keyspace/watch/logged-change.js';
+import { markReplayed, toLoggedChange } from '../../../keyspace/watch/logged-change.js';
 import { ChangeRates } from '../../../keyspace/watch/rates.js';
 import { WatchLog } from '../../../keyspace/watch/watch-log.js';
 import { WriterBudget } from '../../../keyspace/watch/writer-budget.js';
+import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
+import { getSessionPast } from '../../effects/past.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';
@@ -38,6 +41,8 @@ class LoggedWatch {
   #stream: WatchStream = { kind: 'starting' };
   #wasLive = false;
   #changesSinceTick = 0;
+  #describeReplay: (() => Promise<readonly string[]>) | undefined;
+  #isClosed = false;
   #cancelWatch: () => void = () => {};
 
   constructor(services: Services, dispatch: Dispatch) {
@@ -55,12 +60,15 @@ class LoggedWatch {
       this.#cancelWatch = changeFeed(this.#services).listen(listener);
       return;
     }
-    const subscription = getDecryptingClient(this.#services).watch(
+    const client = since === undefined ? getDecryptingClient(this.#services) : this.#createPastClient();
+    const subscription = client.watch(
       {
         key: rangeStart(prefix),
         rangeEnd: rangeEnd(prefixEnd(prefix)),
         prevKv: true,
-        ...(since === undefined ? {} : { startRevision: since.revision }),
+        ...(since === undefined
+          ? {}
+          : { startRevision: since.revision, withTimes: true, pace: () => this.#pace() }),
         signal: this.#services.signal,
       },
       listener,
@@ -68,7 +76,36 @@ class LoggedWatch {
     this.#cancelWatch = () => subscription.cancel();
   }
 
+  /** Marks in the log say where the changes come from, and what they lack. */
+  #createPastClient(): EtcdClient {
+    const past = getSessionPast(this.#services);
+    const gaps = new GapTally();
+    const client = past.createClient({ onGaps: (each) => gaps.add(each) });
+    this.#describeReplay = async () => {
+      const origin = await past.findOrigin(client);
+      return origin === undefined ? [] : [origin.text, ...gaps.describe(0)];
+    };
+    return createDecryptingClient(client, this.#services.openKeyring);
+  }
+
+  /** Lets keys and frames pass between two pages of the write-ahead log. */
+  #pace(): Promise<void> {
+    return new Promise((resolve) => this.#services.after(0, resolve));
+  }
+
+  async #markReplay(): Promise<void> {
+    const describe = this.#describeReplay;
+    this.#describeReplay = undefined;
+    for (const text of (await describe?.()) ?? []) {
+      this.#log.push({ kind: 'history', atMs: this.#services.nowMs(), text });
+    }
+    if (describe !== undefined && !this.#isClosed) {
+      this.lookAgain();
+    }
+  }
+
   close(): void {
+    this.#isClosed = true;
     this.#cancelWatch();
     this.#ticks.cancel(this.#tick);
     this.#ticks.pace(0);
@@ -83,7 +120,7 @@ class LoggedWatch {
       case 'events':
         this.#changesSinceTick += message.events.length;
         for (const event of message.events) {
-          this.#add(event, message.receivedMs);
+          this.#add(event, message);
         }
         break;
       case 'interrupted':
@@ -99,26 +136,23 @@ class LoggedWatch {
         this.#stream = { kind: 'refused', reason: refusalText(message.error) };
         break;
       case 'hole':
-        this.#log.pushHole({
-          kind: 'hole',
-          atMs,
-          fromRevision: message.fromRevision,
-          toRevision: message.toRevision,
-        });
+        this.#log.pushHole({ ...message, atMs });
         break;
       case 'progress':
+        // The replay of the write-ahead log ends with this message.
+        void this.#markReplay();
         return;
     }
     this.#ticks.schedule(this.#tick);
   }
 
-  #add(event: Event, atMs: number): void {
-    const change = toLoggedChange(event, atMs, wholeBytesMax);
+  #add(event: Event, { receivedMs, writtenAfterMs }: Extract<WatchMessage, { kind: 'events' }>): void {
+    const change = toLoggedChange(event, receivedMs, wholeBytesMax);
     if (change === undefined) {
       return;
     }
     if (change.revision <= (this.#since?.newest ?? 0)) {
-      this.#log.push({ ...change, isReplayed: true });
+      this.#log.push(markReplayed(change, writtenAfterMs));
       return;
     }
     // Count first, so that the log also keeps a writer that was found.

@@ -2,7 +2,15 @@
 
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { cutMiddle, fit, wrap } from '../../../base/text/cells.js';
-import { byteSize, calendarDay, clockTimeMs, formatNumber, hexLease } from '../../../base/text/quantities.js';
+import {
+  byteSize,
+  calendarDay,
+  clockTime,
+  clockTimeMs,
+  formatKnown,
+  formatNumber,
+  hexLease,
+} from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { cutRow, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
@@ -43,7 +51,7 @@ function factsText(facts: KeyFacts | undefined, size: number | undefined): strin
   }
   const lease = facts.lease === 0n ? '' : ` · lease ${hexLease(facts.lease)}`;
   const bytes = size === undefined ? '' : ` · ${byteSize(size)}`;
-  return `rev ${formatNumber(facts.modRevision)} · version ${formatNumber(facts.version)}${bytes}${lease}`;
+  return `rev ${formatNumber(facts.modRevision)} · version ${formatKnown(facts.version)}${bytes}${lease}`;
 }
 
 const typeWords: Readonly<Record<LoggedChange['type'], string>> = {
@@ -88,8 +96,12 @@ function noiseText({ noise }: LoggedChange): string {
 function headRows(change: LoggedChange, columns: number): readonly Row[] {
   const { type, atMs, revision, key, now, size } = change;
   const read = `${clockTimeMs(atMs)} on ${calendarDay(atMs)}`;
-  const came =
-    change.isReplayed === true ? `before ${read}, when it was read again` : `${read}, when it arrived here`;
+  const { writtenAfterMs: afterMs } = change;
+  const earlier =
+    afterMs === undefined
+      ? `before ${read}, when it was read again`
+      : `after ${clockTime(afterMs)} on ${calendarDay(afterMs)}, the last time in the log before it`;
+  const came = change.isReplayed === true ? earlier : `${read}, when it arrived here`;
   const when = `${came}; rev ${formatNumber(revision)}`;
   const facts: readonly (readonly [label: string, text: string])[] = [
     [typeWords[type], when],

@@ -120,11 +120,13 @@ function figuresRow(change: LoggedChange, { size, revision }: ChangeColumns): Ro
 
 /**
  * Returns the time of a change. For a change that is read again it is `earlier`, because etcd does not store
- * when it happened.
+ * when it happened, or `>` and the last time that the write-ahead log shows before it.
  */
-function timeText({ atMs, isReplayed }: LoggedChange, milliseconds: boolean): string {
+function timeText({ atMs, isReplayed, writtenAfterMs }: LoggedChange, milliseconds: boolean): string {
   const time = milliseconds ? clockTimeMs(atMs) : clockTime(atMs);
-  return isReplayed === true ? 'earlier'.padEnd(time.length) : time;
+  // Without milliseconds, there is room only for the minute.
+  const after = writtenAfterMs && `>${clockTime(writtenAfterMs).slice(0, milliseconds ? 8 : 5)}`;
+  return isReplayed === true ? (after || 'earlier').padEnd(time.length) : time;
 }
 
 function changeRows(change: LoggedChange, width: number, wordsOf: WordsOf): readonly Row[] {
@@ -174,6 +176,8 @@ function markText(mark: LoggedMark): MarkText {
   switch (mark.kind) {
     case 'started':
       return { tone: 'dim', texts: startedTexts(mark) };
+    case 'history':
+      return { tone: 'accent', texts: [mark.text] };
     case 'cut':
       return { tone: 'warning', texts: [`cut: ${mark.reason}`] };
     case 'reconnected': {
@@ -186,7 +190,11 @@ function markText(mark: LoggedMark): MarkText {
     }
     case 'hole': {
       const lost = `revs ${formatNumber(mark.fromRevision)} to ${formatNumber(mark.toRevision)} are lost`;
-      return { tone: 'critical', texts: [`${lost}: compacted before they came`, `${lost} (compacted)`] };
+      const why = mark.reason === undefined ? [] : [`${lost}: compacted. ${mark.reason}`];
+      return {
+        tone: 'critical',
+        texts: [...why, `${lost}: compacted before they came`, `${lost} (compacted)`],
+      };
     }
   }
 }

@@ -25,6 +25,10 @@ class KeySet {
     return Math.max(this.#keys.size, this.#largest);
   }
 
+  mayHave(key: ByteString): boolean {
+    return this.#isCut || this.#keys.has(key);
+  }
+
   /** `3 keys`, or `at least 3,000 keys`. */
   get amount(): string {
     return `${this.#isCut ? 'at least ' : ''}${formatCount(this.count, 'key')}`;
@@ -60,6 +64,11 @@ export class GapTally {
   /** The number of keys that are left out, and can be named. */
   get keyCount(): number {
     return this.#withoutValue.count + this.#undecided.count;
+  }
+
+  /** True if this key was left out, or if keys were whose names are not known. */
+  mayLack(key: ByteString): boolean {
+    return this.#withoutValue.mayHave(key) || this.#undecided.mayHave(key);
   }
 
   get isEmpty(): boolean {

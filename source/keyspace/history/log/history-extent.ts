@@ -1,26 +1,36 @@
 import type { Reach } from '../../../../node-core/offline/history/log-history.js';
 import type { Json } from '../../../base/text/json-output.js';
 import { calendarDay, clockTime, dayMs, formatNumber } from '../../../base/text/quantities.js';
+import type { LogOrigin } from '../moment.js';
 import type { RevisionSample } from '../revision-clock.js';
 import type { LogTicks } from './log-clock.js';
+import type { Past } from './past.js';
 
 /** How far back the log goes, as far as it was read. */
 export interface HistoryExtent {
   readonly oldestRevision: number;
   /** False while older parts of the log are unread. */
   readonly isWhole: boolean;
-  /** A time that the log reaches. `isFirst` if it begins about then, and not earlier. */
+  /** A time that the log reaches. `isFirst` if it begins about then. Unless `isWhole`, only its files show that. */
   readonly since: { readonly atMs: number; readonly isFirst: boolean } | undefined;
 }
 
 /** A sample within so many revisions of the oldest one dates the beginning. */
 const nearRevisions = 64;
 
-/** Dates the beginning of the log without reading more of it. */
-export async function findExtent(reach: Reach, ticks: LogTicks): Promise<HistoryExtent> {
-  const { oldestRevision, isWhole } = reach;
-  const first = await findFirstSample(reach, ticks);
-  const isFirst = isWhole && first !== undefined && first.revision - oldestRevision <= nearRevisions;
+/** Dates the beginning of the log without reading more of it. Call it after a read of `past`. */
+export async function findExtent(
+  past: Past,
+  openTicks: () => Promise<LogTicks>,
+  signal: AbortSignal,
+): Promise<HistoryExtent> {
+  const reach = await past.readReach(Number.MAX_SAFE_INTEGER, signal);
+  const { oldestRevision, isWhole, oldestFileEndMs: atMs } = reach;
+  if (!isWhole) {
+    return { oldestRevision, isWhole, since: atMs === undefined ? undefined : { atMs, isFirst: false } };
+  }
+  const first = await findFirstSample(reach, await openTicks());
+  const isFirst = first !== undefined && first.revision - oldestRevision <= nearRevisions;
   return { oldestRevision, isWhole, since: first && { atMs: first.atMs, isFirst } };
 }
 
@@ -52,18 +62,17 @@ function formatMinute(atMs: number, nowMs: number): string {
   return `${isThisWeek ? weekdays[new Date(atMs).getDay()] : calendarDay(atMs)} ${time}`;
 }
 
-/** `since Tue 14:02`, `since 02:10 or earlier` or `since rev 1,200`. */
-export function describeSince({ oldestRevision, isWhole, since }: HistoryExtent, nowMs: number): string {
+/** Words an extent: `history since Tue 14:02, from this host's log`. */
+export function describeOrigin(extent: HistoryExtent, isFile: boolean, nowMs: number): LogOrigin {
+  const { oldestRevision, isWhole, since } = extent;
+  const log = isFile ? "from the data directory's log" : "from this host's log";
   const start = since === undefined ? `rev ${formatNumber(oldestRevision)}` : formatMinute(since.atMs, nowMs);
-  return `since ${start}${(since?.isFirst ?? isWhole) ? '' : ' or earlier'}`;
+  if (!isWhole && since !== undefined) {
+    return { text: `history ${log}, whose files go back to before ${start}`, since: `files since ${start}` };
+  }
+  const short = `since ${start}${(since?.isFirst ?? isWhole) ? '' : ' or earlier'}`;
+  return { text: `history ${short}, ${log}`, since: short };
 }
-
-export const describeOrigin = (isFile: boolean): string =>
-  isFile ? "from the data directory's log" : "from this host's log";
-
-/** `history since Tue 14:02, from this host's log` */
-export const describeExtent = (extent: HistoryExtent, isFile: boolean, nowMs: number): string =>
-  `history ${describeSince(extent, nowMs)}, ${describeOrigin(isFile)}`;
 
 export function extentJson({ oldestRevision, isWhole, since }: HistoryExtent): {
   readonly [name: string]: Json | undefined;

@@ -4,7 +4,7 @@ import type { LoggedChange, LogMark } from '../../../../node-core/offline/histor
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { findLeaseClock, readLeaseTick } from '../moment-clocks.js';
-import { addSample, type RevisionClock, type RevisionSample } from '../revision-clock.js';
+import type { RevisionClock, RevisionSample } from '../revision-clock.js';
 import type { Past } from './past.js';
 import { readWriteTime } from './write-time.js';
 
@@ -20,8 +20,6 @@ export interface TickPorts {
 }
 
 export interface LogTicks {
-  /** The best clock. The others stand in where it shows nothing. */
-  readonly source: 'leases' | 'objects and files';
   /** Finds a recent sample at or before a revision of the log's reach. Undefined if there is none. */
   at(revision: number): Promise<RevisionSample | undefined>;
 }
@@ -32,7 +30,6 @@ export async function openLogTicks(ports: TickPorts): Promise<LogTicks> {
   const lease = ports.lease ?? (await findLeaseClock(client, roots, { signal }));
   const readMarks = createMarkReader(ports);
   return {
-    source: lease === undefined ? 'objects and files' : 'leases',
     at: async (revision) =>
       (lease === undefined ? undefined : await readLeaseTick(client, lease, revision, { signal })) ??
       (await readObjectTick(revision, ports)) ??
@@ -104,50 +101,4 @@ export function sampleMarks(marks: readonly (LogMark & { readonly revision: numb
     }
   }
   return samples.reverse();
-}
-
-export interface ClockRequest {
-  /** A revision of the log's reach. */
-  readonly fromRevision: number;
-  /** The last revision, and a time at which it was the newest. */
-  readonly newest: RevisionSample;
-  /** Samples that are this close together need none between them. */
-  readonly resolutionMs: number;
-}
-
-const probesMax = 500;
-
-/** Revisions between two samples. Those up to `low` have no further sample. */
-interface Interval {
-  readonly low: number;
-  readonly beforeMs: number;
-  readonly after: RevisionSample;
-}
-
-/** Reads samples for a span of revisions. The longest interval is split first, until all are short or 500 were. */
-export async function readLogClock(
-  ticks: LogTicks,
-  { fromRevision, newest, resolutionMs }: ClockRequest,
-): Promise<RevisionClock> {
-  const first = await ticks.at(fromRevision);
-  const samples = first === undefined ? [newest] : [first, newest];
-  const lengthOf = ({ beforeMs, after }: Interval): number => after.atMs - beforeMs;
-  let open: Interval[] = [{ low: fromRevision, beforeMs: first?.atMs ?? 0, after: newest }];
-  for (let probe = 0; probe < probesMax; probe += 1) {
-    const [longest, ...others] = open
-      .filter((each) => each.after.revision - each.low > 1 && lengthOf(each) > resolutionMs)
-      .sort((one, other) => lengthOf(other) - lengthOf(one));
-    if (longest === undefined) {
-      break;
-    }
-    const middle = Math.floor((longest.low + longest.after.revision) / 2);
-    const tick = await ticks.at(middle);
-    if (tick === undefined || tick.revision <= longest.low) {
-      open = [...others, { ...longest, low: middle }];
-    } else {
-      samples.push(tick);
-      open = [...others, { ...longest, after: tick }, { ...longest, low: middle, beforeMs: tick.atMs }];
-    }
-  }
-  return samples.sort((one, other) => one.revision - other.revision).reduce<RevisionClock>(addSample, []);
 }

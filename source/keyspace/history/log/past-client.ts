@@ -1,4 +1,5 @@
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import type { LogTicks } from './log-clock.js';
 import type { OpenHistory } from './open-history.js';
 import { Past, type PastListener } from './past.js';
 import { createPastKv } from './past-kv.js';
@@ -11,6 +12,8 @@ export interface PastClient extends EtcdClient {
 export interface PastOptions extends PastListener {
   /** Limits the revisions that may open the log, for a client that also serves the present. */
   isWanted?(revision: number): boolean;
+  /** Opens the clock for watches with `withTimes`. */
+  openTicks?(signal: AbortSignal | undefined): Promise<LogTicks>;
 }
 
 /**
@@ -29,7 +32,9 @@ export function createPastClient(
     past,
     kv: createPastKv(past, isWanted),
     watch: (watch, listener) =>
-      isWanted(watch.startRevision) ? watchPast(past, watch, listener) : storedClient.watch(watch, listener),
+      isWanted(watch.startRevision)
+        ? watchPast(past, { ...watch, openTicks: watch.withTimes ? options.openTicks : undefined }, listener)
+        : storedClient.watch(watch, listener),
   };
   return new Proxy(storedClient as PastClient, {
     get(target, name) {

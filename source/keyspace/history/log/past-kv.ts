@@ -119,6 +119,7 @@ async function readRange(
     if (found === undefined) {
       throw new NoLogError(explainLogBeginning(oldestRevision));
     }
+    past.reportResponse();
     checkGaps(past, request, found);
     return order === undefined ? found.response : sortResponse(found.response, request, order);
   } catch (error) {

@@ -7,14 +7,21 @@ import { WatchCreateRequest_FilterType as Filter } from '../../../../proto/gener
 import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { WatchMessage, WatchOptions, WatchSubscription } from '../../../etcd/client/api.js';
+import { dateRevisions } from './date-revisions.js';
+import type { LogTicks } from './log-clock.js';
 import { noGaps, type Past } from './past.js';
 import { explainLogBeginning } from './past-errors.js';
 
 type Listener = (message: WatchMessage) => void;
+
+interface PastWatchOptions extends WatchOptions {
+  readonly openTicks: ((signal: AbortSignal | undefined) => Promise<LogTicks>) | undefined;
+}
+
 type Hole = Extract<WatchMessage, { kind: 'hole' }>;
 
 /** Watches etcd, and fills each hole from the log. etcd's watch is closed meanwhile, so that no changes queue up. */
-export function watchPast(past: Past, options: WatchOptions, listener: Listener): WatchSubscription {
+export function watchPast(past: Past, options: PastWatchOptions, listener: Listener): WatchSubscription {
   const ended = new AbortController();
   const signal = AbortSignal.any([ended.signal, ...(options.signal ? [options.signal] : [])]);
   const replay = new Replay(past, { ...options, signal }, (message) => signal.aborted || listener(message));
@@ -45,11 +52,11 @@ const unproven = 'The write-ahead log does not prove what they changed.';
 /** Turns the changes of the log into the messages of one watch. */
 class Replay {
   readonly #past: Past;
-  readonly #options: WatchOptions;
+  readonly #options: PastWatchOptions;
   readonly #listener: Listener;
   #incomplete = 0;
 
-  constructor(past: Past, options: WatchOptions, listener: Listener) {
+  constructor(past: Past, options: PastWatchOptions, listener: Listener) {
     this.#past = past;
     this.#options = options;
     this.#listener = listener;
@@ -57,7 +64,7 @@ class Replay {
 
   /** Delivers the revisions of a hole. Those that cannot be read stay a hole, with the reason. */
   async fill({ fromRevision, toRevision }: Hole): Promise<void> {
-    const { key, rangeEnd = new Uint8Array(), prevKv, signal, pace } = this.#options;
+    const { key, rangeEnd = new Uint8Array(), prevKv, signal, pace, openTicks } = this.#options;
     const request = { key, rangeEnd, toRevision, values: prevKv ? 'both' : 'new' } as const;
     // An empty store is at revision 1, which no change made.
     let next: number | undefined = Math.max(2, fromRevision);
@@ -68,14 +75,17 @@ class Replay {
         this.#sendHole(fromRevision, last, explainLogBeginning(oldestRevision));
         next = last + 1;
       }
+      const ticks = await openTicks?.(signal);
       while (next !== undefined && next <= toRevision) {
         const asked = { ...request, fromRevision: next };
         const page: ChangesPage = await this.#past.read(
           (history, options) => history.changes(asked, options),
           signal,
         );
+        const revisions = page.revisions.map(({ revision }) => revision);
+        const times = ticks && (await dateRevisions(revisions, ticks));
         next = page.nextRevision;
-        this.#sendPage(page);
+        this.#sendPage(page, times ?? []);
         await pace?.();
       }
       this.#listener({ kind: 'progress', revision: toRevision });
@@ -86,14 +96,24 @@ class Replay {
     }
   }
 
-  #sendPage({ revisions, holes }: ChangesPage): void {
-    let rest = revisions;
+  /** Neighbours with the same time, and no hole between them, share a message. */
+  #sendPage({ revisions, holes }: ChangesPage, times: readonly (number | undefined)[]): void {
+    let next = 0;
+    const sendBefore = (end: number): void => {
+      const isBefore = (index: number): boolean => (revisions[index]?.revision ?? end) < end;
+      while (isBefore(next)) {
+        const first = next;
+        do {
+          next += 1;
+        } while (isBefore(next) && times[next] === times[first]);
+        this.#sendRevisions(revisions.slice(first, next), times[first]);
+      }
+    };
     for (const { fromRevision, toRevision } of holes) {
-      this.#sendRevisions(rest.filter(({ revision }) => revision < fromRevision));
-      rest = rest.filter(({ revision }) => revision >= fromRevision);
+      sendBefore(fromRevision);
       this.#sendHole(fromRevision, toRevision, unproven);
     }
-    this.#sendRevisions(rest);
+    sendBefore(Number.POSITIVE_INFINITY);
     const incomplete = revisions.filter(({ isComplete }) => !isComplete).length;
     this.#incomplete += incomplete;
     if (incomplete > 0) {
@@ -101,7 +121,7 @@ class Replay {
     }
   }
 
-  #sendRevisions(revisions: readonly LoggedRevision[]): void {
+  #sendRevisions(revisions: readonly LoggedRevision[], writtenAfterMs: number | undefined): void {
     const { filters = [], prevKv = false } = this.#options;
     const events = revisions
       .flatMap(({ changes }) => changes)
@@ -109,7 +129,7 @@ class Replay {
       .map((change) => toEvent(change, prevKv));
     const revision = events.at(-1)?.kv?.modRevision;
     if (revision !== undefined) {
-      this.#listener({ kind: 'events', revision, events, receivedMs: Date.now() });
+      this.#listener({ kind: 'events', revision, events, receivedMs: Date.now(), writtenAfterMs });
     }
   }
 

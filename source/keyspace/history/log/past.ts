@@ -19,6 +19,8 @@ export interface PastListener {
   onProgress?(progress: LogProgress | undefined): void;
   /** Called when the log is first read, and whenever older parts of it were. */
   onReach?(reach: Reach): void;
+  /** Called for each response to a range that comes from the log. */
+  onResponse?(): void;
   /** Called for each response that lacks something. The gaps of two responses can overlap. */
   onGaps?(gaps: Gaps): void;
 }
@@ -52,9 +54,12 @@ export class Past {
   /** Reads back to a revision, or to the beginning of the log. Rejects as `read` does. */
   async reachBack(revision: number, signal: AbortSignal | undefined): Promise<Reach> {
     const known = this.#reach;
-    if (known !== undefined && (known.isWhole || known.oldestRevision <= revision)) {
-      return known;
-    }
+    const isCovered = known !== undefined && (known.isWhole || known.oldestRevision <= revision);
+    return isCovered ? known : await this.readReach(revision, signal);
+  }
+
+  /** Does the same, and asks again: any call of the history may have read more of the log. */
+  async readReach(revision: number, signal: AbortSignal | undefined): Promise<Reach> {
     const reach = await this.read((history, options) => history.reach(revision, options), signal);
     this.#reach = reach;
     this.#listener.onReach?.(reach);
@@ -84,6 +89,10 @@ export class Past {
         this.#listener.onProgress?.(undefined);
       }
     }
+  }
+
+  reportResponse(): void {
+    this.#listener.onResponse?.();
   }
 
   reportGaps(gaps: Gaps): void {

@@ -6,6 +6,7 @@ import { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { parseArguments } from '../../../../source/commands/parse.js';
 import { getCommand } from '../../../../source/commands/read/get.js';
 import { KeyPrinter } from '../../../../source/commands/read/get-printer.js';
+import { GapTally } from '../../../../source/keyspace/history/log/gap-tally.js';
 import { entry, field, stored } from '../../../support/kubernetes/wire-writer.js';
 
 const pair = (key: string, value: string | Uint8Array): KeyValue => ({
@@ -35,7 +36,7 @@ async function print(
   const stdout = Object.assign(new PassThrough({ encoding: 'latin1' }), { isTTY });
   const { signal } = new AbortController();
   const io = { stdin: new PassThrough(), stdout, stderr: new PassThrough(), env: {}, signal, now: () => 0 };
-  const printer = new KeyPrinter({ flags, io });
+  const printer = new KeyPrinter({ flags, io }, { gaps: new GapTally(), readJsonFields: async () => ({}) });
   await printer.printPage(kvs);
   await printer.end({ ...RangeResponse.create(), count: kvs.length });
   return [stdout.read(), [...printer.remarks].join('\n')];

@@ -166,7 +166,7 @@ describe('random histories', () => {
       const { steps, end } = await readAll(store.range);
       const lines = told(steps);
       const about = `seed ${seed}, round ${round}: ${lines.join(' | ')}`;
-      assert.ok(end !== undefined && end.kind !== 'stopped', about);
+      assert.ok(end?.kind === 'compacted' || end?.kind === 'created', about);
       assert.equal(end.oldest, Math.max(1, store.compacted), about);
       const missed = expected.filter((line) => !lines.includes(line));
       const isCertain =

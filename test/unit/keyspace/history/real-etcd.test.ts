@@ -10,7 +10,7 @@ import { bytes, connect } from '../../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { portsOf, randomFrom } from '../../../support/etcd/fake-range.js';
 import { startEtcd } from '../../../support/etcd/start-etcd.js';
-import { runCommand } from '../../../support/program/run-command.js';
+import { runCommand, runCommandWith } from '../../../support/program/run-command.js';
 
 const rangeOf =
   (client: EtcdClient): RangeFunction =>
@@ -77,7 +77,7 @@ for (const version of etcdVersions) {
     const compacted = 40;
     await client.kv.compact({ revision: compacted });
     const rest = await stepsOf(second);
-    assert.ok(second.end !== undefined && second.end.kind !== 'stopped');
+    assert.ok(second.end?.kind === 'compacted' || second.end?.kind === 'created');
     assert.equal(second.end.oldest, compacted);
     // The state at the compaction can still be read, however old it is. A deletion before it cannot.
     const after = expected.slice(1).filter((line) => revisionOf(line) > compacted);
@@ -216,15 +216,28 @@ for (const version of etcdVersions) {
     assert.equal(still.code, 0);
 
     await client.kv.compact({ revision: 4 });
-    const lost = await runCommand(diffCommand, etcd, '/config/limits', '--from', '3');
+    const logged = await runCommand(diffCommand, etcd, '/config/limits', '--from', '2');
+    assert.deepEqual([logged.code, logged.stdout], [1, older.stdout]);
+    assert.match(logged.stderr, /^history since .+, from this host's log$/mu);
+    // Another host has no log of this cluster.
+    const elsewhere = { ETCDSCOPE_ROOT: etcd.directory };
+    const lost = await runCommandWith(elsewhere, diffCommand, etcd, '/config/limits', '--from', '3');
     assert.equal(lost.code, 2);
-    assert.match(lost.stderr, /revision 3 of \/config\/limits is compacted/u);
-    const edge = await runCommand(historyCommand, etcd, '/config/limits', '-w', 'simple');
+    assert.match(lost.stderr, /revision 3 of \/config\/limits is compacted.* on a member's host/u);
+    const edge = await runCommandWith(elsewhere, historyCommand, etcd, '/config/limits', '-w', 'simple');
     assert.equal(
       edge.stdout,
       '4\t3\t23 B\t–\tthe value before it is compacted\nhistory from rev 4 (compacted before)\n',
     );
-    const prefixLost = await runCommand(diffCommand, etcd, '--prefix', '/config/', '--from', '3');
+    const prefixLost = await runCommandWith(
+      elsewhere,
+      diffCommand,
+      etcd,
+      '--prefix',
+      '/config/',
+      '--from',
+      '3',
+    );
     assert.equal(prefixLost.code, 2);
     assert.match(prefixLost.stderr, /compacted/u);
   });

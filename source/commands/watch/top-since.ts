@@ -1,0 +1,160 @@
+/** `top --since`: counts the changes of the past in place of those that follow. */
+
+import { formatPastRevision } from '../../base/text/format-past-revision.js';
+import { bytesField, type Json } from '../../base/text/json-output.js';
+import {
+  byteSize,
+  duration,
+  formatCount,
+  formatNumber,
+  perSecond,
+  secondMs,
+  unknownText,
+} from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
+import type { Moment } from '../../keyspace/history/moment.js';
+import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
+import { findIdentifyingValue } from '../../keyspace/watch/changed-object.js';
+import { findWriterOfChange } from '../../keyspace/watch/incremental-filter.js';
+import { wholeBytesMax } from '../../keyspace/watch/log-entry.js';
+import { toLoggedChange } from '../../keyspace/watch/logged-change.js';
+import { ChangeRates, type RateTable } from '../../keyspace/watch/rates.js';
+import type { Invocation } from '../shared/command.js';
+import type { ConnectionTarget } from '../shared/connection.js';
+import { findPastMoment, type PastMoment } from '../shared/moment-flags.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { rightAligned, tableText } from '../shared/output/table.js';
+import { linesText, write } from '../shared/output/write.js';
+import { CommandPast, incompletePast } from '../shared/past.js';
+import { withProgress } from '../shared/progress.js';
+import { describeHole } from './hole-text.js';
+import { replayChanges } from './replay-changes.js';
+import { nameBytes, roundRate, type TopOptions } from './top-options.js';
+
+/** The changes after a moment, up to the newest revision. */
+interface Span {
+  readonly since: Moment;
+  readonly newest: number;
+  readonly endMs: number | undefined;
+}
+
+export function showTopSince(
+  wanted: PastMoment,
+  prefix: Uint8Array,
+  options: TopOptions,
+  { client, target }: { readonly client: EtcdClient; readonly target: ConnectionTarget },
+  invocation: Invocation,
+): Promise<number> {
+  const { io } = invocation;
+  const past = new CommandPast(client, target, io);
+  return past.run(async () => {
+    const { moment: since, newest } = await findPastMoment(wanted, past, io, target);
+    const endMs =
+      target.file === undefined ? io.now() : (await readNewestMoment(past.decrypt(), io.now())).time?.atMs;
+    const span = { since, newest, endMs };
+    // Only the writer is inside of a value.
+    const reader = options.by === 'writer' ? past.decrypt() : past.client;
+    const { totals, missing } = await countChanges(reader, prefix, span, options, invocation);
+    const history = await past.readJsonFields();
+    await createPrinter(invocation).printRecords([
+      {
+        json: () => ({ ...totalsJson(totals, span, options), missingRevisions: missing, ...history }),
+        text: () => totalsText(totals, span, options, io.now()),
+      },
+    ]);
+    return missing > 0 ? incompletePast.code : 0;
+  });
+}
+
+/** All changes are counted for one second, so that the table's rates are totals. */
+async function countChanges(
+  client: EtcdClient,
+  prefix: Uint8Array,
+  { since, newest }: Span,
+  { by, sortBy }: TopOptions,
+  { io }: Invocation,
+): Promise<{ readonly totals: RateTable; readonly missing: number }> {
+  const rates = new ChangeRates(0);
+  const holes: Extract<WatchMessage, { kind: 'hole' }>[] = [];
+  const request = { prefix, after: since.revision, newest, prevKv: by === 'writer' };
+  await withProgress(io, ({ onProgress }) =>
+    replayChanges(client, request, io.signal, (message) => {
+      if (message.kind === 'hole') {
+        holes.push(message);
+        return;
+      }
+      onProgress(`counting: ${formatCount(Math.max(0, newest - message.revision), 'revision')} left`);
+      for (const change of message.events.flatMap((event) => toLoggedChange(event, 0, wholeBytesMax) ?? [])) {
+        rates.count({
+          key: change.key,
+          bytes: change.key.length + (change.size ?? 0),
+          writer: by === 'writer' ? findWriterOfChange(change) : undefined,
+          value: findIdentifyingValue(change),
+          atMs: 0,
+        });
+      }
+    }),
+  );
+  const more =
+    holes.length > holesShown ? [`and ${formatCount(holes.length - holesShown, 'more span')}`] : [];
+  await write(io.stderr, linesText([...holes.slice(0, holesShown).map(describeHole), ...more]));
+  return {
+    totals: rates.buildTable(by, 1, secondMs, sortBy),
+    missing: holes.reduce((sum, { fromRevision, toRevision }) => sum + toRevision - fromRevision + 1, 0),
+  };
+}
+
+const holesShown = 5;
+
+/** Undefined if the time of one end is not known. */
+function countSeconds({ since, endMs }: Span): number | undefined {
+  return since.time === undefined || endMs === undefined
+    ? undefined
+    : Math.max(1, Math.round((endMs - since.time.atMs) / secondMs));
+}
+
+function totalsText(totals: RateTable, span: Span, { by, limit, sortBy }: TopOptions, nowMs: number): string {
+  const seconds = countSeconds(span);
+  const rows = totals.rows
+    .slice(0, limit)
+    .map((row) => [
+      safeText(nameBytes(row, by)),
+      formatNumber(row.eventsPerSecond),
+      byteSize(row.bytesPerSecond),
+      seconds === undefined ? unknownText : perSecond(row.eventsPerSecond / seconds),
+    ]);
+  const length = seconds === undefined ? '' : ` in ${duration(seconds * secondMs)}`;
+  const amount = `${formatCount(totals.eventsPerSecond, 'change')} · ${byteSize(totals.bytesPerSecond)}${length}`;
+  const head = `since ${formatPastRevision(span.since, nowMs, false)}: ${amount}, most ${sortBy} first`;
+  const columns = [by.toUpperCase(), ...['EVENTS', 'BYTES', 'RATE'].map(rightAligned)];
+  const hidden = totals.rows.length - rows.length;
+  const foot = hidden > 0 ? `${formatNumber(hidden)} more (--limit N shows them)\n` : '';
+  return `${head}\n${tableText({ columns, rows })}${foot}`;
+}
+
+function totalsJson(
+  totals: RateTable,
+  span: Span,
+  { by, limit }: TopOptions,
+): { readonly [name: string]: Json | undefined } {
+  const seconds = countSeconds(span);
+  const amounts = (counts: Pick<RateTable, 'eventsPerSecond' | 'bytesPerSecond'>) => ({
+    events: counts.eventsPerSecond,
+    bytes: counts.bytesPerSecond,
+    eventsPerSecond: seconds && roundRate(counts.eventsPerSecond / seconds),
+    bytesPerSecond: seconds && roundRate(counts.bytesPerSecond / seconds),
+  });
+  return {
+    time: span.endMs === undefined ? undefined : new Date(span.endMs).toISOString(),
+    seconds,
+    by,
+    fromRevision: span.since.revision + 1,
+    toRevision: span.newest,
+    ...amounts(totals),
+    names: totals.rows.length,
+    rows: totals.rows
+      .slice(0, limit)
+      .map((row) => ({ ...bytesField('name', nameBytes(row, by)), ...amounts(row) })),
+  };
+}

@@ -1,0 +1,102 @@
+import { debugLog } from '../../base/debug/debug-log.js';
+import { GapTally } from '../../keyspace/history/log/gap-tally.js';
+import { describeOrigin, findExtent } from '../../keyspace/history/log/history-extent.js';
+import { type LogTicks, openLogTicks } from '../../keyspace/history/log/log-clock.js';
+import type { LogProgress } from '../../keyspace/history/log/past.js';
+import {
+  createPastClient,
+  type PastClient,
+  type PastOptions,
+} from '../../keyspace/history/log/past-client.js';
+import type { LoggedMoment, LogOrigin } from '../../keyspace/history/moment.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
+import { perSession } from './per-session.js';
+import type { Services } from './services.js';
+import { Ticker } from './ticker.js';
+
+export interface SessionPastListener {
+  onProgress(progress: LogProgress | undefined): void;
+  onMoment(moment: LoggedMoment): void;
+}
+
+const reportMs = 150;
+const namedKeysMax = 5;
+
+/** The past of one session. The log is opened only for the moment that is shown, and for readers that ask for it. */
+export class SessionPast {
+  /** The client of all panes. A revision that a pane of the present has pinned does not open the log. */
+  readonly shownClient: PastClient;
+  listener: SessionPastListener | undefined;
+  readonly #services: Services;
+  readonly #probes: PastClient;
+  readonly #momentTicker: Ticker;
+  readonly #progressTicker: Ticker;
+  #progress: LogProgress | undefined;
+  #shown:
+    | { readonly revision: number; readonly gaps: GapTally; origin?: Promise<LogOrigin | undefined> }
+    | undefined;
+
+  constructor(services: Services) {
+    this.#services = services;
+    this.#momentTicker = new Ticker(services, reportMs, () => void this.#reportMoment());
+    this.#progressTicker = new Ticker(services, reportMs, () => this.listener?.onProgress(this.#progress));
+    this.#probes = this.createClient();
+    this.shownClient = this.createClient({
+      isWanted: (revision) => revision === this.#shown?.revision,
+      onResponse: () => this.#momentTicker.schedule(),
+      onGaps: (gaps) => this.#shown?.gaps.add(gaps),
+    });
+  }
+
+  showRevision(revision: number | undefined): void {
+    this.#momentTicker.stop();
+    this.#shown = revision === undefined ? undefined : { revision, gaps: new GapTally() };
+  }
+
+  /** Creates a client that reads any revision, with stored values. The top line shows its progress. */
+  createClient(options: PastOptions = {}): PastClient {
+    const { client, openHistory } = this.#services;
+    return createPastClient(client, openHistory, {
+      onProgress: (progress) => {
+        this.#progress = progress;
+        this.#progressTicker.schedule();
+      },
+      openTicks: (signal) => this.#openTicks(signal),
+      ...options,
+    });
+  }
+
+  /** Undefined if this client has not needed the log, or the log cannot be read any more. */
+  async findOrigin({ past: { reach } }: PastClient): Promise<LogOrigin | undefined> {
+    if (reach === undefined) {
+      return undefined;
+    }
+    const { signal, isFile = false } = this.#services;
+    try {
+      const extent = await findExtent(this.#probes.past, () => this.#openTicks(signal), signal);
+      return describeOrigin(extent, isFile, this.#services.nowMs());
+    } catch (error) {
+      debugLog?.error('error', error);
+      return undefined;
+    }
+  }
+
+  #openTicks(signal: AbortSignal | undefined): Promise<LogTicks> {
+    const { openKeyring, registryRoot } = this.#services;
+    const client = createDecryptingClient(this.#probes, openKeyring);
+    return openLogTicks({ client, past: this.#probes.past, roots: likelyRoots(registryRoot), signal });
+  }
+
+  async #reportMoment(): Promise<void> {
+    const shown = this.#shown;
+    if (shown === undefined) {
+      return;
+    }
+    shown.origin ??= this.findOrigin(this.shownClient);
+    const origin = await shown.origin;
+    this.listener?.onMoment({ revision: shown.revision, gaps: shown.gaps.describe(namedKeysMax), origin });
+  }
+}
+
+export const getSessionPast = perSession((services) => new SessionPast(services));

@@ -1,0 +1,34 @@
+import type { LogTicks } from './log-clock.js';
+
+/** Revisions whose times are known this well need no further sample between them. */
+const resolutionMs = 2_000;
+
+/**
+ * Returns for each of some ascending revisions a time at or after which it was written; undefined where none is known.
+ * It bisects, so a burst of revisions costs few samples.
+ */
+export async function dateRevisions(
+  revisions: readonly number[],
+  ticks: LogTicks,
+): Promise<readonly (number | undefined)[]> {
+  const times: (number | undefined)[] = revisions.map(() => undefined);
+  const date = async (index: number): Promise<void> => {
+    times[index] = (await ticks.at(revisions[index] ?? 0))?.atMs;
+  };
+  const fill = async (low: number, high: number): Promise<void> => {
+    if (high - low <= 1 || (times[high] ?? 0) - (times[low] ?? 0) <= resolutionMs) {
+      times.fill(times[low], low, high);
+      return;
+    }
+    const middle = Math.floor((low + high) / 2);
+    await date(middle);
+    await fill(low, middle);
+    await fill(middle, high);
+  };
+  if (revisions.length > 0) {
+    await date(0);
+    await date(revisions.length - 1);
+    await fill(0, revisions.length - 1);
+  }
+  return times;
+}
