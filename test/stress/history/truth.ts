@@ -23,12 +23,16 @@ export function isInRange(candidate: Uint8Array, { key, rangeEnd }: KeyRange): b
   if (rangeEnd.length === 0) {
     return order === 0;
   }
-  return order >= 0 && (textOf(rangeEnd) === '\0' || Buffer.compare(candidate, rangeEnd) < 0);
+  return (
+    order >= 0 &&
+    (Buffer.compare(rangeEnd, allKeys.rangeEnd) === 0 || Buffer.compare(candidate, rangeEnd) < 0)
+  );
 }
 
 /** Every change of a cluster since its beginning, as watches delivered it. */
 export class Truth {
   readonly #revisions: { readonly changes: readonly TrueChange[]; readonly receivedMs: number }[] = [];
+  readonly #changes: TrueChange[] = [];
   readonly #keys = new Map<string, KeyValue>();
 
   /** An empty cluster has revision 1. */
@@ -37,7 +41,7 @@ export class Truth {
   }
 
   get changes(): readonly TrueChange[] {
-    return this.#revisions.flatMap(({ changes }) => changes);
+    return this.#changes;
   }
 
   /** Takes whole revisions, and ignores all but those that continue the record. So several watches can feed it. */
@@ -55,12 +59,11 @@ export class Truth {
 
   /** Returns the keys of a range at a revision, ascending. */
   keysAt(revision: number, range: KeyRange): readonly KeyValue[] {
-    const last = new Map<string, TrueChange>();
-    for (const change of this.changes.filter(({ kv }) => kv.modRevision <= revision)) {
-      last.set(textOf(change.kv.key), change);
-    }
-    return [...last.values()]
-      .filter(({ isDeletion, kv }) => !isDeletion && isInRange(kv.key, range))
+    const end = this.#changes.findIndex(({ kv }) => kv.modRevision > revision);
+    const past = this.#changes.slice(0, end < 0 ? undefined : end);
+    const replaced = new Set(past.map(({ previous }) => previous));
+    return past
+      .filter(({ isDeletion, kv }) => !isDeletion && !replaced.has(kv) && isInRange(kv.key, range))
       .map(({ kv }) => kv)
       .sort((a, b) => Buffer.compare(a.key, b.key));
   }
@@ -104,6 +107,7 @@ export class Truth {
     } else {
       this.#keys.set(name, kv);
     }
+    this.#changes.push(change);
     return change;
   }
 }

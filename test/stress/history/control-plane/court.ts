@@ -1,6 +1,7 @@
 import type { LogHistory } from '../../../../node-core/offline/history/log-history.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
 import { ThreadedHistory } from '../../../../source/local/history/threaded-history.js';
+import { eventuallySucceeds } from '../../../support/eventually.js';
 import type { SeededRandom } from '../../../support/seeded-random.js';
 import { bytes } from '../../../support/wire/requests.js';
 import { logDirectoryOf, readEntries } from '../judge/entries.js';
@@ -94,7 +95,9 @@ export class Court {
 
   async #prepare({ client }: Defendant, history: LogHistory, baseRevision: number): Promise<Trial> {
     const { truth, catchUp } = this.#record;
-    const revision = (await client.kv.range({ key: bytes('a') })).header?.revision ?? 0;
+    // The client of a member that has just restarted still waits to reconnect.
+    const { header } = await eventuallySucceeds('a read', () => client.kv.range({ key: bytes('a') }));
+    const revision = header?.revision ?? 0;
     await catchUp();
     return { history, truth, catchUp, random: this.#random, revision, baseRevision, samples: this.#samples };
   }

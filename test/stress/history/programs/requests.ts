@@ -67,7 +67,8 @@ export class Requests {
       return { call: 'put', request: { key: `/app/at-rest-${this.#count}`, value } };
     }
     const key = `${this.#random.pick(directories)}${this.#random.below(2)}`;
-    const last = this.#truth.changes.findLast(({ kv }) => textOf(kv.key) === key);
+    const name = Buffer.from(key, 'latin1');
+    const last = this.#truth.changes.findLast(({ kv }) => name.equals(kv.key));
     const modRevision = last?.isDeletion === false ? last.kv.modRevision : 0;
     const compare = [{ key, target: Compare_CompareTarget.MOD, modRevision }];
     return { call: 'txn', request: { compare, success: [{ requestPut: { key, value } }] } };
@@ -186,7 +187,8 @@ export class Requests {
 
   /** Returns the present state of a key, or sometimes a stale one. */
   #recall(key: string): KeyValue | undefined {
-    const changes = this.#truth.changes.filter(({ kv }) => textOf(kv.key) === key);
+    const name = Buffer.from(key, 'latin1');
+    const changes = this.#truth.changes.filter(({ kv }) => name.equals(kv.key));
     const change = changes.at(this.#random.chance(80) ? -1 : -2 - this.#random.below(3));
     return change?.isDeletion === false ? change.kv : undefined;
   }
