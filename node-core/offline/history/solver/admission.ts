@@ -22,7 +22,7 @@ import type { Caller } from '../../../storage/auth/types.js';
 import { FileBackend } from '../../open/file-backend.js';
 import { decodeRequest } from '../../salvage/log/requests.js';
 import type { Base } from './base.js';
-import { Column } from './column.js';
+import { ByteColumn, type Column, IntColumn } from './column.js';
 import type { Dialect } from './dialects.js';
 import type { Facts } from './facts.js';
 import { Op, type Program } from './program.js';
@@ -72,8 +72,8 @@ export class Admission {
     this.#facts = facts;
     this.#program = facts.program;
     this.#listLeased = listLeased;
-    this.#verdict = new Column(Uint8Array, facts.program.stepCount);
-    this.#gate = new Column(Int32Array, facts.program.stepCount);
+    this.#verdict = new ByteColumn(facts.program.stepCount);
+    this.#gate = new IntColumn(facts.program.stepCount);
   }
 
   /** Continues from the users and alarms of a base. */
@@ -112,11 +112,16 @@ export class Admission {
   /** A put that was carried out shows that no alarm from before the log was left. */
   notePassedPut(step: number, isChange: Truth): void {
     const gate = this.#gates[this.#gate.get(step)];
-    if (isChange === yes && gate !== undefined && step < gate.openFrom) {
+    if (
+      isChange === yes &&
+      gate !== undefined &&
+      step < gate.openFrom &&
+      this.#facts.trial?.isSupposed !== true
+    ) {
       gate.openFrom = this.#disarmSteps.findLast((other) => other < step) ?? 0;
       for (let other = Math.max(gate.firstStep, gate.openFrom); other <= gate.lastStep; other += 1) {
         if (this.#facts.passes.get(other) === unknown) {
-          this.#facts.isDirty.set(other, 1);
+          this.#facts.wakeStep(other);
         }
       }
     }

@@ -1,16 +1,24 @@
-type Values = Uint8Array | Int32Array | Float64Array;
+/**
+ * One number for each of millions of rows. A column grows when it is written, and a row that never was reads as 0.
+ * Its capacity may be generous: the system backs only the pages that are written.
+ *
+ * Each type of array has a class of its own. V8 compiles a shared one for all three, which is measurably slower.
+ */
+export interface Column<T extends number = number> {
+  get(row: number): T;
+  set(row: number, value: T): void;
+}
 
-/** One number for each of millions of rows. It grows when it is written, and a row that never was reads as 0. */
-export class Column<T extends number = number> {
-  readonly #type: new (
-    length: number,
-  ) => Values;
-  #values: Values;
+function copyInto<T extends Uint8Array | Int32Array | Float64Array>(larger: T, values: T): T {
+  larger.set(values);
+  return larger;
+}
 
-  /** @param capacity may be generous: the system backs only the pages that are written */
-  constructor(type: new (length: number) => Values, capacity = 64) {
-    this.#type = type;
-    this.#values = new type(capacity);
+export class ByteColumn<T extends number = number> implements Column<T> {
+  #values: Uint8Array;
+
+  constructor(capacity = 64) {
+    this.#values = new Uint8Array(capacity);
   }
 
   get(row: number): T {
@@ -19,14 +27,46 @@ export class Column<T extends number = number> {
 
   set(row: number, value: T): void {
     if (row >= this.#values.length) {
-      this.#grow(row);
+      this.#values = copyInto(new Uint8Array(2 * row + 1), this.#values);
     }
     this.#values[row] = value;
   }
+}
 
-  #grow(row: number): void {
-    const values = new this.#type(2 * row + 1);
-    values.set(this.#values);
-    this.#values = values;
+export class IntColumn implements Column {
+  #values: Int32Array;
+
+  constructor(capacity = 64) {
+    this.#values = new Int32Array(capacity);
+  }
+
+  get(row: number): number {
+    return this.#values[row] ?? 0;
+  }
+
+  set(row: number, value: number): void {
+    if (row >= this.#values.length) {
+      this.#values = copyInto(new Int32Array(2 * row + 1), this.#values);
+    }
+    this.#values[row] = value;
+  }
+}
+
+export class FloatColumn implements Column {
+  #values: Float64Array;
+
+  constructor(capacity = 64) {
+    this.#values = new Float64Array(capacity);
+  }
+
+  get(row: number): number {
+    return this.#values[row] ?? 0;
+  }
+
+  set(row: number, value: number): void {
+    if (row >= this.#values.length) {
+      this.#values = copyInto(new Float64Array(2 * row + 1), this.#values);
+    }
+    this.#values[row] = value;
   }
 }

@@ -1,7 +1,7 @@
 /** All that is known of a program's run. Facts are only added, and each wakes the steps that can draw on it. */
 
 import { findFirst } from '../../../formats/number-table.js';
-import { Column } from './column.js';
+import { ByteColumn, type Column, FloatColumn, IntColumn } from './column.js';
 import type { Program } from './program.js';
 import { ContradictionError, no, type Truth, unknown, yes } from './truth.js';
 
@@ -29,7 +29,17 @@ export type Row = (typeof Row)[keyof typeof Row];
 export const unknownLease = 0;
 export const noLease = 1;
 
+/** Records what follows from a supposition, so that it can be taken back. */
+export interface Trial {
+  /** False once the opposite is refuted. */
+  readonly isSupposed: boolean;
+  readonly changes: { readonly column: Column; readonly at: number; readonly before: number }[];
+  /** The steps that were woken. */
+  readonly steps: number[];
+}
+
 export class Facts {
+  trial: Trial | undefined;
   readonly program: Program;
   /** The steps that have rows. The rows after them belong to the step that comes next. */
   stepCount = 0;
@@ -57,7 +67,7 @@ export class Facts {
   readonly comparedRows = new Map<number, readonly number[]>();
 
   /** By key: its newest row. */
-  readonly lastRow = new Column(Int32Array);
+  readonly lastRow = new IntColumn();
 
   /** By row. The key is 0 for a lease. */
   readonly kind: Column<Row>;
@@ -82,28 +92,28 @@ export class Facts {
     this.program = program;
     const steps = program.stepCount + 4096;
     const rows = 2 * steps + program.names.keys.count;
-    this.low = new Column(Float64Array, steps);
-    this.high = new Column(Float64Array, steps);
-    this.firstRow = new Column(Int32Array, steps);
-    this.passes = new Column(Uint8Array, steps);
-    this.wrote = new Column(Uint8Array, steps);
-    this.isDirty = new Column(Uint8Array, steps);
-    this.holds = new Column(Uint8Array, 3 * steps);
-    this.operand = new Column(Int32Array, 3 * steps);
-    this.kind = new Column(Uint8Array, rows);
-    this.key = new Column(Int32Array, rows);
-    this.step = new Column(Int32Array, rows);
-    this.op = new Column(Int32Array, rows);
-    this.previous = new Column(Int32Array, rows);
-    this.reader = new Column(Int32Array, rows);
-    this.isChange = new Column(Uint8Array, rows);
-    this.exists = new Column(Uint8Array, rows);
-    this.modLow = new Column(Float64Array, rows);
-    this.modHigh = new Column(Float64Array, rows);
-    this.created = new Column(Float64Array, rows);
-    this.version = new Column(Float64Array, rows);
-    this.lease = new Column(Int32Array, rows);
-    this.source = new Column(Int32Array, rows);
+    this.low = new FloatColumn(steps);
+    this.high = new FloatColumn(steps);
+    this.firstRow = new IntColumn(steps);
+    this.passes = new ByteColumn(steps);
+    this.wrote = new ByteColumn(steps);
+    this.isDirty = new ByteColumn(steps);
+    this.holds = new ByteColumn(3 * steps);
+    this.operand = new IntColumn(3 * steps);
+    this.kind = new ByteColumn(rows);
+    this.key = new IntColumn(rows);
+    this.step = new IntColumn(rows);
+    this.op = new IntColumn(rows);
+    this.previous = new IntColumn(rows);
+    this.reader = new IntColumn(rows);
+    this.isChange = new ByteColumn(rows);
+    this.exists = new ByteColumn(rows);
+    this.modLow = new FloatColumn(rows);
+    this.modHigh = new FloatColumn(rows);
+    this.created = new FloatColumn(rows);
+    this.version = new FloatColumn(rows);
+    this.lease = new IntColumn(rows);
+    this.source = new IntColumn(rows);
     this.firstRow.set(0, this.rowCount);
   }
 
@@ -119,7 +129,7 @@ export class Facts {
     this.modLow.set(row, 1);
     this.modHigh.set(row, kind === Row.initial ? this.high.get(0) : Number.POSITIVE_INFINITY);
     this.reader.set(previous, this.stepCount + 1);
-    this.isDirty.set(this.stepCount, 1);
+    this.wakeStep(this.stepCount);
     return row;
   }
 
@@ -198,13 +208,13 @@ export class Facts {
 
   /** @param at a step, or an operation of `step` */
   learnOfStep(column: Column<Truth>, at: number, truth: Truth, step: number): void {
-    if (learn(column, at, truth)) {
-      this.isDirty.set(step, 1);
+    if (this.#learn(column, at, truth)) {
+      this.wakeStep(step);
     }
   }
 
   learnOfRow(column: Column<Truth>, row: number, truth: Truth): void {
-    if (learn(column, row, truth)) {
+    if (this.#learn(column, row, truth)) {
       this.wake(row);
     }
   }
@@ -216,7 +226,7 @@ export class Facts {
       return;
     }
     if (known === 0) {
-      column.set(row, number);
+      this.#set(column, row, number);
       this.wake(row);
     } else {
       this.learnOfRow(this.exists, row, no);
@@ -225,7 +235,7 @@ export class Facts {
 
   learnSource(row: number, source: number): void {
     if (this.source.get(row) !== source) {
-      this.source.set(row, source);
+      this.#set(this.source, row, source);
       this.wake(row);
     }
   }
@@ -239,8 +249,8 @@ export class Facts {
     if (low > oldHigh || high < oldLow || low > high) {
       this.learnOfRow(this.exists, row, no);
     } else {
-      this.modLow.set(row, Math.max(low, oldLow));
-      this.modHigh.set(row, Math.min(high, oldHigh));
+      this.#set(this.modLow, row, Math.max(low, oldLow));
+      this.#set(this.modHigh, row, Math.min(high, oldHigh));
       this.wake(row);
     }
   }
@@ -254,10 +264,10 @@ export class Facts {
     if (low > oldHigh || high < oldLow || low > high) {
       throw new ContradictionError(`no revision fits position ${position}`);
     }
-    this.low.set(position, Math.max(low, oldLow));
-    this.high.set(position, Math.min(high, oldHigh));
-    this.isDirty.set(Math.max(0, position - 1), 1);
-    this.isDirty.set(position, 1);
+    this.#set(this.low, position, Math.max(low, oldLow));
+    this.#set(this.high, position, Math.min(high, oldHigh));
+    this.wakeStep(Math.max(0, position - 1));
+    this.wakeStep(position);
   }
 
   /** Relates the revisions before and after a step: it adds 1 if it wrote, else nothing. */
@@ -275,22 +285,34 @@ export class Facts {
   }
 
   wake(row: number): void {
-    this.isDirty.set(this.step.get(row), 1);
+    this.wakeStep(this.step.get(row));
     if (this.reader.get(row) > 0) {
-      this.isDirty.set(this.reader.get(row) - 1, 1);
+      this.wakeStep(this.reader.get(row) - 1);
     }
   }
-}
 
-/** @returns true if the fact is new */
-function learn(column: Column<Truth>, at: number, truth: Truth): boolean {
-  const known = column.get(at);
-  if (truth === unknown || truth === known) {
-    return false;
+  wakeStep(step: number): void {
+    if (this.isDirty.get(step) === 0) {
+      this.isDirty.set(step, 1);
+      this.trial?.steps.push(step);
+    }
   }
-  if (known !== unknown) {
-    throw new ContradictionError(`fact ${at} is both true and false`);
+
+  /** @returns true if the fact is new */
+  #learn(column: Column<Truth>, at: number, truth: Truth): boolean {
+    const known = column.get(at);
+    if (truth === unknown || truth === known) {
+      return false;
+    }
+    if (known !== unknown) {
+      throw new ContradictionError(`fact ${at} is both true and false`);
+    }
+    this.#set(column, at, truth);
+    return true;
   }
-  column.set(at, truth);
-  return true;
+
+  #set(column: Column, at: number, value: number): void {
+    this.trial?.changes.push({ column, at, before: column.get(at) });
+    column.set(at, value);
+  }
 }

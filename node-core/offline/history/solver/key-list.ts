@@ -1,14 +1,14 @@
 import type { KeyValueHead } from '../../../storage/mvcc/key-value-decoding.js';
-import { Column } from './column.js';
+import { FloatColumn, IntColumn } from './column.js';
 
 /** The keys of a backup or of the live cluster without their values, by the ids of their names. */
 export class KeyList {
   /** 0 for a key that does not exist. */
-  readonly mod = new Column(Float64Array);
-  readonly created = new Column(Float64Array);
-  readonly version = new Column(Float64Array);
+  readonly mod = new FloatColumn();
+  readonly created = new FloatColumn();
+  readonly version = new FloatColumn();
   /** The id of the lease's name. */
-  readonly lease = new Column(Int32Array);
+  readonly lease = new IntColumn();
 
   set(
     key: number,

@@ -3,7 +3,7 @@
  * alone, a log of guarded writes could have failed from its first entry to its last.
  */
 
-import { Column } from './column.js';
+import { FloatColumn, IntColumn } from './column.js';
 import type { LiveKeys } from './live-keys.js';
 import { noGuard, Op, type Program } from './program.js';
 
@@ -12,74 +12,110 @@ const witnessesPerSide = 5;
 const searchedStepsMax = 10_000;
 const none = -1;
 
-/**
- * A claim says which revision a step made. A landmark lies amid a run of claims between which each step that can
- * write must have written.
- */
+/** A step is presumed to write, unless its guard repeats the last winner's or is older. */
+const Role = { writer: 0, twin: 1, loser: 2 } as const;
+type Role = (typeof Role)[keyof typeof Role];
+
+/** A claim says which revision a step made. Both are by step, less the first. */
+interface Presumptions {
+  readonly fromStep: number;
+  readonly claims: Float64Array;
+  readonly roles: Uint8Array;
+}
+
+interface Candidate {
+  /** The position before the next presumed writer: a twin may have won instead of the step. */
+  position: number;
+  readonly revision: number;
+  /** False next to a loser, which may have won after all. */
+  isClear: boolean;
+}
+
+/** A landmark lies amid a run of claims that differ exactly by the presumed writers between them. */
 export function findLandmarks(
   program: Program,
   live: LiveKeys,
   fromStep: number,
   onLandmark: (position: number, revision: number) => void,
 ): void {
-  const claims = new Column(Float64Array, program.stepCount - fromStep);
-  const claim: Claim = (step, revision) => {
-    if (step !== none) {
-      claims.set(step - fromStep, revision);
-    }
-  };
-  claimByGuards(program, fromStep, claim);
-  claimByValues(program, live, fromStep, claim);
-  const run: number[] = [];
+  const count = program.stepCount - fromStep;
+  const presumed = { fromStep, claims: new Float64Array(count), roles: new Uint8Array(count) };
+  claimByGuards(program, presumed);
+  claimByValues(program, live, presumed);
+  let run: Candidate[] = [];
   let expected = Number.NaN;
+  let isClear = true;
   for (let step = fromStep; step < program.stepCount; step += 1) {
-    const kind = program.kind.get(program.firstOp.get(step));
-    expected += Number(kind === Op.txn || kind === Op.revoke);
-    const claimed = claims.get(step - fromStep);
-    if (claimed !== 0) {
-      if (claimed !== expected) {
-        run.length = 0;
-        expected = claimed;
-      }
-      if (run.push(step) > 2 * witnessesPerSide) {
-        const middle = run[run.length - 1 - witnessesPerSide] ?? 0;
-        onLandmark(middle + 1, claims.get(middle - fromStep));
-      }
+    const role = presumed.roles[step - fromStep];
+    const revision = presumed.claims[step - fromStep] ?? 0;
+    const last = run.at(-1);
+    expected += Number(role === Role.writer && program.canWrite(step));
+    isClear &&= role !== Role.loser;
+    if (last?.revision === expected) {
+      last.position = step + 1;
     }
+    if (revision === 0 || role !== Role.writer) {
+      continue;
+    }
+    if (last !== undefined) {
+      last.isClear &&= isClear;
+    }
+    run = revision === expected ? run : [];
+    run.push({ position: step + 1, revision, isClear });
+    const middle = run.length > 2 * witnessesPerSide ? run[witnessesPerSide] : undefined;
+    if (middle?.isClear === true) {
+      onLandmark(middle.position, middle.revision);
+    }
+    if (middle !== undefined) {
+      run.shift();
+    }
+    expected = revision;
+    isClear = true;
   }
 }
 
-type Claim = (step: number, revision: number) => void;
-
 /**
- * A guard that is higher than all before it on its key names the revision of the put with the highest guard so far.
- * A lower one has lost a race. Keys that are also written without a guard claim nothing.
+ * A guard that is higher than all before it on its key names the revision of the key's last presumed put. Keys that
+ * are also put without a guard claim nothing.
  */
-function claimByGuards(program: Program, fromStep: number, claim: Claim): void {
+function claimByGuards(program: Program, { fromStep, claims, roles }: Presumptions): void {
   const { firstOp, guard, kind, key: keyOf, names } = program;
-  const highest = new Float64Array(names.keys.count).fill(none);
-  const lastPut = new Int32Array(names.keys.count).fill(none);
-  for (let step = fromStep; step < program.stepCount; step += 1) {
+  const highest = new FloatColumn(names.keys.count);
+  /** 1 + the step of the key's last presumed writer. Negative if it may have lost to a later twin. */
+  const winners = new IntColumn(names.keys.count);
+  let lastWriter = none;
+  const presume = (step: number, key: number): Role => {
     const number = guard.get(step);
-    const write = firstOp.get(step) + 2;
-    const key = keyOf.get(write);
-    if (number === noGuard) {
-      for (const op of listPuts(program, step)) {
-        highest[keyOf.get(op)] = Number.POSITIVE_INFINITY;
+    const winner = Math.abs(winners.get(key)) - 1;
+    const hasPut = winner !== none && kind.get(firstOp.get(winner) + 2) === Op.put;
+    if (number > highest.get(key) || (number === 0 && !hasPut)) {
+      if (hasPut && winners.get(key) > 0) {
+        claims[winner - fromStep] = number;
       }
-    } else if (number > (highest[key] ?? none)) {
-      claim(lastPut[key] ?? none, number);
-      highest[key] = number;
-      lastPut[key] = kind.get(write) === Op.put ? step : none;
-    } else if (number === 0 || number === highest[key]) {
-      // Either of two requests may have won: the first may have been refused, or the key may have expired.
-      lastPut[key] = none;
+      highest.set(key, Math.max(number, highest.get(key)));
+      winners.set(key, step + 1);
+      return Role.writer;
     }
+    const isTwin = winner !== none && number === guard.get(winner);
+    // The winner may have been refused, or its key may have expired.
+    if (isTwin ? winner !== lastWriter : number === 0) {
+      winners.set(key, -winner - 1);
+    }
+    return isTwin ? Role.twin : Role.loser;
+  };
+  for (let step = fromStep; step < program.stepCount; step += 1) {
+    const key = guard.get(step) === noGuard ? 0 : keyOf.get(firstOp.get(step) + 2);
+    for (const op of key === 0 ? listPuts(program, step) : []) {
+      highest.set(keyOf.get(op), Number.POSITIVE_INFINITY);
+    }
+    const isUnguarded = key === 0 || highest.get(key) === Number.POSITIVE_INFINITY;
+    roles[step - fromStep] = isUnguarded ? Role.writer : presume(step, key);
+    lastWriter = roles[step - fromStep] === Role.writer && program.canWrite(step) ? step : lastWriter;
   }
 }
 
 /** A live key names the revision of its last put, if that has the live value and the put before it has another. */
-function claimByValues(program: Program, { samples }: LiveKeys, fromStep: number, claim: Claim): void {
+function claimByValues(program: Program, { samples }: LiveKeys, { fromStep, claims }: Presumptions): void {
   const puts = new Map([...samples.keys()].map((key) => [key, [] as { step: number; op: number }[]]));
   const oldest = Math.max(fromStep, program.stepCount - searchedStepsMax);
   for (let step = program.stepCount - 1; step >= oldest; step -= 1) {
@@ -92,7 +128,7 @@ function claimByValues(program: Program, { samples }: LiveKeys, fromStep: number
       .slice(0, 2)
       .map(({ step, op }) => (Buffer.compare(value, program.readValue(step, op)) === 0 ? step : undefined));
     if (last !== undefined && earlier === undefined) {
-      claim(last, modRevision);
+      claims[last - fromStep] = modRevision;
     }
   }
 }

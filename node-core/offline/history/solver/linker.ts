@@ -2,7 +2,7 @@
 
 import { ExpectedError } from '../../../ports/expected-error.js';
 import type { Base } from './base.js';
-import { Column } from './column.js';
+import { IntColumn } from './column.js';
 import { type Facts, noLease, Row, unknownLease } from './facts.js';
 import type { KeyList } from './key-list.js';
 import { findSpan, rangeOf } from './key-order.js';
@@ -18,7 +18,7 @@ export class Linker {
   areKeysNamed = false;
   readonly #facts: Facts;
   readonly #program: Program;
-  readonly #lastLeaseRow = new Column(Int32Array);
+  readonly #lastLeaseRow = new IntColumn();
   /** The keys that a put or a base may have attached to a lease. */
   readonly #leased = new Map<number, Set<number>>();
   readonly #comparedKeys: number[] = [];

@@ -10,7 +10,7 @@ import { toBytes } from '../../../formats/schema/byte-string.js';
 import { ExpectedError } from '../../../ports/expected-error.js';
 import type { Names } from '../../salvage/names.js';
 import type { ReadLive, ReadStatus } from '../log-history.js';
-import { Column } from './column.js';
+import { type Column, FloatColumn } from './column.js';
 import { KeyList } from './key-list.js';
 
 export interface Cluster {
@@ -53,7 +53,7 @@ export async function readLiveKeys(
 ): Promise<LiveKeys> {
   const first = await readBracket(cluster);
   const keys = new KeyList();
-  const seenAt = new Column(Float64Array);
+  const seenAt = new FloatColumn();
   const revisions: number[] = [];
   const members = new Set([first.memberId]);
   const ids: number[] = [];

@@ -1,12 +1,12 @@
 /** Relates the branches, the checks and the rows of one step, in both directions. */
 
 import type { Admission } from './admission.js';
-import { Column } from './column.js';
+import { ByteColumn } from './column.js';
 import { Comparisons, type ReadValue } from './comparisons.js';
 import { type Facts, Row, unknownLease } from './facts.js';
-import { Flag, noParent, Op, type Program } from './program.js';
+import { Flag, noGuard, noParent, Op, type Program } from './program.js';
 import { relate } from './transitions.js';
-import { and, no, not, or, type Truth, unknown, yes } from './truth.js';
+import { and, no, not, or, type Truth, truthOf, unknown, yes } from './truth.js';
 
 /** Stands for no writer and for writers in several branches. Else a writer is an operation. */
 const nobody = -1;
@@ -18,7 +18,7 @@ export class Outcomes {
   readonly #admission: Admission;
   readonly #comparisons: Comparisons;
   /** Whether the branches lead to an operation, by its place in the current step. */
-  readonly #reached = new Column<Truth>(Uint8Array);
+  readonly #reached = new ByteColumn<Truth>();
   #step = 0;
   #firstOp = 0;
   #endOp = 0;
@@ -36,6 +36,9 @@ export class Outcomes {
     this.#step = step;
     this.#firstOp = this.#program.firstOp.get(step);
     this.#endOp = this.#program.firstOp.get(step + 1);
+    if (step < facts.stepCount && this.#replayGuarded()) {
+      facts.isDirty.set(step, 0);
+    }
     while (facts.isDirty.get(step) === 1) {
       facts.isDirty.set(step, 0);
       this.#relateDecays();
@@ -46,6 +49,38 @@ export class Outcomes {
         this.#write();
       }
     }
+  }
+
+  /**
+   * A short cut for nearly all steps of Kubernetes: a guarded write at a known revision, on a known state.
+   * @returns false if the step is not one of these
+   */
+  #replayGuarded(): boolean {
+    const facts = this.#facts;
+    const step = this.#step;
+    const guard = this.#program.guard.get(step);
+    const row = facts.firstRow.get(step);
+    const before = facts.previous.get(row);
+    const exists = facts.exists.get(before);
+    const isKnown = exists === no || (exists === yes && facts.modOf(before) !== 0);
+    const isAlone = facts.endRow(step) === row + 1;
+    if (
+      guard === noGuard ||
+      !isAlone ||
+      !isKnown ||
+      !facts.isExact(step) ||
+      this.#admission.allows(step) !== yes
+    ) {
+      return false;
+    }
+    const wins = truthOf(guard === (exists === no ? 0 : facts.modOf(before)));
+    const revision = facts.low.get(step) + Number(wins === yes);
+    this.#learnPasses(yes);
+    this.#learnHolds(this.#firstOp, wins);
+    facts.learnOfStep(facts.wrote, step, wins, step);
+    facts.narrowRevision(step + 1, revision, revision);
+    relate(facts, row, wins);
+    return true;
   }
 
   #relateDecays(): void {

@@ -17,7 +17,7 @@ import { anonymous, type Caller } from '../../../storage/auth/types.js';
 import { decodeRequest, type Request } from '../../salvage/log/requests.js';
 import type { Names } from '../../salvage/names.js';
 import type { CommittedLog } from '../committed-log.js';
-import { Column } from './column.js';
+import { ByteColumn, type Column, FloatColumn, IntColumn } from './column.js';
 
 /** A `rule` changes users, roles or alarms. A `read` is a range at a named revision, which can fail its transaction. */
 export const Op = {
@@ -80,16 +80,16 @@ export class Program {
     this.firstIndex = firstIndex;
     this.lastIndex = firstIndex - 1;
     const steps = Math.max(0, log.lastIndex - firstIndex) + 4096;
-    this.index = new Column(Float64Array, steps);
-    this.firstOp = new Column(Int32Array, steps);
-    this.guard = new Column(Float64Array, steps);
-    this.#caller = new Column(Int32Array, steps);
-    this.kind = new Column(Uint8Array, 3 * steps);
-    this.flags = new Column(Uint8Array, 3 * steps);
-    this.parent = new Column(Int32Array, 3 * steps);
-    this.key = new Column(Int32Array, 3 * steps);
-    this.end = new Column(Int32Array, 3 * steps);
-    this.number = new Column(Float64Array, 3 * steps);
+    this.index = new FloatColumn(steps);
+    this.firstOp = new IntColumn(steps);
+    this.guard = new FloatColumn(steps);
+    this.#caller = new IntColumn(steps);
+    this.kind = new ByteColumn(3 * steps);
+    this.flags = new ByteColumn(3 * steps);
+    this.parent = new IntColumn(3 * steps);
+    this.key = new IntColumn(3 * steps);
+    this.end = new IntColumn(3 * steps);
+    this.number = new FloatColumn(3 * steps);
   }
 
   /** Adds the entries up to the end of the log. */
@@ -107,6 +107,18 @@ export class Program {
   /** Returns the position after an entry. */
   positionOf(index: number): number {
     return findFirst(this.stepCount, (step) => this.index.get(step) <= index);
+  }
+
+  /** Returns false for a step that never makes a revision. */
+  canWrite(step: number): boolean {
+    const first = this.firstOp.get(step);
+    const kind = this.kind.get(first);
+    for (let op = first; kind === Op.txn && op < this.firstOp.get(step + 1); op += 1) {
+      if (this.kind.get(op) === Op.put || this.kind.get(op) === Op.delete) {
+        return true;
+      }
+    }
+    return kind === Op.revoke;
   }
 
   callerOf(step: number): Caller {

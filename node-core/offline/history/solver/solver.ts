@@ -9,7 +9,8 @@ import { findLandmarks } from './landmarks.js';
 import { Linker, observe } from './linker.js';
 import type { Bracket, LiveKeys } from './live-keys.js';
 import { Outcomes } from './outcomes.js';
-import { Flag, Op, type Program } from './program.js';
+import { Flag, type Program } from './program.js';
+import { Trials } from './trials.js';
 import { no, unknown } from './truth.js';
 
 export interface Premises {
@@ -24,7 +25,7 @@ export interface Premises {
 const stepsPerTurn = 8192;
 /** Each round is two sweeps. Ending early leaves more unknown, and nothing wrong. */
 const roundsMax = 100;
-/** New steps are also pinned by the guards of this many older ones. */
+/** New steps get this many older ones as their context. */
 const overlapSteps = 5_000;
 
 /** All methods throw a ContradictionError if the premises do not fit the log. The solver is useless then. */
@@ -60,7 +61,8 @@ export class Solver {
   *advance(bracket?: Bracket): Steps<void> {
     const { facts } = this;
     const { program } = facts;
-    this.#bound(bracket);
+    const fromStep = Math.max(0, facts.stepCount - overlapSteps);
+    this.#bound(bracket, fromStep);
     yield;
     for (let step = facts.stepCount; step < program.stepCount; step += 1) {
       this.#arrive(program.index.get(step));
@@ -76,15 +78,16 @@ export class Solver {
     for (; this.#namedCount < program.names.keys.count; this.#namedCount += 1) {
       this.#unobserved.push(this.#namedCount);
     }
+    const trials = new Trials(facts, this.#outcomes);
     for (let round = 0, hasLearned = true; hasLearned && round < roundsMax; round += 1) {
       this.#observeLive();
       this.#boundInitialRows();
-      hasLearned = (yield* this.#sweep()) || round === 0;
+      hasLearned = (yield* this.#sweep()) || round === 0 || (yield* trials.run(fromStep));
     }
   }
 
   /** Bounds the revisions before any step is linked, so that most are decided at their first visit. */
-  #bound(newest: Bracket | undefined): void {
+  #bound(newest: Bracket | undefined, fromStep: number): void {
     const { facts } = this;
     const { program } = facts;
     const { live, base, usesLandmarks } = this.#premises;
@@ -102,13 +105,12 @@ export class Solver {
       facts.narrowRevision(basePosition, base.revision, base.revision);
     }
     if (usesLandmarks) {
-      findLandmarks(program, live, Math.max(0, facts.stepCount - overlapSteps), (position, revision) =>
+      findLandmarks(program, live, fromStep, (position, revision) =>
         facts.narrowRevision(position, revision, revision),
       );
     }
     for (let step = program.stepCount - 1; step >= facts.stepCount; step -= 1) {
-      const kind = program.kind.get(program.firstOp.get(step));
-      if (kind !== Op.txn && kind !== Op.revoke) {
+      if (!program.canWrite(step)) {
         facts.wrote.set(step, no);
       }
       facts.countRevision(step);

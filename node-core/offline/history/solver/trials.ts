@@ -1,0 +1,81 @@
+/** Proves outcomes by contradiction, where the bounds of revisions are too wide for a direct proof. */
+
+import type { Steps } from '../../../ports/turns.js';
+import type { Facts, Trial } from './facts.js';
+import type { Outcomes } from './outcomes.js';
+import { ContradictionError, no, not, type Truth, unknown, yes } from './truth.js';
+
+/** In settled steps. A log in which nothing can be proven uses all of it. */
+const budget = { trial: 2_000, least: 100_000, perStep: 0.25 };
+
+export class Trials {
+  readonly #facts: Facts;
+  readonly #outcomes: Outcomes;
+  #left: number;
+
+  constructor(facts: Facts, outcomes: Outcomes) {
+    this.#facts = facts;
+    this.#outcomes = outcomes;
+    this.#left = budget.least + budget.perStep * facts.stepCount;
+  }
+
+  /**
+   * Tries both outcomes of each undecided step, newest first, because each proof helps the older ones. No step may be
+   * waiting to be settled.
+   * @returns true if one was decided
+   */
+  *run(fromStep: number): Steps<boolean> {
+    const facts = this.#facts;
+    let hasLearned = false;
+    for (let step = facts.stepCount - 1; step >= fromStep && this.#left > 0; step -= 1) {
+      if (facts.wrote.get(step) === unknown) {
+        const refuted = ([no, yes] as const).find((wrote) => this.#refutes(step, wrote));
+        if (refuted !== undefined) {
+          this.#follow(
+            step,
+            not(refuted),
+            { isSupposed: false, changes: [], steps: [] },
+            Number.POSITIVE_INFINITY,
+          );
+          hasLearned = true;
+        }
+        yield;
+      }
+    }
+    return hasLearned;
+  }
+
+  #refutes(step: number, wrote: Truth): boolean {
+    const trial: Trial = { isSupposed: true, changes: [], steps: [] };
+    try {
+      this.#follow(step, wrote, trial, budget.trial);
+      return false;
+    } catch (error) {
+      if (error instanceof ContradictionError) {
+        return true;
+      }
+      throw error;
+    } finally {
+      for (const { column, at, before } of trial.changes.reverse()) {
+        column.set(at, before);
+      }
+      for (const other of trial.steps) {
+        this.#facts.isDirty.set(other, 0);
+      }
+    }
+  }
+
+  #follow(step: number, wrote: Truth, trial: Trial, stepsMax: number): void {
+    const facts = this.#facts;
+    facts.trial = trial;
+    try {
+      facts.learnOfStep(facts.wrote, step, wrote, step);
+      for (let at = 0; at < trial.steps.length && at < stepsMax; at += 1) {
+        this.#left -= 1;
+        this.#outcomes.settle(trial.steps[at] ?? 0);
+      }
+    } finally {
+      facts.trial = undefined;
+    }
+  }
+}
