@@ -190,7 +190,9 @@ class Page {
     }
     const isDeletion = facts.kind.get(row) !== Row.put;
     const modRevision = facts.low.get(facts.step.get(row) + 1);
-    const kv = isDeletion ? KeyValue.create({ key: keyOf(facts, row), modRevision }) : this.#describePut(row);
+    const kv = isDeletion
+      ? KeyValue.create({ key: keyOf(this.#sources, row), modRevision })
+      : this.#describePut(row);
     return kv && { isDeletion, kv, previous: this.#describePrevious(facts.previous.get(row)) };
   }
 

@@ -40,6 +40,8 @@ export const createLogHistory = (
 const growth = 4;
 /** Refused requests, leases and compactions make entries without a revision. */
 const entriesPerRevision = 1.25;
+/** A window with more of the log takes all of it. */
+const wholeShare = 0.4;
 const turnMs = 20;
 /** The log may be a little behind the member that responds. */
 const catchUp = { attempts: 5, delayMs: 20 };
@@ -48,7 +50,6 @@ const catchUp = { attempts: 5, delayMs: 20 };
 interface Window {
   readonly program: Program;
   readonly solution: Solution | undefined;
-  readonly isWhole: boolean;
 }
 
 class History implements LogHistory {
@@ -73,11 +74,11 @@ class History implements LogHistory {
 
   reach(revision: number, options: ReadOptions = {}): Promise<Reach> {
     return this.#inTurn(options, async () => {
-      const { solution, isWhole } = await this.#cover(revision, Number.POSITIVE_INFINITY, options);
+      const { solution, program } = await this.#cover(revision, Number.POSITIVE_INFINITY, options);
       return {
         oldestRevision: solution?.revisions?.oldest ?? this.#liveRevision,
         newestRevision: solution?.revisions?.newest ?? this.#liveRevision,
-        isWhole,
+        isWhole: program.isWhole,
         base: solution?.base,
         logBytes: this.#log.totalBytes,
         ...(!isWhole && { oldestFileEndMs: this.#log.oldestFileEndMs }),
@@ -164,7 +165,7 @@ class History implements LogHistory {
     let window = await this.#cover(fromRevision, toRevision, options);
     for (;;) {
       const { result, hasGaps } = await read(window.solution);
-      if (!hasGaps || window.isWhole) {
+      if (!hasGaps || window.program.isWhole) {
         return result;
       }
       window = await this.#open(growth * this.#entries, options);
@@ -182,7 +183,7 @@ class History implements LogHistory {
     let window =
       this.#window ?? (await this.#open(Math.max(this.#entries, needed + this.#leastEntries), options));
     while (
-      !window.isWhole &&
+      !window.program.isWhole &&
       fromRevision < (window.solution?.revisions?.oldest ?? Number.POSITIVE_INFINITY)
     ) {
       window = await this.#open(Math.max(growth * this.#entries, needed + this.#leastEntries), options);
@@ -238,10 +239,12 @@ class History implements LogHistory {
   async #open(entries: number, options: ReadOptions): Promise<Window> {
     const log = this.#log;
     const live = await this.#readLive(options);
-    const wantedIndex = log.lastIndex + 1 - Math.ceil(entries);
+    const allEntries =
+      ((log.lastIndex + 1 - log.firstIndex) * log.totalBytes) / Math.max(1, log.scannedBytes);
+    const wantedIndex = entries > wholeShare * allEntries ? 0 : log.lastIndex + 1 - Math.ceil(entries);
     const scanShare = 1 / 4;
     const isWhole = await this.#run(scanBack(log, wantedIndex), options, () => scanShare);
-    const program = new Program(log, this.#names, Math.max(log.firstIndex, wantedIndex));
+    const program = new Program(log, this.#names, Math.max(log.firstIndex, wantedIndex), isWhole);
     const readShare = () =>
       (program.lastIndex + 1 - program.firstIndex) / Math.max(1, log.lastIndex + 1 - log.firstIndex);
     await this.#run(program.read(), options, () => scanShare + readShare() / 2);
@@ -255,7 +258,7 @@ class History implements LogHistory {
     };
     const solution = await this.#run(solve(evidence), options, () => scanShare + readShare() * 0.7);
     this.#entries = Math.max(1, program.lastIndex + 1 - program.firstIndex);
-    this.#window = { program, solution, isWhole };
+    this.#window = { program, solution };
     return this.#window;
   }
 

@@ -77,7 +77,7 @@ export class Moment {
     );
     const row = range.single && span.to > span.from ? (this.#rows[this.#sorted[span.from] ?? 0] ?? 0) : 0;
     const isNamed = row !== 0 && (facts.kind.get(row) !== Row.initial || facts.exists.get(row) === yes);
-    const name = (rows: number[]) => rows.slice(0, namedGapsMax).map((one) => keyOf(facts, one));
+    const name = (rows: number[]) => rows.slice(0, namedGapsMax).map((one) => keyOf(this.#sources, one));
     const revision = Math.max(this.#revision, live.highestRevision, facts.low.get(facts.stepCount));
     return {
       response: {

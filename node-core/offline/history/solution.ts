@@ -4,7 +4,7 @@ import type { Steps } from '../../ports/turns.js';
 import type { Backups } from './backups.js';
 import { Moment } from './moment.js';
 import { type Base, readBase } from './solver/base.js';
-import { allDialects, type Dialect } from './solver/dialects.js';
+import { allDialects, type Dialect, listDialects } from './solver/dialects.js';
 import { type Facts, Row } from './solver/facts.js';
 import type { Bracket, Cluster, LiveKeys } from './solver/live-keys.js';
 import type { Program } from './solver/program.js';
@@ -37,6 +37,7 @@ export class Solution implements ValueSources {
   readonly base: { readonly revision: number; readonly backup: string | undefined } | undefined;
   /** The revisions of the first and the last exact position. Undefined if there is none. */
   revisions: { readonly oldest: number; readonly newest: number } | undefined;
+  readonly keyBytes = new Map<number, Uint8Array>();
   readonly #solver: Solver;
   readonly #moments = new Map<number, Moment>();
 
@@ -115,9 +116,9 @@ export class Solution implements ValueSources {
 
 /** Tries the strongest premises first. Returns undefined if even the log and the live keys disagree. */
 export function* solve(evidence: Evidence): Steps<Solution | undefined> {
+  const own = listDialects(evidence.live.brackets?.last.version ?? '');
   for (const base of listBases(evidence)) {
-    for (const usesLandmarks of [true, false]) {
-      const assumed = { base, usesLandmarks, dialects: allDialects };
+    for (const assumed of listAssumptions(base, own)) {
       const solution = yield* attempt(evidence, assumed);
       if (solution !== undefined) {
         return (solution.needsDialect ? yield* solveByDialects(evidence, assumed) : undefined) ?? solution;
@@ -125,6 +126,14 @@ export function* solve(evidence: Evidence): Steps<Solution | undefined> {
     }
   }
   return undefined;
+}
+
+/** The member's own dialects may fail after an upgrade. Only a replay from a base would show that. */
+function listAssumptions(base: NamedBase | undefined, own: readonly Dialect[]): Assumed[] {
+  const any = [true, false].map((usesLandmarks) => ({ base, usesLandmarks, dialects: allDialects }));
+  return base !== undefined && own.length < allDialects.length
+    ? [{ base, usesLandmarks: true, dialects: own }, ...any]
+    : any;
 }
 
 function* attempt(evidence: Evidence, assumed: Assumed): Steps<Solution | undefined> {
@@ -135,7 +144,7 @@ function* attempt(evidence: Evidence, assumed: Assumed): Steps<Solution | undefi
 /** Rules out the dialects whose replay contradicts the live keys. All do if an upgrade has changed the dialect. */
 function* solveByDialects(evidence: Evidence, assumed: Assumed): Steps<Solution | undefined> {
   const dialects: Dialect[] = [];
-  for (const dialect of allDialects) {
+  for (const dialect of assumed.dialects) {
     if ((yield* attempt(evidence, { ...assumed, dialects: [dialect] })) !== undefined) {
       dialects.push(dialect);
     }

@@ -14,21 +14,40 @@ export interface ValueSources {
   readonly live: LiveKeys;
   readonly cluster: Cluster;
   readonly backups: Backups;
+  /** Caches the names of keys that change again and again. */
+  readonly keyBytes: Map<number, Uint8Array>;
 }
 
 const livePageKeys = 200;
 
-/** A copy: a view of a pooled buffer would take the whole pool to another thread. */
-export const keyOf = ({ program, key }: Facts, row: number): Uint8Array =>
-  new Uint8Array(toBytes(program.names.keys.at(key.get(row))));
+const cachedKeysMax = 10_000;
+
+/** A copy: a view would take all names with it to another thread. */
+function copyKey({ program, key }: Facts, row: number): Uint8Array {
+  const { view, start, length } = program.names.keys.locate(key.get(row));
+  return new Uint8Array(view.buffer, start, length).slice();
+}
+
+export function keyOf({ facts, keyBytes }: ValueSources, row: number): Uint8Array {
+  let bytes = keyBytes.get(facts.key.get(row));
+  if (bytes === undefined) {
+    if (keyBytes.size === cachedKeysMax) {
+      keyBytes.clear();
+    }
+    bytes = copyKey(facts, row);
+    keyBytes.set(facts.key.get(row), bytes);
+  }
+  return bytes;
+}
 
 /** Returns the key-value of a row without its value. Unknown numbers are 0. */
-export function describe({ facts, live }: ValueSources, row: number): KeyValue {
+export function describe(sources: ValueSources, row: number): KeyValue {
+  const { facts, live } = sources;
   const key = facts.key.get(row);
   const known = facts.lease.get(row);
   const liveLease = live.keys.mod.get(key) === facts.modOf(row) ? live.keys.lease.get(key) : 0;
   return {
-    key: keyOf(facts, row),
+    key: keyOf(sources, row),
     createRevision: facts.created.get(row),
     modRevision: facts.modOf(row),
     version: facts.version.get(row),
@@ -53,7 +72,7 @@ function readLoggedValue(facts: Facts, row: number): Uint8Array | undefined {
 }
 
 const findInBackups = (facts: Facts, backups: Backups, row: number): KeyValue | undefined =>
-  facts.modOf(row) === 0 ? undefined : backups.find(keyOf(facts, row), facts.modOf(row));
+  facts.modOf(row) === 0 ? undefined : backups.find(copyKey(facts, row), facts.modOf(row));
 
 /** Returns the whole key-value of a row if it needs no request. */
 export function readLogged(sources: ValueSources, row: number): KeyValue | undefined {

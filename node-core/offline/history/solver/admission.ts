@@ -25,6 +25,7 @@ import type { Base } from './base.js';
 import { ByteColumn, type Column, IntColumn } from './column.js';
 import type { Dialect } from './dialects.js';
 import type { Facts } from './facts.js';
+import { comparedPutsMax, type LivePut } from './live-puts.js';
 import { Op, type Program } from './program.js';
 import { and, no, type Truth, truthOf, unknown, yes } from './truth.js';
 
@@ -43,6 +44,7 @@ interface Gate {
 
 /** Authentication needs the user root and its role, and each of these raises the auth revision from 1. */
 const firstEnabledRevision = 3;
+const withoutUsers = 0;
 
 export class Admission {
   /** The steps that some dialects refuse and others do not. */
@@ -84,6 +86,10 @@ export class Admission {
     this.#lastAlarm = this.#gravestAlarm;
     this.#auth = new AuthStore(backend, noTokens);
     this.#base = { step, compactRevision };
+    const gate = this.#gates[this.#currentGates.get(withoutUsers) ?? 0];
+    if (gate !== undefined && !this.#auth.isEnabled && this.#gravestAlarm === AlarmType.NONE) {
+      this.#open(gate, step);
+    }
   }
 
   /** Takes the steps in their order, before their rows are added. */
@@ -110,19 +116,28 @@ export class Admission {
   }
 
   /** A put that was carried out shows that no alarm from before the log was left. */
-  notePassedPut(step: number, isChange: Truth): void {
+  notePassedPut(step: number): void {
     const gate = this.#gates[this.#gate.get(step)];
-    if (
-      isChange === yes &&
-      gate !== undefined &&
-      step < gate.openFrom &&
-      this.#facts.trial?.isSupposed !== true
-    ) {
-      gate.openFrom = this.#disarmSteps.findLast((other) => other < step) ?? 0;
-      for (let other = Math.max(gate.firstStep, gate.openFrom); other <= gate.lastStep; other += 1) {
-        if (this.#facts.passes.get(other) === unknown) {
-          this.#facts.wakeStep(other);
-        }
+    if (gate !== undefined && step < gate.openFrom && this.#facts.trial?.isSupposed !== true) {
+      this.#open(gate, step);
+    }
+  }
+
+  /**
+   * Assumes that the newest puts passed a gate if the live values are theirs. Else they would all be refused copies of
+   * the requests right before the log. The member must have no alarm.
+   */
+  noteLivePuts(livePuts: readonly LivePut[]): void {
+    const lastDisarm = this.#disarmSteps.at(-1) ?? -1;
+    const witnesses = new Map<number, number>();
+    for (const { step, earlierSteps } of livePuts) {
+      const id = this.#gate.get(step);
+      const steps = [step, ...earlierSteps].filter(
+        (other) => other > lastDisarm && this.#gate.get(other) === id,
+      );
+      witnesses.set(id, (witnesses.get(id) ?? 0) + steps.length);
+      if (steps.length > 0 && (witnesses.get(id) ?? 0) >= comparedPutsMax) {
+        this.notePassedPut(step);
       }
     }
   }
@@ -154,11 +169,20 @@ export class Admission {
     return canRead;
   }
 
+  #open(gate: Gate, step: number): void {
+    gate.openFrom = Math.min(gate.openFrom, this.#disarmSteps.findLast((other) => other < step) ?? 0);
+    for (let other = Math.max(gate.firstStep, gate.openFrom); other <= gate.lastStep; other += 1) {
+      if (this.#facts.passes.get(other) === unknown) {
+        this.#facts.wakeStep(other);
+      }
+    }
+  }
+
   #findGate(step: number, { username, authRevision }: Caller): number {
     if (authRevision >= firstEnabledRevision && username !== rootName) {
       return 0;
     }
-    const kind = authRevision < firstEnabledRevision ? 0 : authRevision;
+    const kind = authRevision < firstEnabledRevision ? withoutUsers : authRevision;
     let id = this.#currentGates.get(kind);
     if (id === undefined) {
       id = this.#gates.push({ firstStep: step, lastStep: step, openFrom: Number.POSITIVE_INFINITY }) - 1;

@@ -1,4 +1,4 @@
-/** The ways in which releases of etcd refuse different requests. Patch releases differ, too, so no version names them. */
+/** The ways in which releases of etcd refuse different requests. */
 export interface Dialect {
   /** Up to 3.5, a new alarm replaces the other type and the checks of users, and clearing one type ends both. */
   readonly stacksAlarms: boolean;
@@ -15,3 +15,25 @@ export const allDialects: readonly Dialect[] = both.flatMap((stacksAlarms) =>
     both.map((checksDeeply) => ({ stacksAlarms, countsNestedPuts, checksDeeply })),
   ),
 );
+
+/** By minor version of etcd 3: the patch releases whose source is known to lack, or to have, the nested checks. */
+const lastShallowPatches = new Map([
+  [4, 23],
+  [5, 21],
+]);
+const firstDeepPatches = new Map([
+  [6, 16],
+  [7, 4],
+]);
+
+/** Lists the dialects that a release may have. */
+export function listDialects(version: string): readonly Dialect[] {
+  const [, minor = Number.NaN, patch = 0] = /^3\.(\d+)\.(\d+)/.exec(version)?.map(Number) ?? [];
+  const isShallow = patch <= (lastShallowPatches.get(minor) ?? -1);
+  const isDeep = patch >= (firstDeepPatches.get(minor) ?? Number.POSITIVE_INFINITY);
+  return allDialects.filter(
+    ({ stacksAlarms, countsNestedPuts, checksDeeply }) =>
+      (Number.isNaN(minor) || stacksAlarms === minor >= 6) &&
+      [countsNestedPuts, checksDeeply].every((looksInside) => (looksInside ? !isShallow : !isDeep)),
+  );
+}

@@ -1,15 +1,19 @@
 /**
- * Finds positions whose revision many independent numbers agree on. This is the solver's only assumption: by logic
+ * Finds positions whose revision many independent numbers agree on. This is an assumption: by logic
  * alone, a log of guarded writes could have failed from its first entry to its last.
  */
 
 import { FloatColumn, IntColumn } from './column.js';
-import type { LiveKeys } from './live-keys.js';
+import type { LivePut } from './live-puts.js';
 import { noGuard, Op, type Program } from './program.js';
 
 /** A landmark is wrong only if this many claims in a row are wrong by the same amount, on one of its sides. */
 const witnessesPerSide = 5;
-const searchedStepsMax = 10_000;
+/**
+ * The first requests may be a failed rerun of those right before them, whose claims are all true. So the first claims
+ * give no landmark: as many as a whole log can spare, and the most where older entries can still be read.
+ */
+const margin = { share: 1 / 2_000, most: 200 };
 const none = -1;
 
 /** A step is presumed to write, unless its guard repeats the last winner's or is older. */
@@ -31,24 +35,60 @@ interface Candidate {
   isClear: boolean;
 }
 
-/** A landmark lies amid a run of claims that differ exactly by the presumed writers between them. */
+/** Calls back with each landmark from a step on. */
 export function findLandmarks(
   program: Program,
-  live: LiveKeys,
+  live: { readonly puts: readonly LivePut[]; readonly revision: number },
   fromStep: number,
   onLandmark: (position: number, revision: number) => void,
 ): void {
   const count = program.stepCount - fromStep;
   const presumed = { fromStep, claims: new Float64Array(count), roles: new Uint8Array(count) };
   claimByGuards(program, presumed);
-  claimByValues(program, live, presumed);
+  for (const { step, modRevision } of live.puts) {
+    presumed.claims[step - fromStep] = modRevision;
+  }
+  // A guard far beyond the live revision is invented.
+  const seen = findSeenRevisions(program, fromStep, live.revision + count);
+  const skipped = program.isWhole ? Math.min(margin.most, margin.share * program.stepCount) : margin.most;
+  findRuns(program, presumed, ({ position, revision, isClear }, claimsBefore) => {
+    if (isClear && claimsBefore >= Math.floor(skipped) && revision >= (seen[position - fromStep] ?? 0)) {
+      onLandmark(position, revision);
+    }
+  });
+}
+
+/**
+ * Returns, by position, the revision that the store must have reached if no guard is invented. A rerun of old requests
+ * claims less than that.
+ */
+function findSeenRevisions(program: Program, fromStep: number, guardMax: number): Float64Array {
+  const seen = new Float64Array(program.stepCount - fromStep + 1);
+  for (let at = 0, highest = 0; at < seen.length; at += 1) {
+    const guard = program.guard.get(fromStep + at);
+    highest = guard > guardMax ? highest : Math.max(highest, guard);
+    seen[at] = highest;
+  }
+  for (let at = seen.length - 2; at >= 0; at -= 1) {
+    seen[at] = Math.max(seen[at] ?? 0, (seen[at + 1] ?? 0) - Number(program.canWrite(fromStep + at)));
+  }
+  return seen;
+}
+
+/** Finds the claims that lie amid a run of others, which differ exactly by the presumed writers between them. */
+function findRuns(
+  program: Program,
+  { fromStep, claims, roles }: Presumptions,
+  onMiddle: (middle: Candidate, claimsBefore: number) => void,
+): void {
   let run: Candidate[] = [];
   let expected = Number.NaN;
   let isClear = true;
+  let claimCount = 0;
   for (let step = fromStep; step < program.stepCount; step += 1) {
-    const role = presumed.roles[step - fromStep];
-    const revision = presumed.claims[step - fromStep] ?? 0;
-    const last = run.at(-1);
+    const role = roles[step - fromStep];
+    const revision = claims[step - fromStep] ?? 0;
+    const last = run[run.length - 1];
     expected += Number(role === Role.writer && program.canWrite(step));
     isClear &&= role !== Role.loser;
     if (last?.revision === expected) {
@@ -62,15 +102,14 @@ export function findLandmarks(
     }
     run = revision === expected ? run : [];
     run.push({ position: step + 1, revision, isClear });
-    const middle = run.length > 2 * witnessesPerSide ? run[witnessesPerSide] : undefined;
-    if (middle?.isClear === true) {
-      onLandmark(middle.position, middle.revision);
-    }
-    if (middle !== undefined) {
+    const middle = run[witnessesPerSide];
+    if (middle !== undefined && run.length > 2 * witnessesPerSide) {
+      onMiddle(middle, claimCount - witnessesPerSide);
       run.shift();
     }
     expected = revision;
     isClear = true;
+    claimCount += 1;
   }
 }
 
@@ -105,40 +144,11 @@ function claimByGuards(program: Program, { fromStep, claims, roles }: Presumptio
   };
   for (let step = fromStep; step < program.stepCount; step += 1) {
     const key = guard.get(step) === noGuard ? 0 : keyOf.get(firstOp.get(step) + 2);
-    for (const op of key === 0 ? listPuts(program, step) : []) {
+    for (const op of key === 0 ? program.listPuts(step) : []) {
       highest.set(keyOf.get(op), Number.POSITIVE_INFINITY);
     }
     const isUnguarded = key === 0 || highest.get(key) === Number.POSITIVE_INFINITY;
     roles[step - fromStep] = isUnguarded ? Role.writer : presume(step, key);
     lastWriter = roles[step - fromStep] === Role.writer && program.canWrite(step) ? step : lastWriter;
   }
-}
-
-/** A live key names the revision of its last put, if that has the live value and the put before it has another. */
-function claimByValues(program: Program, { samples }: LiveKeys, { fromStep, claims }: Presumptions): void {
-  const puts = new Map([...samples.keys()].map((key) => [key, [] as { step: number; op: number }[]]));
-  const oldest = Math.max(fromStep, program.stepCount - searchedStepsMax);
-  for (let step = program.stepCount - 1; step >= oldest; step -= 1) {
-    for (const op of listPuts(program, step)) {
-      puts.get(program.key.get(op))?.push({ step, op });
-    }
-  }
-  for (const [key, { value, modRevision }] of samples) {
-    const [last, earlier] = (puts.get(key) ?? [])
-      .slice(0, 2)
-      .map(({ step, op }) => (Buffer.compare(value, program.readValue(step, op)) === 0 ? step : undefined));
-    if (last !== undefined && earlier === undefined) {
-      claims[last - fromStep] = modRevision;
-    }
-  }
-}
-
-function listPuts({ firstOp, kind }: Program, step: number): number[] {
-  const puts: number[] = [];
-  for (let op = firstOp.get(step); op < firstOp.get(step + 1); op += 1) {
-    if (kind.get(op) === Op.put) {
-      puts.push(op);
-    }
-  }
-  return puts;
 }

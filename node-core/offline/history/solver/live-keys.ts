@@ -24,6 +24,9 @@ export interface Bracket {
   readonly revision: number;
   readonly fromIndex: number;
   readonly toIndex: number;
+  /** False if the member has an alarm, or no leader. */
+  readonly isHealthy: boolean;
+  readonly version: string;
   /** The last entry that the member has applied. */
   readonly applied: { readonly index: number; readonly term: number };
 }
@@ -112,6 +115,8 @@ export async function readBracket(cluster: Cluster): Promise<{
     revision: header.revision,
     fromIndex: before.raftAppliedIndex,
     toIndex: Math.max(after.raftIndex, after.raftAppliedIndex),
+    isHealthy: after.errors.length === 0,
+    version: after.version,
     applied: { index: after.raftAppliedIndex, term: after.raftTerm },
   };
   return {

@@ -234,7 +234,9 @@ export class Outcomes {
     }
     this.#learnExecuted(op, relate(facts, row, kind === Row.keep ? no : this.#isExecuted(op)));
     if (kind === Row.put && facts.passes.get(step) === yes) {
-      this.#admission.notePassedPut(step, facts.isChange.get(row));
+      if (facts.isChange.get(row) === yes) {
+        this.#admission.notePassedPut(step);
+      }
       if (this.#program.guard.get(step) === 0) {
         facts.learnOfRow(facts.exists, row, yes);
       }

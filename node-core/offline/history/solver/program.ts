@@ -52,6 +52,8 @@ const unknownEnumValue = 7;
 export class Program {
   readonly names: Names;
   readonly firstIndex: number;
+  /** True if the log has no older entries. */
+  readonly isWhole: boolean;
   lastIndex: number;
   stepCount = 0;
   readonly index: Column;
@@ -74,7 +76,8 @@ export class Program {
   readonly #callerIds = new Map<string, number>();
   #opCount = 0;
 
-  constructor(log: CommittedLog, names: Names, firstIndex: number) {
+  constructor(log: CommittedLog, names: Names, firstIndex: number, isWhole: boolean) {
+    this.isWhole = isWhole;
     this.#log = log;
     this.names = names;
     this.firstIndex = firstIndex;
@@ -119,6 +122,17 @@ export class Program {
       }
     }
     return kind === Op.revoke;
+  }
+
+  listPuts(step: number): number[] {
+    const { firstOp, kind } = this;
+    const puts: number[] = [];
+    for (let op = firstOp.get(step); op < firstOp.get(step + 1); op += 1) {
+      if (kind.get(op) === Op.put) {
+        puts.push(op);
+      }
+    }
+    return puts;
   }
 
   callerOf(step: number): Caller {

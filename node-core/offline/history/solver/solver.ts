@@ -8,6 +8,7 @@ import { Facts, Row } from './facts.js';
 import { findLandmarks } from './landmarks.js';
 import { Linker, observe } from './linker.js';
 import type { Bracket, LiveKeys } from './live-keys.js';
+import { findLivePuts, type LivePut } from './live-puts.js';
 import { Outcomes } from './outcomes.js';
 import { Flag, type Program } from './program.js';
 import { Trials } from './trials.js';
@@ -16,6 +17,7 @@ import { no, unknown } from './truth.js';
 export interface Premises {
   readonly live: LiveKeys;
   readonly base: Base | undefined;
+  /** False to assume nothing about coincidences. */
   readonly usesLandmarks: boolean;
   /** The members have one of these throughout. */
   readonly dialects: readonly Dialect[];
@@ -62,7 +64,9 @@ export class Solver {
     const { facts } = this;
     const { program } = facts;
     const fromStep = Math.max(0, facts.stepCount - overlapSteps);
-    this.#bound(bracket, fromStep);
+    const { live, usesLandmarks } = this.#premises;
+    const livePuts = usesLandmarks && facts.stepCount === 0 ? findLivePuts(program, live) : [];
+    this.#bound(bracket, fromStep, livePuts);
     yield;
     for (let step = facts.stepCount; step < program.stepCount; step += 1) {
       this.#arrive(program.index.get(step));
@@ -74,6 +78,7 @@ export class Solver {
       }
     }
     this.#arrive(program.lastIndex + 1);
+    this.#admission.noteLivePuts(live.brackets?.first.isHealthy === true ? livePuts : []);
     this.#addLiveRows();
     for (; this.#namedCount < program.names.keys.count; this.#namedCount += 1) {
       this.#unobserved.push(this.#namedCount);
@@ -87,7 +92,7 @@ export class Solver {
   }
 
   /** Bounds the revisions before any step is linked, so that most are decided at their first visit. */
-  #bound(newest: Bracket | undefined, fromStep: number): void {
+  #bound(newest: Bracket | undefined, fromStep: number, livePuts: readonly LivePut[]): void {
     const { facts } = this;
     const { program } = facts;
     const { live, base, usesLandmarks } = this.#premises;
@@ -105,8 +110,11 @@ export class Solver {
       facts.narrowRevision(basePosition, base.revision, base.revision);
     }
     if (usesLandmarks) {
-      findLandmarks(program, live, fromStep, (position, revision) =>
-        facts.narrowRevision(position, revision, revision),
+      findLandmarks(
+        program,
+        { puts: livePuts, revision: newest?.revision ?? live.highestRevision },
+        fromStep,
+        (position, revision) => facts.narrowRevision(position, revision, revision),
       );
     }
     for (let step = program.stepCount - 1; step >= facts.stepCount; step -= 1) {

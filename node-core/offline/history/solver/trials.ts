@@ -3,10 +3,11 @@
 import type { Steps } from '../../../ports/turns.js';
 import type { Facts, Trial } from './facts.js';
 import type { Outcomes } from './outcomes.js';
+import { Op } from './program.js';
 import { ContradictionError, no, not, type Truth, unknown, yes } from './truth.js';
 
 /** In settled steps. A log in which nothing can be proven uses all of it. */
-const budget = { trial: 2_000, least: 100_000, perStep: 0.25 };
+const budget = { trial: 1_000, perStep: 20, most: 200_000 };
 
 export class Trials {
   readonly #facts: Facts;
@@ -16,7 +17,7 @@ export class Trials {
   constructor(facts: Facts, outcomes: Outcomes) {
     this.#facts = facts;
     this.#outcomes = outcomes;
-    this.#left = budget.least + budget.perStep * facts.stepCount;
+    this.#left = Math.min(budget.most, budget.perStep * facts.stepCount);
   }
 
   /**
@@ -26,9 +27,12 @@ export class Trials {
    */
   *run(fromStep: number): Steps<boolean> {
     const facts = this.#facts;
+    const { program } = facts;
     let hasLearned = false;
     for (let step = facts.stepCount - 1; step >= fromStep && this.#left > 0; step -= 1) {
-      if (facts.wrote.get(step) === unknown) {
+      // Nothing depends on a lease's unnamed keys.
+      const isRevocation = program.kind.get(program.firstOp.get(step)) === Op.revoke;
+      if (facts.wrote.get(step) === unknown && !isRevocation) {
         const refuted = ([no, yes] as const).find((wrote) => this.#refutes(step, wrote));
         if (refuted !== undefined) {
           this.#follow(

@@ -72,6 +72,8 @@ export class Clients {
   readonly #random: SeededRandom;
   readonly #habits: Habits;
   readonly #sent: Fields[] = [];
+  /** By index. */
+  readonly #isRerun: boolean[] = [];
   readonly #leases: bigint[] = [];
   readonly #seenRevisions = new Map<string, number[]>();
   #id = 1n << 50n;
@@ -95,8 +97,26 @@ export class Clients {
       const isRepeat = chance(this.#habits.repeats);
       for (const fields of isRepeat ? this.#sent.slice(-1 - below(25)) : [this.#draw()]) {
         this.#send(fields);
+        this.#isRerun[this.#cluster.entries.length] = isRepeat;
       }
     }
+  }
+
+  /**
+   * Draws the first index of a log without a beginning. Nothing can tell a log that begins with a long, failed rerun
+   * from one that begins with the first run, so docs/history.md states that as an assumption.
+   */
+  drawCut(): number {
+    const { entries, revisionAfter } = this.#cluster;
+    const countFailedReruns = (first: number) =>
+      this.#isRerun.filter(
+        (is, index) => is && index >= first && revisionAfter[index] === revisionAfter[first - 1],
+      ).length;
+    let index = 2 + this.#random.below(entries.length);
+    while (countFailedReruns(index) > 5) {
+      index += 1;
+    }
+    return index;
   }
 
   #send(fields: Fields): void {

@@ -15,8 +15,10 @@ import { closeStores, openStores } from '../../../../../node-core/offline/open/o
 import { Replay } from '../../../../../node-core/offline/open/replay.js';
 import { realClock } from '../../../../../node-core/ports/real-clock.js';
 import { Turns } from '../../../../../node-core/ports/turns.js';
+import { etcdVersion } from '../../../../../node-core/server/version.js';
 import { contains, keyRange } from '../../../../../node-core/storage/mvcc/key-range.js';
 import {
+  AlarmType,
   InternalRaftRequest,
   RangeRequest,
   type RangeResponse,
@@ -103,7 +105,15 @@ export class RecordedCluster {
   status(): StatusResponse {
     const header = ResponseHeader.create({ ...identity, revision: this.revision });
     const index = this.entries.length;
-    return StatusResponse.create({ header, raftIndex: index, raftAppliedIndex: index, raftTerm: 2 });
+    const errors = this.state.alarms.list(AlarmType.NONE).map(({ alarm }) => `alarm:${alarm}`);
+    return StatusResponse.create({
+      header,
+      errors,
+      version: etcdVersion,
+      raftIndex: index,
+      raftAppliedIndex: index,
+      raftTerm: 2,
+    });
   }
 
   async saveBackup(path: string): Promise<void> {

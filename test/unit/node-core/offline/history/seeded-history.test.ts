@@ -106,7 +106,7 @@ describe('the history of a random program', () => {
       const { random, cluster, clients } = run;
       const backup = join(directory, 'backup.db');
       clients.send(1 + random.below(100));
-      const oldestIndex = 2 + random.below(cluster.entries.length);
+      const oldestIndex = clients.drawCut();
       const { revision } = cluster;
       await cluster.saveBackup(backup);
       clients.send(random.below(150));
@@ -125,11 +125,7 @@ describe('the history of a random program', () => {
     forSeeds(2 * seeds, drawHabits, async (run) => {
       const { random, cluster, clients } = run;
       clients.send(2 + random.below(300));
-      const log = new RecordedLog(
-        cluster,
-        2 + random.below(cluster.entries.length),
-        random.chance(2) ? 5 : 0,
-      );
+      const log = new RecordedLog(cluster, clients.drawCut(), random.chance(2) ? 5 : 0);
       const history = open(run, log, { isBusy: random.chance(50), hasStatus: random.chance(85) });
       await audit(history, run, 1);
       clients.send(30);
