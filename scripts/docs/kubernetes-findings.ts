@@ -50,6 +50,11 @@ const topics: Readonly<Record<Exclude<KubernetesRule, 'coverage' | 'reading'>, T
     about:
       'From 75 % of etcd’s default request limit of 1.5 MiB, and from 90 % of 1 MiB for ConfigMaps and Secrets.',
   },
+  bypass: {
+    title: 'Writes past the API server',
+    about:
+      'Only with `--since`, and in the inspector after `t`, because it reads the member’s log. [Timeline](timeline.md#writes-past-the-api-server) says how the API server’s name is found.',
+  },
   controllers: {
     title: 'Scheduler and controller manager',
     about:

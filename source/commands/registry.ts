@@ -35,6 +35,7 @@ export const commandEntries: readonly CommandEntry[] = [
   createEntry('damaged', async () => (await import('./read/damaged.js')).damagedCommand),
   createEntry('watch', async () => (await import('./watch/watch.js')).watchCommand, ['tail']),
   createEntry('top', async () => (await import('./watch/top.js')).topCommand),
+  createEntry('timeline', async () => (await import('./read/timeline/command.js')).timelineCommand),
   createEntry('history', async () => (await import('./read/history.js')).historyCommand),
   createEntry('diff', async () => (await import('./read/diff.js')).diffCommand),
   createEntry('decode', async () => (await import('./read/decode.js')).decodeCommand),

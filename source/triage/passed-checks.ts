@@ -46,6 +46,7 @@ const subjects: Readonly<Record<RuleId | KubernetesRule, string>> = {
   nodes: 'nodes',
   'system-pods': 'nodes',
   values: 'objects',
+  bypass: 'objects',
   encryption: 'objects',
   'stored-versions': 'objects',
   floods: 'objects',

@@ -111,7 +111,11 @@ class History implements LogHistory {
               holes: fromRevision > toRevision ? [] : [{ fromRevision, toRevision }],
               nextRevision: undefined,
             };
-        return { result, hasGaps: lacksPast(result, request, solution?.revisions?.newest ?? toRevision) };
+        return {
+          result,
+          hasGaps:
+            !request.isPreview && lacksPast(result, request, solution?.revisions?.newest ?? toRevision),
+        };
       }),
     );
   }

@@ -78,6 +78,8 @@ export interface ChangesRequest {
   readonly fromRevision: number;
   readonly toRevision: number;
   readonly values: 'none' | 'new' | 'both';
+  /** True to read no older entries for what the page lacks. It may then have more holes and unknown values. */
+  readonly isPreview?: boolean;
 }
 
 /** A bounded part of the changes. */

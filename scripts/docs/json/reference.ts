@@ -7,12 +7,14 @@ import { keyShapes } from './keys.js';
 import type { FieldType, Shape } from './shape.js';
 import { storageShape } from './storage.js';
 import { tailShape } from './tail.js';
+import { timelineShapes } from './timeline.js';
 
 export const shapes: readonly Shape[] = [
   ...clusterShapes,
   ...keyShapes,
   storageShape,
   tailShape,
+  ...timelineShapes,
   ...actionShapes,
   ...fileShapes,
   auditShape,

@@ -173,6 +173,14 @@ export const kubeCommand: Command = {
       actions: ['triage'],
     },
     {
+      name: 'since',
+      type: 'string',
+      placeholder: 'TIME',
+      description:
+        'also check who wrote past the API server since this time or revision, such as 6h; it reads the member’s log',
+      actions: ['triage'],
+    },
+    {
       name: 'backups',
       type: 'string',
       placeholder: 'DIR',

@@ -19,7 +19,7 @@ import { createLivePorts } from '../../triage/kubernetes/live-ports.js';
 import { createStorageProbe } from '../../triage/kubernetes/probe-storage.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
-import { parseMomentFlags } from '../shared/moment-flags.js';
+import { parseMomentFlags, parseTimeFlag } from '../shared/moment-flags.js';
 import { describeFindings } from '../shared/output/findings.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
@@ -39,6 +39,12 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
     parseWholeClusterFormat('triage', ['json', 'table', 'simple'], invocation, operands),
   );
   const nowMs = parseMoment(invocation);
+  if (
+    parseTimeFlag(invocation.flags, 'since', invocation.io.now()) !== undefined &&
+    invocation.flags.has('at')
+  ) {
+    throw new UsageError('use only one of --since and --at');
+  }
   try {
     return await withClient({ ...invocation, isDiagnosis: true }, (client, target) =>
       openObjects(client, target, invocation)
@@ -86,6 +92,20 @@ function reportGaps(gaps: GapTally): readonly KubernetesFinding[] {
   return gaps.isEmpty ? [] : [{ rule: 'reading', ...reportUnknown(title, gaps.describe(3).join(' ')) }];
 }
 
+/** Only `--since` lets triage read the log. */
+async function checkWriters({ past, target }: OpenObjects, invocation: Invocation) {
+  const since = parseTimeFlag(invocation.flags, 'since', invocation.io.now());
+  return (
+    since &&
+    (await import('../shared/timeline.js')).checkWriters(
+      since,
+      past.client.past.storedClient,
+      target,
+      invocation.io,
+    )
+  );
+}
+
 async function showFindings(
   objects: OpenObjects,
   invocation: Invocation,
@@ -107,7 +127,7 @@ export async function examineKubernetes(objects: OpenObjects, invocation: Invoca
   const line = new ProgressLine(io);
   const progress = (step: UsageProgress): void =>
     line.show(step.kind === 'reading' ? `read ${formatCount(step.keys, 'object')}` : 'counting objects');
-  const evidence = await collectKubernetesEvidence({
+  const collected = await collectKubernetesEvidence({
     source: new EtcdObjects(createDecryptingClient(client, target.openKeyring), root, revision),
     probeStorage: createStorageProbe(
       { ...createPacedReads(client, io), root, pastRevision: revision, signal: io.signal, progress },
@@ -122,6 +142,7 @@ export async function examineKubernetes(objects: OpenObjects, invocation: Invoca
     nowMs: dataTimeMs === undefined ? nowMs : () => dataTimeMs,
     signal: io.signal,
   }).finally(() => line.end());
+  const evidence = { ...collected, writers: await checkWriters(objects, invocation) };
   const findings = [...judgeKubernetes(evidence), ...reportGaps(objects.past.gaps)];
   const cost = `${formatCount(evidence.objectsRead, 'object')}, ${byteSize(evidence.bytesRead)}`;
   const view = {

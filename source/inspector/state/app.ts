@@ -311,6 +311,7 @@ const jumps: ReadonlySet<string> = new Set([
   'change-opened',
   'moment-found',
   'moment-wanted',
+  'bar-entered',
   'objects-opened',
 ]);
 

@@ -11,6 +11,7 @@ import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
+import { type BarEvent, openBar, reduceBar, type TimeBar } from './bar.js';
 
 /** The known revisions with their times, and the moment that is shown. */
 export interface TimeState {
@@ -27,6 +28,9 @@ export interface TimeState {
   readonly isConnected: boolean;
   readonly nowMs: number;
   readonly oldestAskedMs: number;
+  /** Undefined while it is closed. */
+  readonly bar: TimeBar | undefined;
+  readonly closedBar: TimeBar | undefined;
 }
 
 /** The use of a moment: show all keys at it, or start the change log there. */
@@ -34,6 +38,10 @@ export type MomentUse = 'past' | 'log';
 
 export type TimeEvent =
   | SessionEvent
+  | BarEvent
+  | { readonly type: 'bar-opened'; readonly needsKeys: boolean }
+  | { readonly type: 'bar-closed' }
+  | { readonly type: 'bar-entered'; readonly text: string; readonly use: MomentUse }
   | Extract<Intent, { type: 'cluster-judged' | 'moment-lost' }>
   /** `text` is what the user typed. Empty or `now` returns to the present. */
   | { readonly type: 'moment-wanted'; readonly text: string; readonly use: MomentUse }
@@ -50,6 +58,8 @@ export type TimeEvent =
   | { readonly type: 'oldest-found'; readonly oldest: number | undefined };
 
 export type TimeEffect =
+  | { readonly type: 'read-timeline' }
+  | { readonly type: 'stop-timeline' }
   | {
       readonly type: 'find-moment';
       readonly wanted: Exclude<RequestedMoment, { kind: 'now' }>;
@@ -70,6 +80,8 @@ export const initialTime: TimeState = {
   isConnected: false,
   nowMs: 0,
   oldestAskedMs: Number.NEGATIVE_INFINITY,
+  bar: undefined,
+  closedBar: undefined,
 };
 
 type TimeStep = Step<TimeState, TimeEffect>;
@@ -166,6 +178,21 @@ function refreshOldest(state: TimeState, nowMs: number): TimeStep {
   return state.isConnected && nowMs - state.oldestAskedMs >= oldestAgeMs ? askOldest(next) : step(next);
 }
 
+const closeBar = (state: TimeState): TimeStep =>
+  step({ ...state, bar: undefined, closedBar: state.bar }, [{ type: 'stop-timeline' }]);
+
+/** A text that is no moment leaves the bar open, so that it can be corrected. */
+function enterBar(state: TimeState, text: string, use: MomentUse): TimeStep {
+  if (parseMoment(text, state.nowMs).kind === 'refused') {
+    return startMomentSearch(state, text, use);
+  }
+  const closed = closeBar(state);
+  const started = startMomentSearch(closed.state, text, use);
+  const pane = use === 'log' ? 'watch' : state.bar?.needsKeys === true ? 'keys' : undefined;
+  const focus: readonly Intent[] = pane === undefined ? [] : [{ type: 'focus', pane }];
+  return step(started.state, [...closed.effects, ...started.effects], [...started.intents, ...focus]);
+}
+
 export const reduceTime: Reduce<TimeState, TimeEvent, TimeEffect> = (state, event) => {
   switch (event.type) {
     case 'session-started':
@@ -197,6 +224,19 @@ export const reduceTime: Reduce<TimeState, TimeEvent, TimeEffect> = (state, even
       return finishMomentSearch(state, [createWarning(event.reason)]);
     case 'moment-lost':
       return leaveLostMoment(state, event.revision);
+    case 'bar-opened':
+      return step({ ...state, bar: openBar(event.needsKeys, state.closedBar) }, [{ type: 'read-timeline' }]);
+    case 'bar-closed':
+      return closeBar(state);
+    case 'bar-entered':
+      return enterBar(state, event.text, event.use);
+    case 'bar-typed':
+    case 'bar-moved':
+    case 'bar-zoomed':
+    case 'timeline-progressed':
+    case 'timeline-read':
+    case 'timeline-failed':
+      return step({ ...state, bar: state.bar && reduceBar(state.bar, event) });
     case 'oldest-found':
       return step(
         { ...state, oldest: event.oldest },

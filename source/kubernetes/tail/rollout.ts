@@ -17,7 +17,10 @@ export interface Rollout {
 }
 
 /** Admission webhooks add containers to a version, and give its images another registry or a digest. */
-function hasImages(version: WorkloadFacts, { images }: WorkloadFacts): boolean {
+export function hasImages(
+  version: Pick<WorkloadFacts, 'images'>,
+  { images }: Pick<WorkloadFacts, 'images'>,
+): boolean {
   const identify = (image: string): string => dropPath(image).replace(/@.*/su, '');
   return [...images].every(([name, image]) => identify(version.images.get(name) ?? '') === identify(image));
 }

@@ -39,7 +39,7 @@ export interface WorkloadFacts extends ObjectFacts {
   readonly awaitedJobs: readonly string[];
 }
 
-const revisionAnnotation = 'deployment.kubernetes.io/revision';
+export const revisionAnnotation = 'deployment.kubernetes.io/revision';
 
 export const versionFields = [
   'metadata.annotations.deployment',
@@ -120,7 +120,7 @@ function readReplicas(kind: string, object: KubeMap): Replicas {
   }
 }
 
-function readTemplateWriter(object: KubeMap): TemplateWriter | undefined {
+export function readTemplateWriter(object: KubeMap): TemplateWriter | undefined {
   return listAt(object, 'metadata', 'managedFields')
     .filter((entry) => isSet(valueAt(entry, 'fieldsV1', 'f:spec', 'f:template')))
     .map((entry) => ({ name: textAt(entry, 'manager'), atMs: timeAt(entry, 'time') ?? 0 }))

@@ -89,6 +89,7 @@ const decryptingCommands = [
   'kube',
   'open',
   'search',
+  'timeline',
   'top',
   'triage',
   'undelete',

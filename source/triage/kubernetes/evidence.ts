@@ -1,3 +1,4 @@
+import type { WritersCheck } from '../../keyspace/history/timeline/timeline.js';
 import type { StorageSurvey } from '../../keyspace/storage/kind-storage.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 
@@ -52,6 +53,8 @@ export interface KubernetesEvidence {
   readonly etcd?: ClusterEvidence | undefined;
   /** Missing for a file and for the past, and when this host runs no API server of the cluster. */
   readonly hostApiServer?: HostApiServer | undefined;
+  /** From a member's log. Missing unless somebody has asked for the past. */
+  readonly writers?: WritersCheck | undefined;
 }
 
 export interface HostApiServer {

@@ -10,6 +10,7 @@ export type KubernetesRule =
   | 'encryption'
   | 'stored-versions'
   | 'values'
+  | 'bypass'
   | 'controllers'
   | 'webhooks'
   | 'nodes'

@@ -10,6 +10,7 @@ import type { KubernetesEvidence } from './evidence.js';
 import type { KubernetesFinding, KubernetesJudge, KubernetesRule } from './finding.js';
 import { judgeApiServer } from './rules/api-server.js';
 import { judgeApiServices } from './rules/api-services.js';
+import { judgeBypass } from './rules/bypass.js';
 import { judgeCertificateRequests } from './rules/certificate-requests.js';
 import { judgeControllers } from './rules/controllers.js';
 import { isEtcdOut, judgeEtcd } from './rules/etcd.js';
@@ -46,6 +47,7 @@ const rules: Readonly<Record<KubernetesRule, KubernetesJudge>> = {
   encryption: judgeEncryption,
   'stored-versions': promoteWhenStarved(judgeStoredVersions),
   values: judgeValues,
+  bypass: judgeBypass,
   floods: promoteWhenStarved(judgeFloods),
   'api-server': judgeApiServer,
   controllers: judgeControllers,

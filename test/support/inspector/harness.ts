@@ -9,6 +9,7 @@ import type { SettingsStore } from '../../../source/inspector/app/settings-store
 import type { Host, Interruption } from '../../../source/inspector/app/terminal/terminal.js';
 import type { Clusters } from '../../../source/inspector/contexts/effects/clusters.js';
 import type { FollowedFile } from '../../../source/inspector/effects/followed-file.js';
+import type { OpenHistory } from '../../../source/keyspace/history/log/open-history.js';
 import type { OwnMembers } from '../../../source/local/cluster/own-members.js';
 // Effects load these when they first need them. Loaded here, they are there at once, as `settle` expects.
 import '../../../source/actions/plans/find-snapshot.js';
@@ -33,6 +34,7 @@ export interface ScreenOptions {
   readonly clusters?: Clusters;
   readonly ownMembers?: OwnMembers;
   readonly file?: FollowedFile;
+  readonly openHistory?: OpenHistory;
   readonly notes?: readonly string[];
   /** Called in place of the signal that stops the process. */
   readonly stop?: () => void;
@@ -115,6 +117,7 @@ export class Screen {
         ...(options.clusters === undefined ? {} : { clusters: options.clusters }),
         ...(options.ownMembers === undefined ? {} : { ownMembers: options.ownMembers }),
         file: options.file,
+        openHistory: options.openHistory,
         ...(options.notes === undefined ? {} : { notes: options.notes }),
         ...(options.keeping === undefined ? {} : { settingsStore: options.keeping }),
         ...(options.stop === undefined ? {} : { stop: options.stop }),

@@ -184,6 +184,31 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
       }),
     }),
   ],
+  bypass: [
+    kubernetesWith([], {
+      writers: {
+        kind: 'checked',
+        apiServers: ['kube-apiserver-etcd-client'],
+        unknownRevisions: 0,
+        bypasses: [
+          {
+            user: 'kube-etcd-healthcheck-client',
+            fromRevision: 1_340,
+            toRevision: 1_340,
+            puts: 0,
+            deletions: 1,
+            keys: ['/registry/namespaces/shop'],
+            // Local time, so that the docs read the same in every time zone.
+            time: {
+              earliestMs: new Date(2026, 10, 21, 2, 58).getTime(),
+              latestMs: new Date(2026, 10, 21, 2, 58, 2).getTime(),
+            },
+            command: ['history', '/registry/namespaces/shop'],
+          },
+        ],
+      },
+    }),
+  ],
   'api-server': [
     kubernetesWith([], {
       files: { ...masterFiles, ...apiServerLog('Error: unknown flag: --cloud-provider') },

@@ -52,6 +52,7 @@ export interface FakeKubernetes {
   /** The configuration of this host's API server. */
   readonly encryption?: TestConfiguration | 'no-flag';
   readonly budget?: SurveyBudget;
+  readonly writers?: KubernetesEvidence['writers'];
   /** Called for each value that etcd sends. */
   readonly onValue?: (key: string) => void;
 }
@@ -162,7 +163,7 @@ export async function lookAtFake(
     nowMs: () => nowMs,
     signal: new AbortController().signal,
   });
-  return { ...evidence, host: kubernetes.host ?? evidence.host };
+  return { ...evidence, host: kubernetes.host ?? evidence.host, writers: kubernetes.writers };
 }
 
 export const refusal = new EtcdError('permission-denied', 'User ann may not read this.', 'permission denied');

@@ -93,7 +93,7 @@ function formatSummary(findings: readonly Finding<string>[], { durationMs, subje
 const labelWidth = 14;
 const detailIndent = labelWidth + 6;
 
-function findingText(
+export function findingText(
   { severity, title, why, evidence, next, commands = [] }: Finding<string>,
   flags: CommandFlags,
   columns: number | undefined,

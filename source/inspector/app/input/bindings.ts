@@ -146,11 +146,10 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['t'],
     action: 'app.at',
-    description: 'time travel: show keys and values as they were at a revision or a time',
+    description: 'time travel: a timeline of what happened; choose a moment on it, or type one',
     hint: 'time travel',
-    run: () => [
-      { to: 'ui', event: { type: 'palette-opened' } },
-      { to: 'ui', event: { type: 'palette-typed', text: 'at ' } },
+    run: ({ ui: { focus } }) => [
+      { to: 'time', event: { type: 'bar-opened', needsKeys: focus !== 'value' && focus !== 'objects' } },
     ],
   },
   {

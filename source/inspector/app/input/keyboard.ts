@@ -35,7 +35,7 @@ function typeIntoField<Id extends DialogHostId>(
   id: Id,
   press: KeyPress,
 ): readonly AppEvent[] | undefined {
-  return findTypingHandler(state, id)?.(press).map((event) => domainEvent(id, event));
+  return findTypingHandler(state, id)?.(press)?.map((event) => domainEvent(id, event));
 }
 
 function runBinding<Id extends DialogHostId>(

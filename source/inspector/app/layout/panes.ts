@@ -16,6 +16,8 @@ import { objectsPane } from '../../objects/view/pane.js';
 import { overviewPane } from '../../overview/view/pane.js';
 import type { AppState, DomainEvents, DomainStates } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
+import { findTimeTypingHandler } from '../../time/view/bindings.js';
+import { timeDialog } from '../../time/view/dialog.js';
 import { triagePane } from '../../triage/view/pane.js';
 import { findUndeleteTypingHandler, undeleteDialog } from '../../undelete/view/dialog.js';
 import { valuePane } from '../../value/view/pane.js';
@@ -39,13 +41,15 @@ export function contentOf<Id extends PaneId>(state: AppState, id: Id, size: Pane
   return pane.view(state[id], size, { nowMs: state.ui.nowMs });
 }
 
-/** The domains that can open a dialog: the panes, the choice of another cluster, and what was deleted. */
-export type DialogHostId = PaneId | 'contexts' | 'undelete';
+/** The domains that can open a dialog: the panes, the choice of another cluster, what was deleted, and the timeline. */
+export type DialogHostId = PaneId | 'contexts' | 'undelete' | 'time';
 
-type DialogHost<Id extends DialogHostId> = Pick<
-  PaneModel<DomainStates[Id], DomainEvents[Id]>,
-  'dialog' | 'typing'
->;
+/** Returns undefined for a key that it leaves to the bindings. */
+type TypingHandler<Id extends DialogHostId> = (press: KeyPress) => readonly DomainEvents[Id][] | undefined;
+
+type DialogHost<Id extends DialogHostId> = Pick<PaneModel<DomainStates[Id], DomainEvents[Id]>, 'dialog'> & {
+  readonly typing: (state: DomainStates[Id]) => TypingHandler<Id> | null;
+};
 
 type DialogOf<State, Event> = NonNullable<PaneModel<State, Event>['dialog']>;
 
@@ -83,6 +87,7 @@ function createDialogHost<Id extends DialogHostId>({ dialog, typing }: DialogHos
 export const dialogHosts: { readonly [Id in DialogHostId]: DialogHost<Id> } = {
   contexts: createDialogHost<'contexts'>({ dialog: contextsDialog, typing: findContextsTypingHandler }),
   undelete: createDialogHost<'undelete'>({ dialog: undeleteDialog, typing: findUndeleteTypingHandler }),
+  time: createDialogHost<'time'>({ dialog: timeDialog, typing: findTimeTypingHandler }),
   overview: createDialogHost<'overview'>(overviewPane),
   keys: createDialogHost<'keys'>(keysPane),
   value: createDialogHost<'value'>(valuePane),
@@ -96,7 +101,7 @@ export const dialogHosts: { readonly [Id in DialogHostId]: DialogHost<Id> } = {
 export function findTypingHandler<Id extends DialogHostId>(
   state: AppState,
   id: Id,
-): ((press: KeyPress) => readonly DomainEvents[Id][]) | null {
+): TypingHandler<Id> | null {
   const host: DialogHost<Id> = dialogHosts[id];
   return host.typing(state[id]);
 }

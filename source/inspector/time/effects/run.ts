@@ -12,16 +12,21 @@ import { getListingPorts } from '../../keys/effects/run.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { TimeEffect, TimeEvent } from '../reduce.js';
 
-export const timeSlots: EffectSlots<TimeEffect> = { 'find-moment': 'moment', 'show-revision': 'moment' };
+export const timeSlots: EffectSlots<TimeEffect> = {
+  'find-moment': 'moment',
+  'show-revision': 'moment',
+  'read-timeline': 'timeline',
+  'stop-timeline': 'timeline',
+};
 
-const getSearch = perSession((): { ending?: AbortController } => ({}));
+const getEndings = perSession(() => new Map<'search' | 'timeline', AbortController>());
 
-/** Ends the search for a moment, and returns the signal for the next. */
-function restartSearch(services: Services): AbortSignal {
-  const search = getSearch(services);
-  search.ending?.abort();
-  search.ending = new AbortController();
-  return AbortSignal.any([services.signal, search.ending.signal]);
+/** Ends the search for a moment, or the reading of the timeline, and returns the signal for the next. */
+function restart(work: 'search' | 'timeline', services: Services): AbortSignal {
+  const [endings, ending] = [getEndings(services), new AbortController()];
+  endings.get(work)?.abort();
+  endings.set(work, ending);
+  return AbortSignal.any([services.signal, ending.signal]);
 }
 
 export const runTimeEffect: RunEffect<TimeEffect, TimeEvent, Services> = (effect, services, dispatch) => {
@@ -31,11 +36,19 @@ export const runTimeEffect: RunEffect<TimeEffect, TimeEvent, Services> = (effect
     }
   };
   switch (effect.type) {
+    case 'read-timeline': {
+      const signal = restart('timeline', services);
+      void import('./read-bar.js').then(({ readBar }) => readBar(services, signal, sendEvent));
+      return;
+    }
+    case 'stop-timeline':
+      restart('timeline', services);
+      return;
     case 'find-moment':
       void runFindMoment(effect, services).then(sendEvent);
       return;
     case 'show-revision':
-      restartSearch(services);
+      restart('search', services);
       getSessionPast(services).showRevision(effect.revision);
       return;
     case 'find-oldest':
@@ -52,7 +65,7 @@ async function runFindMoment(
   { wanted, clock }: Extract<TimeEffect, { type: 'find-moment' }>,
   services: Services,
 ): Promise<TimeEvent> {
-  const signal = restartSearch(services);
+  const signal = restart('search', services);
   const client = getSessionPast(services).createClient();
   try {
     const found = await findMoment(wanted, {

@@ -29,6 +29,7 @@ interface Owner {
   fail(error: unknown): void;
   /** Reads everything again. */
   restart(): void;
+  getWriters(): KubernetesEvidence['writers'];
 }
 
 /** The inspector reads without being asked for it, so it reads fewer system pods than `etcdscope kube triage`. */
@@ -98,6 +99,10 @@ export class FollowedKubernetes {
     if (wasSilent || nowMs - this.#judgedMs >= pauseForNodeMs * evidence.nodeLeases.read) {
       this.#judge().catch(this.#owner.fail);
     }
+  }
+
+  judgeAgain(): void {
+    this.#judge().catch(this.#owner.fail);
   }
 
   async #begin(): Promise<void> {
@@ -174,6 +179,7 @@ export class FollowedKubernetes {
       host: undefined,
       ...this.#surroundings,
       etcd: services.isFile ? undefined : this.#etcd,
+      writers: this.#owner.getWriters(),
       ...sumUpReads(this.#reader, getStorageSurveys(services).getEvidence(this.#surroundings)),
     };
   }

@@ -1,6 +1,7 @@
 import { fromBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import type { WritersCheck } from '../../../keyspace/history/timeline/timeline.js';
 import { registrySign } from '../../../kubernetes/codec/registry-children.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../../kubernetes/objects/find-root.js';
@@ -26,6 +27,7 @@ class KubernetesChecks {
   #searchAtMs = 0;
   #isFound = false;
   #isAskingHost = false;
+  #writers: WritersCheck | undefined;
 
   constructor(services: Services) {
     this.#services = services;
@@ -48,6 +50,12 @@ class KubernetesChecks {
     if (this.#etcd !== undefined) {
       void (this.#isEtcdSilent() ? this.#askHost(this.#etcd) : this.#search(this.#etcd));
     }
+  }
+
+  /** Takes what the log has shown, once somebody has asked for the past. */
+  noteWriters(writers: WritersCheck): void {
+    this.#writers = writers;
+    this.#followed?.judgeAgain();
   }
 
   #isEtcdSilent(): boolean {
@@ -82,7 +90,13 @@ class KubernetesChecks {
       report({ kind: 'reading' });
       const { FollowedKubernetes } = await import('./followed-kubernetes.js');
       signal.throwIfAborted();
-      const owner = { signal, report, fail, restart: () => this.checkAgain() };
+      const owner = {
+        signal,
+        report,
+        fail,
+        restart: () => this.checkAgain(),
+        getWriters: () => this.#writers,
+      };
       this.#followed = new FollowedKubernetes(this.#services, root, this.#etcd ?? etcd, owner);
     } catch (error) {
       fail(error);

@@ -65,7 +65,7 @@ function formatMinute(atMs: number, nowMs: number): string {
 /** Words an extent: `history since Tue 14:02, from this host's log`. */
 export function describeOrigin(extent: HistoryExtent, isFile: boolean, nowMs: number): LogOrigin {
   const { oldestRevision, isWhole, since } = extent;
-  const log = isFile ? "from the data directory's log" : "from this host's log";
+  const log = nameLog(isFile);
   const start = since === undefined ? `rev ${formatNumber(oldestRevision)}` : formatMinute(since.atMs, nowMs);
   if (!isWhole && since !== undefined) {
     return { text: `history ${log}, whose files go back to before ${start}`, since: `files since ${start}` };
@@ -73,6 +73,9 @@ export function describeOrigin(extent: HistoryExtent, isFile: boolean, nowMs: nu
   const short = `since ${start}${(since?.isFirst ?? isWhole) ? '' : ' or earlier'}`;
   return { text: `history ${short}, ${log}`, since: short };
 }
+
+export const nameLog = (isFile: boolean): string =>
+  isFile ? "from the data directory's log" : "from this host's log";
 
 export function extentJson({ oldestRevision, isWhole, since }: HistoryExtent): {
   readonly [name: string]: Json | undefined;

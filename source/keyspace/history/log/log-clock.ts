@@ -63,7 +63,7 @@ async function readObjectTick(
 }
 
 /** Undefined unless this very change has set the newest time of its object. */
-function readChangeTime({ isDeletion, kv, previous }: LoggedChange): number | undefined {
+export function readChangeTime({ isDeletion, kv, previous }: LoggedChange): number | undefined {
   const atMs = isDeletion || previous === 'unknown' ? undefined : readWriteTime(kv.value);
   const beforeMs = typeof previous === 'object' ? readWriteTime(previous.value) : undefined;
   return atMs !== undefined && atMs > (beforeMs ?? 0) ? atMs : undefined;
@@ -82,8 +82,8 @@ function createMarkReader({ past, signal }: TickPorts): (revision: number) => Pr
   };
 }
 
-/** No member writes a whole file of the log in this time, but `cp` does. */
-const copiedWithinMs = 1_000;
+/** No member writes a whole file of the log in this time, but `cp` and `scp` do. */
+const copiedWithinMs = 10_000;
 
 /** A copy of a directory may have new times on its files. Such a time is next to, or after, that of a later mark. */
 export function sampleMarks(marks: readonly (LogMark & { readonly revision: number })[]): RevisionClock {

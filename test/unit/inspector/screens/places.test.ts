@@ -153,8 +153,6 @@ describe('going to places', () => {
         assertGolden(screen, `past-${size.columns}x${size.rows}`);
         await screen.press('escape');
         assert.doesNotMatch(screen.frame, /PAST/);
-        await screen.press('t');
-        assertGolden(screen, `past-asking-${size.columns}x${size.rows}`);
       });
     }
   });

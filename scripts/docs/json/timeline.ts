@@ -1,0 +1,87 @@
+import { arrayOf, type Field, oneOf, type Shape } from './shape.js';
+
+const ifTimed = 'the times are fine enough to say';
+const ifBounded = 'something bounds it';
+
+const markFields: readonly Field[] = [
+  [
+    'kind',
+    oneOf(
+      'election',
+      'start',
+      'alarm',
+      'membership',
+      'deletion',
+      'rollout',
+      'bypass',
+      'hole',
+      'silence',
+      'clock',
+    ),
+    'what happened; `bypass` is a write past the API server',
+  ],
+  ['fromRevision', 'number', 'its first revision, or the first after an event that changed no key'],
+  ['toRevision', 'number', 'its last revision'],
+  ['earliest', 'time', 'it began then or later', ifBounded],
+  ['latest', 'time', 'it began then or earlier', ifBounded],
+  ['text', 'prose', 'the line of the story'],
+  ['command', 'prose', 'a command that shows more', '`deletion`, `rollout`, `bypass`'],
+  ['count', 'number', 'keys, elections or revisions', '`deletion`, `bypass`, `election`, `hole`'],
+  ['atLeast', 'boolean', 'more keys may have gone than the log names', '`deletion`'],
+  ['prefix', 'prose', 'the common prefix of the keys', '`deletion`'],
+  ['kinds', 'object[]', 'the largest first; empty outside Kubernetes', '`deletion`'],
+  ['kinds[].kind', 'prose', 'as kubectl names it'],
+  ['kinds[].count', 'number', 'its deleted objects'],
+  ['namespace', 'prose', 'its namespace', '`rollout`, and a `deletion` within one'],
+  ['workload', 'prose', 'kind, namespace and name', '`rollout`'],
+  ['images', 'prose[]', 'of the new template', '`rollout`'],
+  ['previousImages', 'prose[]', 'of the old template', '`rollout`'],
+  ['writer', 'prose', 'the program, from managedFields', '`rollout`, if they show it'],
+  ['user', 'prose', 'the common name of the certificate, or etcd’s user; may be empty', '`bypass`'],
+  ['member', 'prose', 'its name, or its id', '`start`, `alarm`, `membership`'],
+  ['term', 'number', 'of the last election', '`election`'],
+  ['alarm', 'string', '`NOSPACE` or `CORRUPT`', '`alarm`'],
+];
+
+export const timelineShapes: readonly Shape[] = [
+  {
+    title: 'timeline',
+    about: '`etcdscope timeline`.',
+    fields: [
+      ['source', oneOf('log', 'cluster'), '`cluster`: only the history since the last compaction'],
+      ['noLogReason', 'prose', 'why no log was read', '`cluster`'],
+      ['fromRevision', 'number', 'the first revision; above `toRevision` if there is none'],
+      ['toRevision', 'number', 'the newest revision'],
+      ['atBeginning', 'boolean', 'no older revision was available'],
+      ['earliest', 'time', 'the first revision was written then or later', ifBounded],
+      ['latest', 'time', 'the newest was written then or earlier', ifBounded],
+      ['changes', 'number', 'puts and deletions of keys; an unknown revision counts as one'],
+      ['times', 'object', 'how good the times are'],
+      [
+        'times.source',
+        oneOf('leases', 'objects', 'files'),
+        '`files`: only files and starts of members bound them',
+      ],
+      ['times.text', 'prose', 'the same in a sentence'],
+      [
+        'times.intervalMs',
+        'number',
+        'median time between two revisions with a known time',
+        '`leases`, `objects`',
+      ],
+      ['times.skewMs', 'number', 'largest difference between the clocks of two Leases', 'it is above 5 s'],
+      ['marks', arrayOf('Timeline mark'), 'oldest first'],
+      ['holes', 'object[]', 'revisions whose changes are unknown'],
+      ['holes[].fromRevision', 'number', 'the first'],
+      ['holes[].toRevision', 'number', 'the last'],
+      ['minutes', 'object[]', 'oldest first; the last 100,000 at most', '`leases`, `objects`'],
+      ['minutes[].time', 'time', 'its beginning'],
+      ['minutes[].changes', 'number', 'as above', ifTimed],
+      ['minutes[].fromRevision', 'number', 'its first revision; above `toRevision` if it has none', ifTimed],
+      ['minutes[].toRevision', 'number', 'its last revision', ifTimed],
+      ['minutes[].unknownRevisions', 'number', 'those in holes', ifTimed],
+      ['findings', arrayOf('Finding'), 'about writes past the API server; empty without Kubernetes'],
+    ],
+  },
+  { title: 'Timeline mark', about: 'An event in `timeline`.', fields: markFields },
+];

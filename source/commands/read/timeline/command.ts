@@ -1,0 +1,73 @@
+import { drawsAsciiOnly } from '../../../base/text/ascii-text.js';
+import { judgeBypass } from '../../../triage/kubernetes/rules/bypass.js';
+import type { Command } from '../../shared/command.js';
+import { withClient } from '../../shared/connection.js';
+import { fileFlag } from '../../shared/file-flag.js';
+import { keyringFlags } from '../../shared/keyring-flags.js';
+import { parseTimeFlag } from '../../shared/moment-flags.js';
+import { parseCountFlag } from '../../shared/numbers.js';
+import { formatFlag } from '../../shared/output/format.js';
+import { createPrinter } from '../../shared/output/printer.js';
+import { readCommandTimeline } from '../../shared/timeline.js';
+import { timelineJson } from './json.js';
+import { formatStory, listStoryRows } from './story.js';
+
+const marksMaxDefault = 40;
+
+export const timelineCommand: Command = {
+  name: 'timeline',
+  summary:
+    'tell what happened: changes per minute, elections, restarts, mass deletions, rollouts, direct writes',
+  operands: '',
+  minOperands: 0,
+  maxOperands: 0,
+  connects: true,
+  isListing: () => true,
+  flags: [
+    {
+      name: 'since',
+      type: 'string',
+      placeholder: 'TIME',
+      description:
+        'begin at this time or revision: 6h (ago), 02:30, 2026-11-21T10:32:00Z, 28900112 (default: as early as the history allows)',
+    },
+    {
+      name: 'limit',
+      type: 'string',
+      placeholder: 'N',
+      description: `tell only the N most important events, or all for 0 (default ${marksMaxDefault}); JSON has all`,
+    },
+    formatFlag,
+    fileFlag,
+    ...keyringFlags,
+  ],
+  examples: [
+    {
+      line: 'etcdscope timeline --since 6h',
+      does: 'on a member’s host: the last six hours, for a post-mortem',
+    },
+    {
+      line: 'etcdscope timeline --file ./etcd-data -w json',
+      does: 'all that the log in a copy of a data directory shows, with the changes of each minute',
+    },
+  ],
+  async run(invocation) {
+    const { flags, io } = invocation;
+    const since = parseTimeFlag(flags, 'since', io.now());
+    const marksMax = parseCountFlag(flags, 'limit', marksMaxDefault) || Number.POSITIVE_INFINITY;
+    const printer = createPrinter(invocation);
+    return withClient(invocation, async (client, target) => {
+      const timeline = await readCommandTimeline(since, client, target, io);
+      const findings = judgeBypass(timeline).map((verdict) => ({ rule: 'bypass', ...verdict }));
+      const { commandFlags } = target;
+      const { columns } = io.stdout;
+      const view = { findings, commandFlags, marksMax, columns, isAscii: drawsAsciiOnly(io.env) };
+      await printer.print({
+        json: () => timelineJson(timeline, findings, commandFlags),
+        text: () => formatStory(timeline, { ...view, hasSince: since !== undefined }),
+        table: () => listStoryRows(timeline, view),
+      });
+      return 0;
+    });
+  },
+};

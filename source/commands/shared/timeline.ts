@@ -1,0 +1,49 @@
+import { explainError } from '../../base/errors/explain-error.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { readApiServerName } from '../../etcd/connect/discovery/api-server-name.js';
+import { readTimeline, type Since } from '../../keyspace/history/timeline/read-timeline.js';
+import type { Timeline, WritersCheck } from '../../keyspace/history/timeline/timeline.js';
+import type { CommandIo } from './command.js';
+import type { ConnectionTarget } from './connection.js';
+import { openHost } from './host-knowledge.js';
+import { createPacedReads } from './paced-reads.js';
+import { ProgressLine } from './progress.js';
+
+/** Reads the timeline of a command's cluster or file, with progress. `client` delivers values as they are stored. */
+export async function readCommandTimeline(
+  since: Since | undefined,
+  client: EtcdClient,
+  { file, openHistory, openKeyring, registryRoot }: ConnectionTarget,
+  io: CommandIo,
+): Promise<Timeline> {
+  const line = new ProgressLine(io);
+  const isFile = file !== undefined;
+  return readTimeline(since, {
+    client,
+    openHistory,
+    reads: createPacedReads(client, io),
+    openKeyring,
+    registryRoot,
+    apiServerName: isFile ? undefined : await readApiServerName(openHost(io)),
+    isFile,
+    signal: io.signal,
+    onProgress: ({ readBytes, totalBytes }) =>
+      line.showBytes('reading the write-ahead log:', readBytes, totalBytes),
+  }).finally(() => line.end());
+}
+
+/** Finds out who has written to the registry. A log that cannot be read leaves that unknown. */
+export async function checkWriters(
+  since: Since,
+  client: EtcdClient,
+  target: ConnectionTarget,
+  io: CommandIo,
+): Promise<WritersCheck | undefined> {
+  try {
+    return (await readCommandTimeline(since, client, target, io)).writers;
+  } catch (error) {
+    io.signal.throwIfAborted();
+    return { kind: 'unknown', reason: safeText(explainError(error)) };
+  }
+}

@@ -1,0 +1,20 @@
+import { X509Certificate } from 'node:crypto';
+import { findApiServer } from './api-server.js';
+import type { HostFiles } from './host-files.js';
+
+/** Reads the common name of the certificate that this host's API server shows to etcd. Undefined if no file tells it. */
+export async function readApiServerName(host: HostFiles): Promise<string | undefined> {
+  try {
+    const apiServer = await findApiServer(host);
+    const path = apiServer?.settings.get('etcd-certfile');
+    if (apiServer === undefined || path === undefined) {
+      return undefined;
+    }
+    const { CN: name } =
+      new X509Certificate(await host.read(apiServer.hostPath(path))).toLegacyObject().subject ?? {};
+    return typeof name === 'string' ? name : undefined;
+  } catch {
+    // The log shows the name, too, and triage reports files that cannot be read.
+    return undefined;
+  }
+}

@@ -1,0 +1,81 @@
+import type {
+  ChangesRequest,
+  LoggedRevision,
+  LogHistory,
+  ReadOptions,
+} from '../../../../node-core/offline/history/log-history.js';
+import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
+import {
+  type ByteString,
+  keyAfter,
+  prefixEnd,
+  rangeEnd,
+  rangeStart,
+} from '../../../base/bytes/byte-string.js';
+import { describeValue } from '../../../kubernetes/codec/describe.js';
+import { isEncrypted } from '../../../kubernetes/codec/envelope.js';
+import type { FieldSelection } from '../../../kubernetes/codec/field-selection.js';
+import type { KubeMap } from '../../../kubernetes/codec/tree.js';
+import type { Keyring } from '../../../kubernetes/encryption/keyring.js';
+import type { RevisionRange } from './timeline.js';
+
+/** The part of a history that a timeline needs. */
+export type ChangeSource = Pick<LogHistory, 'reach' | 'changes' | 'marks'>;
+
+export type KeySelection = { readonly key: ByteString } | { readonly prefix: ByteString };
+
+/** Reads a history's changes page by page, and decodes their values. */
+export class ChangeReader {
+  readonly #source: Pick<LogHistory, 'changes'>;
+  readonly #options: ReadOptions;
+  readonly #openKeyring: (() => Promise<Keyring>) | undefined;
+
+  constructor(
+    source: Pick<LogHistory, 'changes'>,
+    options: ReadOptions,
+    openKeyring?: () => Promise<Keyring>,
+  ) {
+    this.#source = source;
+    this.#options = options;
+    this.#openKeyring = openKeyring;
+  }
+
+  async *readPages(keys: KeySelection, range: RevisionRange, values: ChangesRequest['values']) {
+    const [from, to] = 'key' in keys ? [keys.key, keyAfter(keys.key)] : [keys.prefix, prefixEnd(keys.prefix)];
+    const request = { key: rangeStart(from), rangeEnd: rangeEnd(to), toRevision: range.toRevision, values };
+    let fromRevision: number | undefined = range.fromRevision;
+    while (fromRevision !== undefined && fromRevision <= range.toRevision) {
+      this.#options.signal?.throwIfAborted();
+      const page = await this.#source.changes({ ...request, fromRevision }, this.#options);
+      yield page;
+      fromRevision = page.nextRevision;
+    }
+  }
+
+  async *readRevisions(
+    keys: KeySelection,
+    range: RevisionRange,
+    values: ChangesRequest['values'],
+  ): AsyncGenerator<LoggedRevision, void> {
+    for await (const page of this.readPages(keys, range, values)) {
+      yield* page.revisions;
+    }
+  }
+
+  /** Returns the key with its plaintext, if its value is encrypted and can be decrypted. */
+  async decrypt(kv: KeyValue): Promise<KeyValue> {
+    const keyring = isEncrypted(kv.value) ? await this.#openKeyring?.() : undefined;
+    const decryption = await keyring?.decrypt(kv.key, kv.value);
+    return decryption?.kind === 'decrypted' ? { ...kv, value: decryption.plaintext } : kv;
+  }
+
+  /** Undefined unless the value is an object of Kubernetes. */
+  async decode(
+    kv: KeyValue | 'absent' | 'unknown',
+    selection?: FieldSelection,
+  ): Promise<KubeMap | undefined> {
+    const value =
+      typeof kv === 'string' ? undefined : describeValue((await this.decrypt(kv)).value, selection);
+    return value?.kind === 'object' ? value.tree : undefined;
+  }
+}

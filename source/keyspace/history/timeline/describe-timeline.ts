@@ -1,0 +1,51 @@
+/** Says where a timeline comes from, and how good its times are. All texts are safe. */
+
+import { formatCount } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { nameLog } from '../log/history-extent.js';
+import { formatSpan } from './time-bounds.js';
+import type { Bypass, Timeline, WritersCheck } from './timeline.js';
+
+export function describeOrigin({ origin, endMs, fromRevision, toRevision }: Timeline): string {
+  if (origin.kind === 'log') {
+    return `History ${nameLog(endMs === undefined)}.`;
+  }
+  const holder = endMs === undefined ? 'file' : 'cluster';
+  const extent = origin.isCut
+    ? `the last ${formatCount(toRevision - fromRevision + 1, 'revision')} of the ${holder}`
+    : `what the ${holder} has since its last compaction`;
+  return `Only ${extent}, without elections, starts and alarms. ${safeText(origin.reason)}`;
+}
+
+export function describeTimes({ clock: { source, intervalMs, skew }, origin }: Timeline): string {
+  if (source === 'files') {
+    return origin.kind === 'log'
+      ? 'etcd stores no times: only its files and the starts of members bound them.'
+      : 'etcd stores no times, and too few values show them.';
+  }
+  const estimate = `Times are estimates from ${source === 'leases' ? 'Leases' : 'managedFields'}, most within ${formatSpan(intervalMs)}`;
+  return skew === undefined
+    ? `${estimate}.`
+    : `${estimate}, but clocks disagree by ${formatSpan(skew.ms)}: see ${skew.key}.`;
+}
+
+export const formatUser = (user: string): string => (user === '' ? 'a client without a name' : user);
+
+export function formatWrites({ puts, deletions }: Pick<Bypass, 'puts' | 'deletions'>): string {
+  const parts = [puts > 0 && formatCount(puts, 'put'), deletions > 0 && formatCount(deletions, 'deletion')];
+  return parts.filter(Boolean).join(' and ');
+}
+
+/** The finding about writers in one sentence. */
+export function describeWriters(writers: WritersCheck): {
+  readonly severity: 'ok' | 'warning' | 'unknown';
+  readonly text: string;
+} {
+  if (writers.kind === 'unknown') {
+    return { severity: 'unknown', text: `Writes past the API server are unknown: ${writers.reason}.` };
+  }
+  const users = writers.bypasses.map((bypass) => `${formatUser(bypass.user)} (${formatWrites(bypass)})`);
+  return users.length === 0
+    ? { severity: 'ok', text: 'Writes to the registry have only the API server’s name.' }
+    : { severity: 'warning', text: `Wrote past the API server: ${users.join(', ')}.` };
+}

@@ -1,0 +1,219 @@
+/** Reads a timeline from a member's log, newest first, or without one from what the cluster still has. */
+
+import type { ReadOptions } from '../../../../node-core/offline/history/log-history.js';
+import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
+import { minuteMs } from '../../../base/text/quantities.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
+import { isDenied } from '../../../etcd/client/read-failure.js';
+import { knownRoots, likelyRoots } from '../../../kubernetes/codec/resources.js';
+import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
+import { searchRegistry } from '../../search/find-registry.js';
+import type { ListingPorts } from '../../tree/listing.js';
+import type { OpenHistory } from '../log/open-history.js';
+import { NoLogError, Past } from '../log/past.js';
+import type { RequestedMoment } from '../parse-moment.js';
+import type { ClockReadings, PlacedLogMark } from './build-clock.js';
+import { ChangeReader, type ChangeSource } from './change-reader.js';
+import type { MemberNames } from './cluster-marks.js';
+import { TimelineCollector } from './collector.js';
+import { findRegistryPlace, isSystemLease } from './registry-places.js';
+import { replayHistory } from './replayed-history.js';
+import { workloadResources } from './rollouts.js';
+import type { Timeline, TimelineClock } from './timeline.js';
+
+export type Since = Exclude<RequestedMoment, { kind: 'now' }>;
+
+export interface TimelinePorts {
+  /** Delivers values as they are stored. */
+  readonly client: EtcdClient;
+  readonly openHistory: OpenHistory | undefined;
+  readonly reads: ListingPorts;
+  readonly openKeyring: OpenKeyring | undefined;
+  /** The `--etcd-prefix` of this host's API server, and the common name of its certificate for etcd. */
+  readonly registryRoot: string | undefined;
+  readonly apiServerName: string | undefined;
+  readonly isFile: boolean;
+  readonly signal: AbortSignal;
+  readonly onProgress?: ReadOptions['onProgress'];
+  /** Gets the newest part, as it grows. */
+  readonly onPart?: (timeline: Timeline) => void;
+}
+
+/** The first block is small, so that the last minutes are shown at once. */
+const blockRevisions = { first: 2_000, most: 16_000 } as const;
+const partEveryMs = 400;
+/** Every API server shows its name within this time, and a mass deletion may have begun earlier. */
+const marginMs = minuteMs;
+const versionsMax = 100;
+
+/**
+ * @param since undefined for all that can be read
+ * @throws EtcdError, or ExpectedError if the log cannot be read
+ */
+export async function readTimeline(since: Since | undefined, ports: TimelinePorts): Promise<Timeline> {
+  const { signal, onProgress, onPart, reads } = ports;
+  const options = { signal, onProgress };
+  const { source, createCollector, newestRevision, origin } = await prepare(ports);
+  if (onPart !== undefined && origin.kind === 'log') {
+    const changes: ChangeSource['changes'] = (request) =>
+      source.changes({ ...request, isPreview: true }, options);
+    onPart(await readPreview(source, createCollector({ changes }), options));
+  }
+  const collector = createCollector(source);
+  const start = toStart(since, newestRevision);
+  let [size, shownMs]: [number, number] = [blockRevisions.first, Number.NEGATIVE_INFINITY];
+  for (; ; size = Math.min(2 * size, blockRevisions.most)) {
+    const wanted = Math.max(1, collector.fromRevision - 1 - size);
+    const { oldestRevision } = await source.reach(wanted, options);
+    const first = Math.max(wanted, oldestRevision) + 1;
+    const times = await collector.readBack(Math.min(first, collector.fromRevision));
+    const marks = await source.marks(collector.fromRevision - 1, options);
+    const isAtBeginning = oldestRevision > wanted || wanted === 1;
+    if (isAtBeginning || isBefore(start, collector.fromRevision, times, marks)) {
+      const clock = collector.buildClock(marks);
+      const fromRevision = Math.max(collector.fromRevision, findFirstRevision(start, clock));
+      const view = { fromRevision, isAtBeginning: isAtBeginning && fromRevision === collector.fromRevision };
+      return collector.buildTimeline(clock, marks, { ...view, isFinal: true });
+    }
+    if (onPart !== undefined && reads.nowMs() - shownMs >= partEveryMs) {
+      const view = { fromRevision: collector.fromRevision, isAtBeginning, isFinal: false };
+      onPart(collector.buildTimeline(collector.buildClock(marks), marks, view));
+      shownMs = reads.nowMs();
+    }
+    await reads.pause?.();
+  }
+}
+
+/** The gaps of the newest block may need all of the log. Until then the block is shown with them. */
+async function readPreview(
+  source: ChangeSource,
+  collector: TimelineCollector,
+  options: ReadOptions,
+): Promise<Timeline> {
+  const wanted = Math.max(1, collector.fromRevision - 1 - blockRevisions.first);
+  await collector.readBack(Math.max(wanted, (await source.reach(wanted, options)).oldestRevision) + 1);
+  const { fromRevision } = collector;
+  const marks = await source.marks(fromRevision - 1, options);
+  return collector.buildTimeline(collector.buildClock(marks), marks, {
+    fromRevision,
+    isAtBeginning: false,
+    isFinal: false,
+  });
+}
+
+type Start = { readonly revision: number } | { readonly atMs: number };
+
+function toStart(since: Since | undefined, newestRevision: number): Start {
+  if (since?.kind === 'time') {
+    return { atMs: since.atMs };
+  }
+  const revision = since?.kind === 'back' ? newestRevision - since.revisions + 1 : (since?.revision ?? 0);
+  return { revision: Math.min(revision, newestRevision + 1) };
+}
+
+/** True if the block that begins at `revision` reaches well before the start. One wrong time does not decide it. */
+function isBefore(
+  start: Start,
+  revision: number,
+  times: ClockReadings,
+  marks: readonly PlacedLogMark[],
+): boolean {
+  if ('revision' in start) {
+    return revision + blockRevisions.first / 2 <= start.revision;
+  }
+  const isEarly = (atMs: number): boolean => atMs <= start.atMs - marginMs;
+  const samples = times.renewals.length > 0 ? times.renewals : times.stamps;
+  return samples.length > 2
+    ? samples.slice(0, 3).every(({ atMs }) => isEarly(atMs))
+    : marks.some((mark) => mark.kind === 'file-end' && isEarly(mark.modifiedMs));
+}
+
+/** Returns the first revision that may have been written after the start. */
+function findFirstRevision(start: Start, { samples, ceilings }: TimelineClock): number {
+  if ('revision' in start) {
+    return start.revision;
+  }
+  const bounds = samples.length > 0 ? samples : ceilings;
+  return (bounds.findLast(({ atMs }) => atMs < start.atMs)?.revision ?? 0) + 1;
+}
+
+async function prepare(ports: TimelinePorts) {
+  const { client, reads, registryRoot, signal, onProgress, openKeyring } = ports;
+  const [root, memberNames] = await Promise.all([
+    searchRegistry(client, reads, { likelyRoot: registryRoot, signal }).catch(ignoreDenied),
+    // The server of a file is called after the file.
+    ports.isFile ? new Map() : readMemberNames(client, signal),
+  ]);
+  const roots = [
+    ...new Set([...(root === undefined ? [] : [root]), ...likelyRoots(registryRoot), ...knownRoots]),
+  ];
+
+  const { source, origin } = await openSource(ports, roots);
+  const { newestRevision } = await source.reach(Number.MAX_SAFE_INTEGER, { signal, onProgress });
+  const readLive = async (prefix: ByteString) => {
+    const range = { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) };
+    return (await client.kv.range({ ...range, limit: versionsMax, serializable: true }, { signal })).kvs;
+  };
+  const endMs = ports.isFile ? undefined : reads.nowMs();
+  const createCollector = (changes: Pick<ChangeSource, 'changes'>) =>
+    new TimelineCollector({
+      reader: new ChangeReader(changes, { signal, onProgress }, openKeyring && (() => openKeyring(client))),
+      roots,
+      newestRevision,
+      readLive,
+      origin,
+      endMs,
+      hasRegistry: root !== undefined,
+      apiServerName: ports.apiServerName,
+      memberNames,
+    });
+  return { source, createCollector, newestRevision, origin };
+}
+
+interface OpenSource {
+  readonly source: ChangeSource;
+  readonly origin: Timeline['origin'];
+}
+
+async function openSource(
+  { openHistory, client, signal, onProgress }: TimelinePorts,
+  roots: readonly ByteString[],
+): Promise<OpenSource> {
+  const past = new Past(client, openHistory, {});
+  // The history of the log is used directly. Its first call shows whether it can be read.
+  const source = await past
+    .read(
+      async (history) => history.reach(Number.MAX_SAFE_INTEGER, { signal, onProgress }).then(() => history),
+      signal,
+    )
+    .catch((error: unknown) => (error instanceof NoLogError ? error : Promise.reject(error)));
+  return source instanceof NoLogError
+    ? replaySource(client, roots, source.message, signal)
+    : { source, origin: { kind: 'log' } };
+}
+
+async function replaySource(
+  client: EtcdClient,
+  roots: readonly ByteString[],
+  reason: string,
+  signal: AbortSignal,
+): Promise<OpenSource> {
+  const needsValue = (key: ByteString): boolean => {
+    const place = findRegistryPlace(roots, key);
+    return isSystemLease(place) || workloadResources.includes(place?.resource ?? '');
+  };
+  const { source, isCut } = await replayHistory(client, needsValue, signal);
+  return { source, origin: { kind: 'cluster', reason, isCut } };
+}
+
+function ignoreDenied(error: unknown): undefined {
+  if (!isDenied(error)) {
+    throw error;
+  }
+}
+
+/** Without names, members are called by their ids. */
+async function readMemberNames(client: EtcdClient, signal: AbortSignal): Promise<MemberNames> {
+  const list = await client.cluster.memberList({}, { signal }).catch(() => undefined);
+  return new Map(list?.members.map(({ id, name }) => [id, name]));
+}

@@ -1,0 +1,42 @@
+import { boundRevisions } from './time-bounds.js';
+import type { RevisionRange, TimelineClock } from './timeline.js';
+
+const pauseMs = 30_000;
+/** Decides where the times are too coarse. */
+const pauseRevisions = 50;
+
+/** Events that follow each other closely, and are told as one. */
+export interface Run<Item> extends RevisionRange {
+  readonly items: readonly Item[];
+}
+
+function isPause(clock: TimelineClock, from: number, to: number): boolean {
+  const [one, other] = [boundRevisions(clock, from), boundRevisions(clock, to)];
+  const atMostMs = (other.latestMs ?? Number.POSITIVE_INFINITY) - (one.earliestMs ?? 0);
+  const atLeastMs = (other.earliestMs ?? 0) - (one.latestMs ?? Number.POSITIVE_INFINITY);
+  return atLeastMs > pauseMs || (atMostMs > 2 * pauseMs && to - from > pauseRevisions);
+}
+
+export function splitRuns<Item extends RevisionRange>(
+  items: readonly Item[],
+  clock: TimelineClock,
+): readonly Run<Item>[] {
+  const runs: { fromRevision: number; toRevision: number; items: Item[] }[] = [];
+  for (const item of items.toSorted((one, other) => one.fromRevision - other.fromRevision)) {
+    const run = runs.at(-1);
+    if (run === undefined || isPause(clock, run.toRevision, item.fromRevision)) {
+      runs.push({ fromRevision: item.fromRevision, toRevision: item.toRevision, items: [item] });
+    } else {
+      run.items.push(item);
+      run.toRevision = Math.max(run.toRevision, item.toRevision);
+    }
+  }
+  return runs;
+}
+
+/** Splits the items of each name into runs. */
+export const groupRuns = <Item extends RevisionRange>(
+  items: readonly Item[],
+  nameOf: (item: Item) => string,
+  clock: TimelineClock,
+): readonly Run<Item>[] => [...Map.groupBy(items, nameOf).values()].flatMap((own) => splitRuns(own, clock));

@@ -1,0 +1,69 @@
+/** Reads the times of revisions from a timeline's clock, and formats them no finer than they are known. */
+
+import { calendarDay, clockTime, duration, minuteMs, secondMs } from '../../../base/text/quantities.js';
+import type { RevisionClock, RevisionSample } from '../revision-clock.js';
+import type { TimeBounds, TimelineClock } from './timeline.js';
+
+/** Returns the number of leading samples that pass the test. No later sample may pass it. */
+export function countLeading(samples: RevisionClock, test: (sample: RevisionSample) => boolean): number {
+  let [low, high] = [0, samples.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const sample = samples[middle];
+    [low, high] = sample !== undefined && test(sample) ? [middle + 1, high] : [low, middle];
+  }
+  return low;
+}
+
+/** Bounds the time from the write of `first` to the write of `last`. */
+export function boundRevisions(clock: TimelineClock, first: number, last = first): TimeBounds {
+  const { samples, floors, ceilings, jumps } = clock;
+  const sampled = samples[countLeading(samples, ({ revision }) => revision <= first) - 1];
+  const after =
+    samples[countLeading(samples, ({ revision }) => revision < last)] ??
+    ceilings.find(({ revision }) => revision >= last);
+  const floor = floors.findLast(({ revision }) => revision < first);
+  const isCloser =
+    floor !== undefined && floor.atMs > (sampled?.atMs ?? 0) && floor.atMs <= (after?.atMs ?? floor.atMs);
+  const before = isCloser ? floor : sampled;
+  const doubtMs = jumps
+    .filter(({ fromRevision, toRevision }) => fromRevision <= last && toRevision >= first)
+    .reduce((most, { backMs }) => Math.max(most, backMs), 0);
+  // Files and Leases have different clocks, which may contradict each other.
+  const [earliestMs, latestMs] =
+    before !== undefined && after !== undefined && before.atMs > after.atMs
+      ? [after.atMs, before.atMs]
+      : [before?.atMs, after?.atMs];
+  return { earliestMs: earliestMs && earliestMs - doubtMs, latestMs: latestMs && latestMs + doubtMs };
+}
+
+/** `10:32:05`, with the day before it unless that is the day of `dayMs`. */
+export const formatDatedTime = (atMs: number, dayMs: number | undefined): string =>
+  dayMs !== undefined && calendarDay(atMs) === calendarDay(dayMs)
+    ? clockTime(atMs)
+    : `${calendarDay(atMs)} ${clockTime(atMs)}`;
+
+/** Bounds that are this close are shown as one time. */
+const closeMs = 15_000;
+
+const dropSeconds = (time: string): string => time.slice(0, -3);
+
+/** `10:32:05`, `10:32 to 11:47`, `before 11:47`. The day is left out where it is that of `dayMs`. */
+export function formatBounds({ earliestMs, latestMs }: TimeBounds, dayMs: number | undefined): string {
+  const formatLatest = (atMs: number, ofDay: number | undefined): string =>
+    dropSeconds(formatDatedTime(Math.ceil(atMs / minuteMs) * minuteMs, ofDay));
+  if (earliestMs === undefined) {
+    return latestMs === undefined ? 'at an unknown time' : `before ${formatLatest(latestMs, dayMs)}`;
+  }
+  const earliest = formatDatedTime(earliestMs, dayMs);
+  if (latestMs === undefined) {
+    return `after ${dropSeconds(earliest)}`;
+  }
+  return latestMs - earliestMs <= closeMs
+    ? earliest
+    : `${dropSeconds(earliest)} to ${formatLatest(latestMs, earliestMs)}`;
+}
+
+/** `2 s`, `5 m`: in whole seconds, and one at least. */
+export const formatSpan = (ms: number): string =>
+  duration(Math.max(1, Math.round(ms / secondMs)) * secondMs).replace('.0', '');

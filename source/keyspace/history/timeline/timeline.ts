@@ -1,0 +1,118 @@
+/** What happened in a cluster, and when: the changes that a history has, without their values. */
+
+import type { RevisionClock } from '../revision-clock.js';
+
+/** Wall times between which something happened. A side is undefined if nothing bounds it. */
+export interface TimeBounds {
+  readonly earliestMs: number | undefined;
+  readonly latestMs: number | undefined;
+}
+
+/** Both ends are included. */
+export interface RevisionRange {
+  readonly fromRevision: number;
+  readonly toRevision: number;
+}
+
+export interface TimelineClock {
+  /** Revisions with the time that their value names. They ascend in both. */
+  readonly samples: RevisionClock;
+  /** All later revisions were written after such a time. */
+  readonly floors: RevisionClock;
+  /** The revision and all before it were written by such a time. */
+  readonly ceilings: RevisionClock;
+  /** Revisions among which the clock went back. Their times may be off by that much. */
+  readonly jumps: readonly (RevisionRange & { readonly backMs: number })[];
+  readonly source: 'leases' | 'objects' | 'files';
+  /** The median time between two samples. */
+  readonly intervalMs: number;
+  /** The largest difference to another Lease's clock, if it matters. `key` is safe text. */
+  readonly skew: { readonly ms: number; readonly key: string } | undefined;
+}
+
+export type MarkKind =
+  | 'bypass'
+  | 'deletion'
+  | 'alarm'
+  | 'hole'
+  | 'membership'
+  | 'silence'
+  | 'clock'
+  | 'start'
+  | 'election'
+  | 'rollout';
+
+/** The parts of a mark's text, for programs. Texts are safe. */
+export interface MarkFacts {
+  readonly count?: number;
+  readonly isAtLeast?: boolean;
+  readonly namespace?: string;
+  readonly prefix?: string;
+  readonly kinds?: readonly { readonly kind: string; readonly count: number }[];
+  readonly workload?: string;
+  readonly images?: readonly string[];
+  readonly previousImages?: readonly string[];
+  readonly writer?: string;
+  readonly user?: string;
+  readonly member?: string;
+  readonly term?: number;
+  readonly alarm?: string;
+}
+
+/** `fromRevision` is the first revision of the event, or the first after an event that changed no key. */
+export interface UntimedMark extends RevisionRange {
+  readonly kind: MarkKind;
+  /** Safe text. */
+  readonly text: string;
+  readonly facts: MarkFacts;
+  /** The arguments of an etcdscope command that shows more. */
+  readonly command?: readonly string[] | undefined;
+}
+
+export interface TimelineMark extends UntimedMark {
+  /** The time of its beginning. */
+  readonly time: TimeBounds;
+}
+
+/** All that one name wrote to the registry past the API server. Texts are safe. */
+export interface Bypass extends RevisionRange {
+  readonly user: string;
+  readonly puts: number;
+  readonly deletions: number;
+  /** The first few. */
+  readonly keys: readonly string[];
+  readonly time: TimeBounds;
+  readonly command: readonly string[];
+}
+
+export type WritersCheck =
+  /** `reason` is a clause. */
+  | { readonly kind: 'unknown'; readonly reason: string }
+  | {
+      readonly kind: 'checked';
+      /** Safe text. An empty name is that of an API server whose requests have none. */
+      readonly apiServers: readonly string[];
+      readonly bypasses: readonly Bypass[];
+      /** Revisions that the log does not prove, and whose writer is therefore not known. */
+      readonly unknownRevisions: number;
+    };
+
+export interface Timeline extends RevisionRange {
+  /** `reason` is a sentence that says why there is no log. `isCut` is true if the cluster has older revisions. */
+  readonly origin:
+    | { readonly kind: 'log' }
+    | { readonly kind: 'cluster'; readonly reason: string; readonly isCut: boolean };
+  /** True if the history that can be read begins at `fromRevision`. */
+  readonly isAtBeginning: boolean;
+  /** At `index`, the number of changed keys of the revisions from `fromRevision` to before `fromRevision + index`. */
+  readonly totals: Float64Array;
+  /** Ascending. Each of their revisions counts as one change, which is the least that it made. */
+  readonly holes: readonly RevisionRange[];
+  readonly clock: TimelineClock;
+  /** The time up to which there is no later change. Undefined for a file. */
+  readonly endMs: number | undefined;
+  /** Ascending. */
+  readonly marks: readonly TimelineMark[];
+  /** Undefined without Kubernetes, and while the history is being read. */
+  readonly writers: WritersCheck | undefined;
+}
