@@ -81,7 +81,7 @@ class History implements LogHistory {
         isWhole: program.isWhole,
         base: solution?.base,
         logBytes: this.#log.totalBytes,
-        ...(!isWhole && { oldestFileEndMs: this.#log.oldestFileEndMs }),
+        ...(!program.isWhole && { oldestFileEndMs: this.#log.oldestFileEndMs }),
       };
     });
   }
