@@ -208,9 +208,9 @@ class Page {
     if (facts.exists.get(row) === no) {
       return 'absent';
     }
-    if (facts.exists.get(row) !== yes || facts.modOf(row) === 0) {
-      return 'unknown';
+    if (this.#values === 'both') {
+      return this.#versions.get(row) ?? 'unknown';
     }
-    return this.#values === 'both' ? (this.#versions.get(row) ?? 'unknown') : describe(this.#sources, row);
+    return facts.exists.get(row) === yes && facts.modOf(row) !== 0 ? describe(this.#sources, row) : 'unknown';
   }
 }

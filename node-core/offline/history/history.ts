@@ -159,7 +159,7 @@ class History implements LogHistory {
     });
   }
 
-  /** Reads more of the log for as long as that may close a gap. */
+  /** Reads the live keys again, or more of the log, for as long as that may close a gap. */
   async #readWithoutGaps<T>(
     fromRevision: number,
     toRevision: number,
@@ -167,12 +167,18 @@ class History implements LogHistory {
     read: (solution: Solution | undefined) => Promise<{ readonly result: T; readonly hasGaps: boolean }>,
   ): Promise<T> {
     let window = await this.#cover(fromRevision, toRevision, options);
-    for (;;) {
+    for (let isRenewed = false; ; ) {
       const { result, hasGaps } = await read(window.solution);
-      if (!hasGaps || window.program.isWhole) {
+      if (hasGaps && !isRenewed && window.solution?.needsNewerKeys(toRevision) === true) {
+        isRenewed = true;
+        this.#live = undefined;
+        this.#window = undefined;
+        window = await this.#cover(fromRevision, toRevision, options);
+      } else if (hasGaps && !window.program.isWhole) {
+        window = await this.#open(growth * this.#entries, options);
+      } else {
         return result;
       }
-      window = await this.#open(growth * this.#entries, options);
     }
   }
 
@@ -218,7 +224,7 @@ class History implements LogHistory {
     }
   }
 
-  /** Adds what etcd has appended. If that contradicts the window or leaves doubts, the live keys are read again. */
+  /** Adds what etcd has appended. If that contradicts the window, the live keys are read again. */
   async #follow(window: Window, options: ReadOptions): Promise<void> {
     const { program, solution } = window;
     const { revision, bracket } = await readBracket(this.#cluster);
@@ -229,9 +235,7 @@ class History implements LogHistory {
       this.#window = undefined;
       const uncancelled = { onProgress: options.onProgress };
       await this.#run(program.read(), uncancelled, () => 1);
-      const position = solution?.facts.stepCount ?? 0;
-      const isSound = solution && (await this.#run(solution.advance(bracket), uncancelled, () => 1));
-      if (isSound && !solution.hasDoubtsAfter(position)) {
+      if (solution && (await this.#run(solution.advance(bracket), uncancelled, () => 1))) {
         this.#window = window;
       } else {
         this.#live = undefined;

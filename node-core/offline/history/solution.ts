@@ -9,7 +9,7 @@ import { type Facts, Row } from './solver/facts.js';
 import type { Bracket, Cluster, LiveKeys } from './solver/live-keys.js';
 import type { Program } from './solver/program.js';
 import { type Premises, Solver } from './solver/solver.js';
-import { ContradictionError, unknown } from './solver/truth.js';
+import { ContradictionError, no, unknown } from './solver/truth.js';
 import { readLocalValue, type ValueSources } from './versions.js';
 
 export interface Evidence {
@@ -80,19 +80,19 @@ export class Solution implements ValueSources {
     return true;
   }
 
-  /** Returns true if a step after a position has changes that are not proven, or not named. */
-  hasDoubtsAfter(position: number): boolean {
-    const { facts } = this;
+  /** Returns true if entries up to a revision have left doubts since the live keys were read. */
+  needsNewerKeys(revision: number): boolean {
+    const { facts, live } = this;
+    if (revision <= live.highestRevision || live.brackets === undefined) {
+      return false;
+    }
+    const position = facts.program.positionOf(live.brackets.last.toIndex);
     for (let row = facts.firstRow.get(position); row < facts.rowCount; row += 1) {
-      if (
-        facts.key.get(row) !== 0 &&
-        facts.kind.get(row) !== Row.initial &&
-        facts.isChange.get(row) === unknown
-      ) {
+      if (facts.kind.get(row) >= Row.put && facts.key.get(row) !== 0 && facts.isChange.get(row) === unknown) {
         return true;
       }
     }
-    return !facts.isExact(facts.stepCount);
+    return facts.blindRevocations.some((step) => step >= position && facts.wrote.get(step) !== no);
   }
 
   momentAt(revision: number): Moment | undefined {

@@ -7,7 +7,7 @@ import type { Backups } from './backups.js';
 import { type Facts, Row, unknownLease } from './solver/facts.js';
 import { type Cluster, type LiveKeys, readRange } from './solver/live-keys.js';
 import { Flag } from './solver/program.js';
-import { yes } from './solver/truth.js';
+import { no, yes } from './solver/truth.js';
 
 export interface ValueSources {
   readonly facts: Facts;
@@ -74,10 +74,13 @@ function readLoggedValue(facts: Facts, row: number): Uint8Array | undefined {
 const findInBackups = (facts: Facts, backups: Backups, row: number): KeyValue | undefined =>
   facts.modOf(row) === 0 ? undefined : backups.find(copyKey(facts, row), facts.modOf(row));
 
+/** A key-value with a value has its true lease and mod_revision. */
+const isDescribed = (facts: Facts, row: number): boolean =>
+  facts.lease.get(row) !== unknownLease && facts.modOf(row) !== 0;
+
 /** Returns the whole key-value of a row if it needs no request. */
 export function readLogged(sources: ValueSources, row: number): KeyValue | undefined {
-  const value =
-    sources.facts.lease.get(row) === unknownLease ? undefined : readLoggedValue(sources.facts, row);
+  const value = isDescribed(sources.facts, row) ? readLoggedValue(sources.facts, row) : undefined;
   return value && { ...describe(sources, row), value };
 }
 
@@ -87,23 +90,83 @@ export async function readVersions(
   rows: readonly number[],
   signal: AbortSignal | undefined,
 ): Promise<(KeyValue | undefined)[]> {
-  const { facts, live, backups } = sources;
+  const { facts, live } = sources;
   const versions = rows.map((row) => readLogged(sources, row));
   const isLive = (row: number) =>
     facts.modOf(row) !== 0 && facts.modOf(row) === live.keys.mod.get(facts.key.get(row));
   const nameOf = (row: number) => facts.program.names.keys.at(facts.key.get(row));
   const wanted = rows.filter((row, at) => versions[at] === undefined && isLive(row)).map(nameOf);
   const current = await readCurrent(sources.cluster, [...new Set(wanted)].sort(), signal);
-  return rows.map((row, at) => {
-    if (versions[at] !== undefined) {
-      return versions[at];
+  const lacking = new Set<number>();
+  const found = rows.map((row, at) => {
+    const kv = versions[at] ?? current.get(nameOf(row));
+    const isRight = kv !== undefined && (kv === versions[at] || kv.modRevision === facts.modOf(row));
+    const version = isRight ? kv : readBackedUp(sources, row);
+    if (version === undefined) {
+      lacking.add(row);
     }
-    const kv = current.get(nameOf(row));
-    const stored = kv?.modRevision === facts.modOf(row) ? kv : findInBackups(facts, backups, row);
-    const value =
-      stored || facts.lease.get(row) === unknownLease ? undefined : readLocalValue(facts, backups, row);
-    return stored ?? (value && { ...describe(sources, row), value });
+    return version;
   });
+  const replaced = await readReplaced(sources, [...lacking], signal);
+  return rows.map((row, at) => found[at] ?? replaced.get(row));
+}
+
+function readBackedUp(sources: ValueSources, row: number): KeyValue | undefined {
+  const { facts, backups } = sources;
+  const stored = findInBackups(facts, backups, row);
+  const value = !stored && isDescribed(facts, row) ? readLocalValue(facts, backups, row) : undefined;
+  return stored ?? (value && { ...describe(sources, row), value });
+}
+
+/** Reads versions at their last revision, newest first, until the cluster's compaction is reached. */
+async function readReplaced(
+  sources: ValueSources,
+  rows: readonly number[],
+  signal: AbortSignal | undefined,
+): Promise<Map<number, KeyValue>> {
+  const found = new Map<number, KeyValue>();
+  const wanted = rows
+    .map((row) => ({ row, revision: findLastRevision(sources, row) }))
+    .filter(({ revision }) => revision > 0);
+  for (const { row, revision } of wanted.sort((one, other) => other.revision - one.revision)) {
+    signal?.throwIfAborted();
+    const response = await readRange(sources.cluster, { key: keyOf(sources, row), revision }).catch(
+      ignoreMissingRevision,
+    );
+    if (response === undefined) {
+      break;
+    }
+    for (const kv of response.kvs) {
+      found.set(row, kv);
+    }
+  }
+  return found;
+}
+
+function ignoreMissingRevision(error: unknown): undefined {
+  if (
+    error instanceof Error &&
+    'kind' in error &&
+    (error.kind === 'compacted' || error.kind === 'future-revision')
+  ) {
+    return undefined;
+  }
+  throw error;
+}
+
+/** Returns the last revision at which a key is known to have had the state of a row, or 0. */
+function findLastRevision({ facts, live }: ValueSources, row: number): number {
+  const key = facts.key.get(row);
+  let next = 0;
+  for (let later = facts.lastRow.get(key); later !== row; later = facts.previous.get(later)) {
+    next = facts.isChange.get(later) === no ? next : later;
+  }
+  if (next === 0) {
+    return facts.modOf(row) === live.keys.mod.get(key) ? live.seenAt.get(key) : 0;
+  }
+  const step = facts.step.get(next);
+  const isWithin = facts.kind.get(next) !== Row.decay && facts.beginOf(row) <= step && facts.isExact(step);
+  return isWithin ? facts.low.get(step) : 0;
 }
 
 /** Reads sorted keys in pages. Each begins at a wanted key, and is short while most of its keys are not wanted. */

@@ -13,6 +13,7 @@ import type { CommittedLog } from '../../../../../node-core/offline/history/comm
 import { FileBackend } from '../../../../../node-core/offline/open/file-backend.js';
 import { closeStores, openStores } from '../../../../../node-core/offline/open/open-state.js';
 import { Replay } from '../../../../../node-core/offline/open/replay.js';
+import { ExpectedError } from '../../../../../node-core/ports/expected-error.js';
 import { realClock } from '../../../../../node-core/ports/real-clock.js';
 import { Turns } from '../../../../../node-core/ports/turns.js';
 import { etcdVersion } from '../../../../../node-core/server/version.js';
@@ -91,8 +92,11 @@ export class RecordedCluster {
 
   /** Responds as etcd 3.7, without leases among mere keys, but with at most `pageKeys`. */
   range(fields: Partial<RangeRequest>, pageKeys: number): RangeResponse {
-    const { key, rangeEnd, limit, keysOnly, countOnly } = RangeRequest.create(fields);
-    const all = this.keysAt(this.revision, key, rangeEnd);
+    const { key, rangeEnd, limit, keysOnly, countOnly, revision } = RangeRequest.create(fields);
+    if (revision > 0 && revision < this.state.store.compactRevision) {
+      throw Object.assign(new ExpectedError('required revision has been compacted'), { kind: 'compacted' });
+    }
+    const all = this.keysAt(revision || this.revision, key, rangeEnd);
     const page = countOnly ? [] : all.slice(0, Math.min(limit || all.length, pageKeys));
     return {
       header: ResponseHeader.create({ ...identity, revision: this.revision }),

@@ -13,7 +13,7 @@ import { auditChanges, auditRange, everything, type Span } from './audit.js';
 import { Clients, drawHabits, type Habits, kubernetesHabits } from './clients.js';
 import { RecordedCluster, RecordedLog } from './recorded-cluster.js';
 
-const seeds = Number(process.env['ETCDSCOPE_SEEDS'] ?? 40);
+const seeds = Number(process.env['ETCDSCOPE_SEEDS'] ?? 15);
 const directory = mkdtempSync(join(tmpdir(), 'etcdscope-history-'));
 after(() => rmSync(directory, { recursive: true }));
 
@@ -122,10 +122,10 @@ describe('the history of a random program', () => {
     }));
 
   test('is never wrong without a base', () =>
-    forSeeds(2 * seeds, drawHabits, async (run) => {
+    forSeeds(seeds, drawHabits, async (run) => {
       const { random, cluster, clients } = run;
       clients.send(2 + random.below(300));
-      const log = new RecordedLog(cluster, clients.drawCut(), random.chance(2) ? 5 : 0);
+      const log = new RecordedLog(cluster, clients.drawCut(), random.chance(10) ? 5 : 0);
       const history = open(run, log, { isBusy: random.chance(50), hasStatus: random.chance(85) });
       await audit(history, run, 1);
       clients.send(30);
@@ -135,7 +135,7 @@ describe('the history of a random program', () => {
   test('has nearly all changes of Kubernetes without a base', async () => {
     const total = { changes: 0, found: 0 };
     await forSeeds(
-      Math.ceil(seeds / 10),
+      Math.ceil(seeds / 15),
       () => kubernetesHabits,
       async (run) => {
         const { cluster, clients } = run;

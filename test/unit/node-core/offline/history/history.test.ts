@@ -1,0 +1,148 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, describe, test } from 'node:test';
+import { fromBytes } from '../../../../../node-core/formats/schema/byte-string.js';
+import { createLogHistory } from '../../../../../node-core/offline/history/history.js';
+import type { LogHistory } from '../../../../../node-core/offline/history/log-history.js';
+import {
+  Compare,
+  Compare_CompareTarget,
+  DeleteRangeRequest,
+  PutRequest,
+  RequestOp,
+  ResponseHeader,
+} from '../../../../../proto/generated/etcdserverpb.js';
+import { seededRandom } from '../../../../support/seeded-random.js';
+import { auditChanges, everything } from './audit.js';
+import { Clients, kubernetesHabits } from './clients.js';
+import { RecordedCluster, RecordedLog } from './recorded-cluster.js';
+
+const directory = mkdtempSync(join(tmpdir(), 'etcdscope-history-'));
+const clusters: RecordedCluster[] = [];
+after(async () => {
+  rmSync(directory, { recursive: true });
+  await Promise.all(clusters.map((cluster) => cluster.close()));
+});
+
+function createCluster(): RecordedCluster {
+  const cluster = new RecordedCluster();
+  clusters.push(cluster);
+  return cluster;
+}
+
+const put = (cluster: RecordedCluster, key: string, value: string) =>
+  cluster.apply({ put: PutRequest.create({ key: Buffer.from(key), value: Buffer.from(value) }) });
+
+const compact = (cluster: RecordedCluster) =>
+  cluster.apply({ compaction: { revision: cluster.revision, physical: false } });
+
+const work = (cluster: RecordedCluster, count: number) =>
+  new Clients(cluster, seededRandom(count), { ...kubernetesHabits, keys: 10, leases: 0 }).send(count);
+
+const open = (cluster: RecordedCluster, log: RecordedLog, backups: string[] = []): LogHistory =>
+  createLogHistory(
+    log,
+    async (request) => cluster.range(request, 1000),
+    backups,
+    async () => cluster.status(),
+    500,
+  );
+
+/** The key `/rest` is written before the log begins, and deleted at its end. */
+async function deleteKeyAtRest(value: string, backup: string) {
+  const cluster = createCluster();
+  put(cluster, '/rest', value);
+  put(cluster, '/kept', value);
+  await cluster.saveBackup(backup);
+  put(cluster, '/purged', '');
+  put(cluster, '/purged', '');
+  work(cluster, 100);
+  const revision = cluster.revision - 10;
+  const key = Buffer.from('/rest');
+  const compare = [Compare.create({ key, target: Compare_CompareTarget.MOD, modRevision: 2 })];
+  const success = [RequestOp.create({ requestDeleteRange: DeleteRangeRequest.create({ key }) })];
+  cluster.apply({ txn: { compare, success, failure: [] } });
+  const read = async (backups: string[]) => {
+    const result = await open(cluster, new RecordedLog(cluster, 5), backups).range({ key, revision });
+    return {
+      values: result?.response.kvs.map((kv) => fromBytes(kv.value)),
+      withoutValue: result?.gaps.withoutValue.map((name) => fromBytes(name)),
+    };
+  };
+  return { cluster, read };
+}
+
+describe('a value from before the log', () => {
+  test('comes from the cluster until it is compacted, and is then missing by name', async () => {
+    const { cluster, read } = await deleteKeyAtRest('ours', join(directory, 'unused.db'));
+    assert.deepEqual(await read([]), { values: ['ours'], withoutValue: [] });
+    compact(cluster);
+    assert.deepEqual(await read([]), { values: [], withoutValue: ['/rest'] });
+  });
+
+  test('comes from an older backup, but not from that of a twin cluster', async () => {
+    const ours = join(directory, 'ours.db');
+    const twins = join(directory, 'twins.db');
+    const { cluster, read } = await deleteKeyAtRest('ours', ours);
+    await deleteKeyAtRest('of the twin', twins);
+    compact(cluster);
+    assert.deepEqual(await read([ours]), { values: ['ours'], withoutValue: [] });
+    assert.deepEqual(await read([twins]), { values: [], withoutValue: ['/rest'] });
+  });
+});
+
+describe('a history', () => {
+  test('reads only the end of the log for recent changes', async () => {
+    const cluster = createCluster();
+    work(cluster, 2_000);
+    const log = new RecordedLog(cluster, 100);
+    const request = { ...everything, fromRevision: cluster.revision - 50, toRevision: cluster.revision };
+    const { inexact } = await auditChanges(open(cluster, log), cluster, { ...request, values: 'new' });
+    assert.deepEqual(inexact, []);
+    assert.ok(log.firstIndex > 1_000);
+  });
+
+  test('has the plain puts of one key without a base', async () => {
+    const cluster = createCluster();
+    for (let count = 0; count < 40; count += 1) {
+      put(cluster, '/counter', `${count}`);
+    }
+    const request = { ...everything, fromRevision: 12, toRevision: cluster.revision, values: 'new' } as const;
+    assert.equal(
+      (await auditChanges(open(cluster, new RecordedLog(cluster, 11)), cluster, request)).found,
+      30,
+    );
+  });
+
+  test('shows nothing of a log that the live keys contradict', async () => {
+    const [logged, live] = [createCluster(), createCluster()];
+    for (let count = 0; count < 40; count += 1) {
+      put(logged, `/logged/${count}`, '');
+      put(live, `/live/${count}`, '');
+    }
+    const request = { ...everything, fromRevision: 2, toRevision: 41, values: 'new' } as const;
+    const { revisions, holes } = await open(live, new RecordedLog(logged, 1)).changes(request);
+    assert.deepEqual({ revisions, holes }, { revisions: [], holes: [{ fromRevision: 2, toRevision: 41 }] });
+  });
+
+  test('refuses the log of another cluster', async () => {
+    const cluster = createCluster();
+    const header = ResponseHeader.create({ clusterId: 0xbadn });
+    const readLive = async () => ({ header, kvs: [], more: false, count: 0 });
+    const history = createLogHistory(new RecordedLog(cluster, 1), readLive, [], async () => cluster.status());
+    await assert.rejects(history.reach(0), /belongs to cluster 7, and the endpoint to cluster bad/);
+  });
+
+  test('can be used after a cancelled call', async () => {
+    const cluster = createCluster();
+    work(cluster, 50);
+    const history = open(cluster, new RecordedLog(cluster, 1));
+    const controller = new AbortController();
+    const cancelled = history.reach(0, { signal: controller.signal });
+    queueMicrotask(() => controller.abort());
+    await assert.rejects(cancelled, { name: 'AbortError' });
+    assert.equal((await history.reach(0)).newestRevision, cluster.revision);
+  });
+});
