@@ -25,6 +25,8 @@ const gapFields = (name: string, meaning: string): readonly Field[] => [
   [`${name}.keys[].key`, 'bytes', 'the key'],
 ];
 
+const bypassMeaning = 'the client that wrote it past the API server';
+const ifBypass = 'the write-ahead log shows one';
 const ifLeased = 'the key has a lease';
 const ifChange = '`put`, `delete`';
 const ifObject = 'the key is a Kubernetes object';
@@ -190,6 +192,7 @@ export const keyShapes: readonly Shape[] = [
       ['resource', 'string', 'such as `pods`', ifObject],
       ['namespace', 'string', 'its namespace', 'the object has one'],
       ['name', 'string', 'its name', ifObject],
+      ['bypassUser', 'prose', bypassMeaning, ifBypass],
       ['noise', 'string', 'the kind of routine change, such as `leases` or `events`', 'it is routine'],
       ['replayed', 'boolean', 'true: it happened before the watch began', 'with `--rev` or `--since`'],
       [
@@ -268,6 +271,7 @@ export const keyShapes: readonly Shape[] = [
       ['revisions', 'object[]', 'newest first'],
       ['revisions[].revision', 'number', 'revision of the change'],
       ['revisions[].change', 'prose', 'what changed'],
+      ['revisions[].bypassUser', 'prose', bypassMeaning, ifBypass],
       ['revisions[].deleted', 'boolean', 'true', 'a deletion'],
       ['revisions[].version', 'number', 'writes since the key was created', `a put; ${ifKnown}`],
       ['revisions[].createRevision', 'number', 'revision that created the key', `a put; ${ifKnown}`],

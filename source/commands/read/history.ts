@@ -14,6 +14,8 @@ import { describeEnd } from '../../keyspace/history/describe-end.js';
 import { describeStep } from '../../keyspace/history/describe-step.js';
 import { type HistoryEnd, type HistoryStep, KeyHistory } from '../../keyspace/history/key-history.js';
 import { GapTally } from '../../keyspace/history/log/gap-tally.js';
+import { BypassCheck } from '../../keyspace/history/timeline/bypass-check.js';
+import { bypassWords } from '../../keyspace/history/timeline/bypass-user.js';
 import { detectNature } from '../../keyspace/values/document.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
@@ -98,6 +100,8 @@ interface DescribedStep {
     | undefined;
   /** A summary of what this revision changed. It quotes values, so it must be escaped for a terminal. */
   readonly change: string;
+  /** The client that wrote it past the API server, if the log shows one. */
+  readonly bypassUser?: string | undefined;
 }
 
 async function showHistory(past: CommandPast, { operands, flags, io }: Invocation): Promise<number> {
@@ -117,6 +121,7 @@ async function showHistory(past: CommandPast, { operands, flags, io }: Invocatio
     text: (step) => `${formatCells(step).join('\t')}\n`,
     table: { columns, row: formatCells },
   });
+  const bypasses = new BypassCheck(past.client.past, io.signal);
   let count = 0;
   let page: DescribedStep[] = [];
   const print = async (): Promise<void> => {
@@ -125,7 +130,9 @@ async function showHistory(past: CommandPast, { operands, flags, io }: Invocatio
     page = [];
   };
   for await (const step of describeSteps(reader, key, stepsMax, flags.has('show-secrets'), io.signal)) {
-    page.push(step);
+    const { revision } = step;
+    const users = await bypasses.findUsers(key, { fromRevision: revision, toRevision: revision });
+    page.push({ ...step, bypassUser: users.get(revision) });
     if (page.length === pageSteps) {
       await print();
     }
@@ -180,7 +187,7 @@ function summarizeStep(step: HistoryStep, change: string): DescribedStep {
 
 const columns = [...['REVISION', 'VERSION', 'SIZE'].map(rightAligned), 'LEASE', 'CHANGE'];
 
-function formatCells({ revision, state, change }: DescribedStep): readonly string[] {
+function formatCells({ revision, state, change, bypassUser }: DescribedStep): readonly string[] {
   const known =
     state === undefined
       ? [unknownText, unknownText, unknownText]
@@ -189,12 +196,13 @@ function formatCells({ revision, state, change }: DescribedStep): readonly strin
           byteSize(state.sizeBytes),
           state.lease === 0n ? unknownText : hexLease(state.lease),
         ];
-  return [formatNumber(revision), ...known, safeText(change)];
+  const bypass = bypassUser === undefined ? '' : `${bypassWords}, by ${bypassUser}: `;
+  return [formatNumber(revision), ...known, bypass + safeText(change)];
 }
 
-function stepJson({ revision, state, change }: DescribedStep): Json {
+function stepJson({ revision, state, change, bypassUser }: DescribedStep): Json {
   if (state === undefined) {
-    return { revision, deleted: true, change };
+    return { revision, deleted: true, change, bypassUser };
   }
   const { version, createRevision, sizeBytes, lease } = state;
   return {
@@ -204,6 +212,7 @@ function stepJson({ revision, state, change }: DescribedStep): Json {
     sizeBytes,
     ...leaseField(lease),
     change,
+    bypassUser,
   };
 }
 

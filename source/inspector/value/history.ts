@@ -37,6 +37,8 @@ export interface PastState {
   readonly end: PastEnd | undefined;
   /** Set at the end if the write-ahead log was read. */
   readonly origin?: LogOrigin;
+  /** By revision, the clients that wrote past the API server. Set with `origin`. */
+  readonly bypassUsers?: ReadonlyMap<number, string> | undefined;
   /** Why reading failed. */
   readonly failure: string | undefined;
   /** The selected revision, or its diff, as it is shown. */
@@ -48,7 +50,12 @@ export type HistoryEvent =
   /** Back to the current value. */
   | { readonly type: 'history-closed' }
   | { readonly type: 'history-read'; readonly step: HistoryStep }
-  | { readonly type: 'history-ended'; readonly end: PastEnd; readonly origin?: LogOrigin | undefined }
+  | {
+      readonly type: 'history-ended';
+      readonly end: PastEnd;
+      readonly origin?: LogOrigin | undefined;
+      readonly bypassUsers?: PastState['bypassUsers'];
+    }
   | { readonly type: 'history-failed'; readonly reason: string }
   /** Moves to older revisions, or to newer ones if negative. */
   | { readonly type: 'history-moved'; readonly by: number }
@@ -67,7 +74,11 @@ export function reducePast(
     case 'history-read':
       return { ...past, steps: [...past.steps, event.step] };
     case 'history-ended':
-      return { ...past, end: event.end, ...(event.origin && { origin: event.origin }) };
+      return {
+        ...past,
+        end: event.end,
+        ...(event.origin && { origin: event.origin, bypassUsers: event.bypassUsers }),
+      };
     case 'history-failed':
       return { ...past, failure: event.reason };
     case 'history-moved': {

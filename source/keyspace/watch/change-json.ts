@@ -53,6 +53,7 @@ function objectFields(change: LoggedChange): { readonly [name: string]: Json } {
           ...(object.namespace === undefined ? {} : { namespace: object.namespace }),
           name: object.name,
         }),
+    ...(change.notes.isBypass ? { bypassUser: change.notes.writer ?? '' } : {}),
     ...(noise === undefined ? {} : { noise }),
     ...(isReplayed === true ? { replayed: true } : {}),
     ...(writtenAfterMs === undefined ? {} : { writtenAfter: new Date(writtenAfterMs).toISOString() }),

@@ -8,6 +8,7 @@ import { isSecret, isSecretKind } from '../../kubernetes/codec/mask.js';
 import { isMasterLeaseKey, isSecretKey } from '../../kubernetes/codec/registry-key.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
 import { sameFields, summariseJson, summariseObject } from '../history/summarise-object.js';
+import { bypassWords } from '../history/timeline/bypass-user.js';
 import { describeDiff, diffValues } from '../history/value-diff.js';
 import type { ChangeWords, LoggedChange } from './log-entry.js';
 
@@ -102,13 +103,17 @@ function describeWrite(change: LoggedChange): ChangeWords | undefined {
   return toChangeWords(words.length === 0 ? [sameFields] : words);
 }
 
+/** The managedFields of such a value name an earlier writer, or anyone. */
+const addBypass = ({ notes }: LoggedChange, words: ChangeWords | undefined): ChangeWords | undefined =>
+  notes.isBypass ? { parts: [bypassWords, ...(words?.parts ?? [])], writer: notes.writer ?? '' } : words;
+
 /**
  * Describes what a change did to its object; undefined if its values are not objects, or were too large to be
  * kept.
  */
 export function describeChange(change: LoggedChange): ChangeWords | undefined {
   change.notes.described ??= {
-    words: change.type === 'deleted' ? describeDeletion(change) : describeWrite(change),
+    words: addBypass(change, change.type === 'deleted' ? describeDeletion(change) : describeWrite(change)),
   };
   return change.notes.described.words;
 }

@@ -2,6 +2,7 @@ import { type Event, Event_EventType } from '../../../proto/generated/mvccpb.js'
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { findNoiseRule, noiseRules } from '../../kubernetes/codec/noise-rules.js';
+import { findBypassUser } from '../history/timeline/bypass-user.js';
 import { headBytes, type LoggedChange } from './log-entry.js';
 
 const keepWhole = (value: Uint8Array | undefined, wholeMax: number): Uint8Array | undefined =>
@@ -20,6 +21,7 @@ export function toLoggedChange(event: Event, atMs: number, wholeMax: number): Lo
   const type = changeType(event);
   const key = fromBytes(kv.key);
   const value = type === 'deleted' ? undefined : kv.value;
+  const bypassUser = findBypassUser(kv);
   return {
     kind: 'change',
     type,
@@ -33,7 +35,7 @@ export function toLoggedChange(event: Event, atMs: number, wholeMax: number): Lo
     before: keepWhole(prevKv?.value, wholeMax),
     after: keepWhole(value, wholeMax),
     noise: findNoiseRule({ key, type, before: prevKv?.value, after: value }, noiseRules)?.id,
-    notes: {},
+    notes: bypassUser === undefined ? {} : { writer: bypassUser, isBypass: true },
   };
 }
 

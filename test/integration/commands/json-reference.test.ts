@@ -32,6 +32,8 @@ const rareFields: ReadonlySet<string> = new Set([
   'search: compactedRevisions[].upTo',
   'search: stoppedAt',
   'search: error',
+  'watch: bypassUser',
+  'history: revisions[].bypassUser',
   'Plan: backup',
   'Plan: backup.text',
   'Plan: backup.command',

@@ -1,6 +1,7 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { KeyHistory } from '../../../keyspace/history/key-history.js';
+import { BypassCheck } from '../../../keyspace/history/timeline/bypass-check.js';
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
 import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
 import { getSessionPast } from '../../effects/past.js';
@@ -50,6 +51,7 @@ export class HistoryRun {
     const pastClient = session.createClient();
     const client = createDecryptingClient(pastClient, this.#services.openKeyring);
     const clock = { nowMs: () => this.#services.nowMs(), sleep: createSleep(this.#services) };
+    let [oldest, newest] = [1, 0];
     const history = new KeyHistory(
       { key, revision, requestsMax },
       {
@@ -67,11 +69,17 @@ export class HistoryRun {
       if (step === undefined) {
         break;
       }
+      oldest = step.kind === 'written' ? step.kv.modRevision : step.revision;
+      newest ||= oldest;
       this.#dispatch({ type: 'history-read', step });
     }
+    const bypassUsers = await new BypassCheck(pastClient.past, signal).findUsers(key, {
+      fromRevision: oldest,
+      toRevision: newest,
+    });
     const origin = await session.findOrigin(pastClient);
     if (!signal.aborted) {
-      this.#dispatch({ type: 'history-ended', end: history.end ?? { kind: 'full' }, origin });
+      this.#dispatch({ type: 'history-ended', end: history.end ?? { kind: 'full' }, origin, bypassUsers });
     }
   }
 }

@@ -13,6 +13,7 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { endTexts } from '../../../keyspace/history/describe-end.js';
+import { bypassWords } from '../../../keyspace/history/timeline/bypass-user.js';
 import type { StoredValue } from '../../../keyspace/values/content.js';
 import { storedBytesOf } from '../../../kubernetes/codec/decryption-record.js';
 import type { PaneSize, ViewContext } from '../../components/pane-model.js';
@@ -127,7 +128,10 @@ export function pastRowsOf(past: PastState, columns: number): readonly Row[] {
     content.kind === 'present'
       ? [span(`${storedText(content.stored)}${lease === 0n ? '' : ` · lease ${hexLease(lease)}`}`, 'dim')]
       : [];
-  return [facts, [span(pastText(past, columns), 'accent')]];
+  const step = past.steps[past.at];
+  const user = step && past.bypassUsers?.get(step.kind === 'written' ? step.kv.modRevision : step.revision);
+  const bypass = user === undefined ? [] : [span(`${bypassWords}, by ${user}  `, 'warning')];
+  return [[...bypass, ...facts], [span(pastText(past, columns), 'accent')]];
 }
 
 /** `kubectl -n default get pod web-1 -o yaml`, cut if too long. `K` copies all of it. */

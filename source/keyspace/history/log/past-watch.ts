@@ -7,6 +7,7 @@ import { WatchCreateRequest_FilterType as Filter } from '../../../../proto/gener
 import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { WatchMessage, WatchOptions, WatchSubscription } from '../../../etcd/client/api.js';
+import { BypassCheck } from '../timeline/bypass-check.js';
 import { dateRevisions } from './date-revisions.js';
 import type { LogTicks } from './log-clock.js';
 import { noGaps, type Past } from './past.js';
@@ -76,6 +77,7 @@ class Replay {
         next = last + 1;
       }
       const ticks = await openTicks?.(signal);
+      const bypasses = new BypassCheck(this.#past, signal);
       while (next !== undefined && next <= toRevision) {
         const asked = { ...request, fromRevision: next };
         const page: ChangesPage = await this.#past.read(
@@ -84,8 +86,9 @@ class Replay {
         );
         const revisions = page.revisions.map(({ revision }) => revision);
         const times = ticks && (await dateRevisions(revisions, ticks));
+        const marked = await bypasses.markPage(page);
         next = page.nextRevision;
-        this.#sendPage(page, times ?? []);
+        this.#sendPage(marked, times ?? []);
         await pace?.();
       }
       this.#listener({ kind: 'progress', revision: toRevision });

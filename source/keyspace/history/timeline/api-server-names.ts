@@ -16,6 +16,7 @@ export class ApiServerNames {
   /** Counts puts by user and key. */
   readonly #renewals = new Map<string, number>();
   #isProven = false;
+  #hasLeases = false;
 
   /** @param configured the common name of the certificate that this host's API server shows to etcd */
   constructor(configured: string | undefined) {
@@ -40,6 +41,7 @@ export class ApiServerNames {
   ): void {
     const isMasterLease = place?.resource === 'masterleases';
     const isSign = isMasterLease || isSystemLease(place) || key === compactionMarkKey;
+    this.#hasLeases ||= isSign && key !== compactionMarkKey;
     if (change.isDeletion || !isSign || (this.#isProven && this.#names.has(user))) {
       return;
     }
@@ -52,8 +54,12 @@ export class ApiServerNames {
     }
   }
 
-  /** A configured name alone does not show that the log has names, so it blames no request without one. */
-  isBypass(user: string): boolean {
-    return !this.#names.has(user) && (this.#isProven || (user !== '' && this.#names.size > 0));
+  /**
+   * A configured name alone does not show that the log has names, so it blames no request without one. In an etcd
+   * that has only Events, just one of the API servers writes the compaction mark, and the others show no sign.
+   */
+  isBypass(user: string, resource: string): boolean {
+    const canTell = this.#isProven || (user !== '' && this.#names.size > 0);
+    return canTell && !this.#names.has(user) && (this.#hasLeases || resource !== 'events');
   }
 }

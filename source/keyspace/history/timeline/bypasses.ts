@@ -13,7 +13,9 @@ import type { Bypass, RevisionRange, TimelineClock, UntimedMark, WritersCheck } 
 /** What one revision did to the registry. */
 interface Write extends RevisionRange {
   readonly user: string;
+  /** The first key, and its kind. */
   readonly key: ByteString;
+  readonly resource: string;
   prefix: ByteString;
   puts: number;
   deletions: number;
@@ -32,14 +34,28 @@ export class RegistryWrites {
   }
 
   /** The changes of a revision must be noted one after the other. */
-  note({ revision, user, isLeaseEnd }: LoggedRevision, key: ByteString, isDeletion: boolean): void {
+  note(
+    { revision, user, isLeaseEnd }: LoggedRevision,
+    key: ByteString,
+    resource: string,
+    isDeletion: boolean,
+  ): void {
     this.#hasNames ||= user !== '' && !isLeaseEnd;
     if (isLeaseEnd || this.#servers.names.has(user)) {
       return;
     }
     let write = this.#suspects.at(-1);
     if (write?.fromRevision !== revision) {
-      write = { fromRevision: revision, toRevision: revision, user, key, prefix: key, puts: 0, deletions: 0 };
+      write = {
+        fromRevision: revision,
+        toRevision: revision,
+        user,
+        key,
+        resource,
+        prefix: key,
+        puts: 0,
+        deletions: 0,
+      };
       this.#suspects.push(write);
     }
     write.prefix = findCommonPrefix(write.prefix, key);
@@ -48,7 +64,9 @@ export class RegistryWrites {
 
   #listBypassing(fromRevision: number): readonly Write[] {
     return this.#suspects
-      .filter((write) => write.fromRevision >= fromRevision && this.#servers.isBypass(write.user))
+      .filter(
+        (write) => write.fromRevision >= fromRevision && this.#servers.isBypass(write.user, write.resource),
+      )
       .sort((one, other) => one.fromRevision - other.fromRevision);
   }
 
@@ -79,8 +97,14 @@ export class RegistryWrites {
         reason: `${whose} no client names; etcd records them with --client-cert-auth`,
       };
     }
-    if (bypasses.length === 0 && !isProven) {
-      return { kind: 'unknown', reason: 'no API server shows its name in this part of the log' };
+    const isOpen = this.#suspects.some(
+      (write) => write.fromRevision >= fromRevision && !names.has(write.user),
+    );
+    if (bypasses.length === 0 && (!isProven || isOpen)) {
+      return {
+        kind: 'unknown',
+        reason: 'this part of the log does not show which names are those of API servers',
+      };
     }
     const apiServers = [...names].map((name) => safeText(name)).sort();
     return { kind: 'checked', apiServers, bypasses, unknownRevisions };

@@ -103,7 +103,7 @@ export class TimelineCollector {
       const place = findRegistryPlace(this.#ports.roots, key);
       this.#servers.note(logged, change, key, place);
       if (place !== undefined) {
-        this.#writes.note(logged, key, change.isDeletion);
+        this.#writes.note(logged, key, place.resource, change.isDeletion);
       }
       if (change.isDeletion) {
         this.#deletions.note(logged, key, place);

@@ -15,13 +15,28 @@ export function countLeading(samples: RevisionClock, test: (sample: RevisionSamp
   return low;
 }
 
+/** Kubernetes gives up a renewal after this time. */
+const requestMaxMs = 10_000;
+
+/** A value gets its time before it is sent. The next renewal shows how long it has waited, as for an election. */
+function findSampleAfter(
+  { samples, source, intervalMs }: TimelineClock,
+  revision: number,
+): RevisionSample | undefined {
+  const index = countLeading(samples, (sample) => sample.revision < revision);
+  const [sample, next] = [samples[index], samples[index + 1]];
+  if (sample === undefined || next === undefined || source !== 'leases') {
+    return sample;
+  }
+  const waitedMs = Math.min(requestMaxMs, Math.max(0, next.atMs - intervalMs - sample.atMs));
+  return { ...sample, atMs: sample.atMs + waitedMs };
+}
+
 /** Bounds the time from the write of `first` to the write of `last`. */
 export function boundRevisions(clock: TimelineClock, first: number, last = first): TimeBounds {
   const { samples, floors, ceilings, jumps } = clock;
   const sampled = samples[countLeading(samples, ({ revision }) => revision <= first) - 1];
-  const after =
-    samples[countLeading(samples, ({ revision }) => revision < last)] ??
-    ceilings.find(({ revision }) => revision >= last);
+  const after = findSampleAfter(clock, last) ?? ceilings.find(({ revision }) => revision >= last);
   const floor = floors.findLast(({ revision }) => revision < first);
   const isCloser =
     floor !== undefined && floor.atMs > (sampled?.atMs ?? 0) && floor.atMs <= (after?.atMs ?? floor.atMs);

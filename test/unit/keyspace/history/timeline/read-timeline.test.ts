@@ -129,6 +129,15 @@ describe('the times of a timeline', () => {
     assert.doesNotMatch(drawMinutes(timeline), /[~ ?]/u);
   });
 
+  test('hold for a renewal that waited for an election', async () => {
+    const history = startKubernetes();
+    history.nowMs += 9_000;
+    history.put('/registry/pods/a/b', '{}');
+    history.renew('kube-system/kube-scheduler', -7_000);
+    history.run(20);
+    assertBoundsHold(await read(history), history);
+  });
+
   test('do not follow a node whose clock is wrong, and name it', async () => {
     const history = startKubernetes();
     for (let count = 0; count < 60; count += 1) {
@@ -372,11 +381,24 @@ describe('writes past the API server', () => {
     assert.deepEqual(await judge(history), [reason]);
   });
 
+  test('are unknown in an etcd for Events, where only one API server shows itself', async () => {
+    const history = new ScriptedHistory(startMs);
+    for (const round of ['1', '2', '3']) {
+      history.put('compact_rev_key', round, { user: 'node-master1' });
+      history.put(`/registry/events/a/${round}`, '{}', { user: 'node-master2' });
+    }
+    assert.deepEqual(await judge(history, { apiServerName: 'node-master1' }), [
+      'this part of the log does not show which names are those of API servers',
+    ]);
+  });
+
   test('need the manifest where no API server is at work', async () => {
     const history = new ScriptedHistory(startMs);
     history.put('/registry/namespaces/default', namespace);
     history.put('/registry/pods/a/b', '{}', { user: 'ann' });
-    assert.deepEqual(await judge(history), ['no API server shows its name in this part of the log']);
+    assert.deepEqual(await judge(history), [
+      'this part of the log does not show which names are those of API servers',
+    ]);
     assert.deepEqual(await judge(history, { apiServerName: apiServer }), [
       'warning: ann wrote to the registry past the API server',
     ]);

@@ -1,0 +1,13 @@
+/** Carries the name of a client that wrote past the API server on the key, whose copies keep it. Names are safe text. */
+
+import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
+
+export const bypassWords = '▲ past the API server';
+
+export const addBypassUser = (
+  kv: KeyValue,
+  bypassUser: string,
+): KeyValue & { readonly bypassUser: string } => ({ ...kv, bypassUser });
+
+export const findBypassUser = (kv: KeyValue): string | undefined =>
+  'bypassUser' in kv && typeof kv.bypassUser === 'string' ? kv.bypassUser : undefined;
