@@ -103,7 +103,13 @@ function drawWindow(
   ].slice(0, Math.max(0, rows - chart.length - 6));
   const scale = cutRow([span(describeScale(window), 'dim')], columns);
   const marks = drawMarks(window, { columns, rows: rows - chart.length - notes.length - 2 }, dayMs);
-  return [scale, ...chart, ...marks, ...notes, spreadRow([], hintsRow(moveHints, columns), columns)];
+  return [
+    ...(rows > chart.length ? [scale] : []),
+    ...chart,
+    ...marks,
+    ...notes,
+    spreadRow([], hintsRow(moveHints, columns), columns),
+  ];
 }
 
 function drawWriters({ writers }: Timeline, columns: number): readonly Row[] {

@@ -42,7 +42,7 @@ function reportBypass(bypass: Bypass, writers: Checked): Verdict {
     subject: wholeCluster,
     title: `${formatUser(user)} wrote to the registry past the API server`,
     why: 'no RBAC, admission or validation has checked these writes, and Kubernetes’ audit log lacks them',
-    evidence: `${formatWrites(bypass)}, first ${formatBounds(time, undefined)}: ${keys.join(', ')}${more}. The API server writes as ${formatServers(writers)}`,
+    evidence: `${formatWrites(bypass)}, ${puts + deletions > 1 ? 'the first ' : ''}${formatBounds(time, undefined)}: ${keys.join(', ')}${more}. The API server writes as ${formatServers(writers)}`,
     next: `see what was written, and ${user === '' ? 'how a client reaches etcd without a name' : 'who holds that certificate or password'}`,
     commands: [etcdscopeCommand(...command)],
   };
