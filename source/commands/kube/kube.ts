@@ -4,6 +4,7 @@ import { findAction } from '../shared/find-action.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { momentFlags } from '../shared/moment-flags.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
+import { pastBackupsFlag } from '../shared/past.js';
 import { triageExitCodes } from '../shared/triage-exit-codes.js';
 import { registryFlag } from './open-objects.js';
 
@@ -181,11 +182,10 @@ export const kubeCommand: Command = {
       actions: ['triage'],
     },
     {
-      name: 'backups',
-      type: 'string',
-      placeholder: 'DIR',
-      actions: ['storage'],
-      description: 'also read which keys these backups need; the directory of snapshot save --dir is known',
+      ...pastBackupsFlag,
+      actionDescriptions: {
+        storage: 'also read which keys these backups need; the directory of snapshot save --dir is known',
+      },
     },
     adaptToWatch(fileFlag),
     ...keyringFlags,

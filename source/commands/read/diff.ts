@@ -25,7 +25,7 @@ import { findRevision, type PastMoment, parseTimeFlag } from '../shared/moment-f
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
-import { CommandPast } from '../shared/past.js';
+import { CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { type DiffSide, type DiffSides, diffPrefix, readHistoryFields } from './diff-prefix.js';
 
 /** The exit codes of diff(1), so that a script cannot take a failure for a difference. */
@@ -68,6 +68,7 @@ export const diffCommand: Command = {
     },
     { name: 'show-secrets', type: 'boolean', description: 'also show values that may be secret' },
     { name: 'hex', type: 'boolean', description: 'KEY is hexadecimal' },
+    pastBackupsFlag,
     formatFlag,
     ...keyringFlags,
     {

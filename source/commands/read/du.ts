@@ -33,7 +33,7 @@ import { createPrinter, type Result } from '../shared/output/printer.js';
 import { rightAligned } from '../shared/output/table.js';
 import { linesText, write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
-import { type CommandPast, incompletePast } from '../shared/past.js';
+import { type CommandPast, incompletePast, pastBackupsFlag } from '../shared/past.js';
 import { ProgressLine } from '../shared/progress.js';
 import { confirmCost } from '../shared/read-cost.js';
 import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-flag.js';
@@ -88,6 +88,7 @@ export const duCommand: Command = {
     },
     createSeparatorFlag(defaultSeparator),
     ...momentFlags,
+    pastBackupsFlag,
     { name: 'hex', type: 'boolean', description: 'PREFIX and TEXT are hexadecimal' },
     formatFlag,
     fileFlag,

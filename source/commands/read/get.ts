@@ -31,7 +31,7 @@ import { formatFlag } from '../shared/output/format.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
-import { type CommandPast, incompletePast } from '../shared/past.js';
+import { type CommandPast, incompletePast, pastBackupsFlag } from '../shared/past.js';
 import { decodesValues, KeyPrinter } from './get-printer.js';
 
 /** Keys in the first request, which serves most calls alone. 128 values of etcd's default maximum fit one response. */
@@ -56,6 +56,7 @@ export const getCommand: Command = {
       description: `read at most N keys, or all for 0 (required above ${formatNumber(unaskedKeysMax)} keys)`,
     },
     ...momentFlags,
+    pastBackupsFlag,
     { name: 'keys-only', type: 'boolean', description: 'print keys without values' },
     { name: 'count-only', type: 'boolean', description: 'print only the number of keys' },
     {

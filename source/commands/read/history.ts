@@ -29,7 +29,7 @@ import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
-import { CommandPast } from '../shared/past.js';
+import { CommandPast, pastBackupsFlag } from '../shared/past.js';
 
 const stepsMaxDefault = 100;
 /** Revisions that are read before they are printed together. */
@@ -62,6 +62,7 @@ export const historyCommand: Command = {
       description: 'also describe changes of values that may be secret',
     },
     { name: 'hex', type: 'boolean', description: 'KEY is hexadecimal' },
+    pastBackupsFlag,
     formatFlag,
     fileFlag,
     ...keyringFlags,

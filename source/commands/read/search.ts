@@ -30,7 +30,7 @@ import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
-import type { CommandPast } from '../shared/past.js';
+import { type CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { ProgressLine } from '../shared/progress.js';
 import { confirmExtent, reportSearchFailure, searchToEnd, unfinishedExitCode } from './run-key-search.js';
 
@@ -72,6 +72,7 @@ export const searchCommand: Command = {
     },
     { name: 'yes', type: 'boolean', description: 'accept the cost of a large search without asking' },
     ...momentFlags,
+    pastBackupsFlag,
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
     formatFlag,
     fileFlag,

@@ -18,7 +18,7 @@ import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
-import { type CommandPast, incompletePast } from '../shared/past.js';
+import { type CommandPast, incompletePast, pastBackupsFlag } from '../shared/past.js';
 import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-flag.js';
 
 export const treeCommand: Command = {
@@ -39,6 +39,7 @@ export const treeCommand: Command = {
     },
     createSeparatorFlag('/, or a guess from the first keys'),
     ...momentFlags,
+    pastBackupsFlag,
     { name: 'hex', type: 'boolean', description: 'PREFIX and TEXT are hexadecimal' },
     formatFlag,
     fileFlag,

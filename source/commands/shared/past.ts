@@ -13,15 +13,22 @@ import type { LogProgress } from '../../keyspace/history/log/past.js';
 import { createPastClient, type PastClient } from '../../keyspace/history/log/past-client.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
-import type { CommandIo, ExitCode } from './command.js';
+import type { CommandIo, ExitCode, FlagSpec } from './command.js';
 import type { ConnectionTarget } from './connection.js';
 import { linesText, write } from './output/write.js';
 import { ProgressLine } from './progress.js';
+import { backupsFlag } from './salvage-flags.js';
 
 /** As for a search that did not see all keys. */
 export const incompletePast: ExitCode = {
   code: 2,
   meaning: 'the output is incomplete, because the write-ahead log lacks a part of that past',
+};
+
+export const pastBackupsFlag: FlagSpec = {
+  ...backupsFlag,
+  description:
+    'a snapshot, or a directory of them, for values that are older than the write-ahead log; those of snapshot save --dir are found without it',
 };
 
 const namedKeysMax = 10;
@@ -102,7 +109,8 @@ export class CommandPast {
     if (!this.#io.signal.aborted) {
       await this.announce();
     }
-    await write(this.#io.stderr, linesText(this.gaps.describe(namedKeysMax)));
+    const next = this.gaps.isEmpty ? [] : ['A backup can close such gaps: --backups PATH names one.'];
+    await write(this.#io.stderr, linesText([...this.gaps.describe(namedKeysMax), ...next]));
   }
 
   async #findExtent(): Promise<HistoryExtent | undefined> {

@@ -27,7 +27,7 @@ import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned, tableText } from '../shared/output/table.js';
 import { linesText } from '../shared/output/write.js';
-import { incompletePast } from '../shared/past.js';
+import { incompletePast, pastBackupsFlag } from '../shared/past.js';
 import { findFatalError } from './fatal-error.js';
 import { nameBytes, roundRate, type TopOptions } from './top-options.js';
 import { showTopSince } from './top-since.js';
@@ -69,6 +69,7 @@ export const topCommand: Command = {
     },
     { name: 'limit', type: 'string', placeholder: 'N', description: 'show at most N rows (default 20)' },
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
+    pastBackupsFlag,
     formatFlag,
     { ...fileFlag, description: `with --since: ${fileFlag.description}` },
     ...keyringFlags,

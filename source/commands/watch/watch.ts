@@ -22,7 +22,7 @@ import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
-import { CommandPast, incompletePast } from '../shared/past.js';
+import { CommandPast, incompletePast, pastBackupsFlag } from '../shared/past.js';
 import { eventLine } from './event-line.js';
 import { findFatalError } from './fatal-error.js';
 import { describeHole } from './hole-text.js';
@@ -63,6 +63,7 @@ export const watchCommand: Command = {
       type: 'boolean',
       description: 'with -w json: also print the contents of Secrets',
     },
+    pastBackupsFlag,
     formatFlag,
     {
       ...fileFlag,

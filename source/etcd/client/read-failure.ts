@@ -7,6 +7,11 @@ export function isCompacted(error: unknown): boolean {
   return kindOf(error) === 'compacted';
 }
 
+/** Returns true when one key was read from the write-ahead log, which does not show its state. */
+export function isUnknownPast(error: unknown): boolean {
+  return kindOf(error) === 'unknown-past';
+}
+
 /** Returns true when the revision is compacted, or does not exist yet on the member that responds now. */
 export function isRevisionGone(error: unknown): boolean {
   const kind = kindOf(error);

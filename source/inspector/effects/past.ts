@@ -1,3 +1,4 @@
+import type { Gaps } from '../../../node-core/offline/history/log-history.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { describeOrigin, findExtent } from '../../keyspace/history/log/history-extent.js';
@@ -34,7 +35,12 @@ export class SessionPast {
   readonly #progressTicker: Ticker;
   #progress: LogProgress | undefined;
   #shown:
-    | { readonly revision: number; readonly gaps: GapTally; origin?: Promise<LogOrigin | undefined> }
+    | {
+        readonly revision: number;
+        readonly gaps: GapTally;
+        fresh: GapTally;
+        origin?: Promise<LogOrigin | undefined>;
+      }
     | undefined;
 
   constructor(services: Services) {
@@ -45,13 +51,14 @@ export class SessionPast {
     this.shownClient = this.createClient({
       isWanted: (revision) => revision === this.#shown?.revision,
       onResponse: () => this.#momentTicker.schedule(),
-      onGaps: (gaps) => this.#shown?.gaps.add(gaps),
+      onGaps: (gaps) => this.#addGaps(gaps),
     });
   }
 
   showRevision(revision: number | undefined): void {
     this.#momentTicker.stop();
-    this.#shown = revision === undefined ? undefined : { revision, gaps: new GapTally() };
+    this.#shown =
+      revision === undefined ? undefined : { revision, gaps: new GapTally(), fresh: new GapTally() };
   }
 
   /** Creates a client that reads any revision, with stored values. The top line shows its progress. */
@@ -88,6 +95,16 @@ export class SessionPast {
     return openLogTicks({ client, past: this.#probes.past, roots: likelyRoots(registryRoot), signal });
   }
 
+  /** Only a response that adds to the known gaps is reported, so that a notice is about what was just read. */
+  #addGaps(gaps: Gaps): void {
+    const shown = this.#shown;
+    const known = shown?.gaps.isEmpty === false ? shown.gaps.keyCount : -1;
+    shown?.gaps.add(gaps);
+    if (shown !== undefined && shown.gaps.keyCount > known) {
+      shown.fresh.add(gaps);
+    }
+  }
+
   async #reportMoment(): Promise<void> {
     const shown = this.#shown;
     if (shown === undefined) {
@@ -95,7 +112,9 @@ export class SessionPast {
     }
     shown.origin ??= this.findOrigin(this.shownClient);
     const origin = await shown.origin;
-    this.listener?.onMoment({ revision: shown.revision, gaps: shown.gaps.describe(namedKeysMax), origin });
+    const newGaps = shown.fresh.describe(namedKeysMax);
+    shown.fresh = new GapTally();
+    this.listener?.onMoment({ revision: shown.revision, hasGaps: !shown.gaps.isEmpty, newGaps, origin });
   }
 }
 

@@ -340,7 +340,9 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
     case 'moment-chosen':
       return event.moment?.revision === state.moment?.revision
         ? step(state)
-        : reopen({ ...state, moment: event.moment });
+        : reopen({ ...state, moment: event.moment, hasGaps: false });
+    case 'moment-incomplete':
+      return step({ ...state, hasGaps: true });
     case 'objects-wanted':
       return openTable(state, event.root, event.target, { visit: plainVisit, trail: trailFrom(state) });
     case 'show-objects':
@@ -387,6 +389,7 @@ type OpenEvent = Exclude<
     | 'second-passed'
     | 'connection-changed'
     | 'moment-chosen'
+    | 'moment-incomplete'
     | 'objects-wanted'
     | 'kind-entered'
     | 'table-wanted'

@@ -97,6 +97,8 @@ export interface ObjectsState {
   readonly isFile: boolean;
   /** The past that is shown; undefined for the present. */
   readonly moment: Moment | undefined;
+  /** True if the write-ahead log lacks keys of that moment. */
+  readonly hasGaps: boolean;
   readonly rows: number;
   readonly columns: number;
   /** The key that the Value pane was asked to show last. */
@@ -105,7 +107,7 @@ export interface ObjectsState {
 
 export type ObjectsEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'kind-entered' | 'table-wanted' | 'show-objects' }>
+  | Extract<Intent, { type: 'kind-entered' | 'table-wanted' | 'show-objects' | 'moment-incomplete' }>
   /** Open the table of a kind. */
   | { readonly type: 'objects-wanted'; readonly root: ByteString; readonly target: QueryTarget }
   | {
@@ -208,6 +210,7 @@ export const initialObjects: ObjectsState = {
   description: undefined,
   isFile: false,
   moment: undefined,
+  hasGaps: false,
   rows: 1,
   columns: 80,
   shownKey: undefined,

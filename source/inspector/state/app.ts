@@ -207,6 +207,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
     case 'kind-entered':
     case 'table-wanted':
     case 'show-objects':
+    case 'moment-incomplete':
       return [{ to: 'objects', event: intent }];
     case 'watch-prefix':
     case 'watch-since':

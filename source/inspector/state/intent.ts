@@ -44,6 +44,8 @@ export type Intent =
   /** Select a key in the tree, and open the directories above it. */
   | { readonly type: 'reveal-key'; readonly key: Uint8Array }
   | { readonly type: 'choose-moment'; readonly moment: Moment | undefined }
+  /** The write-ahead log lacks keys of the shown revision. */
+  | { readonly type: 'moment-incomplete' }
   /** The shown revision was compacted: return to the present. */
   | { readonly type: 'moment-lost'; readonly revision: number }
   /** The oldest revision that can be read; undefined if it is not known. */

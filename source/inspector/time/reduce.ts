@@ -164,13 +164,14 @@ function leaveLostMoment(state: TimeState, revision: number): TimeStep {
 
 /** Notices name the source once, and the gaps whenever there are more. */
 function showLogged(state: TimeState, logged: LoggedMoment): TimeStep {
-  const gaps = logged.gaps.join(' ');
-  if (logged.revision !== state.moment?.revision || state.logged?.gaps.join(' ') === gaps) {
+  const isFirst = state.logged === undefined;
+  if (logged.revision !== state.moment?.revision || !(isFirst || logged.newGaps.length > 0)) {
     return step(state);
   }
-  const source = `Revision ${formatNumber(logged.revision)} is compacted: ${logged.origin?.text ?? 'it comes from the log'}.`;
-  const notice: Intent = gaps === '' ? { type: 'notify', tone: 'ok', text: source } : createWarning(gaps);
-  return step({ ...state, logged }, [], [notice]);
+  const source = `Compacted in etcd: ${logged.origin?.text ?? 'this comes from the log'}.`;
+  const text = [...(isFirst ? [source] : []), ...logged.newGaps].join(' ');
+  const notice: Intent = { type: 'notify', tone: logged.hasGaps ? 'warning' : 'ok', text };
+  return step({ ...state, logged }, [], logged.hasGaps ? [notice, { type: 'moment-incomplete' }] : [notice]);
 }
 
 function refreshOldest(state: TimeState, nowMs: number): TimeStep {

@@ -20,7 +20,8 @@ export interface LogOrigin {
 /** A moment of which a part has come from the write-ahead log. */
 export interface LoggedMoment {
   readonly revision: number;
-  /** Sentences about the keys that the log has lacked so far. */
-  readonly gaps: readonly string[];
+  readonly hasGaps: boolean;
+  /** Sentences about the keys that the log has lacked since the last report. */
+  readonly newGaps: readonly string[];
   readonly origin: LogOrigin | undefined;
 }

@@ -1,6 +1,6 @@
 /** Finds Kubernetes below any `--etcd-prefix`. */
 
-import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, prefixEnd, rangeEnd, toBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { isStoredObject, registryKey } from '../../kubernetes/codec/registry-key.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
@@ -12,6 +12,7 @@ import { defaultSeparator } from '../tree/separator.js';
 const directoriesMax = 16;
 
 interface Directory {
+  readonly path: ByteString;
   readonly firstKey: ByteString;
   keys: number;
 }
@@ -54,11 +55,17 @@ export async function findRegistry(
   const largest = (await listDirectories(revision, ports, signal)).toSorted(
     (one, other) => other.keys - one.keys,
   );
-  for (const { firstKey } of largest.slice(0, directoriesMax)) {
+  for (const { path, firstKey } of largest.slice(0, directoriesMax)) {
     await ports.budget.waitForRequest(signal);
-    const request = { key: toBytes(firstKey), serializable: true, revision: revision ?? 0 };
+    // The next key stands in for a past one whose value the write-ahead log lacks.
+    const keys = {
+      key: toBytes(firstKey),
+      ...(revision && { rangeEnd: rangeEnd(prefixEnd(path)), limit: 1 }),
+    };
+    const request = { ...keys, serializable: true, revision: revision ?? 0 };
     const [kv] = (await ports.range(request, { signal })).kvs;
-    const found = kv && isEvidence(firstKey, kv.value) ? registryKey(firstKey, kv.value) : undefined;
+    const key = kv === undefined ? firstKey : fromBytes(kv.key);
+    const found = kv && isEvidence(key, kv.value) ? registryKey(key, kv.value) : undefined;
     if (found !== undefined) {
       return found.root;
     }
@@ -78,7 +85,11 @@ async function listDirectories(
   while (!listing.done) {
     for (const discovery of await listing.readDiscoveries(signal)) {
       if (discovery.kind === 'directory' && discovery.firstKey !== undefined) {
-        directories.set(discovery.path, { firstKey: discovery.firstKey, keys: discovery.count ?? 0 });
+        directories.set(discovery.path, {
+          path: discovery.path,
+          firstKey: discovery.firstKey,
+          keys: discovery.count ?? 0,
+        });
       } else if (discovery.kind === 'counted') {
         const directory = directories.get(discovery.path);
         if (directory !== undefined) {

@@ -86,7 +86,9 @@ export async function* readRecordPages(
   );
   const wanted = (range.name === undefined ? found : found.toSorted(compareNumbers)).slice(0, limit);
   const read = async ({ key, namespace, name }: HelmRecord) => {
-    const { kvs } = await kv.range({ key: toBytes(key), revision, serializable: true }, { signal });
+    // As a range, a record that the write-ahead log lacks is reported, and does not end the list.
+    const keys = { key: toBytes(key), rangeEnd: toBytes(keyAfter(key)) };
+    const { kvs } = await kv.range({ ...keys, revision, serializable: true }, { signal });
     return kvs.map(({ value, modRevision }) => ({ key, namespace, name, revision: modRevision, value }));
   };
   for (let at = 0; at === 0 || at < wanted.length; at += recordsPerPage) {

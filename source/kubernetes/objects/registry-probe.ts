@@ -9,7 +9,7 @@ import {
   rangeStart,
   toBytes,
 } from '../../base/bytes/byte-string.js';
-import { isDenied } from '../../etcd/client/read-failure.js';
+import { isDenied, isUnknownPast } from '../../etcd/client/read-failure.js';
 import { isKindDirectory, registrySign } from '../codec/registry-children.js';
 import {
   findKindDirectory,
@@ -115,6 +115,9 @@ export class RegistryProbe {
     const found = range({ ...request, serializable: true }).then(judge, (error: unknown) => {
       if (isDenied(error)) {
         return isDenialEvidence;
+      }
+      if (isUnknownPast(error)) {
+        return false;
       }
       this.#found.delete(id);
       throw error;

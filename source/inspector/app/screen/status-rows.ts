@@ -108,7 +108,7 @@ function pastRow(
     return [...past, span(`reading the log: ${share}${isRoomy ? ', esc stops' : ''}`, 'accent'), span('  ')];
   }
   if (moment !== undefined) {
-    const source = logged === undefined ? '' : logged.gaps.length === 0 ? ' (log)' : ' (log, gaps)';
+    const source = logged === undefined ? '' : logged.hasGaps ? ' (log, gaps)' : ' (log)';
     return [
       span(`▲ PAST${source}: ${formatPastRevision(moment, nowMs, isRoomy)}`, 'warning', true),
       span('  '),

@@ -148,7 +148,7 @@ const unreadText = ({ reading }: OpenTable): string =>
   reading.kind === 'paused' ? ` ${formatNumber(reading.left)} more are not read yet.` : '';
 
 /** Explains why there are no rows, and what to do. */
-function emptyLines(open: OpenTable, columns: number): readonly PaneLine[] {
+function emptyLines(open: OpenTable, hasGaps: boolean, columns: number): readonly PaneLine[] {
   const { reading, rows, arrangement } = open;
   const hidden = tallyHidden(open);
   const say = (text: string, tone?: Span['tone']): readonly PaneLine[] =>
@@ -165,6 +165,10 @@ function emptyLines(open: OpenTable, columns: number): readonly PaneLine[] {
           `▲ No row so far, but ${safeText(hidden.describe('object'))}.${unreadText(open)}`,
           'warning',
         );
+      }
+      if (rows.length === 0 && hasGaps) {
+        const what = `${kindText(open)}${placeText(open)}`;
+        return say(`▲ The log has no ${what} of that time, but it lacks some keys. ! lists them.`, 'warning');
       }
       if (rows.length === 0 && open.query.search !== undefined) {
         return say(`The search found no row.${unreadText(open)}`, 'dim');
@@ -193,7 +197,7 @@ function view(state: ObjectsState, size: PaneSize, context: ViewContext): PaneCo
   const prompt = open.isTyping ? { prompt: { label: '/', text: safeText(open.arrangement.filter) } } : {};
   const frame = { title: titleRow(state, open, size.columns), note: noteRow(open, size.columns), ...prompt };
   if (open.shown.length === 0) {
-    return { ...frame, lines: emptyLines(open, size.columns) };
+    return { ...frame, lines: emptyLines(open, state.hasGaps, size.columns) };
   }
   const nowMs = shownTimeMs(state.moment, context.nowMs);
   const layout = layOutTable(open, size.columns);

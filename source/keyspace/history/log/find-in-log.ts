@@ -16,7 +16,7 @@ const firstStep = 256;
 export async function findInLog(
   atMs: number,
   later: RevisionSample,
-  { past, ticks }: { readonly past: Past; readonly ticks: LogTicks },
+  { past, ticks }: { readonly past: Pick<Past, 'reachBack'>; readonly ticks: LogTicks },
   signal: AbortSignal | undefined,
 ): Promise<LogBracket> {
   let after = later;

@@ -24,16 +24,21 @@ export interface LogTicks {
   at(revision: number): Promise<RevisionSample | undefined>;
 }
 
-/** Takes times from a Lease, else from the times in objects, else from the ends of files and the starts of members. */
+/**
+ * Takes times from a Lease, else from the times in objects. Without a Lease, the ends of files and the starts of members
+ * count too: they are of other clocks, which need not agree with the Lease's.
+ */
 export async function openLogTicks(ports: TickPorts): Promise<LogTicks> {
   const { client, roots, signal } = ports;
   const lease = ports.lease ?? (await findLeaseClock(client, roots, { signal }));
   const readMarks = createMarkReader(ports);
   return {
     at: async (revision) =>
-      (lease === undefined ? undefined : await readLeaseTick(client, lease, revision, { signal })) ??
-      (await readObjectTick(revision, ports)) ??
-      (await readMarks(revision)).findLast((sample) => sample.revision <= revision),
+      lease === undefined
+        ? ((await readObjectTick(revision, ports)) ??
+          (await readMarks(revision)).findLast((sample) => sample.revision <= revision))
+        : ((await readLeaseTick(client, lease, revision, { signal })) ??
+          (await readObjectTick(revision, ports))),
   };
 }
 

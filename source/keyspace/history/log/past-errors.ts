@@ -20,6 +20,7 @@ export const explainLogBeginning = (oldestRevision: number): string =>
 /** The log does not show the state of a key at a revision. */
 export class UnknownPastError extends ExpectedError {
   override readonly name = 'UnknownPastError';
+  readonly kind = 'unknown-past';
   /** True if the key is known to have existed, so that only its value is missing. */
   readonly isPresent: boolean;
 
