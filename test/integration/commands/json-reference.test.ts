@@ -28,6 +28,15 @@ const rareFields: ReadonlySet<string> = new Set([
   'Member status: metrics.peers[].roundTripP99Ms',
   'Report file: host.etcd.member',
   'Key and value: omitted',
+  ...['withoutValue', 'undecided'].flatMap((gap) =>
+    ['', '.count', '.keys', '.keys[].key'].map((field) => `Source of the past: ${gap}${field}`),
+  ),
+  'Source of the past: unnamedDeletions',
+  ...['tree', 'du', 'search', 'history', 'diff', 'diff of a prefix', 'kube storage'].map(
+    (title) => `${title}: history`,
+  ),
+  'history: end.revision',
+  'watch: note',
   'search: compactedRevisions[].revision',
   'search: compactedRevisions[].upTo',
   'search: stoppedAt',
@@ -209,6 +218,14 @@ async function rescueDamaged({ run, file }: Stage): Promise<void> {
   await run('Result', `rescue ${member} --yes`);
 }
 
+/** Reads the log of a stopped member, whose history is compacted. The first write of a pod has a time. */
+async function readPast({ run, members }: Stage): Promise<void> {
+  const file = `--file ${firstOf(members).dataDirectory}`;
+  await run('get', `get /config/a --rev 3 ${file}`);
+  await run('watch', `watch / --rev 2 --max-events 9 ${file}`);
+  await run('top of the past', `top --since 9 ${file}`);
+}
+
 async function copyKeys({ start, finish }: Stage, target: Stage): Promise<void> {
   const copy = start(`copy /config/ --to http://${firstOf(target.members).address} --yes`);
   const key = bytes('/config/a');
@@ -241,6 +258,14 @@ async function loseOnlyMember(stage: Stage): Promise<void> {
   for (const each of stuckRollout(Date.now())) {
     await client.kv.put({ key: bytes(each.key), value: each.value });
   }
+  await run('history', 'history /config/a');
+  const renewTime = new Date().toISOString();
+  const lease = bytes(
+    JSON.stringify({ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', spec: { renewTime } }),
+  );
+  await client.kv.put({ key: bytes('/registry/leases/kube-system/a'), value: lease });
+  const { header } = await client.kv.put({ key: bytes('/registry/leases/kube-system/a'), value: lease });
+  await run('top of the past', `top --since ${(header?.revision ?? 0) - 1}`);
   const tail = start('kube watch deploy/web');
   await tail.see('"workload"');
   const { key, value } = replica('web-7d9f-late', Date.now(), readyStatus(Date.now()));
@@ -260,6 +285,7 @@ async function loseOnlyMember(stage: Stage): Promise<void> {
   top.signal('SIGINT');
   await finish('watch', watch);
   await finish('top', top);
+  await readPast(stage);
   const url = `https://${member.address}`;
   await member.start(`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`, '--auto-tls');
   await stage.host.write({

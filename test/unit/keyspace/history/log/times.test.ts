@@ -1,0 +1,115 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { dateRevisions } from '../../../../../source/keyspace/history/log/date-revisions.js';
+import { findInLog } from '../../../../../source/keyspace/history/log/find-in-log.js';
+import { type LogTicks, sampleMarks } from '../../../../../source/keyspace/history/log/log-clock.js';
+import { readWriteTime } from '../../../../../source/keyspace/history/log/write-time.js';
+import { encodeObject } from '../../../../support/kubernetes/encode-object.js';
+import { type SeededRandom, seededRandom, testSeed } from '../../../../support/seeded-random.js';
+
+/** The times of 20,000 revisions with bursts and pauses. Every tenth renews a Lease; those up to `oldest` are purged. */
+function createCluster(random: SeededRandom, oldest: number) {
+  const times = [0];
+  for (
+    let paceMs = 100;
+    times.length <= 20_000;
+    paceMs = random.chance(1) ? random.pick([1, 100, 1_000]) : paceMs
+  ) {
+    times.push((times.at(-1) ?? 0) + paceMs);
+  }
+  const timeOf = (revision: number): number => times[revision] ?? Number.NaN;
+  const ticks: LogTicks = {
+    at: async (revision) => {
+      assert.ok(revision >= oldest, 'only revisions of the log are read');
+      const renewal = revision - (revision % 10);
+      return renewal > oldest ? { revision: renewal, atMs: timeOf(renewal) } : undefined;
+    },
+  };
+  return { timeOf, ticks, newest: { revision: times.length - 1, atMs: timeOf(times.length - 1) } };
+}
+
+test('the search for a time brackets it, and reads little more of the log than lies after it', async (t) => {
+  const seed = testSeed();
+  t.diagnostic(`seed ${seed}`);
+  const random = seededRandom(seed);
+  for (let round = 0; round < 40; round += 1) {
+    const oldest = random.pick([1, 3_333]);
+    const { timeOf, ticks, newest } = createCluster(random, oldest);
+    const wanted = 1 + random.below(newest.revision - 1);
+    let lowest = newest.revision;
+    const reachBack = async (revision: number) => {
+      lowest = Math.min(lowest, revision);
+      const oldestRevision = Math.max(oldest, revision);
+      return {
+        oldestRevision,
+        newestRevision: newest.revision,
+        isWhole: revision <= oldest,
+        base: undefined,
+        logBytes: 0,
+      };
+    };
+    const found = await findInLog(timeOf(wanted), newest, { past: { reachBack }, ticks }, undefined);
+    const firstRenewal = oldest - (oldest % 10) + 10;
+    if (wanted < firstRenewal) {
+      assert.ok(found.kind === 'too-old' && found.first.revision === firstRenewal);
+      continue;
+    }
+    assert.ok(found.kind === 'between' && found.before.revision <= wanted && wanted < found.after.revision);
+    assert.ok(
+      found.after.revision - found.before.revision <= 10 || found.after.atMs - found.before.atMs <= 1_000,
+    );
+    assert.ok(newest.revision - lowest <= Math.max(256, 4 * (newest.revision - wanted + 10)));
+  }
+});
+
+test('a change is dated before it was written, and at most 2 s before its last renewal', async (t) => {
+  const seed = testSeed();
+  t.diagnostic(`seed ${seed}`);
+  const random = seededRandom(seed);
+  const { timeOf, ticks } = createCluster(random, 1);
+  const revisions = Array.from({ length: 3_000 }, (_, index) => 10 + index * 6 + random.below(6));
+  const times = await dateRevisions(revisions, ticks);
+  for (const [index, revision] of revisions.entries()) {
+    const atMs = times[index] ?? Number.NaN;
+    assert.ok(
+      atMs <= timeOf(revision) && atMs >= timeOf(revision - (revision % 10)) - 2_000,
+      `rev ${revision}`,
+    );
+  }
+});
+
+test('the times of files count unless a copy has set them', () => {
+  const fileEnd = (revision: number, modifiedMs: number) =>
+    ({ kind: 'file-end', index: revision, revision, modifiedMs }) as const;
+  const start = {
+    kind: 'start',
+    index: 150,
+    revision: 150,
+    memberBits: 1,
+    name: 'm1',
+    startedMs: 50_000,
+  } as const;
+  const revisionsOf = (marks: Parameters<typeof sampleMarks>[0]) =>
+    sampleMarks(marks).map(({ revision }) => revision);
+  assert.deepEqual(
+    revisionsOf([fileEnd(100, 10_000), start, fileEnd(200, 60_000), fileEnd(300, 90_000)]),
+    [100, 150, 200, 300],
+  );
+  assert.deepEqual(
+    revisionsOf([fileEnd(100, 900_000), start, fileEnd(200, 900_200), fileEnd(300, 900_400)]),
+    [150, 300],
+  );
+});
+
+test("an object's time is the newest of its managers", () => {
+  const managedFields = ['02:10', '02:30', '02:20'].map((time) => ({
+    manager: time,
+    time: `2026-03-03T${time}:00Z`,
+  }));
+  const metadata = { name: 'a', creationTimestamp: '2026-03-03T02:00:00Z', managedFields };
+  assert.equal(
+    readWriteTime(encodeObject('v1', 'ConfigMap', { metadata })),
+    Date.parse('2026-03-03T02:30:00Z'),
+  );
+  assert.equal(readWriteTime(Buffer.from('2026-03-03T02:00:00Z')), undefined);
+});
