@@ -43,12 +43,19 @@ export class ChangeReader {
   async *readPages(keys: KeySelection, range: RevisionRange, values: ChangesRequest['values']) {
     const [from, to] = 'key' in keys ? [keys.key, keyAfter(keys.key)] : [keys.prefix, prefixEnd(keys.prefix)];
     const request = { key: rangeStart(from), rangeEnd: rangeEnd(to), toRevision: range.toRevision, values };
-    let fromRevision: number | undefined = range.fromRevision;
-    while (fromRevision !== undefined && fromRevision <= range.toRevision) {
+    const ask = (fromRevision: number | undefined) => {
       this.#options.signal?.throwIfAborted();
-      const page = await this.#source.changes({ ...request, fromRevision }, this.#options);
+      const isOver = fromRevision === undefined || fromRevision > range.toRevision;
+      const reading = isOver ? undefined : this.#source.changes({ ...request, fromRevision }, this.#options);
+      // The caller may stop before it needs this page.
+      reading?.catch(() => undefined);
+      return reading;
+    };
+    // The history's thread makes the next page while this one is used.
+    for (let reading = ask(range.fromRevision); reading !== undefined; ) {
+      const page = await reading;
+      reading = ask(page.nextRevision);
       yield page;
-      fromRevision = page.nextRevision;
     }
   }
 

@@ -40,7 +40,7 @@ export interface TimelinePorts {
 }
 
 /** The first block is small, so that the last minutes are shown at once. */
-const blockRevisions = { first: 2_000, most: 16_000 } as const;
+const blockRevisions = { first: 2_000, most: 32_000 } as const;
 const partEveryMs = 400;
 /** Every API server shows its name within this time, and a mass deletion may have begun earlier. */
 const marginMs = minuteMs;
@@ -58,6 +58,10 @@ export async function readTimeline(since: Since | undefined, ports: TimelinePort
     const changes: ChangeSource['changes'] = (request) =>
       source.changes({ ...request, isPreview: true }, options);
     onPart(await readPreview(source, createCollector({ changes }), options));
+  }
+  if (since === undefined) {
+    // One pass over the whole log costs less than a growing number of them.
+    await source.reach(0, options);
   }
   const collector = createCollector(source);
   const start = toStart(since, newestRevision);

@@ -21,7 +21,7 @@ const clocksMax = 4;
 /** A Lease stood still if another one was renewed this often in the meantime. */
 const renewalsMin = 3;
 const checksMax = 3;
-const stampsMax = 128;
+const stampsMax = 256;
 /** Objects are asked for the time where the Leases stand still for this long. */
 const pauseMs = 20_000;
 
