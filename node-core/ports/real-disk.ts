@@ -26,6 +26,9 @@ export const realDisk: Disk = {
   syncDirectory,
 };
 
+/** @param handle is open for reading and writing */
+export const toDiskFile = (handle: FileHandle): DiskFile => new RealFile(handle, true);
+
 async function makeDirectoryDurably(path: string): Promise<void> {
   const directory = resolve(path);
   const topmost = await makeDirectory(directory);

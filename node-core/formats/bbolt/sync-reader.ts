@@ -6,7 +6,14 @@ import type { Meta } from './format.js';
 import type { VisitEntry } from './page.js';
 import { countFreePages, readNewestMeta } from './pages.js';
 import type { FilePart, Reading } from './reading.js';
-import { type BucketRoot, findNested, findValue, LeafCursor, type LeafPosition } from './tree.js';
+import {
+  type BucketRoot,
+  findNested,
+  findValue,
+  LeafCursor,
+  type LeafPosition,
+  readLastLeaves,
+} from './tree.js';
 
 /**
  * Reads a bbolt database without giving control back, for a server that has its own process. Nothing may write to
@@ -70,6 +77,12 @@ export class SyncBucket {
 
   get(key: Uint8Array): Uint8Array | undefined {
     return this.#database.lookUp(findValue(this.#meta, this.#root, key));
+  }
+
+  /** Undefined for an empty bucket. */
+  lastKey(): Uint8Array | undefined {
+    const [page] = this.#database.run(readLastLeaves(this.#meta, this.#root, 1));
+    return page === undefined || page.count === 0 ? undefined : page.key(page.count - 1);
   }
 
   /**

@@ -25,7 +25,7 @@ export interface ReplayedLog {
 }
 
 /** Lowest TTL of a lease that an etcd with the default election timeout grants. */
-const minLeaseTtlSeconds = 2;
+export const minLeaseTtlSeconds = 2;
 const noLimitBytes = -1;
 /** A downgrade has a version and the name of a user. Longer entries need not be decoded twice. */
 const downgradeBytesMax = 1_200;

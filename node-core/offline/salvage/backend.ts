@@ -1,7 +1,8 @@
 /** Lets the stores run on salvaged changes, which stay in the files that have them. */
 
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { closeSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import type { SyncDatabase } from '../../formats/bbolt/sync-reader.js';
 import { findFirst, NumberTable } from '../../formats/number-table.js';
 import type { BucketName } from '../../formats/schema/buckets.js';
 import { decodeRevisionKey, encodeRevisionKey, type RevisionKey } from '../../formats/schema/revision-key.js';
@@ -33,9 +34,12 @@ export class SalvagedBackend extends FileBackend {
   readonly #spill: SpillFile;
   #sizeBytes = 0;
 
-  /** @param directory for the temporary file. The caller removes it. */
-  constructor(directory: string) {
-    super({ database: undefined });
+  /**
+   * @param directory for the temporary file, which keeps no name there
+   * @param database has the changes before all that are appended
+   */
+  constructor(directory: string, database?: SyncDatabase) {
+    super({ database });
     this.#spill = new SpillFile(join(directory, 'salvaged-changes'));
   }
 
@@ -70,17 +74,18 @@ export class SalvagedBackend extends FileBackend {
     }
     const row = this.#countBefore(key);
     const isFound = row < this.#changes.length && Buffer.compare(this.#keyAt(row), key) === 0;
-    return isFound ? this.#read(row, this.#changes.get(row, column.length)) : undefined;
+    return isFound ? this.#read(row, this.#changes.get(row, column.length)) : super.get(bucket, key);
   }
 
-  override range(bucket: BucketName, range: BucketRange): Iterable<BackendEntry> {
+  override *range(bucket: BucketName, range: BucketRange): Iterable<BackendEntry> {
     const { start, end } = range;
-    return bucket === 'key'
-      ? this.#readRows(
-          start === undefined ? 0 : this.#countBefore(start),
-          end === undefined ? this.#changes.length : this.#countBefore(end),
-        )
-      : super.range(bucket, range);
+    yield* super.range(bucket, range);
+    if (bucket === 'key') {
+      yield* this.#readRows(
+        start === undefined ? 0 : this.#countBefore(start),
+        end === undefined ? this.#changes.length : this.#countBefore(end),
+      );
+    }
   }
 
   override close(): Promise<void> {
@@ -179,7 +184,11 @@ class SpillFile {
   }
 
   #open(): number {
-    this.#descriptor ??= openSync(this.#path, 'w+', 0o600);
+    if (this.#descriptor === undefined) {
+      this.#descriptor = openSync(this.#path, 'w+', 0o600);
+      // The file has deleted values of the log, so it must go however the process ends.
+      unlinkSync(this.#path);
+    }
     return this.#descriptor;
   }
 

@@ -3,6 +3,7 @@ import { isSavedFlag } from '../../../source/etcd/connect/contexts/saved-context
 import { arrayOf, type Field, oneOf, type Shape } from './shape.js';
 
 const ifSnapshot = '`kind` is `snapshot`';
+const ifMoment = 'with `--at` or `--rev`';
 const ifBackup = 'with `--dir`';
 
 const survey: readonly Field[] = [
@@ -33,9 +34,17 @@ export const fileShapes: readonly Shape[] = [
     fields: [
       ['path', 'string', 'the new file'],
       ['bytes', 'number', 'its size'],
-      ['version', 'string', 'storage version', 'without `--dir`, from etcd 3.6 on'],
-      ['keys', 'number', 'live keys', ifBackup],
-      ['revision', 'number', 'its revision', ifBackup],
+      ['version', 'string', 'storage version', 'without `--dir`, `--at` and `--rev`, from etcd 3.6 on'],
+      ['keys', 'number', 'live keys', 'with `--dir`, `--at` or `--rev`'],
+      ['revision', 'number', 'its revision', 'with `--dir`, `--at` or `--rev`'],
+      [
+        'source',
+        oneOf('backup', 'beginning', 'present'),
+        "a backup and the WAL, the WAL alone, or etcd's own history",
+        ifMoment,
+      ],
+      ['base', 'string', 'the backup to which the WAL was applied', '`source` is `backup`'],
+      ['compared', 'boolean', "whether the replay, continued to its end, gave the member's keys", ifMoment],
       ['cluster', 'id', 'cluster id', ifBackup],
       ['member', 'string', 'the member that sent it', ifBackup],
       ['removed', 'string[]', 'older backups that `--keep` removed', ifBackup],
@@ -57,6 +66,7 @@ export const fileShapes: readonly Shape[] = [
       ['files[].savedAt', 'time', 'when it was saved'],
       ['files[].ageSeconds', 'number', 'its age'],
       ['files[].futureDated', 'boolean', 'true', '`savedAt` is in the future'],
+      ['files[].pastMoment', 'boolean', 'true', 'it was saved with `--at` or `--rev`'],
       ['files[].revision', 'number', 'its revision', ifSnapshot],
       ['files[].cluster', 'id or null', 'cluster id; known for backups of `snapshot save --dir`', ifSnapshot],
       ['files[].members', 'string[]', 'member names in it', ifSnapshot],

@@ -3,6 +3,7 @@
 import { access, constants, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
+import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
 import { decodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
 import { type FreeSpace, readFreeSpace } from '../../base/files/free-space.js';
 import { duration, hexId } from '../../base/text/quantities.js';
@@ -55,6 +56,9 @@ async function inspectFile(
     const file = await openSnapshotFile(path);
     try {
       await file.checkHash(signal);
+      if (hasMomentMark(await file.database.read(0, momentMarkEnd))) {
+        return refuseFile(`${safeText(path)} exists already and is a snapshot of a past moment`);
+      }
       return (await isFromCluster(file, evidence))
         ? { kind: 'saved', path, ageMs, revision: await readRevision(file) }
         : refuseFile(`${safeText(path)} is a snapshot of another cluster`);

@@ -62,8 +62,9 @@ export async function findBackups(
     }
     const usable = listed.filter(
       (file) =>
-        file.kind === 'compressed' ||
-        (file.kind === 'snapshot' && mayBeSame(file.clusterId, stored?.clusterId)),
+        file.isPastMoment !== true &&
+        (file.kind === 'compressed' ||
+          (file.kind === 'snapshot' && mayBeSame(file.clusterId, stored?.clusterId))),
     );
     files.push(...usable.slice(0, perDirectoryMax));
   }

@@ -18,7 +18,7 @@ export async function writeFileAtomically<T>(
   fill: (file: FileHandle) => Promise<T>,
 ): Promise<T> {
   const draft = `${path}.${loadCrypto().randomUUID()}.part`;
-  const file = await open(draft, 'wx', 0o600);
+  const file = await open(draft, 'wx+', 0o600);
   try {
     await removeAbandonedDrafts(path, (await file.stat()).mtimeMs);
     const filled = await fill(file);

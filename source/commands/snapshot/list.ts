@@ -91,6 +91,7 @@ function describeFile(file: ListedSnapshot, nowMs: number): Json {
     savedAt: new Date(savedAtMs).toISOString(),
     ageSeconds: Math.max(0, Math.floor((nowMs - savedAtMs) / 1000)),
     ...(isFutureDated(savedAtMs, nowMs) ? { futureDated: true } : {}),
+    pastMoment: file.isPastMoment,
   };
   switch (file.kind) {
     case 'snapshot': {
@@ -119,10 +120,13 @@ function listTable(files: readonly ListedSnapshot[], directory: string, nowMs: n
         ? file.members.map((name) => safeText(name)).join(',') || unknownText
         : unknownText,
       safeText(relative(directory, file.path) || basename(file.path)),
-      safeText(describeState(file)) + describeDate(file, nowMs),
+      safeText(describeState(file)) + describeMoment(file) + describeDate(file, nowMs),
     ]),
   };
 }
+
+const describeMoment = ({ isPastMoment }: ListedSnapshot): string =>
+  isPastMoment === true ? '; a past moment, older than the file' : '';
 
 const describeDate = ({ savedAtMs }: ListedSnapshot, nowMs: number): string =>
   isFutureDated(savedAtMs, nowMs) ? `; dated ${duration(savedAtMs - nowMs)} in the future` : '';

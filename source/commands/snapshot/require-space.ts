@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os';
 import { findSnapshotShortage } from '../../actions/plans/disk-checks.js';
 import { readFreeSpace } from '../../base/files/free-space.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -27,8 +28,9 @@ export async function requireSpace(
     space &&
     findSnapshotShortage({ bytes, space }, disks?.known ? disks.value : [], process.geteuid?.() === 0);
   if (shortage !== undefined) {
+    const other = directory === tmpdir() ? 'name another disk, also in TMPDIR' : 'name another disk';
     throw new ArchiveError(
-      `no ${noun} was saved: ${safeText(directory)} ${shortage}; free some space there, or name another disk.`,
+      `no ${noun} was saved: ${safeText(directory)} ${shortage}; free some space there, or ${other}.`,
     );
   }
 }

@@ -10,13 +10,18 @@ import { type SnapshotChunk, saveSnapshot } from '../../etcd/snapshots/save-snap
 import { reasonOf } from '../../etcd/snapshots/snapshot-file.js';
 import type { Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
+import { parseMomentFlags } from '../shared/moment-flags.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 import { requireSpace } from './require-space.js';
 
 /** `snapshot save FILE`: saves a snapshot of the first endpoint that responds. */
-export function runSave(invocation: Invocation, path: string): Promise<number> {
+export async function runSave(invocation: Invocation, path: string): Promise<number> {
+  const moment = parseMomentFlags(invocation.flags, invocation.io.now());
+  if (moment !== undefined) {
+    return (await import('./save-past.js')).runSavePast(invocation, path, moment);
+  }
   return withClient(invocation, (client) => saveToFile(client, path, invocation));
 }
 

@@ -3,6 +3,7 @@ import { fileFlag } from '../shared/file-flag.js';
 import { findAction } from '../shared/find-action.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { formatFlag } from '../shared/output/format.js';
+import { backupsFlag } from '../shared/salvage-flags.js';
 
 export const snapshotCommand: Command = {
   name: 'snapshot',
@@ -35,6 +36,27 @@ export const snapshotCommand: Command = {
       actions: ['save'],
       description:
         'once the new backup in --dir is verified, remove the backups of this cluster except the newest N, or those of the last 36h, 7d, 3mo or 1y',
+    },
+    {
+      name: 'at',
+      type: 'string',
+      placeholder: 'TIME',
+      actions: ['save'],
+      description:
+        'save the data as it was at this time, from a backup and the WAL: 10m (ago), 02:58 or 2026-11-21T02:58:00Z',
+    },
+    {
+      name: 'rev',
+      type: 'string',
+      placeholder: 'REVISION',
+      actions: ['save'],
+      description: 'the same for a revision',
+    },
+    {
+      ...backupsFlag,
+      actions: ['save'],
+      description:
+        'for --at and --rev: a snapshot, or a directory of them, to which the WAL is applied; those of --dir are found without it',
     },
     {
       name: 'data-dir',
@@ -117,7 +139,7 @@ export const snapshotCommand: Command = {
       description:
         'save the data of a stopped member from its data directory, including entries that only its WAL has',
     },
-    ...keyringFlags.map((flag) => ({ ...flag, actions: ['drill'] })),
+    ...keyringFlags.map((flag) => ({ ...flag, actions: ['save', 'drill'] })),
     formatFlag,
   ],
   exitCodes: [
@@ -130,6 +152,10 @@ export const snapshotCommand: Command = {
     {
       line: 'etcdscope snapshot save rescued.db --file /var/lib/etcd',
       does: 'save what a dead member has; then restore it',
+    },
+    {
+      line: 'etcdscope snapshot save before.db --at 02:58',
+      does: "on a member's host: save the data as it was before an accident",
     },
     {
       line: 'etcdscope snapshot save --dir . --keep 7d',
@@ -194,6 +220,9 @@ async function saveBackup(invocation: Invocation): Promise<number> {
   }
   if (operands.length > 1) {
     throw new UsageError('use only one of FILE and --dir');
+  }
+  if (flags.has('at') || flags.has('rev')) {
+    throw new UsageError('--dir is for backups of the present: with --at or --rev, name the FILE to save');
   }
   if (flags.has('file')) {
     throw new UsageError('--dir is for backups of a running cluster: with --file, name the FILE to save');

@@ -47,7 +47,7 @@ const backupsForGap = 4;
 
 /**
  * Finds the newest snapshot that is complete and not known to be of another cluster. Only as many files are read as it
- * takes. Compressed files count without being unpacked.
+ * takes. Compressed files count without being unpacked. Snapshots of past moments do not count.
  * @throws ArchiveError when the directory cannot be read
  */
 export async function findNewestSnapshot(
@@ -78,7 +78,7 @@ export async function findNewestSnapshot(
     const isGood =
       file?.kind === 'compressed' ||
       (file?.kind === 'snapshot' && file.hasHash && (file.clusterId ?? clusterId) === clusterId);
-    if (isGood) {
+    if (isGood && file.isPastMoment !== true) {
       return { file, usualGapMs, futureDated };
     }
   }

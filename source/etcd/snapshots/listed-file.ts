@@ -1,6 +1,7 @@
 /** Finds out what one file in a directory of backups is. */
 
 import { type FileHandle, lstat, open } from 'node:fs/promises';
+import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
 import { parseBackupName } from './backup-name.js';
 import { beginningBytes, findPacker, type Packer } from './compression.js';
 import { ArchiveError, DamagedPackingError } from './errors.js';
@@ -14,6 +15,8 @@ interface ListedFile {
   readonly bytes: number;
   /** Wall time in milliseconds: from the name of an own backup, otherwise when the file was last changed. */
   readonly savedAtMs: number;
+  /** Set for a snapshot that was rebuilt for a past moment. Its data is older than the file. */
+  readonly isPastMoment?: true;
 }
 
 /** A compressed file that was not unpacked. */
@@ -63,7 +66,7 @@ export async function inspectFile(path: string, name: string): Promise<ListedSna
     if (own === undefined && !name.endsWith('.db') && !isDatabase(beginning)) {
       return { ...file, kind: 'foreign' };
     }
-    return await readSnapshot(file, await openSnapshotFile(path), own);
+    return await readSnapshot(addMark(file, beginning), await openSnapshotFile(path), own);
   } catch (error) {
     return toBroken(file, error);
   }
@@ -74,8 +77,16 @@ async function inspectCompressed(file: ListedFile, { name, unpack }: Packer): Pr
   const beginning = unpacker && (await unpackBeginning(file.path, unpacker));
   return beginning !== undefined && !isDatabase(beginning)
     ? { ...file, kind: 'foreign' }
-    : { ...file, kind: 'compressed', packer: name, unpack: unpacker === undefined ? unpack : undefined };
+    : {
+        ...addMark(file, beginning),
+        kind: 'compressed',
+        packer: name,
+        unpack: unpacker === undefined ? unpack : undefined,
+      };
 }
+
+const addMark = (file: ListedFile, beginning: Uint8Array | undefined): ListedFile =>
+  beginning !== undefined && hasMomentMark(beginning) ? { ...file, isPastMoment: true } : file;
 
 /**
  * Unpacks a compressed file to inspect it. It stays as it is listed when there is no room for that.
@@ -87,8 +98,8 @@ export async function readCompressed(
   signal: AbortSignal,
   onProgress: (share: number) => void,
 ): Promise<ListedSnapshot> {
-  const { path, bytes, savedAtMs, packer } = listed;
-  const file = { path, bytes, savedAtMs };
+  const { path, bytes, savedAtMs, packer, isPastMoment } = listed;
+  const file = { path, bytes, savedAtMs, ...(isPastMoment && { isPastMoment }) };
   let snapshot: SnapshotFile | undefined;
   try {
     snapshot = await openUnpacked(path, signal, onProgress);
@@ -135,9 +146,7 @@ async function readBeginning(path: string): Promise<Uint8Array> {
   let file: FileHandle | undefined;
   try {
     file = await open(path, 'r');
-    const { buffer, bytesRead } = await file.read(
-      Buffer.alloc(Math.max(beginningBytes, magicOffset + magic.length)),
-    );
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(Math.max(beginningBytes, momentMarkEnd)));
     return buffer.subarray(0, bytesRead);
   } catch (error) {
     throw new ArchiveError(`${path} cannot be read: ${reasonOf(error)}`);

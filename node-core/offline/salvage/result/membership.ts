@@ -34,14 +34,23 @@ export function updateMembership(
   for (const entry of outline.clusterEntries) {
     // The last name and version count, whatever the state has.
     if (entry.index > (entry.type === EntryType.EntryConfChange || isWhole ? known : 0)) {
-      unlessMalformed(() => apply(cluster, entry));
+      applyClusterEntry(cluster, entry);
     }
   }
+  if (cluster.confState !== undefined) {
+    updateConfState(cluster);
+  }
+}
+
+export function updateConfState(cluster: Cluster): void {
   const list = (areLearners: boolean) =>
     cluster.members().flatMap(({ id, isLearner }) => (isLearner === areLearners ? id : []));
-  if (cluster.confState !== undefined) {
-    cluster.setConfState(ConfState.create({ voters: list(false), learners: list(true) }));
-  }
+  cluster.setConfState(ConfState.create({ voters: list(false), learners: list(true) }));
+}
+
+/** Applies a change of the members, of their names or of the version. Other entries change nothing. */
+export function applyClusterEntry(cluster: Cluster, entry: Entry): void {
+  unlessMalformed(() => apply(cluster, entry));
 }
 
 function apply(cluster: Cluster, { type, data }: Entry): void {

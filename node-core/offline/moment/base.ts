@@ -1,0 +1,117 @@
+/** A stored state from which a log is replayed. */
+
+import { createHash } from 'node:crypto';
+import { fstatSync } from 'node:fs';
+import { decodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
+import { decodeRevisionKey } from '../../formats/schema/revision-key.js';
+import { Cluster } from '../../storage/membership/cluster.js';
+import type { CommittedLog } from '../history/committed-log.js';
+import { type DatabaseFile, readBytes } from '../open/database-file.js';
+import { decodeRequest } from '../salvage/log/requests.js';
+import { canWrite, findLastPut, listPuts } from './logged-put.js';
+import { MomentBackend } from './moment-backend.js';
+import type { Pace } from './pace.js';
+
+export interface Base {
+  /** Undefined for the beginning of a cluster. */
+  readonly file: DatabaseFile | undefined;
+  readonly backend: MomentBackend;
+  readonly revision: number;
+}
+
+export function openBase(file: DatabaseFile | undefined, temporaryDirectory: string): Base {
+  const backend = new MomentBackend(temporaryDirectory, file?.database);
+  const last = file?.database.findBucket('key')?.lastKey();
+  const newest = last === undefined ? 1 : decodeRevisionKey(last).main;
+  return { file, backend, revision: Math.max(newest, readCompactRevision(backend)) };
+}
+
+/** Returns 0 if there was no compaction. */
+export const readCompactRevision = (backend: MomentBackend): number =>
+  Math.max(
+    ...[metaKeys.scheduledCompaction, metaKeys.finishedCompaction].map(
+      (key) => decodeCompactRevision(backend.get('meta', key)) ?? 0,
+    ),
+  );
+
+/** Scans older files until the log has this entry. Returns false if it does not reach that far. */
+export async function reachBack(log: CommittedLog, index: number, pace: Pace): Promise<boolean> {
+  while (log.firstIndex > index && log.extendBack()) {
+    await pace.pause('reading the log', log.scannedBytes / log.totalBytes);
+  }
+  return log.firstIndex <= index;
+}
+
+/**
+ * - `shared`: the last put of the base is in the log, before the base's end.
+ * - `foreign`: the log has other puts there, or another term.
+ * - `unknown`: the log has no put there to compare.
+ */
+export type Kinship = 'shared' | 'foreign' | 'unknown';
+
+const entriesAtOnce = 1_000;
+
+/** A restored cluster can have the ids and the indexes of the old one. Only the same writes show that it is not. */
+export async function findKinship(
+  { backend, revision }: Base,
+  log: CommittedLog,
+  pace: Pace,
+): Promise<Kinship> {
+  const { index } = backend.consistent;
+  const stored = findLastPut(backend, revision);
+  if (hasOtherTerm(backend, log)) {
+    return 'foreign';
+  }
+  let hasPuts = false;
+  for (let to = index; stored !== undefined && (await reachBack(log, to, pace)); ) {
+    const from = Math.max(log.firstIndex, to - entriesAtOnce);
+    for (const entry of log.read(from, to)) {
+      const puts = listPuts(decodeRequest(entry));
+      if (puts.some((put) => canWrite(put, stored))) {
+        return 'shared';
+      }
+      hasPuts ||= puts.length > 0;
+    }
+    to = from - 1;
+    await pace.pause('comparing a backup with the log', 1 - to / index);
+  }
+  return hasPuts ? 'foreign' : 'unknown';
+}
+
+/** etcd 3.4 stores no term, and never updates one that a restore has stored. */
+export const storesTerm = (cluster: Cluster): boolean => cluster.version?.startsWith('3.4.') !== true;
+
+function hasOtherTerm(backend: MomentBackend, log: CommittedLog): boolean {
+  const { index, term } = backend.consistent;
+  const isComparable = term > 0 && index >= log.firstIndex && storesTerm(new Cluster(backend));
+  return isComparable && [...log.read(index, index)].some((entry) => entry.term !== term);
+}
+
+const hashBytes = 32;
+const sectorBytes = 512;
+const chunkBytes = 1 << 20;
+
+/** Returns the SHA-256 of the first bytes of a file. */
+export async function hashFile(descriptor: number, bytes: number, step: string, pace: Pace): Promise<Buffer> {
+  const hash = createHash('sha256');
+  const room = new Uint8Array(chunkBytes);
+  for (let offset = 0; offset < bytes; offset += chunkBytes) {
+    hash.update(readBytes(descriptor, offset, Math.min(chunkBytes, bytes - offset), room));
+    if (pace.isDue) {
+      await pace.pause(step, offset / bytes);
+    }
+  }
+  return hash.digest();
+}
+
+/** Returns a clause about a file that its SHA-256 does not prove complete. */
+export async function findHashProblem({ descriptor }: DatabaseFile, pace: Pace): Promise<string | undefined> {
+  const { size } = fstatSync(descriptor);
+  if (size % sectorBytes !== hashBytes) {
+    return 'has no SHA-256 at its end: it is cut off, or was copied from a data directory';
+  }
+  const hash = await hashFile(descriptor, size - hashBytes, 'checking the backup', pace);
+  return hash.equals(readBytes(descriptor, size - hashBytes, hashBytes))
+    ? undefined
+    : 'is damaged: it does not match the SHA-256 at its end';
+}

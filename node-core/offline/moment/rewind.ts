@@ -1,0 +1,104 @@
+/** Takes a copy of a member's present data back to a revision of its history. etcd keeps that only for keys. */
+
+import { KeyValue } from '../../../proto/generated/mvccpb.js';
+import type { BucketName } from '../../formats/schema/buckets.js';
+import { encodeLease, leaseKey } from '../../formats/schema/lease-record.js';
+import { AuthStore } from '../../storage/auth/auth-store.js';
+import { noTokens } from '../../storage/auth/no-tokens.js';
+import { readChanges } from '../../storage/mvcc/revision-log.js';
+import type { CommittedLog } from '../history/committed-log.js';
+import { minLeaseTtlSeconds } from '../open/replay.js';
+import { decodeRequest } from '../salvage/log/requests.js';
+import { type Base, reachBack } from './base.js';
+import { canWrite, findLastPut, listPuts } from './logged-put.js';
+import type { MomentKeys } from './moment-keys.js';
+import type { Pace } from './pace.js';
+
+export interface Rewinding {
+  readonly present: Base;
+  readonly revision: number;
+  readonly keys: MomentKeys;
+  readonly log: CommittedLog | undefined;
+  readonly pace: Pace;
+}
+
+/**
+ * Gives the backend the leases of the keys of that revision, and proves that its users have not changed since.
+ * @returns what is not known of that moment. The backend is unchanged then.
+ */
+export async function rewind(rewinding: Rewinding): Promise<'leases' | 'users' | undefined> {
+  const { present, keys } = rewinding;
+  const { backend } = present;
+  const ended = new Set([...keys.leases].filter((id) => backend.get('lease', leaseKey(id)) === undefined));
+  // The first user or role raises the revision above 1.
+  const hasUsers = new AuthStore(backend, noTokens).revision > 1;
+  const logged = ended.size > 0 || hasUsers ? await searchLog(rewinding, ended) : undefined;
+  if (hasUsers && logged?.hasSameUsers !== true) {
+    return 'users';
+  }
+  if (ended.size > (logged?.grants.size ?? 0)) {
+    return 'leases';
+  }
+  const remove = (bucket: BucketName, isKept: (key: Buffer) => boolean): void => {
+    for (const { key } of [...backend.range(bucket, {})].filter(({ key }) => !isKept(Buffer.from(key)))) {
+      backend.delete(bucket, key);
+    }
+  };
+  remove('lease', (key) => keys.leases.has(key.readBigInt64BE()));
+  remove('alarm', () => false);
+  for (const [id, ttlSeconds] of logged?.grants ?? []) {
+    backend.put('lease', leaseKey(id), encodeLease({ id, ttlSeconds, remainingTtlSeconds: 0 }));
+  }
+  // The entry of that moment is not known, and no log may be applied to the result.
+  backend.setConsistent({ index: 0, term: backend.consistent.term });
+  return undefined;
+}
+
+interface Logged {
+  /** The TTLs of the leases, in seconds. */
+  readonly grants: ReadonlyMap<bigint, number>;
+  readonly hasSameUsers: boolean;
+}
+
+/** The first entry that asks for the moment's last put is no later than the moment, if the log has all such entries. */
+async function searchLog(
+  { present: { backend, revision: newest }, revision, log, pace }: Rewinding,
+  leases: ReadonlySet<bigint>,
+): Promise<Logged | undefined> {
+  if (log === undefined) {
+    return undefined;
+  }
+  log.follow(backend.consistent);
+  await reachBack(log, 0, pace);
+  const put = findLastPut(backend, revision);
+  const grants = new Map<bigint, number>();
+  const puts: number[] = [];
+  let lastAuthIndex = 0;
+  for (const entry of log.firstIndex <= log.lastIndex ? log.read(log.firstIndex, log.lastIndex) : []) {
+    const request = decodeRequest(entry);
+    if (request.kind === 'grant' && leases.has(request.lease)) {
+      grants.set(request.lease, Math.max(request.ttlSeconds, minLeaseTtlSeconds));
+    } else if (request.kind === 'auth') {
+      lastAuthIndex = entry.index;
+    } else if (put !== undefined && listPuts(request).some((each) => canWrite(each, put))) {
+      puts.push(entry.index);
+    }
+    if (pace.isDue) {
+      await pace.pause(
+        'searching the log',
+        (entry.index - log.firstIndex) / (log.lastIndex - log.firstIndex),
+      );
+    }
+  }
+  let repeats = 0;
+  for (const { bytes } of put === undefined ? [] : readChanges(backend, revision + 1, newest)) {
+    repeats += Number(isSamePut(KeyValue.decode(bytes), put));
+  }
+  const coversMoment = puts.length > repeats && log.lastIndex >= backend.consistent.index;
+  return { grants, hasSameUsers: coversMoment && lastAuthIndex < (puts[0] ?? 0) };
+}
+
+const isSamePut = (one: KeyValue, other: KeyValue | undefined): boolean =>
+  other !== undefined &&
+  Buffer.compare(one.key, other.key) === 0 &&
+  Buffer.compare(one.value, other.value) === 0;

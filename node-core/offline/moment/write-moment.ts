@@ -1,0 +1,49 @@
+import type { FileHandle } from 'node:fs/promises';
+import { writeDatabase } from '../../formats/bbolt/writer.js';
+import { bucketNames } from '../../formats/schema/buckets.js';
+import { encodeCompactRevision, encodeCounter, metaKeys } from '../../formats/schema/meta.js';
+import { momentMark } from '../../formats/schema/moment-mark.js';
+import { toDiskFile } from '../../ports/real-disk.js';
+import { Cluster } from '../../storage/membership/cluster.js';
+import { updateConfState } from '../salvage/result/membership.js';
+import { hashFile, storesTerm } from './base.js';
+import type { MomentBackend } from './moment-backend.js';
+import type { MomentKeys } from './moment-keys.js';
+import type { Pace } from './pace.js';
+
+/**
+ * Writes a snapshot with these keys, and the other buckets of the backend.
+ * @param handle of an empty file, open for reading and writing
+ * @returns the size of the file
+ */
+export async function writeMoment(
+  backend: MomentBackend,
+  keys: MomentKeys,
+  handle: FileHandle,
+  pace: Pace,
+): Promise<number> {
+  updateMeta(backend, keys.compactRevision);
+  const file = toDiskFile(handle);
+  const buckets = bucketNames.map((name) => ({
+    name,
+    entries: name === 'key' ? keys.read('writing the snapshot') : backend.range(name, {}),
+  }));
+  const bytes = await writeDatabase(file, buckets);
+  await file.write(momentMark.offset, momentMark.bytes);
+  const hash = await hashFile(handle.fd, bytes, 'hashing the snapshot', pace);
+  await file.write(bytes, hash);
+  return bytes + hash.length;
+}
+
+function updateMeta(backend: MomentBackend, compactRevision: number): void {
+  const { index, term } = backend.consistent;
+  const cluster = new Cluster(backend);
+  backend.put('meta', metaKeys.consistentIndex, encodeCounter(index));
+  if (storesTerm(cluster)) {
+    backend.put('meta', metaKeys.term, encodeCounter(term));
+    updateConfState(cluster);
+  }
+  if (compactRevision > 0) {
+    backend.put('meta', metaKeys.finishedCompaction, encodeCompactRevision(compactRevision));
+  }
+}

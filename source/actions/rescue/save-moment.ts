@@ -1,0 +1,211 @@
+/** Saves the data that a cluster had at a past revision. */
+
+import { type FileHandle, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import type { CommittedLog } from '../../../node-core/offline/history/committed-log.js';
+import type { Witness } from '../../../node-core/offline/moment/compare-keys.js';
+import type {
+  LackingMoment,
+  MomentSources,
+  SavedMoment,
+} from '../../../node-core/offline/moment/save-moment.js';
+import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { explainError } from '../../base/errors/explain-error.js';
+import { writeFileAtomically } from '../../base/files/write-atomically.js';
+import { formatNumber, formatProgress } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { dropPeriod } from '../../base/text/sentence.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
+import { findProbeKey } from '../../etcd/client/probe-key.js';
+import { isRevisionGone } from '../../etcd/client/read-failure.js';
+import { ArchiveError } from '../../etcd/snapshots/errors.js';
+import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
+import { saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
+import { isFileSystemError, reasonOf } from '../../etcd/snapshots/snapshot-file.js';
+import { unpackInto } from '../../etcd/snapshots/unpack.js';
+
+export interface MomentRequest {
+  readonly revision: number;
+  /** The directory of the member's write-ahead log, or a sentence that says why there is none. */
+  readonly log: string | { readonly reason: string };
+  /** Snapshots that may serve as a base for the log, in the order in which they are tried. */
+  readonly backups: readonly string[];
+  /** The cluster, or the server of the member's data directory. Undefined if that data is damaged. */
+  readonly client: EtcdClient | undefined;
+  /** Rejects unless so many bytes can be written there. */
+  requireRoom(directory: string, bytes: number): Promise<void>;
+}
+
+export type { SavedMoment };
+
+/** No source has all of a moment. The message is safe text, in several lines. */
+export class LackingMomentError extends ArchiveError {}
+
+/**
+ * Writes a snapshot that only its owner can read. After a failure nothing is left.
+ * @throws LackingMomentError, ArchiveError, EtcdError, and the reason of the signal
+ */
+export async function saveMoment(request: MomentRequest, path: string, task: Task): Promise<SavedMoment> {
+  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-moment-'));
+  try {
+    return await writeFileAtomically(path, 'replace', (file) =>
+      fillSnapshot(request, { path, file, directory }, task),
+    );
+  } catch (error) {
+    throw isFileSystemError(error)
+      ? new ArchiveError(`${safeText(path)} cannot be written: ${reasonOf(error)}.`)
+      : error;
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+interface Places {
+  readonly path: string;
+  readonly file: FileHandle;
+  /** For temporary files. */
+  readonly directory: string;
+}
+
+async function fillSnapshot(request: MomentRequest, places: Places, task: Task): Promise<SavedMoment> {
+  // The server's code is loaded only here.
+  const core = await import('../../../node-core/offline/moment/save-moment.js');
+  const opened = await openLog(request, task.signal);
+  const log = 'reason' in opened ? undefined : opened;
+  try {
+    const result = await core.saveMoment(createSources(request, log, places, task), places.file);
+    if (result.kind === 'saved') {
+      return result;
+    }
+    const noLog = 'reason' in opened ? [dropPeriod(opened.reason)] : [];
+    throw await explainLack(request, { ...result, reasons: [...noLog, ...result.reasons] }, task.signal);
+  } finally {
+    log?.close();
+  }
+}
+
+async function openLog(
+  { log: directory, client }: MomentRequest,
+  signal: AbortSignal,
+): Promise<CommittedLog | { readonly reason: string }> {
+  if (typeof directory !== 'string') {
+    return directory;
+  }
+  const { openCommittedLog } = await import('../../../node-core/offline/history/log/open-committed-log.js');
+  const status = await client?.maintenance.status({ signal });
+  try {
+    const log = openCommittedLog(directory, status?.header?.clusterId);
+    log.follow(status && { index: status.raftAppliedIndex, term: status.raftTerm });
+    return log;
+  } catch (error) {
+    return { reason: explainError(error) };
+  }
+}
+
+/** A page of large values takes a while on a busy member. */
+const pageTimeoutMs = 60_000;
+
+const createWitness = ({ kv }: EtcdClient, signal: AbortSignal): Witness => ({
+  range: (request) =>
+    kv.range({ ...request, serializable: true }, { signal, timeoutMs: pageTimeoutMs }).catch((error) => {
+      if (!isRevisionGone(error)) {
+        throw error;
+      }
+      return undefined;
+    }),
+});
+
+function createSources(
+  request: MomentRequest,
+  log: CommittedLog | undefined,
+  { path, directory }: Places,
+  task: Task,
+): MomentSources {
+  const { revision, backups, client, requireRoom } = request;
+  const { signal } = task;
+  const onProgress = (step: string, share: number) => task.onProgress(`${step}: ${formatProgress(share)}`);
+  const witness = client && createWitness(client, signal);
+  return {
+    revision,
+    log,
+    backups,
+    witness,
+    temporaryDirectory: directory,
+    signal,
+    onProgress,
+    requireRoom: (place, bytes) => requireRoom(place === 'snapshot' ? dirname(path) : tmpdir(), bytes),
+    withBackup: async (backup, use) => {
+      const copy = await unpackInto(directory, backup, signal, (share) => onProgress('unpacking', share));
+      return use(copy).finally(() => (copy === backup ? undefined : rm(copy)));
+    },
+    withPresent: async (use) => {
+      const probe = { key: Uint8Array.of(0), revision, countOnly: true };
+      if (client === undefined || (await witness?.range(probe)) === undefined) {
+        return undefined;
+      }
+      await requireRoom(tmpdir(), (await client.maintenance.status({ signal })).dbSize);
+      const copy = join(directory, 'present.db');
+      await saveSnapshot(client.maintenance.snapshot({ signal }), copy, ({ receivedBytes, remainingBytes }) =>
+        onProgress('copying the present data', receivedBytes / (receivedBytes + remainingBytes)),
+      );
+      return use(copy);
+    },
+  };
+}
+
+/** The reasons about older backups repeat themselves. */
+const reasonsMax = 8;
+
+async function explainLack(
+  { revision, backups, client, log }: MomentRequest,
+  { reasons, nextBackup }: LackingMoment,
+  signal: AbortSignal,
+): Promise<ArchiveError> {
+  const newest = client && (await findProbeKey(client, signal)).revision;
+  const oldest = client && newest && (await findOldestReadableRevision(client, newest, signal));
+  const isCompacted = oldest !== undefined && oldest > revision;
+  const lacks = [
+    ...(backups.length === 0 ? ['no backup is known'] : []),
+    ...reasons.slice(0, reasonsMax),
+    ...(reasons.length > reasonsMax ? [`and ${reasons.length - reasonsMax} more`] : []),
+    ...(isCompacted ? [`etcd's own history begins at revision ${formatNumber(oldest)}`] : []),
+  ];
+  const ways = [
+    typeof log === 'string'
+      ? 'name a backup from before that moment, and after the beginning of the log: --backups PATH'
+      : "run this as root on a member's host, or with --file on a copy of its data directory",
+    ...(nextBackup === undefined
+      ? []
+      : [`take revision ${formatNumber(nextBackup.revision)}, which is in ${shellWord(nextBackup.path)}`]),
+    ...(isCompacted ? [`take a later moment: --rev ${oldest}`] : []),
+    `bring back only what was deleted: etcdscope undelete --prefix "" --rev ${revision} --dry-run`,
+  ];
+  const list = (lines: readonly string[]) => lines.map((line) => `\n  - ${safeText(line)}`).join('');
+  return new LackingMomentError(
+    `revision ${formatNumber(revision)} cannot be rebuilt exactly, so nothing was saved:${list(lacks)}\nInstead:${list(ways)}`,
+  );
+}
+
+/** Says where the data of a moment comes from, to follow the word `from`. Safe text. */
+export function describeOrigin({ origin }: SavedMoment): string {
+  switch (origin.kind) {
+    case 'backup':
+      return `${safeText(origin.path)} (revision ${formatNumber(origin.revision)}) and the log`;
+    case 'beginning':
+      return 'the log, which reaches back to the beginning of the cluster';
+    case 'present':
+      return "etcd's own history";
+  }
+}
+
+/** Says how far the data of a moment is proven, as a sentence. */
+export function describeProof({ origin, isCompared }: SavedMoment): string {
+  if (origin.kind === 'present') {
+    return 'Keys, their leases, users and roles are as they were. Alarms, leases without keys, and the history before the last compaction may be left out.';
+  }
+  return isCompared
+    ? 'Verified: replayed to its end, the log gives the keys and values that the member has.'
+    : "Not compared with the member's own data, which is damaged.";
+}
