@@ -79,6 +79,12 @@ export const auditShape: Shape = {
     ['replaced_id', 'id', 'its id', ifReplacement],
     ['data_dir', 'string', 'the data directory', '`replace-data`'],
     ['kept', 'prose', 'where the old data is now', '`replace-data`'],
+    [
+      'discarded_up_to',
+      'number',
+      'the last revision of the old data; 0 if it is not known',
+      'a rescue to a moment',
+    ],
     ['bump_revision', 'number', 'the `--bump-revision`', 'a rescue'],
     [
       'salvage',

@@ -1,6 +1,7 @@
 import type { SalvageOptions } from '../../../node-core/offline/open/salvage.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { type ServedData, serveData } from '../../local/served-data.js';
 import { fingerprintData, isDatabaseLocked } from './data-in-use.js';
@@ -42,6 +43,11 @@ export class OwnDataReader {
     this.#member = member;
     this.#salvage = salvage;
     this.fingerprint = fingerprintData(member.directories);
+  }
+
+  /** The client of the data that was read. */
+  get client(): EtcdClient | undefined {
+    return this.#served?.client;
   }
 
   /** Rejects only with the reason of the signal. */

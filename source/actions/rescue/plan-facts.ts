@@ -2,6 +2,7 @@ import type { CommandFlags } from '../../triage/etcd/typed-command.js';
 import type { PlanCheck } from '../plans/plan.js';
 import type { FoundBackups } from './find-backups.js';
 import type { OwnData } from './own-data.js';
+import type { RebuiltMoment } from './past-moment.js';
 import type { Obstacle } from './rescue-checks.js';
 import type { Situation } from './situation.js';
 import type { DataFacts } from './source-data.js';
@@ -21,6 +22,10 @@ export interface PlanFacts {
 export interface RescueFacts extends PlanFacts {
   readonly obstacle: Obstacle | undefined;
   readonly snapshot: string | undefined;
+  /** True if the operator goes back to a snapshot or a moment. */
+  readonly goesBack: boolean;
+  /** Set if `snapshot` was rebuilt for a past moment. */
+  readonly rebuilt: RebuiltMoment | undefined;
   /** The data that the new cluster gets. Undefined when there is none, or when etcd runs on it. */
   readonly source: DataFacts | undefined;
   readonly ownData: OwnData;

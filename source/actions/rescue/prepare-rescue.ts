@@ -22,6 +22,7 @@ import { checkDisk } from './host-checks.js';
 import { planInterruptedSwap } from './interrupted-plan.js';
 import type { LocalMember, MemberOptions } from './local-member.js';
 import { factsOf, isDamaged, markInUse, type OwnData, OwnDataReader } from './own-data.js';
+import { type MomentChoice, rebuildMoment } from './past-moment.js';
 import type { RescueFacts } from './plan-facts.js';
 import { isRunning } from './probe-members.js';
 import { recallCluster, rememberCluster } from './remember-cluster.js';
@@ -29,6 +30,7 @@ import { createDataStep, nameKeptDirectory } from './replace-data.js';
 import { findObstacle, type RescueSource } from './rescue-checks.js';
 import { describeKept, mayLackWrites, planRescue } from './rescue-plan.js';
 import { auditSalvage, writeSalvageReport } from './salvage-record.js';
+import { describeOrigin, LackingMomentError } from './save-moment.js';
 import {
   addSnapshotMembers,
   listKnownMembers,
@@ -43,6 +45,8 @@ import { isSwapInterrupted } from './swap.js';
 export interface RescueRequest extends MemberOptions {
   /** Undefined for the member's own data. */
   readonly snapshot?: string | undefined;
+  /** Set to go back to a past moment. `snapshot` is then the first base to try for the log. */
+  readonly moment?: MomentChoice | undefined;
   readonly skipsHashCheck?: boolean;
   /** A snapshot or a directory of them, as bases for the log of damaged data. */
   readonly backups?: string | undefined;
@@ -58,54 +62,70 @@ export interface RescueRequest extends MemberOptions {
   readonly again: readonly string[];
 }
 
+/** A server or a temporary file that a plan keeps for its step. */
+export interface PlanResource {
+  close(): Promise<void>;
+}
+
 /**
  * Reads all of the data, and changes nothing. Rejects only with the reason of the signal.
- * @param readers gets the reader that keeps the data served, for the caller to close. Without it, the step reads the data again
+ * @param resources gets what the caller must close. A `moment` needs it; otherwise the step can read the data again
  */
 export async function prepareRescue(
   request: RescueRequest,
   ports: RescuePorts,
-  readers?: OwnDataReader[],
+  resources?: PlanResource[],
 ): Promise<PlanResult> {
-  const temporary: OwnDataReader[] = [];
+  const temporary: PlanResource[] = [];
   try {
-    return await collectAndPlan(request, ports, readers ?? temporary);
+    return await collectAndPlan(request, ports, resources ?? temporary);
   } catch (error) {
     ports.signal.throwIfAborted();
-    return refusePlan(safeText(explainError(error)));
+    return refusePlan(error instanceof LackingMomentError ? error.message : safeText(explainError(error)));
   } finally {
-    await Promise.all(temporary.map((reader) => reader.close()));
+    await Promise.all(temporary.map((resource) => resource.close()));
   }
 }
 
 async function collectAndPlan(
   request: RescueRequest,
   ports: RescuePorts,
-  readers: OwnDataReader[],
+  resources: PlanResource[],
 ): Promise<PlanResult> {
   const member = await locateStoppedMember(ports, request);
   if (await isSwapInterrupted(member.directories)) {
     return planFinishing(member, ports);
   }
-  const snapshot =
+  const { moment } = request;
+  const given =
     request.snapshot === undefined ? undefined : await readSnapshot(request.snapshot, request, ports);
+  const goesBack = given !== undefined || moment !== undefined;
   const backups = await findBackups(member, request.backups, ports);
+  const bases = [...new Set([...(given === undefined ? [] : [given.path]), ...backups.paths])];
   const reader = new OwnDataReader(member, {
-    backups: [...new Set([...(snapshot === undefined ? [] : [snapshot.path]), ...backups.paths])],
+    backups: bases,
     includesGuesses: request.includesGuesses === true,
   });
-  readers.push(reader);
+  resources.push(reader);
   const own = await reader.read(ports);
-  const source = snapshot?.facts ?? factsOf(own);
-  if (snapshot !== undefined) {
-    await reader.close();
-  }
+  const read = given?.facts ?? factsOf(own);
   // Damaged data may not say who the members are, while the backup below it does.
-  const listed = snapshot !== undefined || !member.stored?.members.length ? (source?.members ?? []) : [];
+  const listed = given !== undefined || !member.stored?.members.length ? (read?.members ?? []) : [];
   const known = addSnapshotMembers(await listKnownMembers(member, ports), listed, member);
   const situation = markInUse(await probeSituation(member, known, ports), own);
-  const obstacle = findObstacle(situation, describeSource(snapshot !== undefined, source, own));
-  if (obstacle === undefined && source === undefined && !situation.isInUse) {
+  const obstacle = findObstacle(situation, describeSource(goesBack, read, own));
+  const isPossible = obstacle === undefined && !situation.isInUse;
+  const rebuilt =
+    moment !== undefined && isPossible
+      ? await rebuildMoment(moment, { member, own: factsOf(own), reader, backups: bases }, ports)
+      : undefined;
+  resources.push(...(rebuilt === undefined ? [] : [rebuilt]));
+  if (goesBack) {
+    await reader.close();
+  }
+  const snapshot = moment === undefined ? given : rebuilt && (await readSnapshot(rebuilt.path, {}, ports));
+  const source = goesBack ? snapshot?.facts : read;
+  if (isPossible && source === undefined) {
     throw new RescueError(explainNoSource(member, own, backups.paths[0]));
   }
   const seenRevisions = [factsOf(own), member.stored, await recallCluster(member.peerUrls, ports)];
@@ -114,12 +134,14 @@ async function collectAndPlan(
     situation,
     obstacle,
     snapshot: snapshot?.path,
+    goesBack,
+    rebuilt,
     source,
     ownData: own,
     includesGuesses: request.includesGuesses === true,
     listsKeys: request.listsKeys === true,
     backups,
-    bumpRevision: request.bumpRevision ?? chooseBump(situation, source, seenRevision, snapshot !== undefined),
+    bumpRevision: request.bumpRevision ?? chooseBump(situation, source, seenRevision, goesBack),
     keptName: nameKeptDirectory('rescue', ports.nowMs()),
     diskChecks: await checkSpace(member, source?.bytes || measureDatabase(member.directories), request),
     isDryRun: request.isDryRun === true,
@@ -173,7 +195,7 @@ async function checkSpace(
 }
 
 /** Checks the file before the plan, so that nothing is stopped or confirmed for a damaged one. */
-async function readSnapshot(given: string, { skipsHashCheck = false }: RescueRequest, task: Task) {
+async function readSnapshot(given: string, { skipsHashCheck = false }: Partial<RescueRequest>, task: Task) {
   const path = resolve(given);
   const file = await openUnpacked(path, task.signal, (share) =>
     task.onProgress(`unpacking, ${formatProgress(share)}`),
@@ -212,7 +234,7 @@ function chooseBump(
 }
 
 function createRescueStep(
-  { situation: { member, own }, snapshot, source, ownData, bumpRevision, keptName }: RescueFacts,
+  { situation: { member, own }, snapshot, rebuilt, source, ownData, bumpRevision, keptName }: RescueFacts,
   { skipsHashCheck = false, includesGuesses = false, etcd }: RescueRequest,
   known: readonly KnownMember[],
   reader: OwnDataReader,
@@ -228,8 +250,10 @@ function createRescueStep(
     fingerprint: reader.fingerprint,
     details: {
       data_dir: safeText(member.directories.data),
-      source: safeText(snapshot ?? member.directories.data),
+      source:
+        rebuilt === undefined ? safeText(snapshot ?? member.directories.data) : describeOrigin(rebuilt.saved),
       revision: source?.revision ?? 0,
+      ...(rebuilt && { discarded_up_to: factsOf(ownData)?.revision ?? 0 }),
       bump_revision: bumpRevision,
       kept: describeKept(member, keptName),
       ...(salvage && auditSalvage(salvage, includesGuesses)),

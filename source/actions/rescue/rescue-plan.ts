@@ -17,6 +17,7 @@ import {
 import { checkStopped, forcesNewCluster } from './host-checks.js';
 import type { LocalMember } from './local-member.js';
 import { factsOf, isDamaged } from './own-data.js';
+import { describeDiscarded, describeMoment, nameMoment } from './past-moment.js';
 import type { RescueFacts } from './plan-facts.js';
 import { checkOthers, countVoters, describeOthers, namesOf } from './rescue-checks.js';
 import { checkSalvage, planSalvage } from './salvage-plan.js';
@@ -43,10 +44,7 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
   const { member, own } = situation;
   const salvage = obstacle === undefined ? facts.source?.salvage : undefined;
   const hasNoDamage =
-    obstacle === undefined &&
-    facts.snapshot === undefined &&
-    facts.source !== undefined &&
-    salvage === undefined;
+    obstacle === undefined && !facts.goesBack && facts.source !== undefined && salvage === undefined;
   const checks =
     obstacle === undefined
       ? [
@@ -76,7 +74,8 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
   };
 }
 
-function describeSources({ situation, snapshot, source, ownData, nowMs }: RescueFacts): readonly string[] {
+function describeSources(facts: RescueFacts): readonly string[] {
+  const { situation, snapshot, rebuilt, source, ownData, nowMs } = facts;
   const { member, own } = situation;
   const describe = (name: string, data: DataFacts | undefined): readonly string[] =>
     data === undefined
@@ -85,7 +84,8 @@ function describeSources({ situation, snapshot, source, ownData, nowMs }: Rescue
           `${safeText(name)} ${data.salvage === undefined ? 'has' : 'is damaged. A salvage gives'} ${describeData(data)}, written ${duration(Math.max(0, nowMs - data.writtenMs))} ago.`,
         ];
   return [
-    ...(snapshot === undefined ? [] : describe(snapshot, source)),
+    ...(rebuilt === undefined ? [] : describeMoment(rebuilt, nowMs)),
+    ...(snapshot === undefined || rebuilt !== undefined ? [] : describe(snapshot, source)),
     ...describe(member.directories.data, factsOf(ownData)),
     ...(ownData.kind === 'unreadable' && !situation.isInUse
       ? [`${safeText(member.directories.data)} cannot be read: ${dropPeriod(ownData.reason)}.`]
@@ -95,29 +95,46 @@ function describeSources({ situation, snapshot, source, ownData, nowMs }: Rescue
 }
 
 function describeEffects(facts: RescueFacts): readonly string[] {
-  const { situation, snapshot, source, bumpRevision, keptName } = facts;
+  const { situation, bumpRevision, keptName } = facts;
   const { member, own, others } = situation;
-  const ownSource =
-    source?.salvage === undefined ? 'the database and the whole WAL of this member' : 'the salvage';
-  const from = snapshot === undefined ? ownSource : safeText(snapshot);
-  const after =
-    source === undefined ? 'of the last moment' : `after revision ${formatNumber(source.revision)}`;
   return [
-    `Builds a new data directory from ${from}, ${describeSettings(member)}.`,
+    `Builds a new data directory from ${nameSource(facts)}, ${describeSettings(member)}.`,
     'Verifies it: its checksum, revision and keys must be those of the source.',
     `Probes the other members again, then swaps the directories. The old data stays in ${describeKept(member, keptName)}.`,
     others.length === 0
       ? `${own.label} then starts with a new cluster id.`
       : `${own.label} then starts as a cluster of one with a new id. Do this on one host only. ${namesOf(others)} must not start on the old data: they join with etcdscope rejoin.`,
-    ...(mayLackWrites(situation, snapshot !== undefined, source)
-      ? [`Writes ${after} may be missing, even if clients were told that they succeeded.`]
-      : []),
+    ...describeLoss(facts),
     ...(bumpRevision === 0
       ? []
       : [
           `Bumps the revision by ${formatNumber(bumpRevision)} and drops the history, so that watchers list everything again.`,
         ]),
   ];
+}
+
+function nameSource({ snapshot, goesBack, rebuilt, source }: RescueFacts): string {
+  if (rebuilt !== undefined) {
+    return nameMoment(rebuilt);
+  }
+  if (goesBack) {
+    return snapshot === undefined ? 'the data of that moment' : safeText(snapshot);
+  }
+  return source?.salvage === undefined ? 'the database and the whole WAL of this member' : 'the salvage';
+}
+
+function describeLoss({ situation, snapshot, goesBack, rebuilt, source, ownData }: RescueFacts): string[] {
+  if (rebuilt !== undefined) {
+    return [describeDiscarded(rebuilt, factsOf(ownData))];
+  }
+  if (goesBack && snapshot === undefined) {
+    return ['Throws away every write after that moment.'];
+  }
+  const after =
+    source === undefined ? 'of the last moment' : `after revision ${formatNumber(source.revision)}`;
+  return mayLackWrites(situation, goesBack, source)
+    ? [`Writes ${after} may be missing, even if clients were told that they succeeded.`]
+    : [];
 }
 
 export function describeSettings({ name, peerUrls, directories: { wal }, ownership }: LocalMember): string {
@@ -138,22 +155,24 @@ function describeUndo({ directories: { data, wal }, stored, damage }: LocalMembe
   );
 }
 
-function checkSource({ situation, snapshot, source, ownData }: RescueFacts): readonly PlanCheck[] {
+function checkSource({ situation, goesBack, rebuilt, source, ownData }: RescueFacts): readonly PlanCheck[] {
   const { member, others } = situation;
   const soundRevision = isDamaged(ownData) ? 0 : (factsOf(ownData)?.revision ?? 0);
-  const isOlder = snapshot !== undefined && source !== undefined && soundRevision > source.revision;
+  const isOlder = goesBack && source !== undefined && soundRevision > source.revision;
   return [
     ...(isOlder
       ? [
           cautionCheck(
-            `this host has newer data than the snapshot, up to revision ${formatNumber(soundRevision)}: without a snapshot, rescue continues with that`,
+            rebuilt === undefined
+              ? `this host has newer data than the snapshot, up to revision ${formatNumber(soundRevision)}: without a snapshot, rescue continues with that`
+              : `all keys go back: to bring back only deleted ones, start etcd and use etcdscope undelete`,
           ),
         ]
       : []),
     ...(source?.keys === 0
       ? [cautionCheck('this data has no keys: look for another member with data, or a backup')]
       : []),
-    ...(snapshot === undefined && others.length === 0 && !isDamaged(ownData)
+    ...(!goesBack && others.length === 0 && !isDamaged(ownData)
       ? [cautionCheck('a single member needs no quorum: unless etcd fails on this data, just start it')]
       : []),
     ...(member.etcd?.settings?.get('enable-v2') === 'true'

@@ -1,18 +1,32 @@
-import type { OwnDataReader } from '../../actions/rescue/own-data.js';
-import { prepareRescue } from '../../actions/rescue/prepare-rescue.js';
+import { type PlanResource, prepareRescue } from '../../actions/rescue/prepare-rescue.js';
 import { findEtcdProgram } from '../../local/trial-restore.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
+import { keyringFlags } from '../shared/keyring-flags.js';
+import { parseMomentFlags } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { withProgress } from '../shared/progress.js';
 import { repeatArguments } from '../shared/repeat-arguments.js';
 import { backupsFlag, guessesFlag } from '../shared/salvage-flags.js';
 import { parseTextFlag } from '../shared/text-flag.js';
+import { chooseMoment } from './rescue-moment.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 import { createRescuePorts, memberFlags, parseMemberFlags, withMemberClient } from './stopped-member.js';
 
 const ownFlags: readonly FlagSpec[] = [
   ...memberFlags,
-  backupsFlag,
+  {
+    name: 'at',
+    type: 'string',
+    placeholder: 'TIME',
+    description:
+      'go back to this time, with a backup and the WAL, and throw away all later writes: 10m (ago), 02:58 or 2026-11-21T02:58:00Z',
+  },
+  { name: 'rev', type: 'string', placeholder: 'REVISION', description: 'the same for a revision' },
+  {
+    ...backupsFlag,
+    description: backupsFlag.description.replace('for damaged data', 'for damaged data, --at and --rev'),
+  },
+  ...keyringFlags,
   guessesFlag,
   {
     name: 'list-keys',
@@ -61,12 +75,17 @@ export const rescueCommand: Command = {
       does: 'for a damaged database: apply the WAL to this backup, which brings back the later writes, too',
     },
     { line: 'etcdscope rescue backup.db', does: 'go back to a snapshot, without the writes after it' },
+    { line: 'etcdscope rescue --at 02:58', does: 'go back to the moment before an accident' },
   ],
   run: runRescue,
 };
 
 async function runRescue(invocation: Invocation): Promise<number> {
   const { flags, operands, io } = invocation;
+  const moment = parseMomentFlags(flags, io.now());
+  // An age would mean a later time when the printed line is run.
+  const repeated =
+    moment?.kind === 'time' ? new Map([...flags, ['at', new Date(moment.atMs).toISOString()]]) : flags;
   const request = {
     ...parseMemberFlags(invocation),
     snapshot: operands[0],
@@ -77,17 +96,21 @@ async function runRescue(invocation: Invocation): Promise<number> {
     bumpRevision: flags.has('bump-revision') ? parseCountFlag(flags, 'bump-revision', 0) : undefined,
     etcd: flags.has('etcd') ? await findEtcdProgram(io.env['PATH']) : undefined,
     isDryRun: flags.has('dry-run'),
-    again: repeatArguments('rescue', ownFlags, invocation),
+    again: repeatArguments('rescue', ownFlags, { ...invocation, flags: repeated }),
   };
   return withMemberClient(invocation, async (client, connection) => {
-    const readers: OwnDataReader[] = [];
+    const resources: PlanResource[] = [];
     try {
       const planned = await withProgress(io, (task) =>
-        prepareRescue(request, createRescuePorts(client, connection, invocation, task), readers),
+        prepareRescue(
+          { ...request, moment: moment && chooseMoment(moment, connection, invocation) },
+          createRescuePorts(client, connection, invocation, task),
+          resources,
+        ),
       );
       return await confirmAndRunPlan(client, planned, connection, invocation);
     } finally {
-      await Promise.all(readers.map((reader) => reader.close()));
+      await Promise.all(resources.map((resource) => resource.close()));
     }
   });
 }

@@ -45,7 +45,10 @@ export const parseMemberFlags = ({ flags }: Invocation): MemberOptions => ({
   peerUrls: parsePeerUrlsFlag(flags),
 });
 
-export type MemberConnection = Pick<ConnectionTarget, 'options' | 'commandFlags' | 'readHost'>;
+export type MemberConnection = Pick<
+  ConnectionTarget,
+  'options' | 'commandFlags' | 'readHost' | 'registryRoot'
+>;
 
 /**
  * Connects as other commands do. Where this host offers no connection, as when its client certificates have expired, the

@@ -31,6 +31,8 @@ export const pastBackupsFlag: FlagSpec = {
     'a snapshot, or a directory of them, for values that are older than the write-ahead log; those of snapshot save --dir are found without it',
 };
 
+type PastTarget = Pick<ConnectionTarget, 'openHistory' | 'openKeyring' | 'registryRoot' | 'file'>;
+
 const namedKeysMax = 10;
 
 /** The past as one command reads it: its client, and what the command has to say about the log. */
@@ -41,11 +43,11 @@ export class CommandPast {
   readonly probes: PastClient;
   readonly gaps = new GapTally();
   readonly #io: CommandIo;
-  readonly #target: ConnectionTarget;
+  readonly #target: PastTarget;
   #isAnnounced = false;
 
   /** @param isWanted false for a command that reads the present: its pinned revision does not open the log */
-  constructor(storedClient: EtcdClient, target: ConnectionTarget, io: CommandIo, isWanted = true) {
+  constructor(storedClient: EtcdClient, target: PastTarget, io: CommandIo, isWanted = true) {
     this.#io = io;
     this.#target = target;
     const line = new ProgressLine(io);

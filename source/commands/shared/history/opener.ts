@@ -8,6 +8,8 @@ export type LogPlace =
   | { readonly kind: 'host' }
   /** The absolute path of `--file`. */
   | { readonly kind: 'file'; readonly path: string }
+  /** The served data of a stopped member, whose log and backups are known. */
+  | { readonly kind: 'stopped'; readonly walDirectory: string; readonly backups: readonly string[] }
   /** Members that this program has started. */
   | { readonly kind: 'own'; readonly dataDirectories: readonly string[] };
 

@@ -34,6 +34,9 @@ export async function findSources(
   ports: Ports,
 ): Promise<LogSources> {
   const named = parseTextFlag(flags, backupsFlag.name);
+  if (place.kind === 'stopped') {
+    return describeServed(place.walDirectory, place.backups);
+  }
   if (place.kind === 'file') {
     return findServedLog(place.path, named, ports);
   }
@@ -53,8 +56,12 @@ async function findServedLog(path: string, named: string | undefined, ports: Por
   }
   const options = await findLogOptions(path, { named, includesGuesses: false }, ports);
   const directory = options.directory ?? (basename(path) === 'member' ? join(path, 'wal') : walOf(path));
+  return describeServed(directory, options.salvage?.backups ?? []);
+}
+
+function describeServed(directory: string, backups: readonly string[]): LogSources {
   const absence = `the write-ahead log in ${directory} is missing or damaged: use the data directory of another member`;
-  return { walDirectories: [directory], backups: options.salvage?.backups ?? [], isServed: true, absence };
+  return { walDirectories: [directory], backups, isServed: true, absence };
 }
 
 /** A unit or manifest may name a directory that its running member does not use yet, so processes come first. */

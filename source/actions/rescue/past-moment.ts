@@ -1,0 +1,109 @@
+/** Prepares the data of a rescue that goes back to a past moment. */
+
+import { join } from 'node:path';
+import { formatPastRevision } from '../../base/text/format-past-revision.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
+import type { Moment } from '../../keyspace/history/moment.js';
+import { makeTemporaryData, removeTemporaryData } from '../../local/temporary-data.js';
+import { RescueError } from './errors.js';
+import type { LocalMember } from './local-member.js';
+import type { OwnDataReader } from './own-data.js';
+import {
+  describeOrigin,
+  describeProof,
+  type MomentRequest,
+  type SavedMoment,
+  saveMoment,
+} from './save-moment.js';
+import { type DataFacts, describeData } from './source-data.js';
+
+/** The member's data as a moment is looked up in it. */
+export interface MomentData {
+  /** The server of the data directory. Undefined if that cannot be read. */
+  readonly client: EtcdClient | undefined;
+  readonly walDirectory: string;
+  readonly backups: readonly string[];
+}
+
+export interface MomentChoice extends Pick<MomentRequest, 'requireRoom'> {
+  /** Rejects with a sentence if the revision of the operator's moment is not known. */
+  find(data: MomentData): Promise<Moment>;
+}
+
+export interface RebuiltMoment {
+  readonly moment: Moment;
+  readonly saved: SavedMoment;
+  /** A snapshot in a private temporary directory. */
+  readonly path: string;
+  /** Removes the snapshot. */
+  close(): Promise<void>;
+}
+
+interface MomentSources {
+  readonly member: LocalMember;
+  readonly own: DataFacts | undefined;
+  readonly reader: OwnDataReader;
+  readonly backups: readonly string[];
+}
+
+/** @throws RescueError, ArchiveError, and the reason of the signal */
+export async function rebuildMoment(
+  choice: MomentChoice,
+  { member: { directories }, own, reader, backups }: MomentSources,
+  task: Task,
+): Promise<RebuiltMoment> {
+  const walDirectory = directories.wal ?? join(directories.data, 'member', 'wal');
+  const { client } = reader;
+  const moment = await choice.find({ client, walDirectory, backups });
+  const isSound = own !== undefined && own.salvage === undefined;
+  if (isSound && moment.revision > own.revision) {
+    throw new RescueError(
+      `revision ${formatNumber(moment.revision)} is not in this member's data, which ends at ${formatNumber(own.revision)}`,
+    );
+  }
+  const directory = await makeTemporaryData();
+  const close = () => removeTemporaryData(directory);
+  try {
+    const path = join(directory, 'moment.db');
+    const request = {
+      revision: moment.revision,
+      log: walDirectory,
+      backups,
+      // A salvage may rest on the same backup, so it proves nothing.
+      client: isSound ? client : undefined,
+      requireRoom: choice.requireRoom,
+    };
+    return { moment, saved: await saveMoment(request, path, task), path, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+export const nameMoment = ({ moment }: RebuiltMoment): string =>
+  `the data of revision ${formatNumber(moment.revision)}`;
+
+/** Returns lines of safe text for the plan. */
+export function describeMoment({ moment, saved }: RebuiltMoment, nowMs: number): readonly string[] {
+  const data = describeData({ keys: saved.keys, revision: moment.revision });
+  return [
+    ...(moment.time === undefined ? [] : [`The moment is ${formatPastRevision(moment, nowMs)}.`]),
+    `The cluster had ${data}. They are rebuilt from ${describeOrigin(saved)}.`,
+    describeProof(saved),
+  ];
+}
+
+/** Says which writes the new cluster lacks on purpose. */
+export function describeDiscarded(
+  { moment: { revision } }: RebuiltMoment,
+  own: DataFacts | undefined,
+): string {
+  const later = (own?.revision ?? revision) - revision;
+  const known =
+    own === undefined || later <= 0
+      ? ''
+      : `: ${formatCount(later, 'revision')} on this member, up to ${formatNumber(own.revision)}`;
+  return `Throws away every write after revision ${formatNumber(revision)}${known}. Clients were told that these writes succeeded.`;
+}

@@ -1,0 +1,35 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import type { MomentChoice, MomentData } from '../../actions/rescue/past-moment.js';
+import type { Moment } from '../../keyspace/history/moment.js';
+import type { Invocation } from '../shared/command.js';
+import { createHistoryOpener } from '../shared/history/opener.js';
+import { createKeyringOpener } from '../shared/keyring.js';
+import { findPastMoment, type PastMoment } from '../shared/moment-flags.js';
+import { CommandPast } from '../shared/past.js';
+import { requireSpace } from '../snapshot/require-space.js';
+import type { MemberConnection } from './stopped-member.js';
+
+/** Lets a rescue look up the moment of `--at` or `--rev` in the stopped member's data. */
+export function chooseMoment(
+  wanted: PastMoment,
+  { registryRoot }: MemberConnection,
+  invocation: Invocation,
+): MomentChoice {
+  const { io } = invocation;
+  const find = async ({ client, walDirectory, backups }: MomentData): Promise<Moment> => {
+    if (wanted.kind === 'revision') {
+      return { revision: wanted.revision, time: undefined };
+    }
+    if (client === undefined) {
+      throw new ExpectedError("this member's data cannot be read, so that moment is not known: give --rev");
+    }
+    const openHistory = createHistoryOpener({ kind: 'stopped', walDirectory, backups }, invocation);
+    const target = { openHistory, openKeyring: createKeyringOpener(invocation), registryRoot };
+    try {
+      return (await findPastMoment(wanted, new CommandPast(client, target, io), io, target)).moment;
+    } finally {
+      await openHistory.close?.();
+    }
+  };
+  return { find, requireRoom: (directory, bytes) => requireSpace('snapshot', directory, bytes, io) };
+}
