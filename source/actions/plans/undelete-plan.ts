@@ -28,6 +28,8 @@ export interface UndeleteFacts {
   readonly terminating: readonly string[];
   /** The number of keys that exist again. They are left as they are. */
   readonly again: number;
+  /** The number of values that come from a backup, and may be older than the deleted ones. */
+  readonly doubtful: number;
 }
 
 /** etcd takes 128 operations in a transaction, and 1.5 MB in a request. */
@@ -64,7 +66,7 @@ export function planUndelete(facts: UndeleteFacts): PlanResult {
 }
 
 function describeEffects(facts: UndeleteFacts): readonly string[] {
-  const { keys, livingLeases, revision, again } = facts;
+  const { keys, livingLeases, revision, again, doubtful } = facts;
   const bytes = keys.reduce((sum, { value }) => sum + value.length, 0);
   const [it, was] = keys.length === 1 ? ['The key is', 'it was'] : ['The keys are', 'they were'];
   const when =
@@ -77,6 +79,9 @@ function describeEffects(facts: UndeleteFacts): readonly string[] {
     lost.size === 1 && lease !== undefined ? `Lease ${hexLease(lease)} is` : `${lost.size} leases are`;
   return [
     `${it} created again ${when}, byte for byte: ${byteSize(bytes)}.`,
+    ...(doubtful === 0
+      ? []
+      : [`Exception: a backup gives ${formatCount(doubtful, 'value')}, and may lack the last change.`]),
     'A key that exists by then stays as it is.',
     ...(lost.size === 0 ? [] : [`${leases} gone, so such keys stay until they are deleted.`]),
     ...(again === 0

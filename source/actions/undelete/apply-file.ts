@@ -1,4 +1,5 @@
 import { shellWord } from '../../../node-core/ports/shell-word.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { maskSecrets } from '../../kubernetes/codec/mask.js';
@@ -9,15 +10,21 @@ import type { RestoredObject } from './restore-objects.js';
 
 /**
  * Yields the documents in order, with remarks as comments. The text is safe for a terminal.
+ * @param sources says for each key where its value comes from, as safe text
  * @throws TooLargeError for an object that no API server would have stored
  */
 export function* printObjects(
   objects: readonly RestoredObject[],
-  { showsSecrets }: { readonly showsSecrets: boolean },
+  {
+    showsSecrets,
+    sources,
+  }: { readonly showsSecrets: boolean; readonly sources?: ReadonlyMap<ByteString, string> },
 ): Generator<string, void> {
-  for (const { object, remarks } of objects) {
+  for (const { key, object, remarks } of objects) {
     const shown = showsSecrets ? object : maskSecrets(object);
-    const comments = remarks.map((remark) => `# ${safeText(remark)}\n`).join('');
+    const source = sources?.get(key);
+    const lines = [...(source === undefined ? [] : [source]), ...remarks.map((remark) => safeText(remark))];
+    const comments = lines.map((line) => `# ${line}\n`).join('');
     yield `---\n${comments}${yamlText(shown.tree)}`;
   }
 }

@@ -1,12 +1,7 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { KeysDiff } from '../../keyspace/history/keys-diff.js';
 import type { PastKeys, StoredKey } from './past-keys.js';
-
-/** Everything that begins with one of the prefixes, and single keys. */
-export interface KeyRanges {
-  readonly prefixes: readonly ByteString[];
-  readonly keys: readonly ByteString[];
-}
+import type { KeyRanges } from './ports.js';
 
 /** Finds the keys of one moment that were deleted by a later one, even if they exist again. Rejects with an EtcdError. */
 export async function compareMoments(
@@ -53,7 +48,7 @@ async function readAll(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<ByteString, StoredKey>> {
   const found = new Map<ByteString, StoredKey>();
-  for await (const page of state.readKeys(keys, signal)) {
+  for await (const page of state.readKeys(keys, signal, { keysOnly: true })) {
     for (const stored of page) {
       found.set(stored.key, stored);
     }

@@ -3,13 +3,19 @@ import { byteSize, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findProbeKey } from '../../etcd/client/probe-key.js';
-import { isCompacted } from '../../etcd/client/read-failure.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
-import { compareMoments, type KeyRanges } from './deletions.js';
+import { compareMoments } from './deletions.js';
 import { findLastDeletion } from './last-deletion.js';
 import { readLastValues } from './last-values.js';
-import { createEmptyKeys, KeysAtRevision, type PastKeys, readRanges, type StoredKey } from './past-keys.js';
-import type { UndeletePorts } from './ports.js';
+import {
+  createEmptyKeys,
+  type KeyAt,
+  KeysAtRevision,
+  type PastKeys,
+  readRanges,
+  type StoredKey,
+} from './past-keys.js';
+import type { KeyRanges, UndeletePorts } from './ports.js';
 import { describeReplayCost, replayDeletions } from './replay-deletions.js';
 import { findTerminating } from './terminating.js';
 
@@ -49,6 +55,10 @@ export type FoundKeys =
       /** Keys that still exist, with their past values, but that go with their namespace. */
       readonly leaving: readonly StoredKey[];
       readonly again: readonly RecreatedKey[];
+      /** Keys that would be in `lost`, if the history had their value at that revision. */
+      readonly withoutValue: readonly KeyAt[];
+      /** Returns the revision at which a key's value was read. */
+      revisionOf(key: ByteString): number;
       /** The revision of all values. Undefined when each is of its own. */
       readonly revision: number | undefined;
       /** The oldest revision that was searched. */
@@ -58,37 +68,38 @@ export type FoundKeys =
     }
   /** The search loads etcd so much that somebody should agree first. `cost` is a sentence. */
   | { readonly kind: 'costly'; readonly cost: string }
-  /** `reason` is a safe sentence. */
-  | { readonly kind: 'refused'; readonly reason: string };
+  /** `reason` is a safe sentence. `isCompacted` is true if an older history might help. */
+  | { readonly kind: 'refused'; readonly reason: string; readonly isCompacted: boolean };
 
 /** More is not held in memory. */
 const valuesBytesMax = 256_000_000;
 /** Values of more keys that exist again are not compared. */
 const comparedAgainMax = 500;
 
-const refuse = (reason: string): FoundKeys => ({ kind: 'refused', reason });
+const refuse = (reason: string, isCompacted = false): FoundKeys => ({ kind: 'refused', reason, isCompacted });
 
 const snapshotAdvice = 'a snapshot may still have it: etcdscope undelete --file SNAPSHOT';
 
-/** Rejects with an EtcdError, except when the history is compacted, which is a refusal. */
-export async function findLostKeys(request: LostRequest, ports: UndeletePorts): Promise<FoundKeys> {
-  try {
-    const { scope, past, isAgreed } = request;
-    return scope.kind === 'key' && past === undefined
-      ? await findLastLife(scope.key, isAgreed, ports)
-      : await compareRanges(request, ports);
-  } catch (error) {
-    if (!isCompacted(error)) {
-      throw error;
-    }
-    const { revision: newest } = await findProbeKey(ports.client, ports.signal);
-    const oldest = await findOldestReadableRevision(ports.client, newest, ports.signal);
-    const what =
-      request.past === undefined ? 'the history' : `revision ${formatNumber(request.past.revision)}`;
-    return refuse(
-      `${what} is compacted: the oldest revision that can still be read is ${formatNumber(oldest)}; for what was deleted before, ${snapshotAdvice}`,
-    );
-  }
+/** Rejects with an EtcdError, also when the history is compacted. */
+export function findLostKeys(request: LostRequest, ports: UndeletePorts): Promise<FoundKeys> {
+  const { scope, past, isAgreed } = request;
+  return scope.kind === 'key' && past === undefined && ports.log === undefined
+    ? findLastLife(scope.key, isAgreed, ports)
+    : compareRanges(request, ports);
+}
+
+/** @param revision the one that was asked for, if any */
+export async function refuseCompacted(
+  revision: number | undefined,
+  ports: UndeletePorts,
+): Promise<FoundKeys> {
+  const { revision: newest } = await findProbeKey(ports.client, ports.signal);
+  const oldest = await findOldestReadableRevision(ports.client, newest, ports.signal);
+  const what = revision === undefined ? 'the history' : `revision ${formatNumber(revision)}`;
+  return refuse(
+    `${what} is compacted: the oldest revision that can still be read is ${formatNumber(oldest)}; for what was deleted before, ${snapshotAdvice}`,
+    true,
+  );
 }
 
 async function findLastLife(key: ByteString, isAgreed: boolean, ports: UndeletePorts): Promise<FoundKeys> {
@@ -108,10 +119,19 @@ async function findLastLife(key: ByteString, isAgreed: boolean, ports: UndeleteP
       ? `is left in the history, which is kept since rev ${formatNumber(since)}`
       : 'was found, but etcd did not confirm that it has sent every deletion; if you know a revision at which it existed, add --rev N';
     const below = key.endsWith('/') ? '; for the keys below it, add --prefix' : '';
-    return refuse(`no earlier value of ${name} ${verdict}${below}; ${snapshotAdvice}`);
+    return refuse(`no earlier value of ${name} ${verdict}${below}; ${snapshotAdvice}`, since > 1);
   }
   const lost = (await collectKeys(readLastValues([{ key, revision: revision - 1 }], since, ports))) ?? [];
-  return { kind: 'found', lost, leaving: [], again: [], revision: undefined, since, isComplete };
+  const none = { leaving: [], again: [], withoutValue: [] };
+  return {
+    kind: 'found',
+    lost,
+    ...none,
+    revisionOf: () => revision - 1,
+    revision: undefined,
+    since,
+    isComplete,
+  };
 }
 
 async function compareRanges(request: LostRequest, ports: UndeletePorts): Promise<FoundKeys> {
@@ -126,11 +146,9 @@ async function compareRanges(request: LostRequest, ports: UndeletePorts): Promis
   if ('cost' in searched) {
     return { kind: 'costly', cost: searched.cost };
   }
-  const { deleted, readPast, since, isComplete } = searched;
+  const { deleted, readPast, revisionOf, since, isComplete } = searched;
   if (request.scope.kind === 'key' && deleted.length === 0) {
-    const name = keyText(toBytes(request.scope.key));
-    const existed = ((await collectKeys(readPast([request.scope.key]))) ?? []).length > 0;
-    return refuse(existed ? `${name} exists` : `${name} did not exist at rev ${formatNumber(since)}`);
+    return explainNoDeletion(request.scope.key, request.past, since, signal);
   }
   const existing = await findExisting(deleted, newest, ports);
   const stays = (key: ByteString): boolean => !isLeaving && existing.has(key);
@@ -140,6 +158,7 @@ async function compareRanges(request: LostRequest, ports: UndeletePorts): Promis
       `what was deleted has more than ${byteSize(valuesBytesMax)}: choose a longer prefix, or restore a snapshot`,
     );
   }
+  const known = new Set(wanted.map(({ key }) => key));
   const recreated = deleted.filter(stays);
   const compared = recreated.length > comparedAgainMax ? [] : recreated;
   const [before = [], after = []] = await Promise.all([
@@ -155,10 +174,30 @@ async function compareRanges(request: LostRequest, ports: UndeletePorts): Promis
       const [one, other] = [old?.get(key), now?.get(key)];
       return { key, values: one && other && { past: one, present: other } };
     }),
+    withoutValue: deleted
+      .filter((key) => !stays(key) && !known.has(key))
+      .map((key) => ({ key, revision: revisionOf(key) })),
+    revisionOf,
     revision: request.past?.revision,
     since,
     isComplete,
   };
+}
+
+async function explainNoDeletion(
+  key: ByteString,
+  past: PastKeys | undefined,
+  since: number,
+  signal: AbortSignal,
+): Promise<FoundKeys> {
+  const name = keyText(toBytes(key));
+  if (past === undefined) {
+    return refuse(
+      `no deletion of ${name} was found in the log, which begins at rev ${formatNumber(since)}; ${snapshotAdvice}`,
+    );
+  }
+  const existed = ((await collectKeys(past.readKeys([key], signal, { keysOnly: true }))) ?? []).length > 0;
+  return refuse(existed ? `${name} exists` : `${name} did not exist at rev ${formatNumber(since)}`);
 }
 
 async function isTerminating(scope: LostScope, ports: UndeletePorts): Promise<boolean> {
@@ -174,11 +213,12 @@ type Searched =
       readonly deleted: readonly ByteString[];
       readonly since: number;
       readonly isComplete: boolean;
+      revisionOf(key: ByteString): number;
       readPast(keys: readonly ByteString[]): AsyncIterable<readonly StoredKey[]>;
     }
   | { readonly cost: string };
 
-const toRanges = ({ scope }: LostRequest): KeyRanges =>
+export const toRanges = ({ scope }: Pick<LostRequest, 'scope'>): KeyRanges =>
   scope.kind === 'key' ? { prefixes: [], keys: [scope.key] } : scope;
 
 /** Finds what existed at one moment, and was deleted since or by the next revision. */
@@ -200,30 +240,38 @@ async function searchMoment(
     deleted: (await compareMoments(past, later, ranges, signal)).toSorted(compareKeys),
     isComplete: true,
     since: past.revision,
+    revisionOf: () => past.revision,
     readPast: (keys) => past.readKeys(keys, signal),
   };
 }
 
 /** Finds deletions in all of the history that is kept. Values are those before each deletion. */
 async function searchHistory(request: LostRequest, newest: number, ports: UndeletePorts): Promise<Searched> {
-  const oldest = await findOldestReadableRevision(ports.client, newest, ports.signal);
+  const { client, signal, log } = ports;
+  const oldest = log?.oldestStored ?? (await findOldestReadableRevision(client, newest, signal));
   const span = { after: oldest, newest };
   const cost = describeReplayCost(span);
   if (cost !== undefined && !request.isAgreed) {
     return { cost };
   }
-  const { deletions, since, isComplete } = await replayDeletions(toRanges(request), span, ports);
+  const replayed = await replayDeletions(toRanges(request), span, ports);
+  const logged = await log?.findDeletions(toRanges(request));
+  const deletions = new Map([...(logged?.deletions ?? []), ...replayed.deletions]);
+  const since = Math.min(replayed.since, logged?.since ?? replayed.since);
+  const revisionOf = (key: ByteString): number => (deletions.get(key) ?? newest) - 1;
   const readPast = (keys: readonly ByteString[]) =>
     readLastValues(
-      keys.map((key) => ({ key, revision: (deletions.get(key) ?? newest) - 1 })),
+      keys.map((key) => ({ key, revision: revisionOf(key) })),
       since,
       ports,
     );
-  return { deleted: [...deletions.keys()].toSorted(compareKeys), since, isComplete, readPast };
+  const deleted = [...deletions.keys()].toSorted(compareKeys);
+  return { deleted, since, isComplete: replayed.isComplete, revisionOf, readPast };
 }
 
 /** Keys are in byte order, which is that of their characters. */
-const compareKeys = (one: ByteString, other: ByteString): number => (one < other ? -1 : Number(one > other));
+export const compareKeys = (one: ByteString, other: ByteString): number =>
+  one < other ? -1 : Number(one > other);
 
 async function findExisting(
   keys: readonly ByteString[],

@@ -7,7 +7,8 @@ import { definitionsDirectory } from '../../kubernetes/codec/owners.js';
 import { builtInKinds } from '../../kubernetes/objects/built-in-kinds.js';
 import type { LostScope } from './find-lost.js';
 import { findLastDeletion } from './last-deletion.js';
-import type { UndeletePorts } from './ports.js';
+import { readStoredMap } from './past-keys.js';
+import type { LoggedDeletions, UndeletePorts } from './ports.js';
 import { isMarkedForDeletion, namespaceKey } from './terminating.js';
 
 /** @param revision the kinds are those that the cluster had then; the current ones when undefined */
@@ -61,6 +62,9 @@ export async function findRevisionBeforeDeletion(
 ): Promise<number | undefined> {
   const { reads, signal } = ports;
   const key = namespaceKey(root, namespace);
+  if (ports.log !== undefined) {
+    return findInLog(key, ports.log, ports);
+  }
   const last = await findLastDeletion(key, false, ports);
   const revision = last.kind === 'exists' ? 0 : last.revision;
   if (revision === undefined) {
@@ -84,6 +88,32 @@ export async function findRevisionBeforeDeletion(
       deletedFrom = step.kv.modRevision;
     } else {
       return deletedFrom === undefined ? undefined : deletedFrom - 1;
+    }
+  }
+  return undefined;
+}
+
+/** The log often lacks the value that the Namespace had before its deletion began. The first marked one shows when. */
+async function findInLog(
+  key: ByteString,
+  log: LoggedDeletions,
+  { reads, signal }: UndeletePorts,
+): Promise<number | undefined> {
+  const read = async (revision: number) => (await readStoredMap([{ key, revision }], reads, signal)).get(key);
+  const { deletions, since } = await log.findDeletions({ prefixes: [], keys: [key] });
+  let stored = await read(0);
+  let deletedFrom = stored === undefined ? deletions.get(key) : undefined;
+  for (let count = 0; count < stepsMax; count += 1) {
+    stored = deletedFrom === undefined ? stored : await read(deletedFrom - 1);
+    if (stored !== undefined && describeValue(stored.content).kind !== 'object') {
+      return undefined;
+    }
+    if (stored === undefined || !isMarkedForDeletion(stored.content)) {
+      return deletedFrom === undefined ? undefined : deletedFrom - 1;
+    }
+    deletedFrom = stored.modRevision;
+    if (deletedFrom <= since) {
+      return undefined;
     }
   }
   return undefined;

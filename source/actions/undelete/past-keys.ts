@@ -38,9 +38,15 @@ export interface PastKeys {
   countKeys(prefixes: readonly ByteString[], signal: AbortSignal): Promise<number>;
   /** Opens the keys of each prefix, in the same order. */
   openKeys(prefixes: readonly ByteString[], signal: AbortSignal): Promise<readonly SortedKeys[]>;
-  /** Reads keys in this order, in bounded pages. Keys that did not exist are left out. */
-  readKeys(keys: readonly ByteString[], signal: AbortSignal): AsyncIterable<readonly StoredKey[]>;
+  /** Reads keys in this order, in bounded pages, as `readStoredKeys` does. */
+  readKeys(
+    keys: readonly ByteString[],
+    signal: AbortSignal,
+    options?: KeyOptions,
+  ): AsyncIterable<readonly StoredKey[]>;
 }
+
+type KeyOptions = Pick<RangeRequest, 'keysOnly'>;
 
 /** A state without any key. Compared with it, each key is deleted. */
 export function createEmptyKeys(revision: number): PastKeys {
@@ -102,12 +108,17 @@ export class KeysAtRevision implements PastKeys {
     );
   }
 
-  readKeys(keys: readonly ByteString[], signal: AbortSignal): AsyncIterable<readonly StoredKey[]> {
+  readKeys(
+    keys: readonly ByteString[],
+    signal: AbortSignal,
+    options?: KeyOptions,
+  ): AsyncIterable<readonly StoredKey[]> {
     const { revision } = this;
     return readStoredKeys(
       keys.map((key) => ({ key, revision })),
       this.#reads,
       signal,
+      options,
     );
   }
 
@@ -188,18 +199,19 @@ export async function readRanges(
 const valuesFirst = 16;
 const valuesMost = 128;
 
-/** Reads each key at its own revision. Keys that did not exist are left out. */
+/** Reads each key at its own revision. Keys that did not exist are left out, and so are values that the log lacks. */
 export async function* readStoredKeys(
   wanted: readonly KeyAt[],
   reads: ListingPorts,
   signal: AbortSignal,
+  options: KeyOptions = {},
 ): AsyncGenerator<readonly StoredKey[], void> {
   const size = new ResponseSize(valuesFirst, valuesMost);
   for (let at = 0; at < wanted.length; ) {
     const responses = await size.request(wanted.length - at, (values) => {
       const requests = wanted
         .slice(at, at + values)
-        .map(({ key, revision }) => ({ key: toBytes(key), revision }));
+        .map(({ key, revision }) => ({ key: toBytes(key), revision, ...options }));
       return readRanges(requests, reads, signal);
     });
     const kvs = responses.flatMap((response) => response.kvs);
@@ -217,4 +229,17 @@ export async function* readStoredKeys(
       modRevision,
     }));
   }
+}
+
+/** Does the same, and returns all of them by key. */
+export async function readStoredMap(
+  ...reading: Parameters<typeof readStoredKeys>
+): Promise<ReadonlyMap<ByteString, StoredKey>> {
+  const found = new Map<ByteString, StoredKey>();
+  for await (const page of readStoredKeys(...reading)) {
+    for (const stored of page) {
+      found.set(stored.key, stored);
+    }
+  }
+  return found;
 }

@@ -1,3 +1,4 @@
+import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { RangeBatch } from '../../keyspace/tree/range-batch.js';
@@ -12,6 +13,25 @@ export interface UndeletePorts {
   readonly reads: ListingPorts;
   readonly signal: AbortSignal;
   readonly onProgress?: ((text: string) => void) | undefined;
+  /** Set if `client` and `reads` continue past the compaction. */
+  readonly log?: LoggedDeletions;
+}
+
+/** Knows the deletions that etcd has compacted. */
+export interface LoggedDeletions {
+  /** The oldest revision that etcd itself had when the log was opened. */
+  readonly oldestStored: number;
+  /** Reads all of the log. `deletions` has the revision of each key's last one, after `since`. */
+  findDeletions(ranges: KeyRanges): Promise<{
+    readonly deletions: ReadonlyMap<ByteString, number>;
+    readonly since: number;
+  }>;
+}
+
+/** Everything that begins with one of the prefixes, and single keys. */
+export interface KeyRanges {
+  readonly prefixes: readonly ByteString[];
+  readonly keys: readonly ByteString[];
 }
 
 /** Makes `client` and `reads` decrypt. The reads keep their budget. */

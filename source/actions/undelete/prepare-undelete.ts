@@ -8,7 +8,10 @@ import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { planUndelete, type UndeleteFacts } from '../plans/undelete-plan.js';
 import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan.js';
+import { isDoubtful } from './describe-sources.js';
 import type { StoredKey } from './past-keys.js';
+import { chooseKeys, type RestoreOptions } from './restore-objects.js';
+import type { FoundDeletion } from './search.js';
 import { isMarkedObject } from './terminating.js';
 
 type KeyWritingPorts = PlanningPorts & { readonly openKeyring?: OpenKeyring | undefined };
@@ -19,11 +22,12 @@ const leasesMax = 100;
 /** Probes the cluster, and plans to write the keys back. Rejects with an EtcdError. */
 export async function prepareUndelete(
   ports: KeyWritingPorts,
-  lost: readonly StoredKey[],
-  found: Pick<UndeleteFacts, 'revision' | 'again' | 'terminating'>,
+  { found, restoration, log }: FoundDeletion,
+  options: RestoreOptions,
   contextName: string,
 ): Promise<PlanResult> {
   const { client } = ports;
+  const lost = chooseKeys(found.lost, restoration, options);
   const [limits, evidence, livingLeases] = await Promise.all([
     client.auth.limits(),
     collectPlanEvidence(ports),
@@ -41,7 +45,10 @@ export async function prepareUndelete(
     contextName,
     keys,
     livingLeases,
-    ...found,
+    revision: found.revision,
+    again: found.again.length,
+    terminating: restoration.terminating,
+    doubtful: lost.filter(({ key }) => isDoubtful(log?.sources.get(key))).length,
     encrypted: await checkEncrypted(lost, ports),
     objects: lost.filter(({ key, content }) => isRegistryKey(key, content)).length,
     marked: lost.filter(isMarkedObject).map(({ key }) => keyText(toBytes(key))),

@@ -16,8 +16,7 @@ import type { WatchMessage, WatchOptions } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { sendsProgressReliably } from '../../etcd/client/progress-requests.js';
 import { isDenied } from '../../etcd/client/read-failure.js';
-import type { KeyRanges } from './deletions.js';
-import type { UndeletePorts } from './ports.js';
+import type { KeyRanges, UndeletePorts } from './ports.js';
 
 /** The revisions after `after`, up to `newest`. */
 export interface RevisionSpan {

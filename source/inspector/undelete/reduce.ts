@@ -1,8 +1,7 @@
 /** State of the dialog that brings back deleted keys: choose them, look at them, save or write them. */
 
 import type { PlanResult } from '../../actions/plans/plan.js';
-import type { FoundKeys } from '../../actions/undelete/find-lost.js';
-import type { Restoration } from '../../actions/undelete/restore-objects.js';
+import type { FoundDeletion } from '../../actions/undelete/search.js';
 import type { UndeleteTarget } from '../../actions/undelete/target.js';
 import { clampIndex } from '../../base/text/list-window.js';
 import { byteSize } from '../../base/text/quantities.js';
@@ -10,12 +9,6 @@ import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { listChoices, type UndeleteChoice } from './choices.js';
-
-/** The result of a search. `found` has the keys with their values, and `restoration` the objects among them. */
-export interface FoundDeletion {
-  readonly found: Extract<FoundKeys, { kind: 'found' }>;
-  readonly restoration: Restoration;
-}
 
 export type UndeleteDialog =
   | { readonly kind: 'choosing'; readonly choices: readonly UndeleteChoice[]; readonly cursor: number }

@@ -49,7 +49,14 @@ async function openStage(t: TestContext, version: EtcdVersion): Promise<Stage> {
       const { kvs } = await client.kv.range({ key: bytes('\0'), rangeEnd: bytes('\0') });
       return Object.fromEntries(kvs.map(({ key, value }) => [text(key), text(value)]));
     },
-    undelete: (...argv) => runCommandWith({ XDG_STATE_HOME: directory }, undeleteCommand, etcd, ...argv),
+    // The host has no member, so only etcd's own history is read.
+    undelete: (...argv) =>
+      runCommandWith(
+        { XDG_STATE_HOME: directory, ETCDSCOPE_ROOT: directory },
+        undeleteCommand,
+        etcd,
+        ...argv,
+      ),
   };
 }
 

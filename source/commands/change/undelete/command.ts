@@ -1,13 +1,15 @@
 import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { findClusterBackups } from '../../../actions/rescue/find-backups.js';
 import { describeGap, describeLeftOut } from '../../../actions/undelete/describe-restoration.js';
-import { type FoundKeys, findLostKeys } from '../../../actions/undelete/find-lost.js';
+import { describeLacks, describeSources, isWhole } from '../../../actions/undelete/describe-sources.js';
 import { createUndeletePorts, type UndeletePorts } from '../../../actions/undelete/ports.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
-import { chooseKeys, restoreObjects } from '../../../actions/undelete/restore-objects.js';
-import { resolveTarget, type UndeleteTarget } from '../../../actions/undelete/target.js';
+import { type FoundDeletion, searchDeleted } from '../../../actions/undelete/search.js';
+import type { UndeleteTarget } from '../../../actions/undelete/target.js';
 import { fromBytes } from '../../../base/bytes/byte-string.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import { isCompacted } from '../../../etcd/client/read-failure.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { registryFlag, searchRoot } from '../../kube/open-objects.js';
 import { type Command, type FlagSpec, type Invocation, UsageError } from '../../shared/command.js';
@@ -20,8 +22,10 @@ import { parseCountFlag } from '../../shared/numbers.js';
 import { formatFlag } from '../../shared/output/format.js';
 import { linesText, write } from '../../shared/output/write.js';
 import { createPacedReads } from '../../shared/paced-reads.js';
+import { pastBackupsFlag } from '../../shared/past.js';
 import { withProgress } from '../../shared/progress.js';
 import { confirmCost } from '../../shared/read-cost.js';
+import { parseTextFlag } from '../../shared/text-flag.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';
 import { listFound, printRestoration } from './print.js';
 
@@ -49,6 +53,7 @@ const undeleteFlags: readonly FlagSpec[] = [
     ...fileFlag,
     description: 'what this snapshot, or data directory of a stopped member, has and the cluster lacks',
   },
+  pastBackupsFlag,
   ...keyringFlags,
   ...momentFlags.map((flag) => ({ ...flag, description: momentTexts[flag.name] ?? flag.description })),
   {
@@ -162,25 +167,24 @@ async function undelete(
   invocation: Invocation,
 ): Promise<number> {
   const { flags, io } = invocation;
-  const cluster = openSource(client, target, invocation);
-  const found = await findKeys(cluster, invocation);
+  const deletion = await findDeletion(openSource(client, target, invocation), invocation);
+  const { found, restoration } = deletion;
   const options = { withNeedless: flags.has('all') };
-  const restoration = await restoreObjects(found, cluster.ports, options);
   const isDirect = flags.has('keys') || (restoration.objects.length === 0 && restoration.plain.length > 0);
   if (!isDirect) {
-    return flags.has('dry-run')
-      ? listFound(found, restoration, invocation)
-      : printRestoration(found, restoration, invocation);
+    return flags.has('dry-run') ? listFound(deletion, invocation) : printRestoration(deletion, invocation);
   }
   const leftOut = options.withNeedless ? [] : describeLeftOut(restoration);
-  await write(io.stderr, linesText([...describeGap(found), ...leftOut]));
+  const notes = [...describeSources(deletion), ...describeGap(found), ...describeLacks(deletion), ...leftOut];
+  await write(io.stderr, linesText(notes));
   const planned = await prepareUndelete(
     { client, signal: io.signal, nowMs: io.now, openKeyring: target.openKeyring },
-    chooseKeys(found.lost, restoration, options),
-    { revision: found.revision, again: found.again.length, terminating: restoration.terminating },
+    deletion,
+    options,
     target.contextName,
   );
-  return confirmAndRunPlan(client, planned, target, invocation);
+  const code = await confirmAndRunPlan(client, planned, target, invocation);
+  return code || Number(deletion.log !== undefined && !isWhole(deletion));
 }
 
 /** A cluster, or a file that is served like one. */
@@ -197,45 +201,48 @@ function openSource(client: EtcdClient, target: ConnectionTarget, { io }: Invoca
 }
 
 /** Compares the cluster with its own history, or with the file of `--file`. */
-function findKeys(cluster: Source, invocation: Invocation): Promise<Extract<FoundKeys, { kind: 'found' }>> {
+function findDeletion(cluster: Source, invocation: Invocation): Promise<FoundDeletion> {
   if (!invocation.flags.has(fileFlag.name)) {
-    return searchSource(cluster, cluster, invocation);
+    return searchSource(cluster, undefined, invocation);
   }
   const flags = new Map([...invocation.flags].filter(([name]) => name !== 'endpoints' && name !== 'context'));
   return withClient({ ...invocation, flags }, (client, target) =>
-    searchSource(openSource(client, target, invocation), cluster, invocation),
+    searchSource(openSource(client, target, invocation), cluster.ports, invocation),
   );
 }
 
 async function searchSource(
   { target, client, ports }: Source,
-  cluster: Source,
+  cluster: UndeletePorts | undefined,
   invocation: Invocation,
-): Promise<Extract<FoundKeys, { kind: 'found' }>> {
+): Promise<FoundDeletion> {
   const { flags, io } = invocation;
   const chosen = await findRevision(parseMomentFlags(flags, io.now()), client, io, target);
   const revision = chosen || target.file?.revision;
   const wanted = await parseRequest(target, ports.client, revision, invocation);
-  const request = await withProgress(io, ({ onProgress }) =>
-    resolveTarget(wanted, revision, { ...ports, onProgress }),
-  );
-  if (revision === undefined && request.past !== undefined && wanted.kind === 'namespace') {
-    const before = formatNumber(request.past.revision);
+  const named = parseTextFlag(flags, pastBackupsFlag.name);
+  const findBackups = () => findClusterBackups(client, named, { environment: io.env, signal: io.signal });
+  const older = { client, openKeyring: target.openKeyring, openHistory: target.openHistory, findBackups };
+  const search = (isAgreed: boolean) =>
+    withProgress(io, ({ onProgress }) =>
+      searchDeleted(
+        { target: wanted, revision, isAgreed, withNeedless: flags.has('all') },
+        { source: { ...ports, onProgress }, older, cluster: cluster && { ...cluster, onProgress } },
+      ),
+    );
+  let result = await search(false);
+  if (result.kind === 'costly') {
+    await confirmCost(result.cost, flags.has('yes'), io);
+    result = await search(true);
+  }
+  if (result.kind !== 'found') {
+    throw new ExpectedError(result.kind === 'refused' ? result.reason : result.cost);
+  }
+  if (revision === undefined && result.found.revision !== undefined && wanted.kind === 'namespace') {
+    const before = formatNumber(result.found.revision);
     await write(io.stderr, `as of rev ${before}, before the deletion of the namespace began\n`);
   }
-  const find = (isAgreed: boolean) =>
-    withProgress(io, ({ onProgress }) =>
-      findLostKeys({ ...request, isAgreed }, { ...cluster.ports, onProgress }),
-    );
-  let found = await find(false);
-  if (found.kind === 'costly') {
-    await confirmCost(found.cost, flags.has('yes'), io);
-    found = await find(true);
-  }
-  if (found.kind !== 'found') {
-    throw new ExpectedError(found.kind === 'refused' ? found.reason : found.cost);
-  }
-  return found;
+  return result;
 }
 
 async function parseRequest(
@@ -249,7 +256,10 @@ async function parseRequest(
   if (typeof namespace === 'string') {
     // Nothing is left to find when the whole registry was deleted.
     const [usual = ''] = likelyRoots(target.registryRoot);
-    const root = (await searchRoot(client, target, revision, invocation)) ?? usual;
+    const found = await searchRoot(client, target, revision, invocation).catch((error: unknown) =>
+      isCompacted(error) ? searchRoot(client, target, undefined, invocation) : Promise.reject(error),
+    );
+    const root = found ?? usual;
     return { kind: 'namespace', namespace, root };
   }
   const key = fromBytes(parseKeyOperand(operands[0] ?? '', flags.has('hex')));

@@ -5,9 +5,16 @@ import {
   describeLeftOut,
   describeRemarks,
 } from '../../../actions/undelete/describe-restoration.js';
-import type { FoundKeys } from '../../../actions/undelete/find-lost.js';
+import {
+  describeLacks,
+  describeSources,
+  isWhole,
+  labelSources,
+} from '../../../actions/undelete/describe-sources.js';
+import type { ValueSource } from '../../../actions/undelete/log/value-sources.js';
 import type { Restoration, RestoredObject } from '../../../actions/undelete/restore-objects.js';
 import { saveApplyFile } from '../../../actions/undelete/save-apply-file.js';
+import type { FoundDeletion } from '../../../actions/undelete/search.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { bytesField } from '../../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
@@ -20,14 +27,9 @@ import { createPrinter } from '../../shared/output/printer.js';
 import { maskedHint } from '../../shared/output/stored-value.js';
 import { linesText, write } from '../../shared/output/write.js';
 
-type Found = Extract<FoundKeys, { kind: 'found' }>;
-
 /** Prints the objects for `kubectl apply`, or saves them in a file. The remarks go to stderr. */
-export async function printRestoration(
-  found: Found,
-  restoration: Restoration,
-  { flags, io }: Invocation,
-): Promise<number> {
+export async function printRestoration(deletion: FoundDeletion, { flags, io }: Invocation): Promise<number> {
+  const { restoration } = deletion;
   const file = flags.get('save');
   const isAsked = file !== undefined || flags.has('show-secrets');
   const isMasked = !isAsked && io.stdout.isTTY === true;
@@ -38,10 +40,10 @@ export async function printRestoration(
   const withheld = restoration.objects.length - objects.length;
   const documents = createPrinter({ flags, io }).formatManifests({
     json: () => [listText(objects, isMasked)],
-    yaml: () => [...printObjects(objects, { showsSecrets: !isMasked })],
+    yaml: () => [...printObjects(objects, { showsSecrets: !isMasked, sources: labelSources(deletion) })],
   });
   if (restoration.objects.length === 0) {
-    await write(io.stderr, `${describeSearch(found, restoration)}\n`);
+    await write(io.stderr, `${describeSearch(deletion)}\n`);
   } else if (typeof file === 'string') {
     await saveApplyFile(resolve(file), documents);
   } else if (objects.length > 0) {
@@ -60,19 +62,25 @@ export async function printRestoration(
       : [
           `Not printed: ${formatCount(withheld, 'Secret')} that etcd had encrypted. Add --save FILE or --show-secrets.`,
         ]),
-    ...describeGap(found),
-    ...describeRemarks(restoration),
-    ...describeLeftOut(restoration),
-    ...describeOtherKeys(restoration),
+    ...describeNotes(deletion),
     ...(isMasked && hasSecrets ? [maskedHint] : []),
   ];
   await write(io.stderr, linesText(lines));
-  return withheld > 0 ? 1 : chooseExitCode(found, restoration);
+  return withheld > 0 ? 1 : chooseExitCode(deletion);
 }
 
 /** A script must not take a part of what was deleted for all of it. */
-const chooseExitCode = ({ isComplete }: Found, { unreadable }: Restoration): number =>
-  isComplete && unreadable.length === 0 ? 0 : 1;
+const chooseExitCode = (deletion: FoundDeletion): number =>
+  isWhole(deletion) && deletion.restoration.unreadable.length === 0 ? 0 : 1;
+
+const describeNotes = (deletion: FoundDeletion): readonly string[] => [
+  ...describeSources(deletion),
+  ...describeGap(deletion.found),
+  ...describeRemarks(deletion.restoration),
+  ...describeLeftOut(deletion.restoration),
+  ...describeOtherKeys(deletion.restoration),
+  ...describeLacks(deletion),
+];
 
 /** Names the keys that are not in the YAML, and how to bring them back. */
 function describeOtherKeys({ unreadable, plain }: Restoration): readonly string[] {
@@ -88,11 +96,9 @@ function describeOtherKeys({ unreadable, plain }: Restoration): readonly string[
 }
 
 /** Says why there is nothing to create. What is left out is named after it. */
-function describeSearch(
-  { lost, again, revision, since, isComplete }: Found,
-  { unreadable }: Restoration,
-): string {
-  if (unreadable.length > 0 || !isComplete) {
+function describeSearch(deletion: FoundDeletion): string {
+  const { lost, again, revision, since } = deletion.found;
+  if (chooseExitCode(deletion) !== 0) {
     return 'no YAML: not everything could be read';
   }
   if (lost.length > 0) {
@@ -118,39 +124,41 @@ function listText(objects: readonly RestoredObject[], isMasked: boolean): string
   );
 }
 
+const sourceJson = (source: ValueSource = { kind: 'etcd' }) => ({
+  source: source.kind,
+  ...(source.kind === 'backup' && { backup: source.path, freshness: source.freshness }),
+  ...(source.kind === 'log' && source.isLater && { freshness: 'later' }),
+});
+
 /** Lists what was deleted, with what happens to each key. */
-export async function listFound(
-  found: Found,
-  restoration: Restoration,
-  invocation: Invocation,
-): Promise<number> {
+export async function listFound(deletion: FoundDeletion, invocation: Invocation): Promise<number> {
+  const { found, restoration, log } = deletion;
   const { objects, again } = restoration;
   const restored = new Set(objects.map(({ key }) => key));
   const problems = new Map(restoration.unreadable.map(({ key, problem }) => [key, problem]));
   await createPrinter(invocation).print({
     json: () => ({
       revision: found.revision,
-      complete: found.isComplete,
+      complete: isWhole(deletion),
       deleted: found.lost.map(({ key, value, modRevision }) => ({
         ...bytesField('key', toBytes(key)),
         modRevision,
         sizeBytes: value.length,
         restored: restored.has(key),
         problem: problems.get(key),
+        ...sourceJson(log?.sources.get(key)),
       })),
+      missing: log && [...log.missing, ...log.undecided].map((key) => bytesField('key', toBytes(key))),
       existsAgain: again.map(({ key, differs }) => ({ ...bytesField('key', toBytes(key)), differs })),
     }),
     text: () => linesText(objects.map(({ key }) => keyText(toBytes(key)))),
     notes: () =>
       linesText([
         objects.length === 0
-          ? describeSearch(found, restoration)
+          ? describeSearch(deletion)
           : `${countKinds(objects.map(({ kind }) => kind))} would be in the YAML`,
-        ...describeGap(found),
-        ...describeRemarks(restoration),
-        ...describeLeftOut(restoration),
-        ...describeOtherKeys(restoration),
+        ...describeNotes(deletion),
       ]),
   });
-  return chooseExitCode(found, restoration);
+  return chooseExitCode(deletion);
 }

@@ -1,12 +1,12 @@
 /** Looks for deleted keys, and saves, copies or plans to write them. */
 
+import { findClusterBackups } from '../../../actions/rescue/find-backups.js';
 import { applyCommand, printObjects } from '../../../actions/undelete/apply-file.js';
-import { findLostKeys } from '../../../actions/undelete/find-lost.js';
+import { labelSources } from '../../../actions/undelete/describe-sources.js';
 import { createUndeletePorts } from '../../../actions/undelete/ports.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
-import { chooseKeys, restoreObjects } from '../../../actions/undelete/restore-objects.js';
 import { saveApplyFile } from '../../../actions/undelete/save-apply-file.js';
-import { resolveTarget } from '../../../actions/undelete/target.js';
+import { type FoundDeletion, searchDeleted } from '../../../actions/undelete/search.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { resolveUserPath } from '../../effects/private-file.js';
@@ -14,7 +14,7 @@ import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { RunEffect } from '../../state/step.js';
 import { clipboardBytesMax } from '../../ui/clipboard.js';
-import type { FoundDeletion, UndeleteEffect, UndeleteEvent } from '../reduce.js';
+import type { UndeleteEffect, UndeleteEvent } from '../reduce.js';
 
 type Dispatch = (event: UndeleteEvent) => void;
 
@@ -58,15 +58,17 @@ async function findDeleted(
   const onProgress = (progress: string) => dispatch({ type: 'search-progressed', choice, progress });
   const stored = { client: services.client, reads: getListingPorts(services), signal, onProgress };
   const ports = createUndeletePorts(stored, services.openKeyring);
+  const { client, openKeyring, openHistory, environment } = services;
+  const findBackups = () => findClusterBackups(client, undefined, { environment, signal });
   try {
-    const request = await resolveTarget(choice.target, choice.revision, ports);
-    const found = await findLostKeys({ ...request, isAgreed }, ports);
+    const found = await searchDeleted(
+      { target: choice.target, revision: choice.revision, isAgreed, ...options },
+      { source: ports, older: { client, openKeyring, openHistory, findBackups } },
+    );
     switch (found.kind) {
-      case 'found': {
-        const restoration = await restoreObjects(found, ports, options);
-        dispatch({ type: 'keys-found', choice, deletion: { found, restoration } });
+      case 'found':
+        dispatch({ type: 'keys-found', choice, deletion: found });
         return;
-      }
       case 'costly':
         dispatch({ type: 'cost-found', choice, cost: found.cost });
         return;
@@ -80,8 +82,8 @@ async function findDeleted(
   }
 }
 
-const printAll = ({ restoration }: FoundDeletion): readonly string[] => [
-  ...printObjects(restoration.objects, { showsSecrets: true }),
+const printAll = (deletion: FoundDeletion): readonly string[] => [
+  ...printObjects(deletion.restoration.objects, { showsSecrets: true, sources: labelSources(deletion) }),
 ];
 
 async function saveObjects(
@@ -110,11 +112,8 @@ async function planKeys(
   services: Services,
   dispatch: Dispatch,
 ): Promise<void> {
-  const { found, restoration } = deletion;
-  const keys = chooseKeys(found.lost, restoration, options);
-  const state = { revision: found.revision, again: found.again.length, terminating: restoration.terminating };
   try {
-    dispatch({ type: 'planned', planned: await prepareUndelete(services, keys, state, contextName) });
+    dispatch({ type: 'planned', planned: await prepareUndelete(services, deletion, options, contextName) });
   } catch (error) {
     dispatch({ type: 'planned', planned: { kind: 'refused', reason: safeText(explainError(error)) } });
   }

@@ -4,6 +4,13 @@ import {
   describeLeftOut,
   describeRemarks,
 } from '../../../actions/undelete/describe-restoration.js';
+import {
+  describeLacks,
+  describeSources,
+  isWhole,
+  labelSources,
+} from '../../../actions/undelete/describe-sources.js';
+import type { FoundDeletion } from '../../../actions/undelete/search.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { cutEnd, cutMiddle } from '../../../base/text/cells.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
@@ -18,7 +25,6 @@ import type { Binding, KeyPress } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import {
   countKeys,
-  type FoundDeletion,
   type ShownDialog,
   type UndeleteDialog,
   type UndeleteEvent,
@@ -207,8 +213,9 @@ function shownView(
     tone: 'plain',
     lines: [
       ...(canApply ? describeWays(deletion, isWritable, columns) : []),
-      ...[...describeGap(found), ...describeRemarks(restoration)].flatMap((text) =>
-        paragraph(text, columns, 'warning'),
+      ...describeSources(deletion).flatMap((text) => paragraph(text, columns)),
+      ...[...describeGap(found), ...describeLacks(deletion), ...describeRemarks(restoration)].flatMap(
+        (text) => paragraph(text, columns, 'warning'),
       ),
       ...describeLeftOut(restoration).flatMap((text) =>
         paragraph(text, columns, unreadable.length > 0 ? 'warning' : 'dim'),
@@ -242,26 +249,30 @@ function describeWays({ restoration }: FoundDeletion, isWritable: boolean, colum
   ];
 }
 
-function nothingView({ found, restoration }: FoundDeletion, columns: number): UndeleteView {
+function nothingView(deletion: FoundDeletion, columns: number): UndeleteView {
+  const { found, restoration, log } = deletion;
   const text =
     found.revision === undefined
       ? `No deletion was found in the history, which is kept since rev ${formatNumber(found.since)}. A snapshot may have older keys.`
       : `Nothing that existed at rev ${formatNumber(found.revision)} is missing now.`;
   return {
-    title: [span(found.isComplete ? 'Undelete: nothing is missing' : 'Undelete: nothing was found')],
+    title: [span(isWhole(deletion) ? 'Undelete: nothing is missing' : 'Undelete: nothing was found')],
     tone: 'plain',
     lines: [
-      ...paragraph(text, columns),
-      ...describeGap(found).flatMap((line) => paragraph(line, columns, 'warning')),
+      ...(log === undefined || isWhole(deletion) ? paragraph(text, columns) : []),
+      ...[...describeSources(deletion), ...describeGap(found), ...describeLacks(deletion)].flatMap((line) =>
+        paragraph(line, columns, 'warning'),
+      ),
       ...describeLeftOut(restoration).flatMap((line) => paragraph(line, columns, 'dim')),
     ],
     bindings: [createLeaveBinding('close')],
   };
 }
 
-function yamlRows({ restoration }: FoundDeletion, showsSecrets: boolean, columns: number): readonly Row[] {
+function yamlRows(deletion: FoundDeletion, showsSecrets: boolean, columns: number): readonly Row[] {
   const rows: Row[] = [];
-  for (const document of printObjects(restoration.objects, { showsSecrets })) {
+  const sources = labelSources(deletion);
+  for (const document of printObjects(deletion.restoration.objects, { showsSecrets, sources })) {
     for (const line of document.trimEnd().split('\n')) {
       if (rows.length === shownLinesMax) {
         return [...rows, [span('… the file has the rest', 'dim')]];

@@ -1,0 +1,99 @@
+/** Says where restored values come from, and what no source has. All texts are safe for a terminal. */
+
+import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import type { LogFindings, ValueSource } from './log/value-sources.js';
+import type { FoundDeletion } from './search.js';
+
+function describeSource(source: ValueSource): string {
+  switch (source.kind) {
+    case 'etcd':
+      return "from etcd's history";
+    case 'log':
+      return `from the write-ahead log${source.isLater ? ', as first written after that moment' : ''}`;
+    case 'backup':
+      return `from ${safeText(source.path)}, ${freshnessTexts[source.freshness]}`;
+  }
+}
+
+const freshnessTexts = {
+  current: 'and not changed since',
+  older: 'and OLDER than the deleted value',
+  unknown: 'and maybe older than the deleted value',
+} as const;
+
+/** Returns the comments for the YAML. Empty unless the search went past the compaction. */
+export const labelSources = ({ log }: FoundDeletion): ReadonlyMap<ByteString, string> =>
+  new Map(Array.from(log?.sources ?? [], ([key, source]) => [key, describeSource(source)]));
+
+/** Returns a sentence that counts the values of each source, or says where the search has ended. */
+export function describeSources(deletion: FoundDeletion): readonly string[] {
+  const { found, restoration, log, noLog } = deletion;
+  if (log === undefined) {
+    const isPartial = found.revision === undefined && found.since > 1;
+    return noLog === undefined || !isPartial
+      ? []
+      : [`Deletions before rev ${formatNumber(found.since)} were not searched. ${noLog}`];
+  }
+  const labels = labelSources(deletion);
+  const groups = Map.groupBy([...restoration.objects, ...restoration.plain], ({ key }) => labels.get(key));
+  const counts = Array.from(groups, ([label, values]) => `${formatNumber(values.length)} ${label}`);
+  return counts.length === 0 ? [] : [`Values: ${counts.join('; ')}.`];
+}
+
+/** Longer lists are cut. `--dry-run -w json` has all keys. */
+const namesMax = 50;
+
+function listKeys(title: string, keys: readonly ByteString[]): readonly string[] {
+  const names = keys.slice(0, namesMax).map((key) => `  ${keyText(toBytes(key))}`);
+  const more = keys.length - names.length;
+  return keys.length === 0
+    ? []
+    : [title, ...names, ...(more === 0 ? [] : [`  and ${formatNumber(more)} more`])];
+}
+
+export const isDoubtful = (source: ValueSource | undefined): boolean =>
+  source?.kind === 'backup' && source.freshness !== 'current';
+
+/** Returns warnings about values that are missing or may be outdated. */
+export function describeLacks({ found, restoration, log }: FoundDeletion): readonly string[] {
+  if (log === undefined) {
+    return [];
+  }
+  const { sources, missing, undecided, unproven, isCut, backups, problems } = log;
+  const doubtful = [...restoration.objects, ...restoration.plain]
+    .map(({ key }) => key)
+    .filter((key) => isDoubtful(sources.get(key)));
+  // Once the namespace is back, its deletion no longer decides the moment.
+  const again = found.revision === undefined ? '' : `--rev ${found.revision} `;
+  const inBackup = backups.length === 0 ? 'no backup is known' : 'no known backup has them';
+  return [
+    ...problems,
+    ...listKeys('Check these, whose backup may lack their last change:', doubtful),
+    ...listKeys(
+      `Missing: ${formatCount(missing.length, 'deleted key')} whose value the log lacks; ${inBackup}. Try ${again}--backups PATH, or recreate them from their source:`,
+      missing,
+    ),
+    ...listKeys('Missing, if they existed: the log does not prove the state of these keys:', undecided),
+    ...(isCut
+      ? [
+          `The deletion of the namespace began before the log does, so objects are missing: ${adviseBackup(log)}.`,
+        ]
+      : []),
+    ...(unproven === 0
+      ? []
+      : [
+          `More may be missing: ${formatCount(unproven, 'revision')} since rev ${formatNumber(found.since)} may have deleted keys that the log never names; ${adviseBackup(log)}.`,
+        ]),
+  ];
+}
+
+const adviseBackup = ({ backups: [newest] }: LogFindings): string =>
+  `compare a backup from before with the cluster, by adding --file ${newest === undefined ? 'SNAPSHOT' : safeText(shellWord(newest))}`;
+
+/** False if deleted keys may be missing from the result. */
+export const isWhole = ({ found, log }: FoundDeletion): boolean =>
+  found.isComplete &&
+  (log === undefined || (log.missing.length + log.undecided.length + log.unproven === 0 && !log.isCut));

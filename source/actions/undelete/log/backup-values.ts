@@ -1,0 +1,134 @@
+/** Takes values that the log lacks from the newest backup that has them. */
+
+import { basename } from 'node:path';
+import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { explainError } from '../../../base/errors/explain-error.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { dropPeriod } from '../../../base/text/sentence.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
+import { inspectFile } from '../../../etcd/snapshots/listed-file.js';
+import { storedBytesOf } from '../../../kubernetes/codec/decryption-record.js';
+import { everyKey, withServedData } from '../../../local/served-data.js';
+import { type KeyAt, readRanges, readStoredMap, type StoredKey } from '../past-keys.js';
+import { createUndeletePorts, type UndeletePorts } from '../ports.js';
+import type { OlderSources } from './logged-past.js';
+
+export interface WantedValue extends KeyAt {
+  /** The revision of that value's write, as a later request has compared it. 0 if it is not known. */
+  readonly modRevision: number;
+  /** Undefined if the log does not show the key's deletion. */
+  readonly deletedAt: number | undefined;
+}
+
+/** A value of a backup is the wanted one, or is known to be older, or may be either. */
+export type Freshness = 'current' | 'older' | 'unknown';
+
+export interface BackupValue {
+  readonly stored: StoredKey;
+  readonly path: string;
+  readonly freshness: Freshness;
+}
+
+export interface BackupValues {
+  readonly values: ReadonlyMap<ByteString, BackupValue>;
+  /** Safe sentences about the backups that could not be used. */
+  readonly problems: readonly string[];
+}
+
+export async function readBackupValues(
+  wanted: readonly WantedValue[],
+  backups: readonly string[],
+  sources: OlderSources,
+  ports: UndeletePorts,
+): Promise<BackupValues> {
+  const values = new Map<ByteString, BackupValue>();
+  const problems: string[] = [];
+  let pending = wanted;
+  for (const path of backups) {
+    if (pending.length === 0 || (await isAfterDeletions(path, pending))) {
+      continue;
+    }
+    const read = await readBackup(path, pending, sources, ports).catch((error: unknown) => {
+      ports.signal.throwIfAborted();
+      return dropPeriod(explainError(error));
+    });
+    if (typeof read === 'string') {
+      problems.push(safeText(`${path} was not used: ${read}.`));
+      continue;
+    }
+    for (const value of read.values) {
+      values.set(value.stored.key, value);
+    }
+    // A key that this backup lacks before its moment was created later, so older backups lack it, too.
+    pending = pending.filter(({ key, revision }) => !values.has(key) && revision < read.revision);
+  }
+  return { values, problems };
+}
+
+/** Reads only a few pages of the file. */
+async function isAfterDeletions(path: string, wanted: readonly WantedValue[]): Promise<boolean> {
+  const file = await inspectFile(path, basename(path));
+  return (
+    file?.kind === 'snapshot' &&
+    wanted.every(({ deletedAt }) => deletedAt !== undefined && deletedAt <= file.revision)
+  );
+}
+
+/** @returns the values, or a clause that says why the backup does not fit */
+function readBackup(
+  path: string,
+  wanted: readonly WantedValue[],
+  sources: OlderSources,
+  ports: UndeletePorts,
+) {
+  const { signal } = ports;
+  const onProgress = (text: string) => ports.onProgress?.(`${safeText(basename(path))}: ${text}`);
+  return withServedData(path, {}, { signal, onProgress }, async (client, { revision }) => {
+    const { reads } = createUndeletePorts({ client, reads: ports.reads, signal }, sources.openKeyring);
+    if (!(await sharesKeys(sources.client, { reads, signal }, revision))) {
+      return 'it is of another cluster, or from before a restore';
+    }
+    const found = await readStoredMap(
+      wanted.map(({ key }) => ({ key, revision: 0 })),
+      reads,
+      signal,
+    );
+    const values = wanted.flatMap((each): BackupValue[] => {
+      const stored = found.get(each.key);
+      return stored === undefined || stored.modRevision > (each.modRevision || each.revision)
+        ? []
+        : [{ stored, path, freshness: judgeFreshness(each, stored, revision) }];
+    });
+    return { values, revision };
+  });
+}
+
+function judgeFreshness(wanted: WantedValue, stored: StoredKey, backupRevision: number): Freshness {
+  if (stored.modRevision === wanted.modRevision || backupRevision >= wanted.revision) {
+    return 'current';
+  }
+  return wanted.modRevision === 0 ? 'unknown' : 'older';
+}
+
+const sampledKeys = 100;
+
+/** A key that the cluster has not written since the backup's revision must be in the backup, with the same bytes. */
+async function sharesKeys(
+  cluster: EtcdClient,
+  { reads, signal }: Pick<UndeletePorts, 'reads' | 'signal'>,
+  revision: number,
+): Promise<boolean> {
+  const request = { ...everyKey, limit: sampledKeys, serializable: true };
+  const unchanged = (await cluster.kv.range(request, { signal })).kvs.filter(
+    (kv) => kv.modRevision <= revision,
+  );
+  const responses = await readRanges(
+    unchanged.map(({ key }) => ({ key })),
+    reads,
+    signal,
+  );
+  return unchanged.every(({ modRevision, value }, at) => {
+    const saved = responses[at]?.kvs[0];
+    return saved?.modRevision === modRevision && Buffer.compare(storedBytesOf(saved.value), value) === 0;
+  });
+}

@@ -1,0 +1,157 @@
+/** Completes what a search in the log has found, and knows where each value comes from. */
+
+import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { describeValue } from '../../../kubernetes/codec/describe.js';
+import { likelyRegistryKey } from '../../../kubernetes/codec/registry-key.js';
+import { listAt } from '../../../kubernetes/codec/tree.js';
+import { builtInKinds } from '../../../kubernetes/objects/built-in-kinds.js';
+import { findNeedlessReason } from '../../../kubernetes/objects/made-again.js';
+import { compareKeys, type FoundKeys, type LostScope, toRanges } from '../find-lost.js';
+import { type KeyAt, readStoredMap, type StoredKey } from '../past-keys.js';
+import type { RestoreOptions } from '../restore-objects.js';
+import { isMarkedObject, namespaceKey } from '../terminating.js';
+import { type BackupValue, type Freshness, readBackupValues, type WantedValue } from './backup-values.js';
+import type { ChangeTally } from './change-tally.js';
+import type { LoggedPast, OlderSources } from './logged-past.js';
+
+type Found = Extract<FoundKeys, { kind: 'found' }>;
+
+export type ValueSource =
+  | { readonly kind: 'etcd' }
+  /** `isLater` is true for the first value after the wanted one, which the log lacks. */
+  | { readonly kind: 'log'; readonly isLater: boolean }
+  | { readonly kind: 'backup'; readonly path: string; readonly freshness: Freshness };
+
+/** The part of a search that went past etcd's compaction. */
+export interface LogFindings {
+  readonly sources: ReadonlyMap<ByteString, ValueSource>;
+  /** Deleted keys whose value is neither in the log nor in a backup. */
+  readonly missing: readonly ByteString[];
+  /** Keys of which the log does not prove whether they existed. */
+  readonly undecided: readonly ByteString[];
+  /** The number of revisions that may have deleted keys which the log does not name. */
+  readonly unproven: number;
+  /** True if the deletion of the namespace began before the log does. */
+  readonly isCut: boolean;
+  /** The known backups, newest first. They are only looked for if the log lacks something. */
+  readonly backups: readonly string[];
+  /** Safe sentences about backups that could not be used. */
+  readonly problems: readonly string[];
+}
+
+export async function completeValues(
+  found: Found,
+  scope: LostScope,
+  { log, older }: { readonly log: LoggedPast; readonly older: OlderSources },
+  { withNeedless }: RestoreOptions,
+): Promise<{ readonly found: Found; readonly findings: LogFindings }> {
+  const ranges = toRanges({ scope });
+  const isWanted = (key: ByteString): boolean => withNeedless || !isMadeAgain(key);
+  const changes = await log.readChanges(ranges, found.since);
+  const lacking = found.withoutValue.filter(({ key }) => isWanted(key));
+  const wanted = await listWanted(found, lacking, changes, log);
+  const backups =
+    wanted.length + changes.unproven > 0 ? await older.findBackups() : { paths: [], problems: [] };
+  const { values, problems } = await readBackupValues(wanted, backups.paths, older, log.ports);
+  const later = await readLaterValues(lacking, changes, log);
+  const chosen = [
+    ...[...found.lost, ...found.leaving].map((stored) => ({
+      stored,
+      source: nameSource(found.revisionOf(stored.key) >= log.oldestStored, stored, values.get(stored.key)),
+    })),
+    ...lacking.flatMap(({ key }) => chooseSubstitute(values.get(key), later.get(key)) ?? []),
+  ];
+  const sources = new Map(chosen.map(({ stored, source }) => [stored.key, source]));
+  const leaving = new Set(found.leaving);
+  const lost = chosen.map(({ stored }) => stored).filter((stored) => !leaving.has(stored));
+  const named = new Set([...sources.keys(), ...[...lacking, ...found.again].map(({ key }) => key)]);
+  const isInScope = (key: ByteString): boolean =>
+    ranges.keys.includes(key) || ranges.prefixes.some((prefix) => key.startsWith(prefix));
+  return {
+    found: { ...found, lost: lost.toSorted((one, other) => compareKeys(one.key, other.key)) },
+    findings: {
+      sources,
+      missing: lacking.map(({ key }) => key).filter((key) => !sources.has(key)),
+      undecided: [...log.undecided]
+        .filter((key) => isInScope(key) && isWanted(key) && !named.has(key))
+        .sort(),
+      unproven: changes.unproven,
+      isCut: beginsInDeletion(scope, [...lost, ...leaving]),
+      backups: backups.paths,
+      problems: [...backups.problems, ...problems],
+    },
+  };
+}
+
+/** Lists the values to look for in backups. The history has old ones from there, and does not say from which. */
+async function listWanted(
+  found: Found,
+  lacking: readonly KeyAt[],
+  { deletions }: ChangeTally,
+  { past, ports: { reads, signal }, oldestStored }: LoggedPast,
+): Promise<readonly WantedValue[]> {
+  const { oldestRevision, base } = await past.reachBack(found.since, signal);
+  const old = found.lost
+    .filter(({ modRevision }) => modRevision <= Math.max(oldestRevision, base?.revision ?? 0))
+    .map(({ key, modRevision }) => ({ key, revision: found.revisionOf(key), modRevision }))
+    .filter(({ revision }) => revision < oldestStored);
+  const heads = await readStoredMap(lacking, reads, signal, { keysOnly: true });
+  const unknown = lacking.map((each) => ({ ...each, modRevision: heads.get(each.key)?.modRevision ?? 0 }));
+  return [...old, ...unknown].map((each) => ({ ...each, deletedAt: deletions.get(each.key) }));
+}
+
+/** Reads the first value that each key got after its revision, in the same life. */
+function readLaterValues(lacking: readonly KeyAt[], { firstPuts }: ChangeTally, { ports }: LoggedPast) {
+  const puts = lacking.flatMap(({ key, revision }) => {
+    const put = firstPuts.get(key) ?? 0;
+    return put > revision ? [{ key, revision: put }] : [];
+  });
+  return readStoredMap(puts, ports.reads, ports.signal);
+}
+
+function nameSource(
+  isStored: boolean,
+  { modRevision }: StoredKey,
+  backup: BackupValue | undefined,
+): ValueSource {
+  if (isStored) {
+    return { kind: 'etcd' };
+  }
+  return backup?.stored.modRevision === modRevision
+    ? { kind: 'backup', path: backup.path, freshness: 'current' }
+    : { kind: 'log', isLater: false };
+}
+
+/** The exact value is best, then the next one, then an older one. */
+function chooseSubstitute(
+  backup: BackupValue | undefined,
+  later: StoredKey | undefined,
+): { readonly stored: StoredKey; readonly source: ValueSource } | undefined {
+  if (backup !== undefined && (backup.freshness === 'current' || later === undefined)) {
+    return {
+      stored: backup.stored,
+      source: { kind: 'backup', path: backup.path, freshness: backup.freshness },
+    };
+  }
+  return later && { stored: later, source: { kind: 'log', isLater: true } };
+}
+
+/** Judges by the key alone. Only its value shows whether the account `default` is worth keeping. */
+function isMadeAgain(key: ByteString): boolean {
+  const place = likelyRegistryKey(key);
+  const kind = place && builtInKinds.find(({ directory }) => key.startsWith(place.root + directory));
+  const object = new Map([['metadata', new Map([['name', key.slice(key.lastIndexOf('/') + 1)]])]]);
+  return (
+    kind !== undefined &&
+    kind.plural !== 'serviceaccounts' &&
+    findNeedlessReason(kind, object, () => false) !== undefined
+  );
+}
+
+/** The API server marks a Namespace without conditions. The controller adds them once it has deleted objects. */
+function beginsInDeletion(scope: LostScope, values: readonly StoredKey[]): boolean {
+  const namespace = scope.kind === 'ranges' ? scope.namespace : undefined;
+  const stored = namespace && values.find(({ key }) => key === namespaceKey(namespace.root, namespace.name));
+  const value = stored && isMarkedObject(stored) ? describeValue(stored.content) : undefined;
+  return value?.kind === 'object' && listAt(value.tree, 'status', 'conditions').length > 0;
+}

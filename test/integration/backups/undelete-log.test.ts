@@ -1,0 +1,112 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { bytes, text } from '../../support/etcd/connect.js';
+import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { field, stored } from '../../support/kubernetes/wire-writer.js';
+import { openTerminal } from '../../support/program/terminal.js';
+import { createMemberHost, purgeLog } from './member-host.js';
+import { compactAll, put, renewLease, writeObject } from './writes.js';
+
+test('plain keys come back from the log, but a recent deletion is not mixed with older ones', async (t) => {
+  if (!haveEtcd(t, '3.4')) {
+    return;
+  }
+  const host = await createMemberHost(t, '3.4');
+  const client = await host.start();
+  const read = async () =>
+    (await client.kv.range({ key: bytes('/a/'), rangeEnd: bytes('/a0') })).kvs.map(({ value }) =>
+      text(value),
+    );
+  await put(client, '/a/1', bytes('first'));
+  const early = await put(client, '/a/2', bytes('early'));
+  await put(client, '/a/2', bytes('late'));
+  await put(client, '/a/3', bytes('third'));
+  await client.kv.deleteRange({ key: bytes('/a/'), rangeEnd: bytes('/a0') });
+  await compactAll(client);
+  await put(client, '/a/4', bytes('recent'));
+  await client.kv.deleteRange({ key: bytes('/a/4') });
+  const steps = [
+    [['--prefix', '/a/'], ['recent']],
+    [['/a/1'], ['first', 'recent']],
+    [
+      ['/a/2', `--rev=${early}`],
+      ['first', 'early', 'recent'],
+    ],
+    [
+      ['--prefix', '/a/'],
+      ['first', 'early', 'third', 'recent'],
+    ],
+  ] as const;
+  for (const [words, values] of steps) {
+    const { code, stderr } = await host.run('undelete', ...words, '--yes');
+    assert.deepEqual([code, await read()], [0, values], stderr);
+  }
+  assert.match((await host.run('undelete', '/a/5')).stderr, /no deletion of \/a\/5 was found in the log/u);
+});
+
+const keyOf = (name: string): string => `/registry/configmaps/shop/${name}`;
+
+const configMap = (name: string, value: string) =>
+  stored(
+    'v1',
+    'ConfigMap',
+    field(1, field(1, name), field(3, 'shop')),
+    field(2, field(1, 'text'), field(2, value)),
+  );
+
+test('each object has its source, in the list and in the dialog, and a foreign backup is none', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const [host, other] = await Promise.all([createMemberHost(t, '3.6'), createMemberHost(t, '3.6')]);
+  const [client, stranger] = await Promise.all([host.start(), other.start()]);
+  const [own, foreign] = [join(host.root, 'own.db'), join(host.root, 'foreign.db')];
+  for (const name of ['kept', 'resting', 'changed']) {
+    await put(client, keyOf(name), configMap(name, 'saved'));
+    await put(stranger, keyOf(name), configMap(name, 'foreign'));
+  }
+  await Promise.all([host.run('snapshot', 'save', own), other.run('snapshot', 'save', foreign)]);
+  await put(client, keyOf('changed'), configMap('changed', 'lost'));
+  await put(client, keyOf('unsaved'), configMap('unsaved', 'lost'));
+  await purgeLog(host, client);
+  await renewLease(client);
+  await writeObject(client, keyOf('logged'), configMap('logged', 'written'));
+  for (const name of ['resting', 'changed', 'unsaved', 'logged']) {
+    await writeObject(client, keyOf(name));
+  }
+  await renewLease(client);
+  await compactAll(client);
+  const list = async (backup: string) => {
+    const words = ['--prefix', keyOf(''), '--dry-run', '-w', 'json', `--backups=${backup}`];
+    const { code, stdout, stderr } = await host.run('undelete', ...words);
+    assert.equal(code, 1, stdout + stderr);
+    const { deleted, missing } = JSON.parse(stdout) as Record<string, readonly Record<string, string>[]>;
+    const describe = ({ key = '', source, freshness }: Record<string, string>) =>
+      [key.slice(keyOf('').length), source, freshness].filter(Boolean).join(' ');
+    return [deleted?.map(describe), missing?.map(describe)];
+  };
+  assert.deepEqual(await list(own), [
+    ['changed backup older', 'logged log', 'resting backup current'],
+    ['unsaved'],
+  ]);
+  assert.deepEqual(await list(foreign), [['logged log'], ['changed', 'resting', 'unsaved']]);
+
+  const screen = openTerminal(['--endpoints', host.endpoint], { columns: 120, rows: 40, env: host.env });
+  t.after(() => screen.kill('SIGKILL'));
+  await screen.see('healthy');
+  screen.type(':');
+  await screen.see(': ▏');
+  screen.type(`key ${keyOf('kept')}`);
+  await screen.see(`: key ${keyOf('kept')}`);
+  screen.type('\r');
+  await screen.see(/❯ +kept/u);
+  screen.type('u');
+  await screen.see('the namespace shop, with all that was deleted in it');
+  screen.type('j');
+  await screen.see('❯ the namespace shop');
+  screen.type('\r');
+  await screen.see('1 deleted object');
+  await screen.see('# from the write-ahead log');
+  await screen.see(keyOf('unsaved'));
+});
