@@ -3,12 +3,6 @@
 import type { RangeRequest, RangeResponse, StatusResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 
-export interface HistorySources {
-  readonly walDirectory: string;
-  /** Uncompressed snapshot files, newest first. One that lies inside the log's reach makes the history exact. */
-  readonly backups: readonly string[];
-}
-
 /** Reads the cluster that the log belongs to, or the server of its data directory. Values are as stored. */
 export type ReadLive = (request: Partial<RangeRequest>) => Promise<RangeResponse>;
 

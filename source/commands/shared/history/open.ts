@@ -6,8 +6,7 @@ import { EtcdError } from '../../../etcd/client/errors.js';
 import type { OpenHistory } from '../../../keyspace/history/log/open-history.js';
 import { ThreadedHistory } from '../../../local/history/threaded-history.js';
 import type { Invocation } from '../command.js';
-import type { LogPlace } from './opener.js';
-import { findSources } from './sources.js';
+import { findSources, type LogPlace } from './sources.js';
 
 export interface HistoryAttempt {
   /** Rejects only with errors of the client, and with defects. */

@@ -2,16 +2,7 @@ import type { EtcdClient } from '../../../etcd/client/api.js';
 import type { OpenHistory } from '../../../keyspace/history/log/open-history.js';
 import type { Invocation } from '../command.js';
 import type { HistoryAttempt } from './open.js';
-
-/** Says where the log of a connection is. */
-export type LogPlace =
-  | { readonly kind: 'host' }
-  /** The absolute path of `--file`. */
-  | { readonly kind: 'file'; readonly path: string }
-  /** The served data of a stopped member, whose log and backups are known. */
-  | { readonly kind: 'stopped'; readonly walDirectory: string; readonly backups: readonly string[] }
-  /** Members that this program has started. */
-  | { readonly kind: 'own'; readonly dataDirectories: readonly string[] };
+import type { LogPlace } from './sources.js';
 
 /** Loads no code before the first call. A call that finds no log is not remembered: its member may start again. */
 export function createHistoryOpener(

@@ -16,7 +16,16 @@ import { waitAtMost } from '../../../triage/host/wait-at-most.js';
 import type { FlagValues } from '../command.js';
 import { backupsFlag } from '../salvage-flags.js';
 import { parseTextFlag } from '../text-flag.js';
-import type { LogPlace } from './opener.js';
+
+/** Says where the log of a connection is. */
+export type LogPlace =
+  | { readonly kind: 'host' }
+  /** The absolute path of `--file`. */
+  | { readonly kind: 'file'; readonly path: string }
+  /** The served data of a stopped member, whose log and backups are known. */
+  | { readonly kind: 'stopped'; readonly walDirectory: string; readonly backups: readonly string[] }
+  /** Members that this program has started. */
+  | { readonly kind: 'own'; readonly dataDirectories: readonly string[] };
 
 type Ports = Pick<RescuePorts, 'environment' | 'signal'>;
 
