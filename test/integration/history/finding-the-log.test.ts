@@ -8,7 +8,7 @@ import { createHistoryOpener } from '../../../source/commands/shared/history/ope
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import type { OpenedHistory } from '../../../source/keyspace/history/log/open-history.js';
 import { bytes, connect, text } from '../../support/etcd/connect.js';
-import { type EtcdVersion, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, type EtcdVersion, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventuallySucceeds } from '../../support/eventually.js';
 
@@ -61,7 +61,7 @@ async function readAt(history: OpenedHistory | { reason: string }, revision: num
   return past?.response.kvs.map(({ value }) => text(value)).join() ?? 'beyond the reach';
 }
 
-for (const version of ['3.4', '3.5', '3.6', '3.7'] as const) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.5')) {
   test(`the log of a running etcd ${version} is found without any file, and followed`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
