@@ -11,6 +11,7 @@ import { coldStart } from './cold-start.js';
 import { decoder } from './decoder.js';
 import { du } from './du.js';
 import { durablePuts } from './durable-puts.js';
+import { history } from './history.js';
 import { idle } from './idle.js';
 import { keyToScreen } from './key-to-screen.js';
 import { kubeEncrypted } from './kube-encrypted.js';
@@ -47,6 +48,7 @@ const inspector: readonly Bench[] = [
   readAll,
   kubeGet,
   kubeEncrypted,
+  history,
 ];
 const server: readonly Bench[] = [
   durablePuts,

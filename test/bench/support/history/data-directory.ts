@@ -38,9 +38,8 @@ const confState = ConfState.create({ voters: [member.id] });
 const bytesPerSecond = 9_950;
 
 export interface WrittenLog {
-  readonly entries: number;
-  readonly seconds: number;
-  readonly bytes: number;
+  /** The revision before the log's first entry. */
+  readonly firstRevision: number;
 }
 
 /** The log's first files are purged, and the database is compacted at its last revision. */
@@ -52,7 +51,7 @@ export async function writeDataDirectory(directory: string, logBytes: number): P
     plane.run(second);
   }
   const log = new MemberLog(join(directory, 'member', 'wal'), plane.revision + 500);
-  const firstIndex = log.index;
+  const firstRevision = plane.revision;
   plane.propose = (kind, body) => log.append(kind, body);
   for (let second = startSecond; second < startSecond + seconds; second += 1) {
     plane.run(second);
@@ -69,12 +68,11 @@ export async function writeDataDirectory(directory: string, logBytes: number): P
     join(snap, 'db'),
     bucketNames.map((name) => ({ name, entries: contents[name] ?? [] })),
   );
-  return { entries: log.index - firstIndex, seconds, bytes: log.bytes };
+  return { firstRevision };
 }
 
 class MemberLog {
   index: number;
-  bytes = 0;
   readonly #writer: LogWriter;
 
   constructor(directory: string, index: number) {
@@ -97,7 +95,6 @@ class MemberLog {
   }
 
   flush(second: number): void {
-    this.bytes += this.#writer.records.bytes.length;
     this.#writer.flush();
     if (this.#writer.offset >= walSegmentBytes) {
       this.#writer.cut(this.index + 1, this.#hardState);
