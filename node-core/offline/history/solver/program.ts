@@ -7,7 +7,7 @@ import {
   type RequestOp,
   type TxnRequest,
 } from '../../../../proto/generated/etcdserverpb.js';
-import type { Entry } from '../../../../proto/generated/raftpb.js';
+import { type Entry, EntryType } from '../../../../proto/generated/raftpb.js';
 import { emptyBytes } from '../../../../proto/wire.js';
 import { findFirst } from '../../../formats/number-table.js';
 import { ExpectedError } from '../../../ports/expected-error.js';
@@ -18,6 +18,7 @@ import { decodeRequest, type Request } from '../../salvage/log/requests.js';
 import type { Names } from '../../salvage/names.js';
 import type { CommittedLog } from '../committed-log.js';
 import { ByteColumn, type Column, FloatColumn, IntColumn } from './column.js';
+import { GuardedPutReader } from './guarded-put.js';
 
 /** A `rule` changes users, roles or alarms. A `read` is a range at a named revision, which can fail its transaction. */
 export const Op = {
@@ -44,6 +45,7 @@ const longestTtlSeconds = 9_000_000_000;
 /** etcd draws the id of a lease from its request ids, right before the id of the request that grants it. */
 const idDistanceMax = 1n << 16n;
 const unknownEnumValue = 7;
+const guardFlags = CompareResult.EQUAL | (CompareTarget.MOD << 3);
 
 /**
  * A step is an entry that can change keys, or the outcome of later entries. Position `p` is the moment after `p` steps.
@@ -74,6 +76,9 @@ export class Program {
   readonly #caller: Column;
   readonly #callers: Caller[] = [anonymous];
   readonly #callerIds = new Map<string, number>();
+  readonly #guardedPut = new GuardedPutReader();
+  /** The caller of the last guarded put that was decoded in full. */
+  #usualCaller: { readonly bytes: Uint8Array; readonly id: number } | undefined;
   #opCount = 0;
 
   constructor(log: CommittedLog, names: Names, firstIndex: number, isWhole: boolean) {
@@ -160,16 +165,36 @@ export class Program {
   }
 
   #addEntry(entry: Entry): void {
+    const put = this.#guardedPut;
+    const isGuardedPut = entry.type === EntryType.EntryNormal && put.read(entry.data);
+    if (isGuardedPut && this.#usualCaller !== undefined && put.hasCaller(this.#usualCaller.bytes)) {
+      this.#addGuardedPut(this.names.keys.idOf(entry.data, put.keyStart, put.keyEnd), put.guard);
+      this.#endStep(entry, put.guard, this.#usualCaller.id);
+      return;
+    }
     const request = decodeRequest(entry);
     this.#addRequest(request, entry);
-    const step = this.stepCount;
-    if (this.#opCount > this.firstOp.get(step)) {
-      this.index.set(step, entry.index);
-      this.guard.set(step, this.#findGuard(this.firstOp.get(step)));
-      this.#caller.set(step, 'caller' in request ? this.#idOf(request.caller, step) : 0);
-      this.firstOp.set(step + 1, this.#opCount);
-      this.stepCount += 1;
+    const firstOp = this.firstOp.get(this.stepCount);
+    if (this.#opCount > firstOp) {
+      const caller = 'caller' in request ? this.#idOf(request.caller, this.stepCount) : 0;
+      this.#usualCaller = isGuardedPut ? { bytes: put.copyCaller(), id: caller } : this.#usualCaller;
+      this.#endStep(entry, this.#findGuard(firstOp), caller);
     }
+  }
+
+  #endStep({ index }: Entry, guard: number, caller: number): void {
+    const step = this.stepCount;
+    this.index.set(step, index);
+    this.guard.set(step, guard);
+    this.#caller.set(step, caller);
+    this.firstOp.set(step + 1, this.#opCount);
+    this.stepCount += 1;
+  }
+
+  #addGuardedPut(key: number, guard: number): void {
+    const txn = this.#add(Op.txn, noParent, 0, 0);
+    this.key.set(this.#add(Op.compare, txn, guardFlags, guard), key);
+    this.key.set(this.#add(Op.put, txn, 0, 0), key);
   }
 
   #addRequest(request: Request, { data }: Entry): void {
@@ -256,7 +281,7 @@ export class Program {
     const isGuarded =
       this.#opCount === txn + 3 &&
       this.kind.get(compare) === Op.compare &&
-      this.flags.get(compare) === (CompareResult.EQUAL | (CompareTarget.MOD << 3)) &&
+      this.flags.get(compare) === guardFlags &&
       (this.kind.get(write) === Op.put
         ? expected >= 0
         : this.kind.get(write) === Op.delete && expected > 0) &&
