@@ -6,8 +6,11 @@ import type { Outcomes } from './outcomes.js';
 import { Op } from './program.js';
 import { ContradictionError, no, not, type Truth, unknown, yes } from './truth.js';
 
-/** In settled steps. A log in which nothing can be proven uses all of it. */
-const budget = { trial: 1_000, perStep: 20, most: 200_000 };
+/**
+ * In settled steps. A log in which nothing can be proven uses all of it. Every log without a base begins with steps that
+ * cannot be proven, so the trials before the first exact position end once `edge` is spent without a proof.
+ */
+const budget = { trial: 1_000, perStep: 20, most: 200_000, edge: 10_000 };
 
 export class Trials {
   readonly #facts: Facts;
@@ -29,7 +32,12 @@ export class Trials {
     const facts = this.#facts;
     const { program } = facts;
     let hasLearned = false;
-    for (let step = facts.stepCount - 1; step >= fromStep && this.#left > 0; step -= 1) {
+    let reserve = 0;
+    const firstExact = this.#findFirstExact();
+    for (let step = facts.stepCount - 1; step >= fromStep && this.#left > reserve; step -= 1) {
+      if (step === firstExact - 1) {
+        reserve = Math.max(0, this.#left - budget.edge);
+      }
       // Nothing depends on a lease's unnamed keys.
       const isRevocation = program.kind.get(program.firstOp.get(step)) === Op.revoke;
       if (facts.wrote.get(step) === unknown && !isRevocation) {
@@ -42,11 +50,23 @@ export class Trials {
             Number.POSITIVE_INFINITY,
           );
           hasLearned = true;
+          reserve = step < firstExact ? Math.max(0, this.#left - budget.edge) : 0;
         }
         yield;
       }
     }
     return hasLearned;
+  }
+
+  /** Returns 0 if no position is exact. */
+  #findFirstExact(): number {
+    const facts = this.#facts;
+    for (let position = 0; position <= facts.stepCount; position += 1) {
+      if (facts.isExact(position)) {
+        return position;
+      }
+    }
+    return 0;
   }
 
   #refutes(step: number, wrote: Truth): boolean {
