@@ -47,8 +47,9 @@ export class Moment {
     }
     this.#sorted.forEach((key, place) => {
       const row = this.#rows[key] ?? 0;
-      const isSteady = row !== 0 && facts.isSteady(row, nextRows[key] ?? 0, from, to);
-      if (row !== 0 && !(isSteady && facts.exists.get(row) === no)) {
+      const next = nextRows[key] ?? 0;
+      const isSteady = row !== 0 && facts.isSteady(row, next, from, to);
+      if (row !== 0 && !(isSteady && facts.exists.get(row) === no) && !facts.hasDecayed(row, next, from)) {
         const isKnown = facts.modOf(row) !== 0 || facts.kind.get(facts.sourceOf(row)) === Row.initial;
         const list = isSteady && isKnown && facts.exists.get(row) === yes ? this.#present : this.#undecided;
         list.rows.push(row);

@@ -195,8 +195,24 @@ export class Facts {
     if (this.lease.get(row) !== unknownLease || this.exists.get(row) === no) {
       return false;
     }
+    return this.#hasBlindRevocation(this.step.get(row), position);
+  }
+
+  /**
+   * Returns true if a key is absent from a position on, although its row does not say so: it is absent in the next row,
+   * and no lease could end it in between.
+   */
+  hasDecayed(row: number, next: number, position: number): boolean {
+    return (
+      this.kind.get(next) === Row.decay &&
+      this.exists.get(next) === no &&
+      this.beginOf(row) <= position &&
+      !this.#hasBlindRevocation(position, this.step.get(next))
+    );
+  }
+
+  #hasBlindRevocation(since: number, position: number): boolean {
     const steps = this.blindRevocations;
-    const since = this.step.get(row);
     let at = findFirst(steps.length, (other) => (steps[other] ?? 0) < since);
     for (; (steps[at] ?? position) < position; at += 1) {
       if (this.wrote.get(steps[at] ?? 0) !== no) {
