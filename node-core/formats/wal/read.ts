@@ -3,7 +3,7 @@ import type * as walpb from '../../../proto/generated/walpb.js';
 import type { Disk } from '../../ports/disk.js';
 import { ContentsBuilder } from './contents.js';
 import { WalCorruptError, WalNotFoundError } from './errors.js';
-import { contiguousTail, findSegments, type SegmentName, segmentName } from './segment-name.js';
+import { contiguousTail, findSegments, type SegmentName, segmentName, segmentsFrom } from './segment-name.js';
 import { readSegment, type SegmentEnd } from './segment-reader.js';
 import type { TornTail, WalContents } from './types.js';
 
@@ -11,7 +11,7 @@ import type { TornTail, WalContents } from './types.js';
 export interface ReadLog {
   readonly builder: ContentsBuilder;
   readonly contents: WalContents;
-  /** All segments of the directory, oldest first. */
+  /** The segments of the directory that were not skipped, oldest first. */
   readonly segments: readonly SegmentName[];
   readonly newest: SegmentName;
   readonly end: SegmentEnd;
@@ -20,10 +20,16 @@ export interface ReadLog {
 /**
  * Reads a log without changing it. A server may be appending to it meanwhile.
  * @param after as for `openWal`
+ * @param firstIndex skips the segments that end before this entry
  * @throws WalNotFoundError, WalCorruptError, WalSnapshotMissingError
  */
-export async function readWal(disk: Disk, directory: string, after?: walpb.Snapshot): Promise<WalContents> {
-  return (await readLog(disk, directory, after)).contents;
+export async function readWal(
+  disk: Disk,
+  directory: string,
+  after?: walpb.Snapshot,
+  firstIndex = 0,
+): Promise<WalContents> {
+  return (await readLog(disk, directory, after, firstIndex)).contents;
 }
 
 export async function hasWal(disk: Disk, directory: string): Promise<boolean> {
@@ -34,8 +40,9 @@ export async function readLog(
   disk: Disk,
   directory: string,
   after: walpb.Snapshot | undefined,
+  firstIndex = 0,
 ): Promise<ReadLog> {
-  const segments = findSegments(await disk.list(directory));
+  const segments = segmentsFrom(findSegments(await disk.list(directory)), firstIndex);
   const readable = contiguousTail(segments);
   const newest = readable.at(-1);
   if (newest === undefined) {

@@ -34,3 +34,13 @@ export function contiguousTail(segments: readonly SegmentName[]): readonly Segme
   const gap = segments.findLastIndex((segment, i) => i > 0 && segments[i - 1]?.seq !== segment.seq - 1);
   return gap < 0 ? segments : segments.slice(gap);
 }
+
+/** Leaves out the segments that end before an entry. */
+export function segmentsFrom(segments: readonly SegmentName[], index: number): readonly SegmentName[] {
+  return segments.slice(
+    Math.max(
+      0,
+      segments.findLastIndex((segment) => segment.index <= index),
+    ),
+  );
+}

@@ -84,10 +84,13 @@ export async function findLastWrite({ database, log }: Pick<DataFiles, 'database
   return Math.max(...[database, ...segments].map((path) => statSync(path).mtimeMs));
 }
 
+/** Lists the indexes of the `.snap` files as their names have them, ascending. */
+export const listSnapshotIndexes = (names: readonly string[]): string[] =>
+  names.flatMap((name) => /^[0-9a-f]{16}-([0-9a-f]{16})\.snap$/u.exec(name)?.[1] ?? []).sort();
+
 /** The newest `.snap` file names the state from which the member continues. */
 export function findReceived(directory: string, names: readonly string[]): EtcdFiles['received'] {
-  const indexes = names.flatMap((name) => /^[0-9a-f]{16}-([0-9a-f]{16})\.snap$/u.exec(name)?.[1] ?? []);
-  const newest = indexes.sort().at(-1);
+  const newest = listSnapshotIndexes(names).at(-1);
   const name = `${newest}.snap.db`;
   return newest !== undefined && names.includes(name)
     ? { path: join(directory, name), index: Number.parseInt(newest, 16) }

@@ -6,13 +6,17 @@ import { type ConfState, type HardState, Snapshot } from '../../../proto/generat
 import * as snappb from '../../../proto/generated/snappb.js';
 import type * as walpb from '../../../proto/generated/walpb.js';
 import { crc32c } from '../../formats/checksum/crc32c.js';
+import { WalSnapshotMissingError } from '../../formats/wal/errors.js';
 import { readWal } from '../../formats/wal/read.js';
+import type { WalContents } from '../../formats/wal/types.js';
 import type { Disk } from '../../ports/disk.js';
 import { errorCode } from '../../ports/disk-error.js';
 import type { MemberIdentity } from '../../server/member.js';
 import { type AcceptedLog, findAcceptedLog } from '../../server/proposals/forced-cluster.js';
 import { raftSnapshotName } from '../restore/raft-snapshot.js';
+import { listSnapshotIndexes } from './data-files.js';
 import { OfflineError } from './errors.js';
+import type { LogOptions } from './file-contents.js';
 
 /** The log of a stopped etcd, from its last snapshot on. */
 export interface EtcdLog extends AcceptedLog {
@@ -20,20 +24,24 @@ export interface EtcdLog extends AcceptedLog {
   readonly hardState: HardState;
 }
 
+interface Places {
+  readonly member: string;
+  readonly wal: string;
+}
+
 /**
  * Reads the log of a stopped etcd, and who the members of its cluster are. etcd's database does not say that for
  * certain: after a restore it may still have the members of the old cluster.
  * @param stored index of the last entry that etcd's database has
- * @param includesUncertain true to take all entries for accepted
  * @throws OfflineError, and the errors of `readWal`
  */
 export async function readEtcdLog(
   disk: Disk,
-  { member, wal }: { readonly member: string; readonly wal: string },
+  { member, wal }: Places,
   stored: number,
-  includesUncertain = false,
+  { includesUncertain, checkedEntries }: LogOptions = {},
 ): Promise<EtcdLog> {
-  const contents = await readWal(disk, wal, { index: stored, term: 0, confState: undefined });
+  const contents = await readContents(disk, { member, wal }, stored, checkedEntries);
   const { start, hardState } = contents;
   const { nodeID, clusterID } = Metadata.decode(contents.metadata);
   const confState = start.confState ?? (await readConfState(disk, join(member, 'snap'), start));
@@ -49,6 +57,27 @@ export async function readEtcdLog(
     );
   }
   return { ...log, identity: { memberId: nodeID, clusterId: clusterID }, hardState };
+}
+
+/** With `checkedEntries`, it skips the files before these entries and before the last Raft snapshot. */
+async function readContents(
+  disk: Disk,
+  { member, wal }: Places,
+  stored: number,
+  checkedEntries = Number.POSITIVE_INFINITY,
+): Promise<WalContents> {
+  const after = { index: stored, term: 0, confState: undefined };
+  if (stored <= checkedEntries) {
+    return readWal(disk, wal, after);
+  }
+  const snapshotIndex = listSnapshotIndexes(await disk.list(join(member, 'snap')))
+    .map((digits) => Number.parseInt(digits, 16))
+    .findLast((index) => index <= stored);
+  const firstIndex = Math.min(snapshotIndex ?? 0, stored - checkedEntries);
+  // etcd writes the file of a snapshot before its record, so the log may only have an older one.
+  return readWal(disk, wal, after, firstIndex).catch((error: unknown) =>
+    error instanceof WalSnapshotMissingError ? readWal(disk, wal, after) : Promise.reject(error),
+  );
 }
 
 /** Reads the members from the file of a snapshot, because etcd 3.4 does not write them to its log. */

@@ -11,6 +11,11 @@ export interface LogOptions {
   readonly includesUncertain?: boolean | undefined;
   /** True when the caller holds the lock of the data directory. The lock then does not mean that a server runs there. */
   readonly isLockedByCaller?: boolean | undefined;
+  /**
+   * Checks only this many of the entries that the database has, unless they show damage: checking a full log takes
+   * many seconds. Without it, all are checked.
+   */
+  readonly checkedEntries?: number | undefined;
   /** Salvages etcd's files if they are damaged, instead of refusing them. */
   readonly salvage?: SalvageOptions | undefined;
 }

@@ -63,11 +63,7 @@ async function openOwnFiles(files: OwnFiles, options: OfflineStateOptions): Prom
   const backend = await openCopiedBackend(files.database, options);
   try {
     const state = openStores(backend, options);
-    const log = await replayLog(
-      { member: dirname(files.log), wal: files.log },
-      state,
-      options.log?.includesUncertain,
-    );
+    const log = await replayLog({ member: dirname(files.log), wal: files.log }, state, options.log);
     const close = async () => {
       await closeStores(state);
       await backend.close();
@@ -121,7 +117,7 @@ async function replayOrExplain(
   { log }: OfflineStateOptions,
 ): Promise<ReplayedLog> {
   try {
-    return await replayLog({ member: dirname(dirname(database)), wal }, state, log?.includesUncertain);
+    return await replayLog({ member: dirname(dirname(database)), wal }, state, log);
   } catch (error) {
     const isOfLog = [WalCorruptError, WalSnapshotMissingError, OfflineError].some(
       (kind) => error instanceof kind,

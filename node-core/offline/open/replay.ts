@@ -12,6 +12,7 @@ import { Activity } from '../../server/metrics/activity.js';
 import { decodeProposal } from '../../server/proposals/proposal-codec.js';
 import type { MemberState } from '../../server/state.js';
 import { readEtcdLog } from './etcd-log.js';
+import type { LogOptions } from './file-contents.js';
 
 export interface ReplayedLog {
   readonly identity: MemberIdentity;
@@ -39,10 +40,10 @@ const idTag = 0x08;
 export async function replayLog(
   places: { readonly member: string; readonly wal: string },
   state: MemberState,
-  includesUncertain: boolean | undefined,
+  options: LogOptions | undefined,
 ): Promise<ReplayedLog> {
   const stored = state.store.applied.index;
-  const { identity, entries, uncertain } = await readEtcdLog(realDisk, places, stored, includesUncertain);
+  const { identity, entries, uncertain } = await readEtcdLog(realDisk, places, stored, options);
   const missing = entries.filter(({ index }) => index > stored);
   const replay = new Replay(state);
   for (const entry of missing) {

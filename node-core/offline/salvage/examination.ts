@@ -34,6 +34,8 @@ export interface ExaminationOptions {
   readonly databaseName: string;
   readonly files: SourceFiles;
   readonly progress: Progress;
+  /** See `LogOptions`. */
+  readonly checkedEntries: number | undefined;
   openStores(buckets: SmallBuckets): MemberState;
 }
 
@@ -45,6 +47,8 @@ export interface Examination {
   readonly audit: Audit | undefined;
   readonly evidence: Evidence;
   readonly snapshots: readonly RaftSnapshot[];
+  /** True if older entries were left out. That suffices to find damage, but not to salvage. */
+  readonly isPartial: boolean;
   /** Sentences. */
   readonly damage: readonly string[];
   /** Sentences, each with a reason why no key can be proven. */
@@ -85,7 +89,8 @@ export async function examine(options: ExaminationOptions): Promise<Examination>
   const doubts: string[] = [];
   const bases = database?.bases ?? [];
   const stored = bases[0]?.state;
-  const { log, snapshots } = readLog(options, stored);
+  const firstIndex = findFirstChecked(options, stored, damage);
+  const { log, snapshots } = readLog(options, stored, firstIndex);
   const outline = await LogOutline.read(log, names, progress.begin());
   database?.census.rows.addChecksums(database.census.read, outline.putKeys);
   let evidence: Evidence = {
@@ -128,9 +133,20 @@ export async function examine(options: ExaminationOptions): Promise<Examination>
     audit,
     evidence,
     snapshots,
+    isPartial: firstIndex > 0,
     damage: [...damage, ...(log?.damage ?? [])],
     doubts,
   };
+}
+
+/** Returns the index of the first entry to read. A damaged database needs all of them. */
+function findFirstChecked(
+  { checkedEntries }: ExaminationOptions,
+  stored: StoredState | undefined,
+  damage: readonly string[],
+): number {
+  const needsAll = checkedEntries === undefined || stored === undefined || damage.length > 0;
+  return needsAll ? 0 : Math.max(0, stored.index - checkedEntries);
 }
 
 function describeDatabase(path: string, file: SourceFile | undefined, phrases: readonly string[]): string[] {
@@ -143,6 +159,7 @@ function describeDatabase(path: string, file: SourceFile | undefined, phrases: r
 function readLog(
   { places: { member }, files, progress }: ExaminationOptions,
   stored: StoredState | undefined,
+  firstIndex: number,
 ) {
   if (member === undefined) {
     return { log: undefined, snapshots: [] };
@@ -153,6 +170,7 @@ function readLog(
     files,
     snapshots,
     stored: { index: stored?.index ?? 0, members: stored === undefined ? [] : listMembers(stored) },
+    firstIndex,
     onProgress: progress.begin(),
   });
   return { log, snapshots };

@@ -47,7 +47,7 @@ export async function openOrSalvage(options: SalvageStateOptions): Promise<Offli
   const salvaged =
     options.log?.salvage?.isFallback === true || isIntactSnapshot(places)
       ? undefined
-      : await salvage(places, options, progress, []).catch(ignoreDenial);
+      : await salvage(places, options, progress, [], options.log?.checkedEntries).catch(ignoreDenial);
   try {
     return salvaged ?? (await openSound());
   } catch (error) {
@@ -89,6 +89,7 @@ async function salvage(
   options: SalvageStateOptions,
   progress: Progress,
   knownDamage: readonly string[],
+  checkedEntries?: number,
 ): Promise<OfflineState | undefined> {
   const files = new SourceFiles();
   let salvaged: OfflineState | undefined;
@@ -98,8 +99,12 @@ async function salvage(
       databaseName: places.member === undefined ? options.name : places.database,
       files,
       progress,
+      checkedEntries,
       openStores: (buckets) => openInMemory(buckets, options),
     });
+    if (examination.isPartial) {
+      return isSound(examination) ? undefined : await salvage(places, options, progress, knownDamage);
+    }
     const { writtenMs } = files;
     const choice = await chooseBase(examination, {
       ...options,
@@ -117,6 +122,17 @@ async function salvage(
   } finally {
     files.close(salvaged === undefined ? undefined : []);
   }
+}
+
+/** Returns true if nothing is damaged, and the log continues the database to its end. */
+function isSound({ damage, bases: [newest], evidence: { log } }: Examination): boolean {
+  const index = newest?.state.index ?? 0;
+  return (
+    damage.length === 0 &&
+    log !== undefined &&
+    index >= log.snapshotIndex &&
+    log.entries.findReach(index) >= log.entries.lastIndex
+  );
 }
 
 function openInMemory(buckets: SmallBuckets, options: OfflineStateOptions) {

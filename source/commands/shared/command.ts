@@ -51,6 +51,8 @@ export interface Invocation {
   readonly io: CommandIo;
   /** True if the command says why etcd does not start, and so also runs where that fault prevents a connection. */
   readonly isDiagnosis?: boolean;
+  /** True if the command saves or restores what `--file` has, and so checks a data directory against all of its log. */
+  readonly checksWholeLog?: boolean;
 }
 
 export interface Example {

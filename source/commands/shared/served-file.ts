@@ -25,6 +25,9 @@ export interface ServedFile extends FileServer {
   readonly name: string;
 }
 
+/** A power cut damages what was written last. These are a quarter of an hour of a cluster with 100 nodes. */
+const checkedEntries = 10_000;
+
 const nameOf = (file: string): string => safeText(basename(resolve(file)));
 
 /**
@@ -33,7 +36,7 @@ const nameOf = (file: string): string => safeText(basename(resolve(file)));
  */
 export async function serveFile(
   file: string,
-  { flags, io }: Invocation,
+  { flags, io, checksWholeLog }: Invocation,
   onProgress: FileServerOptions['onProgress'],
 ): Promise<ServedFile> {
   const path = resolve(file);
@@ -44,6 +47,8 @@ export async function serveFile(
     const { findLogOptions } = await import('../../actions/rescue/find-log-options.js');
     const named = parseTextFlag(flags, backupsFlag.name);
     log = await findLogOptions(path, { named, includesGuesses }, { environment: io.env, signal });
+    const expectsDamage = named !== undefined || includesGuesses;
+    log = checksWholeLog || expectsDamage ? log : { ...log, checkedEntries };
   } else if (!(await canUnpack(path))) {
     // Refuses a missing file at once, and one that only another program can unpack.
     await (await openSnapshotFile(path)).close();

@@ -51,7 +51,7 @@ export async function runSaveBackup(invocation: Invocation, directory: string): 
   const keep = parseKeep(invocation.flags);
   const { io } = invocation;
   await requireDirectory(directory);
-  return withClient(invocation, async (client) => {
+  return withClient({ ...invocation, checksWholeLog: true }, async (client) => {
     const probed = await collectEvidence(client, undefined, io.now, io.signal);
     const local = new LocalEvidence({ environment: io.env, endpoints: client.endpoints });
     const evidence = await local.add(probed);

@@ -22,7 +22,9 @@ export async function runSave(invocation: Invocation, path: string): Promise<num
   if (moment !== undefined) {
     return (await import('./save-past.js')).runSavePast(invocation, path, moment);
   }
-  return withClient(invocation, (client) => saveToFile(client, path, invocation));
+  return withClient({ ...invocation, checksWholeLog: true }, (client) =>
+    saveToFile(client, path, invocation),
+  );
 }
 
 async function saveToFile(client: EtcdClient, path: string, { io, flags }: Invocation): Promise<number> {

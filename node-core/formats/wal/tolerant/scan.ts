@@ -54,9 +54,14 @@ export function readSegmentMetadata({ read }: SegmentFile): Uint8Array | undefin
 /**
  * @param segments of one member, oldest first
  * @param onProgress gets the share that was read, from 0 to 1
+ * @param firstIndex leaves out the entries before it
  */
-export function scanLog(segments: readonly SegmentFile[], onProgress: (share: number) => void): ScannedLog {
-  const scan = new LogScan();
+export function scanLog(
+  segments: readonly SegmentFile[],
+  onProgress: (share: number) => void,
+  firstIndex = 0,
+): ScannedLog {
+  const scan = new LogScan(firstIndex);
   const largest = segments.reduce((most, { sizeBytes }) => Math.max(most, sizeBytes), 0);
   const room = Buffer.allocUnsafeSlow(Math.min(largest, segmentBytesMax));
   let end: ScannedLog['end'] = 'lost';
@@ -82,6 +87,11 @@ class LogScan {
   #crc: number | undefined;
   /** True if the damage may hide the snapshot record with which a restored cluster begins. */
   #isFoundingDamaged = false;
+  readonly #firstIndex: number;
+
+  constructor(firstIndex: number) {
+    this.#firstIndex = firstIndex;
+  }
 
   get hasBeginning(): boolean {
     const isRestored = this.snapshots.some(({ index, term }) => index > 0 && term <= foundingTerm);
@@ -135,7 +145,9 @@ class LogScan {
     if (type === recordType.entry) {
       const { index, term } = decodeEntry(data);
       requireRecord(index > 0 && Number.isSafeInteger(index));
-      this.entries.add({ index, term, segment, offset, length: data.length });
+      if (index >= this.#firstIndex) {
+        this.entries.add({ index, term, segment, offset, length: data.length });
+      }
     } else if (type === recordType.hardState) {
       const { commit } = decodeHardState(data);
       this.commit = Math.max(this.commit, commit);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
 import { Entry } from '../../../../proto/generated/raftpb.js';
 import { unlessMalformed } from '../../../formats/unless-malformed.js';
-import { findSegments } from '../../../formats/wal/segment-name.js';
+import { findSegments, segmentsFrom } from '../../../formats/wal/segment-name.js';
 import { walSegmentBytes } from '../../../formats/wal/segment-size.js';
 import type { EntryPlaces } from '../../../formats/wal/tolerant/entry-places.js';
 import { readSegmentMetadata, type ScannedLog, scanLog } from '../../../formats/wal/tolerant/scan.js';
@@ -22,6 +22,8 @@ export interface LogSources {
   readonly snapshots: readonly RaftSnapshot[];
   /** The last entry that the member's database has, and its members. */
   readonly stored: { readonly index: number; readonly members: readonly ClusterMember[] };
+  /** The entries before it are left out. */
+  readonly firstIndex: number;
   readonly onProgress: (share: number) => void;
 }
 
@@ -58,7 +60,7 @@ export class MemberLog {
     const { segments, identity } = this.#openSegments(sources);
     this.#segments = segments;
     this.identity = identity;
-    const scanned = scanLog(segments, sources.onProgress);
+    const scanned = scanLog(segments, sources.onProgress, sources.firstIndex);
     this.entries = scanned.entries;
     this.damage.push(...scanned.damage);
     const committed = scanned.snapshots.filter(({ index }) => index <= scanned.commit);
@@ -101,8 +103,8 @@ export class MemberLog {
   }
 
   /** Of segments from several members, it takes those of a member that the database knows, or else of the newest. */
-  #openSegments({ files, directory, names, stored }: LogSources) {
-    const all = findSegments(names).map(({ file: name, seq }) => {
+  #openSegments({ files, directory, names, stored, firstIndex }: LogSources) {
+    const all = segmentsFrom(findSegments(names), firstIndex).map(({ file: name, seq }) => {
       const file = files.open(join(directory, name));
       const bytes = readSegmentMetadata(file);
       return { file, seq, metadata: bytes && unlessMalformed(() => Metadata.decode(bytes)) };

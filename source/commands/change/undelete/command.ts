@@ -206,7 +206,7 @@ function findDeletion(cluster: Source, invocation: Invocation): Promise<FoundDel
     return searchSource(cluster, undefined, invocation);
   }
   const flags = new Map([...invocation.flags].filter(([name]) => name !== 'endpoints' && name !== 'context'));
-  return withClient({ ...invocation, flags }, (client, target) =>
+  return withClient({ ...invocation, flags, checksWholeLog: true }, (client, target) =>
     searchSource(openSource(client, target, invocation), cluster.ports, invocation),
   );
 }

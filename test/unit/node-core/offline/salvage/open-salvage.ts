@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { LogOptions } from '../../../../../node-core/offline/open/file-contents.js';
 import type { OfflineState } from '../../../../../node-core/offline/open/open-state.js';
 import type { SalvageOptions } from '../../../../../node-core/offline/open/salvage.js';
 import { openOrSalvage } from '../../../../../node-core/offline/salvage/salvage.js';
@@ -16,7 +17,8 @@ export function openSalvage(
     path = '',
     backups = [],
     includesGuesses = false,
-  }: Partial<SalvageOptions> & { readonly path?: string } = {},
+    checkedEntries,
+  }: Partial<SalvageOptions> & Pick<LogOptions, 'checkedEntries'> & { readonly path?: string } = {},
 ): Promise<OfflineState> {
   const data = join(temporaryDirectory, 'data');
   writeFiles(data, files);
@@ -27,7 +29,7 @@ export function openSalvage(
     turns: new Turns(realClock, setImmediate),
     maxFragmentBytes: 1 << 20,
     onProgress: () => undefined,
-    log: { salvage: { backups: backups.map((name) => join(data, name)), includesGuesses } },
+    log: { checkedEntries, salvage: { backups: backups.map((name) => join(data, name)), includesGuesses } },
   });
 }
 

@@ -27,6 +27,7 @@ async function runTrials(
   choose: (random: SeededRandom) => readonly (readonly [string, Damage])[],
   check: (trial: Trial) => void,
   trials: number,
+  checkedEntries?: number,
 ): Promise<void> {
   for (let seed = firstSeed; seed < firstSeed + histories; seed += 1) {
     const history = known.get(seed) ?? (await runHistory(seed));
@@ -39,11 +40,12 @@ async function runTrials(
         damage(files, random, history);
       }
       const label = `TEST_SEED=${seed}, trial ${trial}: ${damages.map(([name]) => name).join(', ')}`;
-      const opened = await openSalvage(directory, files, { includesGuesses: trial % 2 === 0 }).catch(
-        (error) => {
-          assert.ok(error instanceof ExpectedError && files.size <= 2, `${label}: ${error.stack}`);
-        },
-      );
+      const opened = await openSalvage(directory, files, {
+        includesGuesses: trial % 2 === 0,
+        checkedEntries,
+      }).catch((error) => {
+        assert.ok(error instanceof ExpectedError && files.size <= 2, `${label}: ${error.stack}`);
+      });
       if (opened !== undefined) {
         check({ opened, history, label });
         await opened.close();
@@ -118,6 +120,18 @@ test('a whole log gives the exact state, whatever happened to the database', (t)
     requireExact,
     12,
   ));
+
+test('a check of the end of the log accepts sound files, and salvages damaged ones from all of it', async (t) => {
+  const directory = temporaryDirectory(t);
+  const requireSound = (trial: Trial) => {
+    assert.equal(trial.opened.salvage, undefined, trial.label);
+    requireExact(trial);
+  };
+  for (const checkedEntries of [1, 30]) {
+    await runTrials(directory, () => [], requireSound, 1, checkedEntries);
+  }
+  await runTrials(directory, (random) => pickSome(random, visibleDamages, 1), requireExact, 3, 30);
+});
 
 test('no proven key differs from the truth when both the database and the log are damaged', (t) =>
   runTrials(

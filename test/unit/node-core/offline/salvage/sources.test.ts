@@ -195,3 +195,20 @@ test('when database and log are lost, a backup gives stale keys', async (t) => {
   });
   assert.equal(opened.salvage.sources[0]?.kind, 'backup');
 });
+
+test('a check of the newest entries finds a changed value among them, and salvages from the whole log', async (t) => {
+  const { files, model } = await runHistory(1);
+  const sound = await open(t, files);
+  const database = Buffer.from(files.get(databasePath) ?? none);
+  const [newest] = [...model.keys.values()]
+    .filter(({ value }) => value.length > 8 && database.includes(Buffer.from(value)))
+    .sort((one, other) => other.modRevision - one.modRevision);
+  const value = newest?.value ?? assert.fail('the database has no long value');
+  for (let at = database.indexOf(value); at >= 0; at = database.indexOf(value, at + 1)) {
+    database.writeUInt8((database[at + 5] ?? 0) ^ 1, at + 5);
+  }
+  const opened = await open(t, withFiles(files, { [databasePath]: database }), { checkedEntries: 60 });
+  assert.match(opened.salvage?.damage.join() ?? '', /contradicts the log/);
+  assert.equal(opened.salvage?.isComplete, true);
+  assert.deepEqual([...readKeys(opened)], [...readKeys(sound)]);
+});
