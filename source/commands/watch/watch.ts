@@ -22,7 +22,7 @@ import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
-import { CommandPast, incompletePast, pastBackupsFlag } from '../shared/past.js';
+import { CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { eventLine } from './event-line.js';
 import { findFatalError } from './fatal-error.js';
 import { describeHole } from './hole-text.js';
@@ -71,7 +71,6 @@ export const watchCommand: Command = {
     },
     ...keyringFlags,
   ],
-  exitCodes: [incompletePast],
   examples: [
     {
       line: 'etcdscope watch /registry/pods/',
@@ -132,7 +131,12 @@ export function printChanges(
   options: TailOptions,
 ): Promise<number> {
   const past = new CommandPast(storedClient, target, invocation.io);
-  return past.run(() => new Tail(invocation, options, past).run(target.file !== undefined));
+  const tail = new Tail(invocation, options, past);
+  // Holes are records of the output, and released versions end with 0 after them.
+  return past.run(
+    () => tail.run(target.file !== undefined),
+    (code) => code,
+  );
 }
 
 function parseSince({ flags, io }: Invocation): PastMoment | undefined {
@@ -182,7 +186,6 @@ class Tail {
   #nextRevision: number | undefined;
   #isDecoded = true;
   #wasSetUp = false;
-  #hasHoles = false;
   #isAnnounced = false;
   /** Changes up to this revision happened before the command started. */
   #replayedTo = 0;
@@ -225,7 +228,6 @@ class Tail {
       const wasChecked = this.#unchecked.count === 0;
       await this.#announceLog();
       await this.#print(message);
-      this.#hasHoles ||= message.kind === 'hole' && this.#past.client.past.reach !== undefined;
       await write(this.#invocation.io.stderr, wasChecked ? linesText(this.#describeUnchecked()) : '');
       this.#nextRevision = nextRevisionAfter(message) ?? this.#nextRevision;
       if (this.#left <= 0 || (isFile && hasReached(message, this.#replayedTo))) {
@@ -233,7 +235,7 @@ class Tail {
       }
     }
     await this.#end();
-    return this.#hasHoles ? incompletePast.code : 0;
+    return 0;
   }
 
   /** Names the log before the first change that comes from it. */

@@ -212,13 +212,16 @@ test('a value from before the log is named, and is neither empty nor absent', as
   const leftOut =
     /Left out: 1 key that existed, with a value from before the log begins: \/registry\/configmaps\/shop\/early\./u;
 
-  const [all, one, object, history, tooOld] = await Promise.all([
+  const [all, one, object, history, tooOld, watched] = await Promise.all([
     run(`get --prefix /registry/configmaps/ --rev ${then} -w json`),
     run(`get ${configKey('early')} --rev ${then}`),
     run(`kube get configmap early -n shop --rev ${then}`),
     run(`history ${configKey('early')} -w json`),
     run(`get ${configKey('early')} --at 2026-03-03T01:00:00Z`),
+    run('watch /registry/ --rev 1 --max-events 1 -w json'),
   ]);
+  assert.match(watched.stdout, /"type":"hole"/u);
+  assert.equal(watched.code, 0);
   const { kvs, history: source } = parseJson('get', all.stdout) as {
     kvs: { key: string; version?: number }[];
     history: { complete: boolean; withoutValue: unknown };

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { commandHelp } from '../../../source/commands/program/help.js';
 import { loadCommands } from '../../../source/commands/registry.js';
 
-/** The codes above 1 that released versions return. */
+/** The codes above 1 that commands return. */
 const ownCodes: Readonly<Record<string, readonly string[]>> = {
   triage: ['2', '3'],
   kube: ['2', '3'],
@@ -13,6 +13,10 @@ const ownCodes: Readonly<Record<string, readonly string[]>> = {
   diff: ['2'],
   search: ['2'],
   damaged: ['2'],
+  get: ['2'],
+  tree: ['2'],
+  du: ['2'],
+  top: ['2'],
 };
 
 test('the help of every command lists all its exit codes', async () => {
