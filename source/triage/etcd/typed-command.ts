@@ -88,6 +88,7 @@ const decryptingCommands = [
   'history',
   'kube',
   'open',
+  'rescue',
   'search',
   'timeline',
   'top',
@@ -97,7 +98,9 @@ const decryptingCommands = [
 ];
 
 const isDecrypting = ([name = '', action]: readonly string[]): boolean =>
-  name.startsWith('-') || decryptingCommands.includes(name) || (name === 'snapshot' && action === 'drill');
+  name.startsWith('-') ||
+  decryptingCommands.includes(name) ||
+  (name === 'snapshot' && (action === 'drill' || action === 'save'));
 
 function etcdscopeFlags(
   endpoints: readonly string[] | undefined,
