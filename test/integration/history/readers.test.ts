@@ -148,7 +148,7 @@ test('the commands print after a compaction what they printed before it', async 
     assert.deepEqual(
       [after[index]?.code, after[index]?.stdout],
       [before[index]?.code, before[index]?.stdout],
-      line,
+      `${line}: ${after[index]?.stderr}`,
     );
     assert.match(after[index]?.stderr ?? '', origin, line);
   }

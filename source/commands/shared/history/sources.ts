@@ -6,6 +6,7 @@ import type { LogSources } from '../../../../node-core/offline/history/thread/me
 import { findClusterBackups } from '../../../actions/rescue/find-backups.js';
 import { findLogOptions } from '../../../actions/rescue/find-log-options.js';
 import { openHost, type RescuePorts } from '../../../actions/rescue/situation.js';
+import { duration } from '../../../base/text/quantities.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { findMember } from '../../../etcd/connect/discovery/discover.js';
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
@@ -29,7 +30,7 @@ export type LogPlace =
 
 type Ports = Pick<RescuePorts, 'environment' | 'signal'>;
 
-const waitMs = 10_000;
+const leastWaitMs = 10_000;
 /** etcd-manager mounts a volume for each cluster. */
 const kopsPlaces = ['/mnt/*/data/*', '/mnt/disks/*/data/*'];
 
@@ -49,12 +50,16 @@ export async function findSources(
   if (place.kind === 'file') {
     return findServedLog(place.path, named, ports);
   }
-  const [walDirectories, { paths }] = await Promise.all([
-    place.kind === 'own' ? place.dataDirectories.map(walOf) : findHostLogs(openHost(ports)),
+  const waitMs = Math.max(leastWaitMs, client.commandTimeoutMs);
+  const [searches, { paths }] = await Promise.all([
+    place.kind === 'own' ? [place.dataDirectories.map(walOf)] : findHostLogs(openHost(ports), waitMs),
     findClusterBackups(client, named, ports),
   ]);
   const user = process.geteuid?.() === 0 ? '' : ' with sudo';
-  const absence = `no write-ahead log of this cluster was found on this host: run etcdscope${user} on a member's host, or give --file with a stopped member's data directory`;
+  const absence = searches.includes(undefined)
+    ? `the search for this cluster's write-ahead log on this host failed or took over ${duration(waitMs)}: try again with a longer --command-timeout`
+    : `no write-ahead log of this cluster was found on this host: run etcdscope${user} on a member's host, or give --file with a stopped member's data directory`;
+  const walDirectories = [...new Set(searches.flatMap((found) => found ?? []))];
   return { walDirectories, backups: paths, isServed: false, absence };
 }
 
@@ -73,18 +78,19 @@ function describeServed(directory: string, backups: readonly string[]): LogSourc
   return { walDirectories: [directory], backups, isServed: true, absence };
 }
 
-/** A unit or manifest may name a directory that its running member does not use yet, so processes come first. */
-async function findHostLogs(host: HostFiles): Promise<readonly string[]> {
+/**
+ * A unit or manifest may name a directory that its running member does not use yet, so processes come first.
+ * @returns the directories of each search, or undefined for one that did not end
+ */
+function findHostLogs(host: HostFiles, waitMs: number): Promise<(readonly string[] | undefined)[]> {
   const findConfigured = async () => {
     const etcd = await findMember(host);
     const paths = etcd === undefined ? [] : await listConfiguredLogs(host, etcd);
     return Promise.all(paths.map((path) => host.actualPath(path)));
   };
-  const found = await Promise.all([
-    waitAtMost(findRunningLogs(host), [], waitMs),
-    waitAtMost(findConfigured(), [], waitMs),
-  ]);
-  return [...new Set(found.flat())];
+  return Promise.all(
+    [findRunningLogs(host), findConfigured()].map((search) => waitAtMost(search, undefined, waitMs)),
+  );
 }
 
 /** Some installations start etcd with flags that no file of the host has. */
