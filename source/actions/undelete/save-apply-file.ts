@@ -1,4 +1,4 @@
-import { open, rm } from 'node:fs/promises';
+import { type FileHandle, open, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { errorCode } from '../../base/files/error-code.js';
@@ -14,19 +14,21 @@ const reasons: Readonly<Record<string, string>> = {
   ENOSPC: 'the disk is full',
 };
 
+/** No YAML or JSON can begin with `@`, so kubectl applies nothing of such a file. */
+const incompleteMark = Buffer.from(
+  '@INCOMPLETE: etcdscope was ended while it wrote this file. Remove it, and run undelete again.\n',
+);
+
 /**
  * Writes a new file that only its owner can read, and removes it after a failure. There is no temporary file, so
- * decrypted Secrets are never under a name that the operator does not know.
+ * decrypted Secrets are never under a name that the operator does not know. A killed process leaves a marked file.
  * @throws ExpectedError
  */
-export async function saveApplyFile(path: string, documents: readonly string[]): Promise<void> {
+export async function saveApplyFile(path: string, documents: Iterable<string>): Promise<void> {
   try {
     const file = await open(path, 'wx', 0o600);
     try {
-      for (const document of documents) {
-        await file.writeFile(document);
-      }
-      await file.sync();
+      await writeBeginningLast(file, documents);
       await syncDirectory(dirname(path));
     } catch (error) {
       await rm(path, { force: true });
@@ -40,4 +42,22 @@ export async function saveApplyFile(path: string, documents: readonly string[]):
       cause: error,
     });
   }
+}
+
+/** The mark takes the place of the first bytes until all others are durable. */
+async function writeBeginningLast(file: FileHandle, documents: Iterable<string>): Promise<void> {
+  await file.writeFile(incompleteMark);
+  let beginning = Buffer.alloc(0);
+  for (const document of documents) {
+    const bytes = Buffer.from(document);
+    const held = bytes.subarray(0, incompleteMark.length - beginning.length);
+    beginning = Buffer.concat([beginning, held]);
+    await file.writeFile(bytes.subarray(held.length));
+  }
+  if (beginning.length < incompleteMark.length) {
+    await file.truncate(beginning.length);
+  }
+  await file.sync();
+  await file.write(beginning, 0, beginning.length, 0);
+  await file.sync();
 }
