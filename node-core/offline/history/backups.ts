@@ -3,6 +3,7 @@
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { decodeRevisionKey, encodeRevisionKey } from '../../formats/schema/revision-key.js';
 import { isDefect } from '../../ports/expected-error.js';
+import { Cluster } from '../../storage/membership/cluster.js';
 import { type DatabaseFile, openDatabaseFile } from '../open/database-file.js';
 import { FileBackend } from '../open/file-backend.js';
 import type { Names } from '../salvage/names.js';
@@ -16,11 +17,14 @@ export interface Backup {
 /** A backup that is missing, damaged, or of another history is passed over: the log then has its gaps. */
 export class Backups {
   readonly #paths: readonly string[];
+  readonly #memberId: bigint;
   #opened: Backup[] | undefined;
   #samples: readonly KeyValue[] = [];
 
-  constructor(paths: readonly string[]) {
+  /** @param memberId the member whose log is read */
+  constructor(paths: readonly string[], memberId: bigint) {
     this.#paths = paths;
+    this.#memberId = memberId;
   }
 
   /** A backup must have each of these live keys that is not newer than itself. */
@@ -69,11 +73,14 @@ export class Backups {
   }
 
   #check(backend: FileBackend): FileBackend | undefined {
-    const agrees = this.#samples.every(({ key, modRevision, value }) => {
+    const versions = this.#samples.flatMap(({ key, modRevision, value }) => {
       const kv = findVersion(backend, key, modRevision);
-      return kv === 'later' || (kv !== 'missing' && Buffer.compare(kv.value, value) === 0);
+      return kv === 'later' ? [] : [kv !== 'missing' && Buffer.compare(kv.value, value) === 0];
     });
-    return agrees ? backend : undefined;
+    // A backup that is older than all samples agrees with any cluster, so its members decide.
+    const members = versions.length > 0 ? [] : new Cluster(backend).members();
+    const isForeign = members.length > 0 && members.every(({ id }) => id !== this.#memberId);
+    return isForeign || versions.includes(false) ? undefined : backend;
   }
 }
 

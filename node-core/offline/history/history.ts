@@ -34,7 +34,12 @@ export const createLogHistory = (
   readStatus: ReadStatus,
   leastEntries = 4_096,
 ): LogHistory =>
-  new History(log, { id: log.identity.clusterId, readLive, readStatus }, new Backups(backups), leastEntries);
+  new History(
+    log,
+    { id: log.identity.clusterId, readLive, readStatus },
+    new Backups(backups, log.identity.memberId),
+    leastEntries,
+  );
 
 /** Each attempt begins anew with this many times the entries, so all earlier ones together cost a third of the last. */
 const growth = 4;

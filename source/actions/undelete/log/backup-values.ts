@@ -1,6 +1,7 @@
 /** Takes values that the log lacks from the newest backup that has them. */
 
 import { basename } from 'node:path';
+import type { FileContents } from '../../../../node-core/offline/open/file-contents.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -83,10 +84,14 @@ function readBackup(
 ) {
   const { signal } = ports;
   const onProgress = (text: string) => ports.onProgress?.(`${safeText(basename(path))}: ${text}`);
-  return withServedData(path, {}, { signal, onProgress }, async (client, { revision }) => {
+  return withServedData(path, {}, { signal, onProgress }, async (client, { revision, members }) => {
     const { reads } = createUndeletePorts({ client, reads: ports.reads, signal }, sources.openKeyring);
-    if (!(await sharesKeys(sources.client, { reads, signal }, revision))) {
+    const isSame = await sharesKeys(sources.client, { reads, signal }, revision);
+    if (isSame === false) {
       return 'it is of another cluster, or from before a restore';
+    }
+    if (isSame === undefined && !(await sharesMember(sources.client, members, signal))) {
+      return 'no key and no member shows that it is of this cluster; if it is, name it with --file';
     }
     const found = await readStoredMap(
       wanted.map(({ key }) => ({ key, revision: 0 })),
@@ -112,23 +117,39 @@ function judgeFreshness(wanted: WantedValue, stored: StoredKey, backupRevision: 
 
 const sampledKeys = 100;
 
-/** A key that the cluster has not written since the backup's revision must be in the backup, with the same bytes. */
+/**
+ * A key that was created before the backup's revision must be in the backup, with the same bytes unless it was written
+ * since. Undefined if no sampled key is that old and unchanged.
+ */
 async function sharesKeys(
   cluster: EtcdClient,
   { reads, signal }: Pick<UndeletePorts, 'reads' | 'signal'>,
   revision: number,
-): Promise<boolean> {
+): Promise<boolean | undefined> {
   const request = { ...everyKey, limit: sampledKeys, serializable: true };
-  const unchanged = (await cluster.kv.range(request, { signal })).kvs.filter(
-    (kv) => kv.modRevision <= revision,
-  );
+  const old = (await cluster.kv.range(request, { signal })).kvs.filter((kv) => kv.createRevision <= revision);
   const responses = await readRanges(
-    unchanged.map(({ key }) => ({ key })),
+    old.map(({ key }) => ({ key })),
     reads,
     signal,
   );
-  return unchanged.every(({ modRevision, value }, at) => {
+  const agrees = old.every(({ createRevision, modRevision, value }, at) => {
     const saved = responses[at]?.kvs[0];
-    return saved?.modRevision === modRevision && Buffer.compare(storedBytesOf(saved.value), value) === 0;
+    return (
+      saved?.createRevision === createRevision &&
+      (modRevision > revision ||
+        (saved.modRevision === modRevision && Buffer.compare(storedBytesOf(saved.value), value) === 0))
+    );
   });
+  return agrees && old.every(({ modRevision }) => modRevision > revision) ? undefined : agrees;
+}
+
+async function sharesMember(
+  { cluster }: EtcdClient,
+  saved: FileContents['members'],
+  signal: AbortSignal,
+): Promise<boolean> {
+  const urls = new Set(saved.flatMap(({ peerUrls }) => peerUrls));
+  const { members } = await cluster.memberList({}, { signal });
+  return members.some(({ peerURLs }) => peerURLs.some((url) => urls.has(url)));
 }
