@@ -8,7 +8,7 @@ import { noTokens } from '../../storage/auth/no-tokens.js';
 import { readChanges } from '../../storage/mvcc/revision-log.js';
 import type { CommittedLog } from '../history/committed-log.js';
 import { minLeaseTtlSeconds } from '../open/replay.js';
-import { decodeRequest } from '../salvage/log/requests.js';
+import { decodeRequest, type Request } from '../salvage/log/requests.js';
 import { type Base, reachBack } from './base.js';
 import { canWrite, findLastPut, listPuts } from './logged-put.js';
 import type { MomentKeys } from './moment-keys.js';
@@ -29,15 +29,17 @@ export interface Rewinding {
 export async function rewind(rewinding: Rewinding): Promise<'leases' | 'users' | undefined> {
   const { present, keys } = rewinding;
   const { backend } = present;
-  const ended = new Set([...keys.leases].filter((id) => backend.get('lease', leaseKey(id)) === undefined));
   // The first user or role raises the revision above 1.
   const hasUsers = new AuthStore(backend, noTokens).revision > 1;
-  const logged = ended.size > 0 || hasUsers ? await searchLog(rewinding, ended) : undefined;
+  const logged = keys.leases.size > 0 || hasUsers ? await searchLog(rewinding) : undefined;
+  const exists = (id: bigint): boolean => backend.get('lease', leaseKey(id)) !== undefined;
+  const isKnown = (id: bigint): boolean =>
+    logged?.ttls.has(id) === true ? logged.ttls.get(id) !== undefined : exists(id);
+  if (![...keys.leases].every(isKnown)) {
+    return 'leases';
+  }
   if (hasUsers && logged?.hasSameUsers !== true) {
     return 'users';
-  }
-  if (ended.size > (logged?.grants.size ?? 0)) {
-    return 'leases';
   }
   const remove = (bucket: BucketName, isKept: (key: Buffer) => boolean): void => {
     for (const { key } of [...backend.range(bucket, {})].filter(({ key }) => !isKept(Buffer.from(key)))) {
@@ -46,7 +48,7 @@ export async function rewind(rewinding: Rewinding): Promise<'leases' | 'users' |
   };
   remove('lease', (key) => keys.leases.has(key.readBigInt64BE()));
   remove('alarm', () => false);
-  for (const [id, ttlSeconds] of logged?.grants ?? []) {
+  for (const [id, ttlSeconds = 0] of [...(logged?.ttls ?? [])].filter(([id]) => !exists(id))) {
     backend.put('lease', leaseKey(id), encodeLease({ id, ttlSeconds, remainingTtlSeconds: 0 }));
   }
   // The entry of that moment is not known, and no log may be applied to the result.
@@ -55,29 +57,32 @@ export async function rewind(rewinding: Rewinding): Promise<'leases' | 'users' |
 }
 
 interface Logged {
-  /** The TTLs of the leases, in seconds. */
-  readonly grants: ReadonlyMap<bigint, number>;
+  /** The TTL in seconds of each lease of the moment that the log names. Undefined if the log does not prove it. */
+  readonly ttls: ReadonlyMap<bigint, number | undefined>;
   readonly hasSameUsers: boolean;
 }
 
 /** The first entry that asks for the moment's last put is no later than the moment, if the log has all such entries. */
-async function searchLog(
-  { present: { backend, revision: newest }, revision, log, pace }: Rewinding,
-  leases: ReadonlySet<bigint>,
-): Promise<Logged | undefined> {
+async function searchLog({
+  present: { backend, revision: newest },
+  revision,
+  keys,
+  log,
+  pace,
+}: Rewinding): Promise<Logged | undefined> {
   if (log === undefined) {
     return undefined;
   }
   log.follow(backend.consistent);
   await reachBack(log, 0, pace);
   const put = findLastPut(backend, revision);
-  const grants = new Map<bigint, number>();
+  const ttls = new Map<bigint, number | undefined>();
   const puts: number[] = [];
   let lastAuthIndex = 0;
   for (const entry of log.firstIndex <= log.lastIndex ? log.read(log.firstIndex, log.lastIndex) : []) {
     const request = decodeRequest(entry);
-    if (request.kind === 'grant' && leases.has(request.lease)) {
-      grants.set(request.lease, Math.max(request.ttlSeconds, minLeaseTtlSeconds));
+    if ((request.kind === 'grant' || request.kind === 'revoke') && keys.leases.has(request.lease)) {
+      noteTtl(ttls, request);
     } else if (request.kind === 'auth') {
       lastAuthIndex = entry.index;
     } else if (put !== undefined && listPuts(request).some((each) => canWrite(each, put))) {
@@ -90,15 +95,29 @@ async function searchLog(
       );
     }
   }
-  let repeats = 0;
-  for (const { bytes } of put === undefined ? [] : readChanges(backend, revision + 1, newest)) {
-    repeats += Number(isSamePut(KeyValue.decode(bytes), put));
-  }
+  const repeats = put === undefined ? 0 : countRepeats(put, readChanges(backend, revision + 1, newest));
   const coversMoment = puts.length > repeats && log.lastIndex >= backend.consistent.index;
-  return { grants, hasSameUsers: coversMoment && lastAuthIndex < (puts[0] ?? 0) };
+  return { ttls, hasSameUsers: coversMoment && lastAuthIndex < (puts[0] ?? 0) };
 }
 
-const isSamePut = (one: KeyValue, other: KeyValue | undefined): boolean =>
-  other !== undefined &&
-  Buffer.compare(one.key, other.key) === 0 &&
-  Buffer.compare(one.value, other.value) === 0;
+/** A client can ask for an id again, so a TTL is proven only if a grant comes first, and all grants agree. */
+function noteTtl(
+  ttls: Map<bigint, number | undefined>,
+  request: Extract<Request, { kind: 'grant' | 'revoke' }>,
+): void {
+  const ttl = request.kind === 'grant' ? Math.max(request.ttlSeconds, minLeaseTtlSeconds) : undefined;
+  if (!ttls.has(request.lease)) {
+    ttls.set(request.lease, ttl);
+  } else if (ttl !== undefined && ttl !== ttls.get(request.lease)) {
+    ttls.set(request.lease, undefined);
+  }
+}
+
+function countRepeats({ key, value }: KeyValue, later: Iterable<{ readonly bytes: Uint8Array }>): number {
+  let count = 0;
+  for (const { bytes } of later) {
+    const other = KeyValue.decode(bytes);
+    count += Number(Buffer.compare(key, other.key) === 0 && Buffer.compare(value, other.value) === 0);
+  }
+  return count;
+}
