@@ -78,6 +78,9 @@ export async function findKinship(
   return hasPuts ? 'foreign' : 'unknown';
 }
 
+export const listsMember = ({ backend }: Base, memberId: bigint): boolean =>
+  new Cluster(backend).members().some(({ id }) => id === memberId);
+
 /** etcd 3.4 stores no term, and never updates one that a restore has stored. */
 export const storesTerm = (cluster: Cluster): boolean => cluster.version?.startsWith('3.4.') !== true;
 
@@ -108,10 +111,10 @@ export async function hashFile(descriptor: number, bytes: number, step: string, 
 export async function findHashProblem({ descriptor }: DatabaseFile, pace: Pace): Promise<string | undefined> {
   const { size } = fstatSync(descriptor);
   if (size % sectorBytes !== hashBytes) {
-    return 'has no SHA-256 at its end: it is cut off, or was copied from a data directory';
+    return 'is cut off, or was copied from a data directory (it has no SHA-256 at its end)';
   }
   const hash = await hashFile(descriptor, size - hashBytes, 'checking the backup', pace);
   return hash.equals(readBytes(descriptor, size - hashBytes, hashBytes))
     ? undefined
-    : 'is damaged: it does not match the SHA-256 at its end';
+    : 'is damaged (it does not match the SHA-256 at its end)';
 }

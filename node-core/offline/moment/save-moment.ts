@@ -7,7 +7,15 @@ import { ExpectedError } from '../../ports/expected-error.js';
 import type { CommittedLog } from '../history/committed-log.js';
 import { openDatabaseFile } from '../open/database-file.js';
 import { OfflineError } from '../open/errors.js';
-import { type Base, findHashProblem, findKinship, type Kinship, openBase, reachBack } from './base.js';
+import {
+  type Base,
+  findHashProblem,
+  findKinship,
+  type Kinship,
+  listsMember,
+  openBase,
+  reachBack,
+} from './base.js';
 import { compareWithWitness, type Witness } from './compare-keys.js';
 import { LogReplay } from './log-replay.js';
 import { type MomentKeys, selectKeys } from './moment-keys.js';
@@ -35,7 +43,7 @@ export interface MomentSources {
 }
 
 export type MomentOrigin =
-  | { readonly kind: 'backup'; readonly path: string; readonly revision: number }
+  | ({ readonly kind: 'backup' } & KnownBackup)
   | { readonly kind: 'beginning' }
   /** The history of the present data. */
   | { readonly kind: 'present' };
@@ -49,12 +57,22 @@ export interface SavedMoment {
   readonly isCompared: boolean;
 }
 
+export interface KnownBackup {
+  readonly path: string;
+  readonly revision: number;
+}
+
+/** Says why no source gives the moment. The clauses hold paths as they are. */
 export interface LackingMoment {
   readonly kind: 'lacking';
-  /** Says for each source why it cannot give the moment. The clauses hold paths. */
-  readonly reasons: readonly string[];
-  /** The lowest revision of the backups that are later than the moment. */
-  readonly nextBackup: { readonly path: string; readonly revision: number } | undefined;
+  /** A clause for each base that the log does not lead from, in the order in which they were tried. */
+  readonly unfit: readonly string[];
+  /** The backups that are later than the moment. */
+  readonly later: readonly KnownBackup[];
+  /** The backups out of the log's reach, or later than the moment, that seem to be of this cluster. */
+  readonly related: readonly KnownBackup[];
+  /** What the present data lacks, if its history has the keys. */
+  readonly present: 'leases' | 'users' | undefined;
 }
 
 /**
@@ -65,17 +83,22 @@ export function saveMoment(sources: MomentSources, target: FileHandle): Promise<
   return new MomentSearch(sources, target).run();
 }
 
-/** A state of the moment, or a clause that says why a source cannot give it. */
-type Attempt = { readonly keys: MomentKeys; readonly isCompared: boolean } | string;
+interface Rebuilt {
+  readonly keys: MomentKeys;
+  readonly isCompared: boolean;
+}
 
-const notOfCluster = 'it is of another cluster, or from before a restore';
+const notOfCluster = 'is of another cluster, or from before a restore';
+const mayBeOther = 'may be of another cluster, or from before a restore';
 
 class MomentSearch {
   readonly #sources: MomentSources;
   readonly #target: FileHandle;
   readonly #pace: Pace;
-  readonly #reasons: string[] = [];
-  #nextBackup: LackingMoment['nextBackup'];
+  readonly #unfit: string[] = [];
+  readonly #later: KnownBackup[] = [];
+  readonly #related: KnownBackup[] = [];
+  #present: LackingMoment['present'];
 
   constructor(sources: MomentSources, target: FileHandle) {
     this.#sources = sources;
@@ -87,7 +110,8 @@ class MomentSearch {
     const { log, withPresent } = this.#sources;
     const saved =
       (log && (await this.#replayAny(log))) ?? (await withPresent((path) => this.#rewindPresent(path)));
-    return saved ?? { kind: 'lacking', reasons: this.#reasons, nextBackup: this.#nextBackup };
+    const lacks = { unfit: this.#unfit, later: this.#later, related: this.#related, present: this.#present };
+    return saved ?? { kind: 'lacking', ...lacks };
   }
 
   async #replayAny(log: CommittedLog): Promise<SavedMoment | undefined> {
@@ -101,12 +125,12 @@ class MomentSearch {
     }
     await reachBack(log, 0, this.#pace);
     if (!log.hasBeginning) {
-      this.#reasons.push('the log does not reach back to a cluster without keys');
       return undefined;
     }
-    return this.#withBase(undefined, async (base) =>
-      this.#finish(base, await this.#replay(base, log, 'shared'), { kind: 'beginning' }, 'the log alone'),
-    );
+    return this.#withBase(undefined, async (base) => {
+      const rebuilt = await this.#replay(base, log, 'shared', 'the log alone');
+      return rebuilt && this.#write(base, rebuilt, { kind: 'beginning' });
+    });
   }
 
   async #replayBackup(path: string, log: CommittedLog): Promise<SavedMoment | undefined> {
@@ -114,9 +138,9 @@ class MomentSearch {
     try {
       return await this.#sources.withBackup(path, (unpacked) =>
         this.#withBase(unpacked, async (base) => {
-          const attempt = await this.#tryBackup(path, base, log);
+          const rebuilt = await this.#tryBackup(path, base, log);
           isWriting = true;
-          return this.#finish(base, attempt, { kind: 'backup', path, revision: base.revision }, path);
+          return rebuilt && this.#write(base, rebuilt, { kind: 'backup', path, revision: base.revision });
         }),
       );
     } catch (error) {
@@ -124,50 +148,61 @@ class MomentSearch {
       if (isWriting || (!(error instanceof ExpectedError) && errorCode(error) === undefined)) {
         throw error;
       }
-      this.#reasons.push(`${path} cannot be used: ${errorMessage(error).replace(/\.$/, '')}`);
-      return undefined;
+      return this.#reject(`${path} cannot be used (${errorMessage(error).replace(/\.$/, '')})`);
     }
   }
 
-  async #tryBackup(path: string, base: Base, log: CommittedLog): Promise<Attempt> {
+  async #tryBackup(path: string, base: Base, log: CommittedLog): Promise<Rebuilt | undefined> {
     const { revision, file, backend } = base;
     const { index } = backend.consistent;
-    if (revision > this.#sources.revision) {
-      if (revision < (this.#nextBackup?.revision ?? Number.POSITIVE_INFINITY)) {
-        this.#nextBackup = { path, revision };
-      }
-      return `has revision ${revision}, which is later`;
-    }
     log.follow();
-    if (index === 0 || index > log.lastIndex) {
-      return `is no state of this log, which ends at entry ${log.lastIndex}`;
-    }
-    if (!(await reachBack(log, index + 1, this.#pace))) {
-      return `is older than the log: it ends at entry ${index}, and the log begins at entry ${log.firstIndex}`;
-    }
-    const kinship = await findKinship(base, log, this.#pace);
+    const isInside = index > 0 && index <= log.lastIndex;
+    const isInReach = isInside && (await reachBack(log, index + 1, this.#pace));
+    const kinship = isInReach ? await findKinship(base, log, this.#pace) : 'unknown';
     if (kinship === 'foreign') {
-      return `has other writes than the log: ${notOfCluster}`;
+      return this.#reject(`${path} ${notOfCluster} (it has other writes than the log)`);
     }
-    return (file && (await findHashProblem(file, this.#pace))) ?? this.#replay(base, log, kinship);
+    const isLater = revision > this.#sources.revision;
+    if (isInReach && !isLater) {
+      const problem = file && (await findHashProblem(file, this.#pace));
+      return problem === undefined
+        ? this.#replay(base, log, kinship, path)
+        : this.#reject(`${path} ${problem}`);
+    }
+    if (kinship === 'shared' || listsMember(base, log.identity.memberId)) {
+      this.#related.push({ path, revision });
+    }
+    if (isLater) {
+      this.#later.push({ path, revision });
+      return undefined;
+    }
+    return this.#reject(
+      isInside
+        ? `the log does not reach back to ${path} (entries ${index + 1} to ${log.firstIndex - 1} are missing)`
+        : `${path} ${mayBeOther} (it ends at entry ${index}, the log at ${log.lastIndex})`,
+    );
   }
 
-  async #replay(base: Base, log: CommittedLog, kinship: Kinship): Promise<Attempt> {
+  /** @param name begins a clause about the base */
+  async #replay(base: Base, log: CommittedLog, kinship: Kinship, name: string): Promise<Rebuilt | undefined> {
     const { revision, witness } = this.#sources;
     const replay = await LogReplay.open(base, log, this.#pace);
     try {
       if (!(await replay.passMoment(revision))) {
-        return `leads only to revision ${replay.store.revision}, where the log ends`;
+        return this.#reject(`${name} leads only to revision ${replay.store.revision}, where the log ends`);
       }
       const comparison = witness && (await compareWithWitness(replay, witness, this.#pace));
       if (comparison === 'different') {
-        return `leads to other keys than the member has${base.file === undefined ? '' : `: ${notOfCluster}`}`;
+        const cause = base.file === undefined ? '' : `, so it ${mayBeOther}`;
+        return this.#reject(`${name} leads to other keys than the member has${cause}`);
       }
       if (comparison === 'unreachable') {
-        return `leads to revision ${replay.store.revision}, which is not in the history of the member that responds, so the result cannot be verified`;
+        return this.#reject(
+          `${name} leads to revision ${replay.store.revision}, which the member cannot show for a comparison`,
+        );
       }
       if (comparison === undefined && kinship !== 'shared') {
-        return 'has no write in common with the log: it may be of another cluster, or from before a restore';
+        return this.#reject(`${name} ${mayBeOther} (it has no write in common with the log)`);
       }
     } finally {
       await replay.close();
@@ -184,24 +219,20 @@ class MomentSearch {
       if (keys.compactRevision > revision || present.revision < revision) {
         return undefined;
       }
-      const lack =
+      this.#present =
         present.revision === revision ? undefined : await rewind({ present, revision, keys, log, pace });
-      const attempt = lack === undefined ? { keys, isCompared: false } : lacks[lack];
-      return this.#finish(present, attempt, { kind: 'present' }, "etcd's own history");
+      return this.#present === undefined
+        ? this.#write(present, { keys, isCompared: false }, { kind: 'present' })
+        : undefined;
     });
   }
 
-  async #finish(
-    { backend }: Base,
-    attempt: Attempt,
-    origin: MomentOrigin,
-    name: string,
-  ): Promise<SavedMoment | undefined> {
-    if (typeof attempt === 'string') {
-      this.#reasons.push(`${name} ${attempt}`);
-      return undefined;
-    }
-    const { keys, isCompared } = attempt;
+  #reject(clause: string): undefined {
+    this.#unfit.push(clause);
+    return undefined;
+  }
+
+  async #write({ backend }: Base, { keys, isCompared }: Rebuilt, origin: MomentOrigin): Promise<SavedMoment> {
     await this.#sources.requireRoom('snapshot', keys.bytes);
     const bytes = await writeMoment(backend, keys, this.#target, this.#pace);
     return { kind: 'saved', origin, keys: keys.count, bytes, isCompared };
@@ -222,8 +253,3 @@ class MomentSearch {
     }
   }
 }
-
-const lacks = {
-  leases: 'has the keys of that moment, but some of their leases have ended, and no log shows their TTLs',
-  users: 'has the keys of that moment, but no log proves that the users and roles are still the same',
-} as const;

@@ -30,7 +30,7 @@ import { createDataStep, nameKeptDirectory } from './replace-data.js';
 import { findObstacle, type RescueSource } from './rescue-checks.js';
 import { describeKept, mayLackWrites, planRescue } from './rescue-plan.js';
 import { auditSalvage, writeSalvageReport } from './salvage-record.js';
-import { describeOrigin, LackingMomentError } from './save-moment.js';
+import { describeOrigin } from './save-moment.js';
 import {
   addSnapshotMembers,
   listKnownMembers,
@@ -81,7 +81,7 @@ export async function prepareRescue(
     return await collectAndPlan(request, ports, resources ?? temporary);
   } catch (error) {
     ports.signal.throwIfAborted();
-    return refusePlan(error instanceof LackingMomentError ? error.message : safeText(explainError(error)));
+    return refusePlan(safeText(explainError(error)));
   } finally {
     await Promise.all(temporary.map((resource) => resource.close()));
   }

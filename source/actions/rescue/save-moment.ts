@@ -5,26 +5,19 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { CommittedLog } from '../../../node-core/offline/history/committed-log.js';
 import type { Witness } from '../../../node-core/offline/moment/compare-keys.js';
-import type {
-  LackingMoment,
-  MomentSources,
-  SavedMoment,
-} from '../../../node-core/offline/moment/save-moment.js';
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import type { MomentSources, SavedMoment } from '../../../node-core/offline/moment/save-moment.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { formatNumber, formatProgress } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
-import { findProbeKey } from '../../etcd/client/probe-key.js';
 import { isRevisionGone } from '../../etcd/client/read-failure.js';
 import { ArchiveError } from '../../etcd/snapshots/errors.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
 import { isFileSystemError, reasonOf } from '../../etcd/snapshots/snapshot-file.js';
 import { unpackInto } from '../../etcd/snapshots/unpack.js';
+import { explainLack } from './lacking-moment.js';
 
 export interface MomentRequest {
   readonly revision: number;
@@ -40,12 +33,9 @@ export interface MomentRequest {
 
 export type { SavedMoment };
 
-/** No source has all of a moment. The message is safe text, in several lines. */
-export class LackingMomentError extends ArchiveError {}
-
 /**
  * Writes a snapshot that only its owner can read. After a failure nothing is left.
- * @throws LackingMomentError, ArchiveError, EtcdError, and the reason of the signal
+ * @throws ArchiveError, EtcdError, and the reason of the signal
  */
 export async function saveMoment(request: MomentRequest, path: string, task: Task): Promise<SavedMoment> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdscope-moment-'));
@@ -79,8 +69,9 @@ async function fillSnapshot(request: MomentRequest, places: Places, task: Task):
     if (result.kind === 'saved') {
       return result;
     }
-    const noLog = 'reason' in opened ? [dropPeriod(opened.reason)] : [];
-    throw await explainLack(request, { ...result, reasons: [...noLog, ...result.reasons] }, task.signal);
+    const noLog = 'reason' in opened ? opened.reason : undefined;
+    const isDamaged = request.client === undefined;
+    throw new ArchiveError(explainLack(result, { revision: request.revision, noLog, isDamaged }));
   } finally {
     log?.close();
   }
@@ -153,39 +144,6 @@ function createSources(
       return use(copy);
     },
   };
-}
-
-/** The reasons about older backups repeat themselves. */
-const reasonsMax = 8;
-
-async function explainLack(
-  { revision, backups, client, log }: MomentRequest,
-  { reasons, nextBackup }: LackingMoment,
-  signal: AbortSignal,
-): Promise<ArchiveError> {
-  const newest = client && (await findProbeKey(client, signal)).revision;
-  const oldest = client && newest && (await findOldestReadableRevision(client, newest, signal));
-  const isCompacted = oldest !== undefined && oldest > revision;
-  const lacks = [
-    ...(backups.length === 0 ? ['no backup is known'] : []),
-    ...reasons.slice(0, reasonsMax),
-    ...(reasons.length > reasonsMax ? [`and ${reasons.length - reasonsMax} more`] : []),
-    ...(isCompacted ? [`etcd's own history begins at revision ${formatNumber(oldest)}`] : []),
-  ];
-  const ways = [
-    typeof log === 'string'
-      ? 'name a backup from before that moment, and after the beginning of the log: --backups PATH'
-      : "run this as root on a member's host, or with --file on a copy of its data directory",
-    ...(nextBackup === undefined
-      ? []
-      : [`take revision ${formatNumber(nextBackup.revision)}, which is in ${shellWord(nextBackup.path)}`]),
-    ...(isCompacted ? [`take a later moment: --rev ${oldest}`] : []),
-    `bring back only what was deleted: etcdscope undelete --prefix "" --rev ${revision} --dry-run`,
-  ];
-  const list = (lines: readonly string[]) => lines.map((line) => `\n  - ${safeText(line)}`).join('');
-  return new LackingMomentError(
-    `revision ${formatNumber(revision)} cannot be rebuilt exactly, so nothing was saved:${list(lacks)}\nInstead:${list(ways)}`,
-  );
 }
 
 /** Says where the data of a moment comes from, to follow the word `from`. Safe text. */
