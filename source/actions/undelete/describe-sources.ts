@@ -73,7 +73,7 @@ export function describeLacks({ found, restoration, log }: FoundDeletion): reado
     ...problems,
     ...listKeys('Check these, whose backup may lack their last change:', doubtful),
     ...listKeys(
-      `Missing: ${formatCount(missing.length, 'deleted key')} whose value the log lacks; ${inBackup}. Try ${again}--backups PATH, or recreate them from their source:`,
+      `Missing: ${formatCount(missing.length, 'deleted key')} whose value the log lacks; ${inBackup}. Run etcdscope undelete with ${again}--backups PATH, or apply them again from your manifests:`,
       missing,
     ),
     ...listKeys('Missing, if they existed: the log does not prove the state of these keys:', undecided),
@@ -91,7 +91,7 @@ export function describeLacks({ found, restoration, log }: FoundDeletion): reado
 }
 
 const adviseBackup = ({ backups: [newest] }: LogFindings): string =>
-  `compare a backup from before with the cluster, by adding --file ${newest === undefined ? 'SNAPSHOT' : safeText(shellWord(newest))}`;
+  `to compare an earlier backup with the cluster, run etcdscope undelete with --file ${newest === undefined ? 'SNAPSHOT' : safeText(shellWord(newest))}`;
 
 /** False if deleted keys may be missing from the result. */
 export const isWhole = ({ found, log }: FoundDeletion): boolean =>

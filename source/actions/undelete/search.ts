@@ -121,11 +121,12 @@ async function searchLog(
   if (partial.kind !== 'found') {
     return partial;
   }
-  const { found, findings } = await completeValues(partial, request.scope, { log, older }, search);
+  const ports = { log, older, cluster: cluster ?? source };
+  const { found, findings } = await completeValues(partial, request, ports, search);
   return {
     kind: 'found',
     found,
-    restoration: await restoreObjects(found, cluster ?? source, search),
+    restoration: await restoreObjects(found, ports.cluster, search),
     log: findings,
   };
 }

@@ -36,6 +36,10 @@ const replaceable: ReadonlySet<string> = new Set([
   'discovery.k8s.io/endpointslices',
 ]);
 
+/** True for kinds whose objects mostly belong to a controller. Only an object's value shows whether it does. */
+export const isMostlyMadeAgain = ({ group, plural }: ObjectKind): boolean =>
+  replaceable.has(`${group}/${plural}`) || `${group}/${plural}` === '/endpoints';
+
 /**
  * Returns why an object need not be recreated, or undefined when it does.
  * @param hasOwner true for the uid of an owner that exists, or that is created again, too

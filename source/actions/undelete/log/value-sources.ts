@@ -5,9 +5,11 @@ import { describeValue } from '../../../kubernetes/codec/describe.js';
 import { likelyRegistryKey } from '../../../kubernetes/codec/registry-key.js';
 import { listAt } from '../../../kubernetes/codec/tree.js';
 import { builtInKinds } from '../../../kubernetes/objects/built-in-kinds.js';
-import { findNeedlessReason } from '../../../kubernetes/objects/made-again.js';
-import { compareKeys, type FoundKeys, type LostScope, toRanges } from '../find-lost.js';
+import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
+import { findNeedlessReason, isMostlyMadeAgain } from '../../../kubernetes/objects/made-again.js';
+import { compareKeys, type FoundKeys, type LostRequest, type LostScope, toRanges } from '../find-lost.js';
 import { type KeyAt, readStoredMap, type StoredKey } from '../past-keys.js';
+import type { UndeletePorts } from '../ports.js';
 import type { RestoreOptions } from '../restore-objects.js';
 import { isMarkedObject, namespaceKey } from '../terminating.js';
 import { type BackupValue, type Freshness, readBackupValues, type WantedValue } from './backup-values.js';
@@ -25,9 +27,9 @@ export type ValueSource =
 /** The part of a search that went past etcd's compaction. */
 export interface LogFindings {
   readonly sources: ReadonlyMap<ByteString, ValueSource>;
-  /** Deleted keys whose value is neither in the log nor in a backup. */
+  /** Deleted keys whose value is neither in the log nor in a backup. Those of controllers come last. */
   readonly missing: readonly ByteString[];
-  /** Keys of which the log does not prove whether they existed. */
+  /** Keys of which the log does not prove whether they existed, and that neither the cluster nor a backup has. */
   readonly undecided: readonly ByteString[];
   /** The number of revisions that may have deleted keys which the log does not name. */
   readonly unproven: number;
@@ -39,17 +41,25 @@ export interface LogFindings {
   readonly problems: readonly string[];
 }
 
+interface ValuePorts {
+  readonly log: LoggedPast;
+  readonly older: OlderSources;
+  readonly cluster: UndeletePorts;
+}
+
 export async function completeValues(
   found: Found,
-  scope: LostScope,
-  { log, older }: { readonly log: LoggedPast; readonly older: OlderSources },
+  { scope, isNextOnly }: Pick<LostRequest, 'scope' | 'isNextOnly'>,
+  { log, older, cluster }: ValuePorts,
   { withNeedless }: RestoreOptions,
 ): Promise<{ readonly found: Found; readonly findings: LogFindings }> {
-  const ranges = toRanges({ scope });
   const isWanted = (key: ByteString): boolean => withNeedless || !isMadeAgain(key);
-  const changes = await log.readChanges(ranges, found.since);
+  const changes = await log.readChanges(toRanges({ scope }), found.since);
   const lacking = found.withoutValue.filter(({ key }) => isWanted(key));
-  const wanted = await listWanted(found, lacking, changes, log);
+  const undecided = await listUndecided(found, scope, [...log.undecided].filter(isWanted), cluster);
+  // A backup cannot show that one certain revision has deleted a key.
+  const sought = isNextOnly === true ? lacking : [...lacking, ...undecided];
+  const wanted = await listWanted(found, sought, changes, log);
   const backups =
     wanted.length + changes.unproven > 0 ? await older.findBackups() : { paths: [], problems: [] };
   const { values, problems } = await readBackupValues(wanted, backups.paths, older, log.ports);
@@ -59,28 +69,45 @@ export async function completeValues(
       stored,
       source: nameSource(found.revisionOf(stored.key) >= log.oldestStored, stored, values.get(stored.key)),
     })),
-    ...lacking.flatMap(({ key }) => chooseSubstitute(values.get(key), later.get(key)) ?? []),
+    ...sought.flatMap(({ key }) => chooseSubstitute(values.get(key), later.get(key)) ?? []),
   ];
   const sources = new Map(chosen.map(({ stored, source }) => [stored.key, source]));
   const leaving = new Set(found.leaving);
   const lost = chosen.map(({ stored }) => stored).filter((stored) => !leaving.has(stored));
-  const named = new Set([...sources.keys(), ...[...lacking, ...found.again].map(({ key }) => key)]);
-  const isInScope = (key: ByteString): boolean =>
-    ranges.keys.includes(key) || ranges.prefixes.some((prefix) => key.startsWith(prefix));
+  const listLeft = (keys: readonly KeyAt[]) =>
+    sortByNeed(keys.map(({ key }) => key).filter((key) => !sources.has(key)));
   return {
     found: { ...found, lost: lost.toSorted((one, other) => compareKeys(one.key, other.key)) },
     findings: {
       sources,
-      missing: lacking.map(({ key }) => key).filter((key) => !sources.has(key)),
-      undecided: [...log.undecided]
-        .filter((key) => isInScope(key) && isWanted(key) && !named.has(key))
-        .sort(),
+      missing: listLeft(lacking),
+      undecided: listLeft(undecided),
       unproven: changes.unproven,
       isCut: beginsInDeletion(scope, [...lost, ...leaving]),
       backups: backups.paths,
       problems: [...backups.problems, ...problems],
     },
   };
+}
+
+/** Lists the undecided keys of the scope that the search has not named, unless the cluster has them and keeps them. */
+async function listUndecided(
+  found: Found,
+  scope: LostScope,
+  keys: readonly ByteString[],
+  { reads, signal }: UndeletePorts,
+): Promise<readonly KeyAt[]> {
+  const ranges = toRanges({ scope });
+  const named = new Set(
+    [found.lost, found.leaving, found.withoutValue, found.again].flat().map(({ key }) => key),
+  );
+  const others = keys
+    .filter((key) => ranges.keys.includes(key) || ranges.prefixes.some((prefix) => key.startsWith(prefix)))
+    .filter((key) => !named.has(key))
+    .sort(compareKeys);
+  const present = (found.leaving.length > 0 ? [] : others).map((key) => ({ key, revision: 0 }));
+  const existing = await readStoredMap(present, reads, signal, { keysOnly: true });
+  return others.filter((key) => !existing.has(key)).map((key) => ({ key, revision: found.revisionOf(key) }));
 }
 
 /** Lists the values to look for in backups. The history has old ones from there, and does not say from which. */
@@ -136,10 +163,23 @@ function chooseSubstitute(
   return later && { stored: later, source: { kind: 'log', isLater: true } };
 }
 
+function findKind(key: ByteString): ObjectKind | undefined {
+  const place = likelyRegistryKey(key);
+  return place && builtInKinds.find(({ directory }) => key.startsWith(place.root + directory));
+}
+
+/** A long list is cut, and old ReplicaSets must not push the Secrets out of it. */
+function sortByNeed(keys: readonly ByteString[]): readonly ByteString[] {
+  const { first = [], last = [] } = Object.groupBy(keys, (key) => {
+    const kind = findKind(key);
+    return kind !== undefined && isMostlyMadeAgain(kind) ? 'last' : 'first';
+  });
+  return [...first, ...last];
+}
+
 /** Judges by the key alone. Only its value shows whether the account `default` is worth keeping. */
 function isMadeAgain(key: ByteString): boolean {
-  const place = likelyRegistryKey(key);
-  const kind = place && builtInKinds.find(({ directory }) => key.startsWith(place.root + directory));
+  const kind = findKind(key);
   const object = new Map([['metadata', new Map([['name', key.slice(key.lastIndexOf('/') + 1)]])]]);
   return (
     kind !== undefined &&

@@ -196,7 +196,7 @@ function shownView(
   isWritable: boolean,
   columns: number,
 ): UndeleteView {
-  const { found, restoration } = deletion;
+  const { found, restoration, log } = deletion;
   const { objects, plain, unreadable } = restoration;
   if (countKeys(deletion) === 0) {
     return nothingView(deletion, columns);
@@ -207,9 +207,14 @@ function shownView(
     : formatCount(plain.length + unreadable.length, 'deleted key');
   const when =
     found.revision === undefined ? 'as before the deletion' : `as of rev ${formatNumber(found.revision)}`;
+  const missing = log?.missing.length ?? 0;
   const keys = plain.map(({ key }): Row => [span(cutEnd(`+ ${keyText(toBytes(key))}`, columns), 'added')]);
   return {
-    title: [span(count, 'plain', true), span(` ─ ${when}`, 'dim')],
+    title: [
+      span(count, 'plain', true),
+      ...(missing === 0 ? [] : [span(`, ${formatNumber(missing)} more without a value`, 'warning')]),
+      span(` ─ ${when}`, 'dim'),
+    ],
     tone: 'plain',
     lines: [
       ...(canApply ? describeWays(deletion, isWritable, columns) : []),
