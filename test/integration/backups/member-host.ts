@@ -5,6 +5,7 @@ import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { Compare, PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { saveSnapshot } from '../../../source/etcd/snapshots/save-snapshot.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
 import { type EtcdVersion, findEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type EtcdProcess, spawnEtcd } from '../../support/etcd/etcd-process.js';
@@ -59,8 +60,8 @@ export async function createMemberHost(t: TestContext, version: EtcdVersion) {
 
 export type MemberHost = Awaited<ReturnType<typeof createMemberHost>>;
 
-/** Fills the first file of the log, and removes it as etcd does when it has more than `--max-wals`. */
-export async function purgeLog({ data }: MemberHost, { kv }: EtcdClient): Promise<void> {
+/** Fills the first file of the log, and returns its path. etcd removes that when it has more than `--max-wals`. */
+export async function fillLogFile({ data }: MemberHost, { kv }: EtcdClient): Promise<string> {
   const wal = join(data, 'member/wal');
   const listFiles = async () => (await readdir(wal)).filter((name) => name.endsWith('.wal')).sort();
   // A transaction whose comparison fails is in the log, and not in the database.
@@ -70,5 +71,15 @@ export async function purgeLog({ data }: MemberHost, { kv }: EtcdClient): Promis
     await kv.txn({ compare, success: [RequestOp.create({ requestPut: put })] });
   }
   await eventually('etcd begins a second file', async () => (await listFiles()).length > 1);
-  await rm(join(wal, (await listFiles())[0] ?? ''));
+  return join(wal, (await listFiles())[0] ?? '');
+}
+
+/** Saves the snapshot that etcd sends, and returns its path. */
+export async function backUp(
+  { root }: MemberHost,
+  { maintenance }: EtcdClient,
+  name: string,
+): Promise<string> {
+  await saveSnapshot(maintenance.snapshot({}), join(root, name), () => undefined);
+  return join(root, name);
 }

@@ -1,15 +1,23 @@
 import assert from 'node:assert/strict';
-import { copyFile, mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { Compare, DeleteRangeRequest, PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
+import {
+  AlarmRequest_AlarmAction,
+  AlarmType,
+  Compare,
+  DeleteRangeRequest,
+  PutRequest,
+  RequestOp,
+} from '../../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { field, int, stored } from '../../support/kubernetes/wire-writer.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../support/seeded-random.js';
-import { createMemberHost, type MemberHost, purgeLog } from './member-host.js';
-import { compactAll, put } from './writes.js';
+import { backUp, createMemberHost, fillLogFile, type MemberHost } from './member-host.js';
+import { compactAll, put, writeObject } from './writes.js';
 
 const everyKey = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 
@@ -23,6 +31,7 @@ async function readState({ kv, maintenance, lease, auth }: EtcdClient) {
     compactRevision,
     keys: (await kv.range(everyKey)).kvs,
     leases: await Promise.all(ids.map(async (id) => [id, (await lease.timeToLive({ id })).grantedTTL])),
+    alarms: (await maintenance.alarm({ action: AlarmRequest_AlarmAction.GET })).alarms,
     users: (await auth.userList()).users,
     roles: (await auth.roleList()).roles,
   };
@@ -63,9 +72,13 @@ async function writeRandomly(client: EtcdClient, random: SeededRandom, count: nu
 /** Returns the state as it is now, and ends that moment. */
 async function passMoment(client: EtcdClient) {
   const state = await readState(client);
-  await put(client, 'clock', `after ${state.revision}`);
+  // An alarm lets deletions pass.
+  await client.kv.deleteRange({ key: bytes('last') });
   return state;
 }
+
+const setAlarm = ({ maintenance }: EtcdClient, action: AlarmRequest_AlarmAction) =>
+  maintenance.alarm({ action, memberID: 1n, alarm: AlarmType.NOSPACE });
 
 async function save(host: MemberHost, name: string, ...words: readonly string[]) {
   const path = join(host.root, name);
@@ -80,11 +93,12 @@ async function refuse(host: MemberHost, ...words: readonly string[]): Promise<st
   assert.equal(code, 1, stderr);
   const left = (await readdir(host.root)).filter((name) => name.startsWith('refused'));
   assert.deepEqual([...left, ...(await readdir(host.temporary))], []);
+  assert.match(stderr, /^(?:found .*\n)?etcdscope: .*\.\n$/u);
   return stderr;
 }
 
 for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.7')) {
-  test(`etcd ${version}: restored, a snapshot of a moment has the HashKV, leases and users of then`, async (t) => {
+  test(`etcd ${version}: restored, a snapshot of a moment has the HashKV, leases, users and alarms of then`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }
@@ -102,109 +116,117 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.7')) {
 
     const backups = join(host.root, 'backups');
     await mkdir(backups);
-    await save(host, 'backups/too-old.db');
-    await purgeLog(host, client);
+    const tooOld = await backUp(host, client, 'backups/too-old.db');
+    const firstFile = await fillLogFile(host, client);
     await writeRandomly(client, random, 30);
-    const base = await save(host, 'base.db');
-    await writeFile(join(backups, 'base.db.gz'), gzipSync(await readFile(base.path)));
+    const base = await backUp(host, client, 'base.db');
+    await writeFile(join(backups, 'base.db.gz'), gzipSync(await readFile(base)));
     await writeRandomly(client, random, 60);
+    await setAlarm(client, AlarmRequest_AlarmAction.ACTIVATE);
     const late = await passMoment(client);
+    assert.equal(late.alarms.length, 1);
+    await writeRandomly(client, random, 10).catch(() => undefined);
+    await setAlarm(client, AlarmRequest_AlarmAction.DEACTIVATE);
     await writeRandomly(client, random, 30);
-    await save(host, 'backups/too-new.db');
+    const tooNew = await backUp(host, client, 'backups/too-new.db');
     await compactAll(client);
-    const fromBackup = await save(host, 'late.db', `--rev=${late.revision}`, `--backups=${backups}`);
+    const rev = `--rev=${late.revision}`;
+    // The log keeps its beginning and its end.
+    await truncate(firstFile, 3_000_000);
+    assert.match(
+      await refuse(host, rev, `--backups=${tooOld}`),
+      /does not reach back to \S+too-old\.db.*--backups PATH.* take \S+too-old\.db as it is/u,
+    );
+    await rm(firstFile);
+    assert.match(await refuse(host, rev, `--backups=${tooNew}`), /too-new\.db is newer than that moment/u);
+    const fromBackup = await save(host, 'late.db', rev, `--backups=${backups}`);
     assert.deepEqual([fromBackup.base, fromBackup.compared], [join(backups, 'base.db.gz'), true]);
-    const lack = await refuse(host, `--rev=${early.revision + 2}`, `--backups=${backups}`);
-    assert.match(lack, /too-old\.db is older than the log.*\n.*does not reach back/u);
-    assert.match(lack, /take revision \d+, which is in \S+base\.db\.gz/u);
 
     await host.stop();
-    const words = [`--rev=${late.revision}`, `--backups=${base.path}`, `--file=${host.data}`];
-    const down = await save(host, 'down.db', ...words);
+    const down = await save(host, 'down.db', rev, `--backups=${base}`, `--file=${host.data}`);
+    assert.deepEqual(await readFile(down.path), await readFile(fromBackup.path));
     assert.deepEqual(await readState(await host.restore(fromBeginning.path)), early);
-    for (const { path } of [fromBackup, down]) {
-      assert.deepEqual(await readState(await host.restore(path)), late);
-    }
+    assert.deepEqual(await readState(await host.restore(fromBackup.path)), late);
   });
 }
 
-test('a backup from before a restore is no base, although it has the same ids and indexes', async (t) => {
+test('a backup of another life of the cluster is no base, although it has the same ids and indexes', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
   const host = await createMemberHost(t, '3.6');
-  await put(await host.start(), 'first', 'kept');
-  const origin = await save(host, 'origin.db');
-  /** The two lives of the cluster differ in one value, which is overwritten later. */
-  const live = async (color: string, last: string) => {
-    const client = await host.restore(origin.path);
+  const first = await host.start();
+  await put(first, 'first', 'kept');
+  const origin = await backUp(host, first, 'origin.db');
+  /** The two lives of the cluster end with the same put, at the same index. */
+  const live = async (color: string) => {
+    const client = await host.restore(origin);
     await put(client, 'color', color);
     await put(client, 'stays', color);
-    await put(client, 'last', last);
+    await put(client, 'last', 'same');
     return client;
   };
-  await live('red', 'red');
-  const otherEnd = await save(host, 'other-end.db');
-  await live('red', 'same');
-  const sameEnd = await save(host, 'same-end.db');
-  const client = await live('green', 'same');
+  const sameEnd = await backUp(host, await live('red'), 'same-end.db');
+  const client = await live('green');
   const revision = await put(client, 'moment', 'now');
   await put(client, 'color', 'blue');
   await compactAll(client);
-  for (const { path } of [otherEnd, sameEnd]) {
-    assert.match(await refuse(host, `--rev=${revision}`, `--backups=${path}`), /from before a restore/u);
+  for (const path of [origin, sameEnd]) {
+    const message = await refuse(host, `--rev=${revision}`, `--backups=${path}`);
+    assert.match(message, /of another cluster, or from before a restore/u);
   }
-  assert.match(await refuse(host, `--rev=${revision}`), /no backup is known\n.*does not reach back/u);
 });
 
-test("without a base, etcd's own history gives a moment if leases and users are known", async (t) => {
+test("without a base, etcd's own history gives a moment, which is no fresh backup and replaces none", async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
   const host = await createMemberHost(t, '3.6');
-  await put(await host.start(), 'first', 'kept');
-  const client = await host.restore((await save(host, 'origin.db')).path);
+  const first = await host.start();
+  await put(first, 'first', 'kept');
+  const client = await host.restore(await backUp(host, first, 'origin.db'));
   await client.auth.roleAdd('early');
   const beforeRole = await put(client, 'a', '1');
   await client.auth.roleAdd('late');
   await client.lease.grant({ id: 7n, ttl: 3_000 });
   await put(client, 'b', '2', 7n);
+  await put(client, 'last', '2');
   const state = await passMoment(client);
   await client.lease.revoke(7n);
   await client.lease.grant({ id: 8n, ttl: 3_000 });
   await put(client, 'c', '3', 8n);
-  const saved = await save(host, 'moment.db', `--rev=${state.revision}`);
-  assert.equal(saved.source, 'present');
-  assert.match(await refuse(host, `--rev=${beforeRole}`), /users and roles/u);
-  const present = await save(host, 'present.db');
-  assert.match(await refuse(host, `--rev=${state.revision}`, `--file=${present.path}`), /no log proves/u);
-  assert.deepEqual(await readState(await host.restore(saved.path)), state);
-});
+  const rev = `--rev=${state.revision}`;
+  const { path, source } = await save(host, 'moment.db', rev);
+  assert.equal(source, 'present');
+  assert.match(
+    await refuse(host, `--rev=${beforeRole}`),
+    /users and roles.*no backup is known.*--backups PATH/u,
+  );
+  await client.lease.grant({ id: 7n, ttl: 4_000 });
+  assert.match(await refuse(host, rev), /TTLs of leases/u);
+  const restored = await host.restore(path);
+  assert.deepEqual(await readState(restored), state);
 
-test('a snapshot of a moment is no fresh backup, and replaces none', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const host = await createMemberHost(t, '3.6');
-  const client = await host.start();
-  const revision = await put(client, 'a', '1');
-  await put(client, 'a', '2');
   const backups = join(host.root, 'backups');
   await mkdir(backups);
-  const { path } = await save(host, 'moment.db', `--rev=${revision}`);
   await copyFile(path, join(backups, 'copy.db'));
   await writeFile(join(backups, 'copy.db.gz'), gzipSync(await readFile(path)));
   assert.match((await host.run('triage', `--backups=${backups}`)).stdout, /there is no good backup/u);
-  assert.equal((await host.run('snapshot', 'list', backups)).stdout.match(/a past moment/gu)?.length, 2);
-  assert.equal((await host.run('snapshot', 'verify', path)).code, 0);
-  assert.match((await host.run('snapshot', 'save', path, `--rev=${revision}`)).stderr, /replaces no file/u);
-  assert.equal((await host.run('snapshot', 'save', `--dir=${backups}`, `--rev=${revision}`)).code, 64);
-  await host.restore(path);
-  await save(host, 'backups/fresh.db');
-  assert.match((await host.run('triage', `--backups=${backups}`, '-w', 'json')).stdout, /fresh\.db/u);
+  await backUp(host, restored, 'backups/fresh.db');
+  const listed = (await host.run('snapshot', 'list', backups)).stdout;
+  assert.deepEqual(listed.match(/\S+\.db\S*(?=.*a past moment)/gu)?.sort(), ['copy.db', 'copy.db.gz']);
+  assert.match((await host.run('snapshot', 'save', path, rev)).stderr, /replaces no file/u);
 });
 
-test('rescue --rev goes back to a moment, with the logins of then', async (t) => {
+/** Renews a Lease of Kubernetes, which shows the time. */
+function renewAt(client: EtcdClient, atMs: number): Promise<void> {
+  const metadata = field(1, field(1, 'kube-scheduler'), field(3, 'kube-system'));
+  const spec = field(2, field(4, int(1, Math.floor(atMs / 1000))));
+  const lease = stored('coordination.k8s.io/v1', 'Lease', metadata, spec);
+  return writeObject(client, '/registry/leases/kube-system/kube-scheduler', lease);
+}
+
+test('rescue --at goes back to a moment, with the logins of then', async (t) => {
   if (!haveEtcd(t, '3.4')) {
     return;
   }
@@ -217,17 +239,21 @@ test('rescue --rev goes back to a moment, with the logins of then', async (t) =>
   const login = (password: string) =>
     connect(t, { endpoints: [host.endpoint], user: { name: 'root', password } });
   const client = login('then');
-  await put(client, 'a', '1');
+  const momentMs = Math.floor(Date.now() / 1000) * 1000 - 60_000;
+  await renewAt(client, momentMs - 2_000);
+  await put(client, 'last', '1');
+  await renewAt(client, momentMs);
   const state = await passMoment(client);
-  await client.kv.deleteRange(everyKey);
+  await renewAt(client, momentMs + 2_000);
+  await renewAt(client, momentMs + 4_000);
   await compactAll(client);
   await client.auth.userChangePassword({ name: 'root', password: 'now' });
-  const words = ['rescue', `--rev=${state.revision}`, '--yes'];
+  const words = ['rescue', `--at=${new Date(momentMs).toISOString()}`, '--bump-revision=0', '--yes'];
   assert.match((await host.run(...words, '--user=root:now')).stderr, /stop etcd on all hosts first/u);
   await host.stop();
   const { code, stdout, stderr } = await host.run(...words);
   assert.equal(code, 0, stderr);
-  assert.match(stdout + stderr, /Throws away every write after revision 2: 3 revisions/u);
+  assert.match(stdout + stderr, /Throws away every write after revision 4: 4 revisions/u);
   assert.deepEqual(await readdir(host.temporary), []);
   await host.start();
   assert.deepEqual(await readState(login('then')), state);

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { bytes, text } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { field, stored } from '../../support/kubernetes/wire-writer.js';
 import { openTerminal } from '../../support/program/terminal.js';
-import { createMemberHost, purgeLog } from './member-host.js';
+import { backUp, createMemberHost, fillLogFile } from './member-host.js';
 import { compactAll, put, renewLease, writeObject } from './writes.js';
 
 test('plain keys come back from the log, but a recent deletion is not mixed with older ones', async (t) => {
@@ -28,10 +29,9 @@ test('plain keys come back from the log, but a recent deletion is not mixed with
   await client.kv.deleteRange({ key: bytes('/a/4') });
   const steps = [
     [['--prefix', '/a/'], ['recent']],
-    [['/a/1'], ['first', 'recent']],
     [
       ['/a/2', `--rev=${early}`],
-      ['first', 'early', 'recent'],
+      ['early', 'recent'],
     ],
     [
       ['--prefix', '/a/'],
@@ -61,34 +61,44 @@ test('each object has its source, in the list and in the dialog, and a foreign b
   }
   const [host, other] = await Promise.all([createMemberHost(t, '3.6'), createMemberHost(t, '3.6')]);
   const [client, stranger] = await Promise.all([host.start(), other.start()]);
-  const [own, foreign] = [join(host.root, 'own.db'), join(host.root, 'foreign.db')];
-  for (const name of ['kept', 'resting', 'changed']) {
+  const foreign = join(other.root, 'foreign');
+  await mkdir(foreign);
+  // This backup is older than every key that stays, so only its members show that it is foreign.
+  await put(stranger, keyOf('resting'), configMap('resting', 'foreign'));
+  await backUp(other, stranger, 'foreign/early.db');
+  for (const name of ['resting', 'kept', 'changed', 'unsure']) {
     await put(client, keyOf(name), configMap(name, 'saved'));
     await put(stranger, keyOf(name), configMap(name, 'foreign'));
   }
-  await Promise.all([host.run('snapshot', 'save', own), other.run('snapshot', 'save', foreign)]);
+  const own = await backUp(host, client, 'own.db');
+  await backUp(other, stranger, 'foreign/late.db');
   await put(client, keyOf('changed'), configMap('changed', 'lost'));
   await put(client, keyOf('unsaved'), configMap('unsaved', 'lost'));
-  await purgeLog(host, client);
+  await rm(await fillLogFile(host, client));
   await renewLease(client);
   await writeObject(client, keyOf('logged'), configMap('logged', 'written'));
+  const before = await put(client, 'clock', 'before');
   for (const name of ['resting', 'changed', 'unsaved', 'logged']) {
     await writeObject(client, keyOf(name));
   }
   await renewLease(client);
+  // One of these two deletions succeeds, and the log does not show which.
+  await writeObject(client, keyOf('unsure'));
+  await writeObject(client, keyOf('phantom'), undefined, 6);
+  await renewLease(client);
   await compactAll(client);
-  const list = async (backup: string) => {
+  const list = async (backup: string, ...more: readonly string[]) => {
     const words = ['--prefix', keyOf(''), '--dry-run', '-w', 'json', `--backups=${backup}`];
-    const { code, stdout, stderr } = await host.run('undelete', ...words);
+    const { code, stdout, stderr } = await host.run('undelete', ...words, ...more);
     assert.equal(code, 1, stdout + stderr);
     const { deleted, missing } = JSON.parse(stdout) as Record<string, readonly Record<string, string>[]>;
     const describe = ({ key = '', source, freshness }: Record<string, string>) =>
       [key.slice(keyOf('').length), source, freshness].filter(Boolean).join(' ');
     return [deleted?.map(describe), missing?.map(describe)];
   };
-  assert.deepEqual(await list(own), [
-    ['changed backup older', 'logged log', 'resting backup current'],
-    ['unsaved'],
+  assert.deepEqual(await list(own, `--rev=${before}`), [
+    ['changed backup older', 'logged log', 'resting backup current', 'unsure backup unknown'],
+    ['unsaved', 'phantom'],
   ]);
   assert.deepEqual(await list(foreign), [['logged log'], ['changed', 'resting', 'unsaved']]);
 
@@ -106,7 +116,7 @@ test('each object has its source, in the list and in the dialog, and a foreign b
   screen.type('j');
   await screen.see('❯ the namespace shop');
   screen.type('\r');
-  await screen.see('1 deleted object');
+  await screen.see('1 deleted object, 3 more without a value');
   await screen.see('# from the write-ahead log');
   await screen.see(keyOf('unsaved'));
 });

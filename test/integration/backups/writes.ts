@@ -21,10 +21,15 @@ export const put = async (
 export const compactAll = async (client: EtcdClient) =>
   client.kv.compact({ revision: await put(client, 'mark', randomUUID()), physical: true });
 
-/** Writes as an API server does. Without a value, it deletes. */
-export async function writeObject({ kv }: EtcdClient, name: string, value?: Uint8Array): Promise<void> {
+/** Writes as an API server does. Without a value, it deletes. With a stale revision, it loses a race. */
+export async function writeObject(
+  { kv }: EtcdClient,
+  name: string,
+  value?: Uint8Array,
+  stale?: number,
+): Promise<void> {
   const key = bytes(name);
-  const modRevision = (await kv.range({ key })).kvs[0]?.modRevision ?? 0;
+  const modRevision = stale ?? (await kv.range({ key })).kvs[0]?.modRevision ?? 0;
   const operation =
     value === undefined
       ? { requestDeleteRange: DeleteRangeRequest.create({ key }) }

@@ -22,7 +22,7 @@ export function runCommand(command: Command, etcd: RunningEtcd, ...argv: string[
 export async function runCommandWith(
   env: NodeJS.ProcessEnv,
   command: Command,
-  etcd: RunningEtcd,
+  etcd: Pick<RunningEtcd, 'endpoints'>,
   ...argv: string[]
 ): Promise<Said> {
   const stdout = new PassThrough();
