@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { undeleteCommand } from '../../../source/commands/change/undelete/command.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
-import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
+import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import {
   haveKubernetes,
@@ -16,6 +17,8 @@ import { startControllers } from '../../support/kubernetes/component.js';
 import { testKey, writeConfiguration } from '../../support/kubernetes/encryption.js';
 import { runCommandWith } from '../../support/program/run-command.js';
 import { runProgram } from '../../support/program/run-program.js';
+import { backUp, createMemberHost, fillLogFile, type MemberHost } from '../backups/member-host.js';
+import { compactAll, renewLease } from '../backups/writes.js';
 import { startShopCluster } from './shop-cluster.js';
 
 const definition = `
@@ -130,13 +133,12 @@ async function readShop({ kubectl }: RunningApiServer): Promise<Readonly<Record<
 const readPhase = ({ kubectl }: RunningApiServer): Promise<string> =>
   kubectl(['get', 'pvc', 'data', '-n', 'shop', '-o', 'jsonpath={.status.phase}']);
 
-async function startCluster(
+async function startShop(
   t: TestContext,
+  endpoint: string,
   flags: readonly string[] = [],
-): Promise<{ readonly etcd: RunningEtcd; readonly api: RunningApiServer }> {
-  const etcd = await startEtcd({ version: '3.6' });
-  t.after(() => etcd.stop());
-  const api = await startApiServer(etcd.endpoints[0] ?? '', flags);
+): Promise<RunningApiServer> {
+  const api = await startApiServer(endpoint, flags);
   t.after(() => api.stop());
   t.after(startControllers(api));
   await api.kubectl(['apply', '-f', '-'], definition);
@@ -153,24 +155,24 @@ async function startCluster(
       names.includes(name),
     );
   });
-  return { etcd, api };
+  return api;
 }
 
 test('a deleted namespace of an encrypted cluster comes back through kubectl apply as it was', async (t) => {
   if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
     return;
   }
-  const state = await mkdtemp(join(tmpdir(), 'etcdscope-undelete-'));
-  t.after(() => rm(state, { recursive: true, force: true }));
+  const host = await createMemberHost(t, '3.6');
+  const client = await host.start();
+  const [state, etcd] = [host.root, { endpoints: [host.endpoint] }];
   const keys = await writeConfiguration(join(state, 'keys.json'), {
     secrets: [testKey('aescbc')],
     '*.*': [testKey('aesgcm')],
   });
-  const { etcd, api } = await startCluster(t, [keys]);
+  const api = await startShop(t, host.endpoint, [keys]);
   const undelete = (...argv: readonly string[]) =>
     runCommandWith({ XDG_STATE_HOME: state }, undeleteCommand, etcd, keys, ...argv);
-  const backup = join(state, 'backup.db');
-  await etcd.etcdctl('snapshot', 'save', backup);
+  const backup = await backUp(host, client, 'backup.db');
   const before = await readShop(api);
   assert.ok(Object.keys(before).length >= 20, Object.keys(before).join(' '));
   await api.kubectl(['delete', 'namespace', 'shop']);
@@ -232,13 +234,69 @@ test('a deleted namespace of an encrypted cluster comes back through kubectl app
   await api.kubectl(['delete', 'secret,cm,resourceclaims,shops.acme.io', '--all', '-n', 'shop']);
   await api.kubectl(['apply', '-f', fromBackup]);
   assert.deepEqual(await readShop(api), before);
+
+  await t.test('compacted away, it comes back from a cut log and a backup', (inner) =>
+    restoreCompacted(inner, { host, client, api, keys }),
+  );
 });
+
+interface Shop {
+  readonly host: MemberHost;
+  readonly client: EtcdClient;
+  readonly api: RunningApiServer;
+  /** The flag for the keys of the encryption. */
+  readonly keys: string;
+}
+
+async function restoreCompacted(t: TestContext, { host, client, api, keys }: Shop): Promise<void> {
+  const at = (name: string) => join(host.root, name);
+  const inShop = (...words: readonly string[]) => api.kubectl([...words, '-n', 'shop']);
+  await rm(await fillLogFile(host, client));
+  await renewLease(client);
+  const backup = await backUp(host, client, 'hourly.db');
+  await inShop('patch', 'configmap', 'settings', '-p', '{"data": {"color": "blue"}}');
+  await inShop('create', 'secret', 'generic', 'recent', '--from-literal=word=battery-staple');
+  const before = await readShop(api);
+  await api.kubectl(['delete', 'namespace', 'shop']);
+  await compactAll(client);
+
+  const undelete = (file: string, ...words: readonly string[]) =>
+    host.run('undelete', '-n', 'shop', keys, '--save', at(file), ...words);
+  const alone = await undelete('log.yaml');
+  t.diagnostic(alone.stderr);
+  assert.equal(alone.code, 1, alone.stderr);
+  const missing = [...alone.stderr.matchAll(/^ {2}\/registry\/\S+\/shop\/(\S+)$/gmu)].map(([line]) =>
+    line.trim(),
+  );
+  for (const key of ['secrets/shop/password', 'roles/shop/reader', 'acme.io/shops/shop/main']) {
+    assert.ok(missing.includes(`/registry/${key}`), `${key} in ${alone.stderr}`);
+  }
+  assert.doesNotMatch(missing.join(), /events|settings|recent|kube-root-ca/u);
+  await api.kubectl(['apply', '-f', at('log.yaml')]);
+  const partial = await readShop(api);
+  for (const name of ['ConfigMap/settings', 'Secret/recent']) {
+    assert.deepEqual(partial[name], before[name]);
+  }
+  const revision = /as of rev ([\d,]+)/u.exec(alone.stderr)?.[1]?.replaceAll(',', '') ?? '';
+  const rest = await undelete('rest.yaml', `--rev=${revision}`, `--backups=${backup}`);
+  t.diagnostic(rest.stderr);
+  assert.equal(rest.code, 0, rest.stderr);
+  assert.match(
+    await readFile(at('rest.yaml'), 'utf8'),
+    /# from \S+hourly\.db, and not changed since\n(?:[^-].*\n)*kind: Secret\n/u,
+  );
+  await api.kubectl(['apply', '-f', at('rest.yaml')]);
+  assert.deepEqual(await readShop(api), before);
+  assert.deepEqual(await readdir(host.temporary), []);
+}
 
 test('a whole registry that was deleted at once comes back with its old identity', async (t) => {
   if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
     return;
   }
-  const { etcd, api } = await startCluster(t);
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(() => etcd.stop());
+  const api = await startShop(t, etcd.endpoints[0] ?? '');
   const readIds = ({ kubectl }: RunningApiServer) =>
     kubectl(['get', 'ns,cm,deploy,clusterroles', '-A', '-o', 'jsonpath={.items[*].metadata.uid}']);
   const before = await readIds(api);
