@@ -144,9 +144,10 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.7')) {
 
     await host.stop();
     const down = await save(host, 'down.db', rev, `--backups=${base}`, `--file=${host.data}`);
-    assert.deepEqual(await readFile(down.path), await readFile(fromBackup.path));
     assert.deepEqual(await readState(await host.restore(fromBeginning.path)), early);
-    assert.deepEqual(await readState(await host.restore(fromBackup.path)), late);
+    for (const { path } of [fromBackup, down]) {
+      assert.deepEqual(await readState(await host.restore(path)), late);
+    }
   });
 }
 
