@@ -1,7 +1,7 @@
 /** The tests of stopped members' directories share these helpers. */
 
 import { createHash } from 'node:crypto';
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
@@ -32,6 +32,24 @@ export async function writeLate(client: EtcdClient): Promise<void> {
   }
 }
 
+const blockBytes = 256 * 1024;
+const zeros = Buffer.alloc(blockBytes);
+
+/** Hashes a block of zeros by its length alone: etcd's preallocated WAL segments have 64 MB of them. */
+async function hashFile(path: string): Promise<string> {
+  const hash = createHash('sha256');
+  const block = Buffer.alloc(blockBytes);
+  await using file = await open(path);
+  for (;;) {
+    const { bytesRead } = await file.read(block);
+    if (bytesRead === 0) {
+      return hash.digest('hex');
+    }
+    const isZeros = zeros.compare(block, 0, bytesRead, 0, bytesRead) === 0;
+    hash.update(`${bytesRead} ${isZeros}\n`).update(block.subarray(0, isZeros ? 0 : bytesRead));
+  }
+}
+
 /** Every file below a directory with its hash and times. */
 export async function fingerprint(directory: string): Promise<readonly unknown[]> {
   const names = (await readdir(directory, { recursive: true })).sort();
@@ -39,8 +57,7 @@ export async function fingerprint(directory: string): Promise<readonly unknown[]
     names.map(async (name) => {
       const path = join(directory, name);
       const stats = await stat(path);
-      const content = stats.isFile() ? await readFile(path) : '';
-      const hash = createHash('sha256').update(content).digest('hex');
+      const hash = stats.isFile() ? await hashFile(path) : '';
       return { name, mtimeMs: stats.mtimeMs, ctimeMs: stats.ctimeMs, hash };
     }),
   );
