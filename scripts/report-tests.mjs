@@ -10,6 +10,9 @@ export default async function* report(events) {
     const { name, file, line, skip, details } = data;
     if (type === 'test:stderr' || type === 'test:stdout') {
       process.send({ type: 'output', text: data.message });
+    } else if (type === 'test:diagnostic' && data.message.startsWith('Error: ')) {
+      // Node reports an error outside of a test only in this way.
+      process.send({ type: 'output', text: `${data.message}\n` });
     } else if (type === 'test:start') {
       process.send({ type: 'started', name, file });
     } else if ((type === 'test:pass' || type === 'test:fail') && details.type !== 'suite') {

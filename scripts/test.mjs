@@ -43,24 +43,35 @@ async function runAll(...commands) {
 /** A test that hangs fails after this time, and its name is shown. No test needs a tenth of it. */
 const hangMs = 600_000;
 
-/** Runs test files in a process of Node's test runner. Returns false if a test failed. */
+/** Runs test files in one process. More than one file needs `--test` among the flags. Returns false if a test failed. */
 function runTests(summary, { flags, files, env }) {
   const reporting = ['--test-reporter=./scripts/report-tests.mjs', '--test-reporter-destination=stdout'];
-  const args = [...sourceFlags, '--test', `--test-timeout=${hangMs}`, ...reporting, ...flags, ...files];
+  const args = [...sourceFlags, `--test-timeout=${hangMs}`, ...reporting, ...flags, ...files];
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, args, {
       cwd: root,
       // The program has the production build of React, too. The other one takes a fifth more time.
       // Go's servers use less CPU time when they collect garbage less often.
-      env: { ...process.env, NODE_ENV: 'production', GOGC: '400', ...env },
+      // Each start of Node would parse the machine's extra certificates, and no test needs them.
+      env: { ...process.env, NODE_ENV: 'production', GOGC: '400', NODE_EXTRA_CA_CERTS: undefined, ...env },
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
     for (const output of [child.stdout, child.stderr]) {
       output.setEncoding('utf8').on('data', (text) => summary.take({ type: 'output', text }));
     }
-    child.on('message', (event) => summary.take(event));
+    let hasFailedTest = false;
+    child.on('message', (event) => {
+      hasFailedTest ||= event.error !== undefined;
+      summary.take(event);
+    });
     child.once('error', reject);
-    child.once('close', (status) => resolve(status === 0));
+    child.once('close', (status, signal) => {
+      if (status !== 0 && !hasFailedTest) {
+        const error = `the process ended with ${signal ?? status}, outside of a test`;
+        summary.take({ type: 'ended', name: files.join(' '), error });
+      }
+      resolve(status === 0);
+    });
   });
 }
 
@@ -93,7 +104,7 @@ async function runEachAlone(summary, { files }) {
  */
 const inSharedProcesses = (processes, files, options) =>
   Array.from({ length: processes }, (_, first) => ({
-    flags: ['--max-semi-space-size=64', '--single-threaded-gc', '--test-isolation=none'],
+    flags: ['--max-semi-space-size=64', '--single-threaded-gc', '--test', '--test-isolation=none'],
     files: files.filter((_, index) => index % processes === first),
     ...options,
   }));
