@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type EtcdVersion, findEtcd } from '../support/etcd/etcd-binaries.js';
+import { goVariables } from '../support/go-variables.js';
 import { afterTimeout } from '../support/timeouts.js';
 import type { Command } from './etcdctl-commands.js';
 
@@ -16,7 +17,7 @@ export async function runEtcdctl(
   { args, input = '', until }: Command,
 ): Promise<string> {
   const api = version === '3.4' ? { ETCDCTL_API: '3' } : {};
-  const env = { PATH: process.env['PATH'], ETCDCTL_ENDPOINTS: endpoints.join(), ...api };
+  const env = { PATH: process.env['PATH'], ETCDCTL_ENDPOINTS: endpoints.join(), ...api, ...goVariables };
   const { etcdctl: binary = 'etcdctl', etcdutl = binary } = findEtcd(version) ?? {};
   const tool = args.join(' ').startsWith('snapshot status') ? etcdutl : binary;
   const file = `${endpoints[0]}.db`;

@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { findEtcd } from '../../support/etcd/etcd-binaries.js';
+import { goVariables } from '../../support/go-variables.js';
 import { kubernetesBinary } from '../../support/kubernetes/api-server.js';
 import { bundle } from '../../support/program/bundle.js';
 import { longTimeoutVariables } from '../../support/timeouts.js';
@@ -73,7 +74,12 @@ export async function createHosts(t: TestContext, count: number): Promise<readon
       'br0',
       'up',
     ]);
-    const env = { PATH: [...tools, process.env['PATH']].join(':'), HOME: root, ...longTimeoutVariables };
+    const env = {
+      PATH: [...tools, process.env['PATH']].join(':'),
+      HOME: root,
+      ...longTimeoutVariables,
+      ...goVariables,
+    };
     const start = (lines: string): Typed => {
       const child = spawn('nsenter', ['-t', pid, '-n', '-m', 'bash', '-c', `cd ${root}\n${lines}`], { env });
       children.push(child);

@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { type EtcdVersion, findEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type EtcdProcess, spawnEtcd } from '../../support/etcd/etcd-process.js';
+import { goVariables } from '../../support/go-variables.js';
 import { freePorts } from '../../support/network/free-ports.js';
 import { longTimeoutVariables } from '../../support/timeouts.js';
 
@@ -110,7 +111,7 @@ export class RealEtcd {
   }
 
   async etcdctl(...args: readonly string[]): Promise<string> {
-    const env = { ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: this.url, ...longTimeoutVariables };
+    const env = { ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: this.url, ...longTimeoutVariables, ...goVariables };
     return (await run(this.#etcdctl, args, { env })).stdout;
   }
 

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { goVariables } from '../go-variables.js';
 import { afterTimeout } from '../timeouts.js';
 
 /** A running etcd. */
@@ -26,7 +27,7 @@ process.on('exit', () => {
 export async function spawnEtcd(
   binary: string,
   args: readonly string[],
-  env: Readonly<Record<string, string | undefined>> = { PATH: process.env['PATH'] },
+  env: Readonly<Record<string, string | undefined>> = { PATH: process.env['PATH'], ...goVariables },
 ): Promise<EtcdProcess> {
   const child = spawn(binary, args, { stdio: ['ignore', 'ignore', 'pipe'], env });
   running.add(child);

@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { goVariables } from '../go-variables.js';
 import { freePorts } from '../network/free-ports.js';
 import { longTimeoutVariables } from '../timeouts.js';
 import type { CertificateFiles } from './certificates.js';
@@ -242,6 +243,7 @@ function etcdctlOf(binary: string, members: readonly Member[], options: EtcdOpti
       PATH: process.env['PATH'],
       ETCDCTL_API: '3',
       ...longTimeoutVariables,
+      ...goVariables,
       ETCDCTL_ENDPOINTS: endpoints,
       ...(credentials === undefined ? {} : { ETCDCTL_USER: credentials }),
       ...etcdctlTls(options.tls),

@@ -9,6 +9,7 @@ import { createAuthority, loopbackHosts } from '../etcd/certificates.js';
 import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../etcd/start-etcd.js';
 import { eventually } from '../eventually.js';
+import { goVariables } from '../go-variables.js';
 import { freePorts } from '../network/free-ports.js';
 import { bundle } from '../program/bundle.js';
 import { longTimeoutVariables } from '../timeouts.js';
@@ -116,6 +117,7 @@ export async function startMemberHosts(
       typeLines(t, lines, work, {
         ...environment,
         ...longTimeoutVariables,
+        ...goVariables,
         HOME: work,
         PATH: `${tools}:${binaries}:${process.env['PATH']}`,
       }),

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
+import { goVariables } from '../go-variables.js';
 import { longTimeoutVariables } from '../timeouts.js';
 import { bundle } from './bundle.js';
 
@@ -23,6 +24,7 @@ export async function typeCommand(line: string, version: EtcdVersion, directory?
       HOME: directory ?? process.env['HOME'] ?? '',
       ETCDCTL_API: '3',
       ...longTimeoutVariables,
+      ...goVariables,
     },
   });
   return stdout;
