@@ -1,7 +1,6 @@
 /** Turns a member's log and the live cluster into history. docs/history.md explains the method. */
 
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import type { RangeRequest } from '../../../proto/generated/etcdserverpb.js';
 import type { Steps } from '../../ports/turns.js';
 import { createNames } from '../salvage/names.js';
 import { Backups } from './backups.js';
@@ -14,6 +13,7 @@ import type {
   ChangesRequest,
   Gaps,
   LogHistory,
+  PastRangeRequest,
   Reach,
   ReadLive,
   ReadOptions,
@@ -91,12 +91,12 @@ class History implements LogHistory {
     });
   }
 
-  range(request: Partial<RangeRequest>, options: ReadOptions = {}): ReturnType<LogHistory['range']> {
+  range(request: PastRangeRequest, options: ReadOptions = {}): ReturnType<LogHistory['range']> {
     const revision = request.revision ?? 0;
     return this.#inTurn(options, () =>
       this.#readWithoutGaps(revision, revision, options, async (solution) => {
         const result = await solution?.momentAt(revision)?.range(request, options.signal);
-        return { result, hasGaps: result === undefined || hasGaps(result.gaps) };
+        return { result, hasGaps: result === undefined || (!request.isPreview && hasGaps(result.gaps)) };
       }),
     );
   }

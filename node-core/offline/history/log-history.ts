@@ -76,6 +76,8 @@ export interface ChangesRequest {
   readonly isPreview?: boolean;
 }
 
+export type PastRangeRequest = Partial<RangeRequest> & Pick<ChangesRequest, 'isPreview'>;
+
 /** A bounded part of the changes. */
 export interface ChangesPage {
   /** Ascending. Revisions that are known to have changed nothing in the range are left out. */
@@ -120,7 +122,7 @@ export interface LogHistory {
    * in counts and in `keysOnly` responses; undecided keys are in none. Undefined if the log does not reach that far.
    */
   range(
-    request: Partial<RangeRequest>,
+    request: PastRangeRequest,
     options?: ReadOptions,
   ): Promise<{ readonly response: RangeResponse; readonly gaps: Gaps } | undefined>;
   /** Revisions before the log's reach are a hole. */

@@ -19,6 +19,8 @@ export interface CallOptions {
    * Does not ask what the user may do instead when the call is refused. Set this for calls that repeat often.
    */
   readonly unexplained?: boolean;
+  /** Set for a range that only tests whether its revision can be read. The log then does not try to close its gaps. */
+  readonly isProbe?: boolean;
 }
 
 export type ConnectionState =

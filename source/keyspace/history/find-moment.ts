@@ -110,7 +110,7 @@ function futureReason(revision: number, newest: number): string {
 async function findAtRevision(revision: number, newest: number, ports: SearchPorts): Promise<MomentResult> {
   try {
     const request = { key: ports.probeKey, revision, countOnly: true, serializable: true };
-    await ports.client.kv.range(request, { signal: ports.signal });
+    await ports.client.kv.range(request, { signal: ports.signal, isProbe: true });
   } catch (error) {
     if (!isCompacted(error)) {
       throw error;

@@ -1,7 +1,7 @@
 /** The messages between a history's thread and the program. Either side calls the other. */
 
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
-import type { ChangesRequest, ReadOptions } from '../log-history.js';
+import type { ChangesRequest, PastRangeRequest, ReadOptions } from '../log-history.js';
 
 /** The places where the log of a cluster may be. */
 export interface LogSources {
@@ -18,7 +18,7 @@ export type HistoryCall =
   /** Its result is the directory of the log. */
   | { readonly method: 'open' }
   | { readonly method: 'reach' | 'marks'; readonly revision: number }
-  | { readonly method: 'range'; readonly request: Partial<RangeRequest> }
+  | { readonly method: 'range'; readonly request: PastRangeRequest }
   | { readonly method: 'changes'; readonly request: ChangesRequest };
 
 export type ProgramCall =

@@ -108,19 +108,24 @@ async function readRange(
   past: Past,
   request: Request,
   refusal: EtcdError,
-  { signal }: CallOptions = {},
+  { signal, isProbe }: CallOptions = {},
 ): Promise<RangeResponse> {
   const { revision = 0 } = request;
   const order = findOrder(request);
   const ascending = order === undefined ? request : toAscending(request);
   try {
     const { oldestRevision } = await past.reachBack(revision, signal);
-    const found = await past.read((history, options) => history.range(ascending, options), signal);
+    const found = await past.read(
+      (history, options) => history.range(isProbe ? { ...ascending, isPreview: true } : ascending, options),
+      signal,
+    );
     if (found === undefined) {
       throw new NoLogError(explainLogBeginning(oldestRevision));
     }
     past.reportResponse();
-    checkGaps(past, request, found);
+    if (!isProbe) {
+      checkGaps(past, request, found);
+    }
     return order === undefined ? found.response : sortResponse(found.response, request, order);
   } catch (error) {
     throw error instanceof NoLogError ? new BeyondReachError(revision, error.message, refusal) : error;

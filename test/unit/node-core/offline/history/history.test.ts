@@ -10,6 +10,7 @@ import {
   Compare,
   Compare_CompareTarget,
   DeleteRangeRequest,
+  LeaseGrantRequest,
   PutRequest,
   RequestOp,
   ResponseHeader,
@@ -102,6 +103,21 @@ describe('a history', () => {
     const { inexact } = await auditChanges(open(cluster, log), cluster, { ...request, values: 'new' });
     assert.deepEqual(inexact, []);
     assert.ok(log.firstIndex > 1_000);
+  });
+
+  test('reads no older entries for the gaps of a preview', async () => {
+    const cluster = createCluster();
+    cluster.apply({ leaseGrant: LeaseGrantRequest.create({ id: 7n, ttl: 60 }) });
+    cluster.apply({ put: PutRequest.create({ key: Buffer.from('/leased'), lease: 7n }) });
+    work(cluster, 2_000);
+    const request = { key: Buffer.from('/leased'), countOnly: true, revision: cluster.revision };
+    cluster.apply({ leaseRevoke: { id: 7n } });
+    work(cluster, 50);
+    const log = new RecordedLog(cluster, 1);
+    const history = open(cluster, log);
+    assert.equal((await history.range({ ...request, isPreview: true }))?.gaps.unnamedDeletions, 1);
+    assert.ok(log.firstIndex > 1_000);
+    assert.equal((await history.range(request))?.response.count, 1);
   });
 
   test('has the plain puts of one key without a base', async () => {
