@@ -17,6 +17,24 @@ const fullBytes = 320e6;
 /** A second log of so many times the size shows how the time grows. */
 const factor = Number(process.env['ETCDSCOPE_BENCH_LOG_FACTOR'] ?? 1);
 const peerName = 'plain read';
+/** The bar shows the newest changes before their gaps are closed. The others may need all of the log for that. */
+const screens = [
+  { what: 'from "t" to the newest changes', keys: 't', result: /a column is/u, limit: 1, note: 'aim 0.5 s' },
+  {
+    what: 'from ":at 10m" to its tree',
+    keys: ':at 10m\r',
+    result: /PAST \(log(?![\s\S]*reading)/u,
+    limit: 1,
+    note: 'aim 0.5 s',
+  },
+  {
+    what: 'from ":since 10m" to its changes',
+    keys: ':since 10m\r',
+    result: /leases\/kube-/u,
+    limit: 1,
+    note: 'aim 0.5 s',
+  },
+];
 
 export const history: Bench = {
   name: 'history',
@@ -35,12 +53,22 @@ export const history: Bench = {
       limit,
     });
     const wholeSeconds = median(full.whole.map(({ seconds }) => seconds));
-    report({ ...row('inspector, from ":at 10m" to its tree', median(full.at), 1), note: 'aim 0.5 s' });
+    for (const { what, keys, limit, note } of screens) {
+      report({ ...row(`inspector, ${what}`, median(full.screens.get(keys) ?? []), limit), note });
+    }
     report({
-      ...row('inspector, from ":since 10m" to its changes', median(full.since), 1),
+      ...row('get --at 10m, start to end', median(full.recent.map(({ seconds }) => seconds)), 1),
       note: 'aim 0.5 s',
     });
     report({ ...row('get at the oldest revision, start to end', wholeSeconds, 6), note: 'aim 3 s' });
+    report({
+      what: 'its CPU time',
+      ours: median(full.whole.map(({ cpuSeconds }) => cpuSeconds)),
+      peer: median(full.peer.map(({ cpuSeconds }) => cpuSeconds)),
+      peerName,
+      unit: 's',
+      better: 'less',
+    });
     report({
       ...row('its memory at the highest', median(full.whole.map((usage) => usage.residentMegabytes)), 500),
       peer: median(full.peer.map((usage) => usage.residentMegabytes)),
@@ -81,8 +109,8 @@ async function measureLog(bytes: number, count: number) {
       const [endpoints, env] = [`--endpoints=${client}`, { HOME: directory }];
       const get = [bundle, 'get', '/registry/leases/kube-system/kube-scheduler', endpoints];
       const results = {
-        at: [] as number[],
-        since: [] as number[],
+        screens: new Map(screens.map(({ keys }) => [keys, [] as number[]])),
+        recent: [] as Usage[],
         whole: [] as Usage[],
         peer: [] as Usage[],
       };
@@ -92,8 +120,10 @@ async function measureLog(bytes: number, count: number) {
         results.whole.push(
           await measureRun({ command, args: [...get, `--rev=${firstRevision + 100}`], env }),
         );
-        results.at.push(await timeCommand(endpoints, env, 'at 10m', /from this host's log|log files since/u));
-        results.since.push(await timeCommand(endpoints, env, 'since 10m', /PUT/u));
+        results.recent.push(await measureRun({ command, args: [...get, '--at=10m'], env }));
+        for (const { keys, result } of screens) {
+          results.screens.get(keys)?.push(await timeKeys(endpoints, env, keys, result));
+        }
       }
       return results;
     } finally {
@@ -104,20 +134,20 @@ async function measureLog(bytes: number, count: number) {
   }
 }
 
-/** Returns the seconds from Enter until the screen shows the result, in an inspector that has not read the log. */
-async function timeCommand(
+/** Returns the seconds from the last key until the screen shows the result, in an inspector that has not read the log. */
+async function timeKeys(
   endpoints: string,
   env: Readonly<Record<string, string>>,
-  command: string,
+  keys: string,
   result: RegExp,
 ): Promise<number> {
   const terminal = openTerminal([endpoints], { env, columns: 160 });
   try {
-    await terminal.see(/2,000 pods/u);
-    terminal.type(`:${command}`);
-    await terminal.see(command);
+    await terminal.see(/keys in all/u);
+    terminal.type(keys.slice(0, -1));
+    await terminal.see(keys.slice(1, -1));
     const startMs = performance.now();
-    terminal.type('\r');
+    terminal.type(keys.slice(-1));
     await terminal.see(result);
     return (performance.now() - startMs) / 1_000;
   } finally {
